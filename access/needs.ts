@@ -9,6 +9,7 @@ import {
   checkClientRequest,
   groupDeletions,
   heartbeatData,
+  liteSubscriptions,
   lockRequest,
   requestModeSetting,
   subscriptionGroupConfig,
@@ -21,8 +22,11 @@ import {
   type brokerRequests,
   type Command,
   HALF_TOPIC,
+  isLiteQueue,
   isRetryTopic,
+  PROPERTY,
   parseOffsetMessageId,
+  parseProperties,
   popRetryTopicV1,
   type RequestRow,
 } from '../protocol/mod.ts';
@@ -34,6 +38,8 @@ export interface NeedContext {
   readonly topicAt: (logOffset: number) => string | undefined;
   /** Whether pops read retry topics with names in the first format. Absent: they may. */
   readonly popsOldRetryTopics?: () => boolean;
+  /** Whether a message goes to the light queues that it names. */
+  readonly hasLightQueues?: boolean;
 }
 
 interface Names {
@@ -81,6 +87,10 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
     const { acks } = batchAck.decode(body);
     return { groups: acks.map(({ c }) => c), topics: acks.map(({ t }) => t) };
   },
+  LITE_SUBSCRIPTION_CTL: ({ body }) => {
+    const changes = body.length === 0 ? [] : liteSubscriptions.decode(body).subscriptionSet;
+    return { groups: changes.map(({ group }) => group), topics: changes.map(({ topic }) => topic) };
+  },
   UPDATE_AND_CREATE_TOPIC_LIST: ({ body }) => ({
     topics: topicConfigList.decode(body).topicConfigList.map(({ topicName }) => topicName),
   }),
@@ -125,6 +135,7 @@ export function needsOf(
   // The answer to a check names the topic in which the message waits.
   const isNamed = (topic: string): boolean => name !== 'END_TRANSACTION' || topic !== HALF_TOPIC;
   const topics = namesOf(inHeader(row, command, 'topic').filter(isNamed), more?.topics);
+  for (const queue of lightQueuesOf(name, command, context)) topics.add(queue);
   if (more === undefined && groups.size + topics.size === 0) {
     return [{ type: 'Cluster', name: context.clusterName, actions }];
   }
@@ -155,6 +166,16 @@ function inHeader({ request }: RequestRow, { fields }: Command, resource: string
     const value = field.resource === resource ? fields[key] : undefined;
     return value === undefined || (value === '' && !field.required) ? [] : value;
   });
+}
+
+/** Those that a sent message names. A lite topic counts as its parent, which is in the header. */
+function lightQueuesOf(name: string, { fields }: Command, context: NeedContext): string[] {
+  if (context.hasLightQueues !== true || !name.startsWith('SEND_')) return [];
+  // The short form of the header calls the properties `i`.
+  return [fields['properties'] ?? '', fields['i'] ?? '']
+    .filter((text) => text.includes(PROPERTY.INNER_MULTI_DISPATCH))
+    .flatMap((text) => parseProperties(text).get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? [])
+    .filter((queue) => !isLiteQueue(queue));
 }
 
 function namesOf(first: readonly string[], more: Names['topics'] = []): Set<string> {

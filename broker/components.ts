@@ -28,6 +28,7 @@ import type { MembershipPorts } from './failover/group-membership.ts';
 import { Duplicates } from './idempotence/duplicates.ts';
 import { MetadataJournal } from './journal/journal.ts';
 import { TimerTable } from './journal/timer-table.ts';
+import { openLight } from './light-queues.ts';
 import { sizesOf } from './message-sizes.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
@@ -127,8 +128,10 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const { topics, timerCounts } = tables;
     const counted = { config, topics, sent: storing.sent, delivered, timerCounts };
     const delivery = createDelivery(base, core);
+    const pulling = createPulling(base, core);
     keepLogFor(store, core, delivery);
     runWithRole(core, delivery);
+    const light = await openLight({ runtime, tables, group, storing, pulling, store, schedule });
     return {
       runtime,
       config,
@@ -151,7 +154,8 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       escaped,
       delivery,
       sending: createSending(base, core, delivery),
-      pulling: createPulling(base, core),
+      pulling,
+      light,
       statistics: new Statistics(clock, (key) => totals(counted, key)),
       backups: options.openBucket && createBackups(base, core, options.openBucket),
       largeBodies: new LargeBodies(clock, noteRefusal),
@@ -374,6 +378,8 @@ function createSending(
     admission,
     answer,
     intake,
+    lightQueues: store.light,
+    memoryBytes: runtime.disk.memoryBytes,
     quotas: tables.sendQuotas,
     role: group.role,
     producers: clients.producers,

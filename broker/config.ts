@@ -24,6 +24,7 @@ import { acting } from './options/acting.ts';
 import { backingUp, checkBackups, restoring } from './options/backups.ts';
 import { checkDledger, dledgerOptions } from './options/dledger.ts';
 import { idempotence } from './options/idempotence.ts';
+import { lightOptions } from './options/light.ts';
 import { popping } from './options/pop.ts';
 import { electing, replicating } from './options/replicating.ts';
 import { cleaning, logFoldersOf, storing } from './options/storing.ts';
@@ -361,6 +362,7 @@ const brokerOptions = {
   ...admission,
   ...consuming,
   ...popping,
+  ...lightOptions,
   ...storing,
   ...delaying,
   ...timing,

@@ -11,6 +11,7 @@ export function forgetTopic(parts: BrokerParts, topic: Topic): void {
     (group) => groups.peek(group) !== undefined || offsets.has(name, group),
   );
   forgetInTables(parts, topic);
+  parts.light.forgetTopic(name);
   parts.journal.removeQueues(name);
   // If POP's journal misses this, the next load sees that the topic is gone.
   void parts.delivery.pop.restart((queue) => queue.topic === name);
@@ -50,13 +51,14 @@ export async function forgetGroup(
   parts.pulling.coldReads.forgetGroup(name);
   modes.forgetGroup(name);
   pop.polls.wakeAll();
+  const hasLightOffsets = !parts.light.forgetGroup(name, withOffsets);
   if (!withOffsets) {
     offsets.forgetPulls(name);
     return;
   }
   for (const topic of offsets.topicsOf(name)) removePopRetries(parts, name, topic);
   offsets.forgetGroup(name);
-  if (await pop.restart(({ group }) => group === name)) return;
+  if ((await pop.restart(({ group }) => group === name)) && !hasLightOffsets) return;
   throw new Failure(
     'ServiceNotAvailable',
     `Cannot delete the offsets of ${name}: the log is not writable, try again later`,

@@ -19,6 +19,7 @@ import { observeLimits } from '../remoting/mod.ts';
 import type { Member } from './clients/consumers.ts';
 import type { Delivered } from './clients/delivery-counts.ts';
 import type { BrokerParts } from './components.ts';
+import { LiteLags } from './lite/lite-lag.ts';
 import { type Lag, Lags } from './offsets/lag.ts';
 import { observePop } from './pop/pop-gauges.ts';
 import { observeReplication } from './replication/replication-gauges.ts';
@@ -63,7 +64,8 @@ const withoutQueue = [
   'transaction',
 ];
 
-function observeTables({ metrics, config, tables, storing, pulling }: BrokerParts): void {
+function observeTables(parts: BrokerParts): void {
+  const { metrics, config, tables, storing, pulling, store, light } = parts;
   const { topics, groups } = tables;
   const gauge = (value: () => number) => () => [{ labels: {}, value: value() }];
   metrics.rocketmq_broker_permission.observe(gauge(() => config.brokerPermission));
@@ -73,6 +75,8 @@ function observeTables({ metrics, config, tables, storing, pulling }: BrokerPart
     { labels: { processor: 'send' }, value: storing.intake.waiting },
     ...withoutQueue.map((processor) => ({ labels: { processor }, value: 0 })),
   ]);
+  metrics.gantry_light_queues.observe(gauge(() => store.light.count));
+  metrics.gantry_lite_subscriptions.observe(gauge(() => light.lite.subscriptions));
   metrics.gantry_held_pulls.observe(gauge(() => pulling.polling.held));
 }
 
@@ -152,7 +156,17 @@ function observeLag(parts: BrokerParts): void {
   /** Metrics about delivery are shown only for groups with members. */
   const delivery = (value: (lag: Lag) => number | undefined) =>
     shown((lag) => (lag.hasMembers ? value(lag) : undefined));
-  metrics.rocketmq_consumer_lag_messages.observe(shown(({ messages }) => messages));
+  const liteLags = new LiteLags(parts.light.lite);
+  metrics.rocketmq_consumer_lag_messages.observe(function* () {
+    yield* shown(({ messages }) => messages)();
+    for (const lag of liteLags.all()) {
+      const kind = { is_retry: 'false', is_system: 'false' };
+      yield lag && {
+        labels: { consumer_group: lag.group, topic: lag.parent, ...kind },
+        value: lag.messages,
+      };
+    }
+  });
   metrics.rocketmq_consumer_lag_latency_milliseconds.observe(shown(({ latencyMs }) => latencyMs));
   metrics.rocketmq_consumer_inflight_messages.observe(delivery(({ inflight }) => inflight));
   metrics.rocketmq_consumer_ready_messages.observe(

@@ -16,10 +16,11 @@ import { type Runtime, sleep } from '../runtime/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
 import type { StoreOptions } from '../store/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
-import { type Experiment, OptionWorld as World } from '../test/fakes/option-world.ts';
-import { popExperiments } from '../test/fakes/pop-experiments.ts';
-import { replicaExperiments } from '../test/fakes/replica-experiments.ts';
-import { sendingExperiments } from '../test/fakes/sending-experiments.ts';
+import { lightExperiments } from '../test/live-options/light-experiments.ts';
+import { type Experiment, OptionWorld as World } from '../test/live-options/option-world.ts';
+import { popExperiments } from '../test/live-options/pop-experiments.ts';
+import { replicaExperiments } from '../test/live-options/replica-experiments.ts';
+import { sendingExperiments } from '../test/live-options/sending-experiments.ts';
 import { backupExperiments } from '../test/s3/backup-experiments.ts';
 import { MemoryBucket } from '../test/s3/memory-bucket.ts';
 import { type BrokerConfig, brokerSchema } from './config.ts';
@@ -91,6 +92,7 @@ async function waits(world: World): Promise<boolean> {
 
 const experiments: Readonly<Record<string, Experiment>> = {
   ...backupExperiments,
+  ...lightExperiments,
   ...popExperiments,
   ...replicaExperiments,
   ...sendingExperiments,
@@ -384,7 +386,10 @@ describe('a change by request takes effect at once:', () => {
       const config = brokerConfig([quiet, ...given]);
       const bucket = new MemoryBucket().openedBy('broker', runtime.clock);
       const broker = await startBroker(runtime, config, { openBucket: async () => bucket });
-      const world = new World(simulation, host, runtime, optionsOf(config, runtime));
+      const world = new World(simulation, host, runtime, {
+        options: optionsOf(config, runtime),
+        store: broker.store,
+      });
       await prepare?.(world);
       expect(await observe(world)).toEqual(before);
       const { code } = brokerRequests.UPDATE_BROKER_CONFIG;

@@ -323,7 +323,8 @@ async function serveGroup(
 }
 
 /** Writes messages before their answers are sent, and starts to save changed metadata. */
-function makeSafe({ store, tables, storing, group, delivery, journal }: BrokerParts): void {
+function makeSafe({ store, tables, storing, group, delivery, journal, light }: BrokerParts): void {
+  light.journal.endTurn();
   delivery.pop.endTurn();
   journal.endTurn();
   store.write();
@@ -340,7 +341,7 @@ function confirm({ store, group, journal }: BrokerParts): void {
 
 /** Must be called before the first request, so that no loss of a message goes unnoticed. */
 function watchStore(parts: BrokerParts, schedule: () => void): void {
-  const { store, journal } = parts;
+  const { store, journal, light } = parts;
   const { role, replication } = parts.group;
   const { intake } = parts.storing;
   const { polling } = parts.pulling;
@@ -358,7 +359,9 @@ function watchStore(parts: BrokerParts, schedule: () => void): void {
       pop.onArrival(queue);
       journal.onArrival(queue);
     },
+    onLightArrival: (name) => light.onArrival(name),
     onWatermark: () => {
+      light.wake();
       // Written messages are answered in the same turn. Only syncs end between turns and need a new
       // one.
       if (store.flushedEnd === flushedEnd) return;
@@ -369,6 +372,7 @@ function watchStore(parts: BrokerParts, schedule: () => void): void {
       intake.refuse(from);
       timers?.onLost(from);
       pop.onLost();
+      light.lite.onLost();
       journal.onLost(from);
     },
   });

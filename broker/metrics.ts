@@ -22,6 +22,8 @@ export const brokerMetrics = {
   rocketmq_processor_watermark: gauge('Requests that wait, such as sends for the disk.', [
     'processor',
   ]),
+  gantry_light_queues: gauge('Number of light queues, lite topics included.'),
+  gantry_lite_subscriptions: gauge('Subscriptions to lite topics, of all clients together.'),
   gantry_held_pulls: gauge('Pulls of consumers that wait for new messages.'),
   rocketmq_messages_in_total: counter('Messages stored.', message),
   rocketmq_throughput_in_total: counter('Bytes of messages stored.', message),

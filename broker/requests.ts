@@ -24,6 +24,7 @@ import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
 import { roleHandlers } from './failover/role-handlers.ts';
 import { withSafeAnswers } from './journal/safe-answers.ts';
+import { withLightQueues } from './light-queues.ts';
 import { offsetHandlers } from './offsets/offset-handlers.ts';
 import { ackHandlers } from './pop/ack-handlers.ts';
 import { assignmentHandlers } from './pop/assignment-handlers.ts';
@@ -67,7 +68,7 @@ export function handlersOf(
     hasElections,
     mayBeDeposed: () => parts.group.membership?.mayBeDeposed === true,
   };
-  const single = withSafeAnswers(safety, {
+  const ordinary = withSafeAnswers(safety, {
     ...producerHandlers(parts),
     ...consumerHandlers(parts),
     ...replicaGroupHandlers(parts, registration),
@@ -75,6 +76,7 @@ export function handlersOf(
     ...progressAdminHandlers(parts),
     ...brokerAdminHandlers(parts, registration, configFile),
   });
+  const single = withLightQueues(parts.light, parts.otherBrokers, ordinary);
   const handlers = { ...single, ...listDeletionHandlers({ clock, config: parts.config }, single) };
   if (!parts.mayHaveMoved) return handlers;
   const { brokerName } = parts.config;

@@ -122,10 +122,12 @@ function table<Name extends string>(services: Services<Name>): Services<Name> {
 async function waitForAnswers(parts: BrokerParts): Promise<void> {
   const { runtime, tables, storing, delivery, journal } = parts;
   const { clock } = runtime;
+  parts.light.lite.wakeAll();
   const isBusy = (): boolean =>
     !delivery.pop.finish() ||
     storing.intake.waiting > 0 ||
     !tables.delays.isSettled ||
+    parts.light.journal.hasUnsaved ||
     !journal.isFlushed;
   const untilMs = clock.monotonicMs() + ANSWERS_WAIT_MS;
   while (isBusy() && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_POLL_MS);

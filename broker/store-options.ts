@@ -43,6 +43,7 @@ export function storeOptions(
     commitLogFileBytes: config.mappedFileSizeCommitLog,
     consumeQueueFileBytes: multipleOf(ENTRY_BYTES, config.mappedFileSizeConsumeQueue),
     batchQueueFileBytes: multipleOf(BATCH_ENTRY_BYTES, config.mapperFileSizeBatchConsumeQueue),
+    hasLightQueues: config.enableLmq,
     isIndexed: config.messageIndexEnable,
     indexSlots: config.maxHashSlotNum,
     indexEntries: config.maxIndexNum,

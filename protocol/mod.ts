@@ -90,6 +90,7 @@ export {
 } from './messages/batch.ts';
 export { compress, decompress } from './messages/compression.ts';
 export { findIp, formatIp, type Host, hostBytes, parseIp } from './messages/host.ts';
+export * from './messages/light-names.ts';
 export {
   offsetMessageId,
   offsetMessageIds,
@@ -145,6 +146,7 @@ export {
   type AllocationRequest,
   allocateQueues,
   averageShare,
+  queueIndexOf,
 } from './rebalance/queue-allocation.ts';
 export * from './requests/mod.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';

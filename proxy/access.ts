@@ -66,6 +66,7 @@ const needsOfCalls: { readonly [N in CallName]: (request: Request<N>) => Need[] 
   AckMessage: consuming,
   ChangeInvisibleDuration: consuming,
   ForwardMessageToDeadLetterQueue: consuming,
+  SyncLiteSubscription: consuming,
   PullMessage: consumingQueue,
   UpdateOffset: consumingQueue,
   GetOffset: (request) => [

@@ -19,6 +19,7 @@ import {
   text,
   tlsOptions,
 } from '../config/mod.ts';
+import { LITE_TOPIC_BYTES_MAX } from '../protocol/mod.ts';
 
 const MIB = 1024 * 1024;
 const HOUR_MS = 3_600_000;
@@ -125,6 +126,12 @@ const sending = {
   ),
   userPropertyMaxNum: count(128, 'The most properties of a message.'),
   maxMessageGroupSize: count(64, 'A message group must have fewer bytes; 0: no limit.', 0),
+  maxLiteTopicSize: integer({
+    fallback: 64,
+    min: 1,
+    max: LITE_TOPIC_BYTES_MAX,
+    doc: 'The most characters in the name of a lite topic.',
+  }),
   maxDelayTimeMills: millis(
     24 * HOUR_MS,
     'The longest delay; 0: only the limit of the broker applies.',

@@ -25,6 +25,7 @@ import { ignoreFailure } from './api/status.ts';
 import { CallLog } from './call-log.ts';
 import { clientHandlers } from './clients/client-handlers.ts';
 import { Clients } from './clients/clients.ts';
+import { liteHandlers } from './clients/lite-handlers.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { routeHandlers } from './cluster/route-handlers.ts';
 import type { ProxyConfig } from './config.ts';
@@ -187,6 +188,7 @@ function handlersOf(
     ...producerHandlers(parts),
     ...consumerHandlers(parts),
     ...pullHandlers(parts),
+    ...liteHandlers(parts),
   };
 }
 

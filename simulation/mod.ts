@@ -1,3 +1,4 @@
+export { LiteClient, type LiteMessage } from './clients/lite-client.ts';
 export { PopClient, type PopFields, type PoppedMessage } from './clients/pop-client.ts';
 export type { WallClock } from './core/clock.ts';
 export type { History } from './core/history.ts';

@@ -99,6 +99,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     );
     this.keepFor(this.topicRetentions);
     this.keepFor(parts.compaction.lending);
+    this.keepFor({ name: 'light queues', neededFrom: () => parts.light.files.neededFrom });
     this.#writeBehind.onDispatched();
   }
 
@@ -414,6 +415,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       this.confirm();
       this.parts.compaction.finish();
       const isFinished = await this.#finish();
+      await this.parts.light.close();
       // If something is unconfirmed, the next start must scan the log again.
       const isWhole = isSwept && isFinished && this.#confirmOffset === log.writtenEnd;
       if (isWhole && !this.#needsRecovery) {
@@ -425,6 +427,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
         error: requireDiskError(error),
       });
     }
+    this.parts.light.files.stop();
     this.parts.background.close();
     files.closeAll();
     checkpoint.close();

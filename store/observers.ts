@@ -7,6 +7,8 @@ import type { ConsumeQueue } from './queues/consume-queue.ts';
 export interface StoreObserver {
   /** The queue has new confirmed messages. Called once per round, however many there are. */
   onArrival?(queue: ConsumeQueue): void;
+  /** The light queue has a new confirmed message. Called for each one. */
+  onLightArrival?(name: string): void;
   /** A watermark has changed. */
   onWatermark?(): void;
   /** Messages from `from` on are not stored: they could not be written, or the log was cut. */
@@ -22,6 +24,10 @@ export class Observers {
 
   arrival(queue: ConsumeQueue): void {
     for (const observer of this.#observers) observer.onArrival?.(queue);
+  }
+
+  lightArrival(name: string): void {
+    for (const observer of this.#observers) observer.onLightArrival?.(name);
   }
 
   watermark(): void {

@@ -42,6 +42,7 @@ import {
 import { lockStore } from './files/store-lock.ts';
 import { IndexGap } from './index/index-gap.ts';
 import { MessageIndex, type MessageIndexDeps } from './index/message-index.ts';
+import { LightQueues } from './light/light-queues.ts';
 import { CommitLog, type LogFiles } from './log/commit-log.ts';
 import { FilesEnd } from './log/files-end.ts';
 import { recordBefore } from './log/log-scan.ts';
@@ -82,6 +83,7 @@ export interface StoreParts {
   readonly log: CommitLog;
   readonly dispatch: Dispatch;
   readonly queues: Queues;
+  readonly light: LightQueues;
   readonly sweep: QueueSweep;
   readonly memory: QueueMemory;
   readonly index: MessageIndex | undefined;
@@ -168,6 +170,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   queues.openFirst();
   const writer = new RecordWriter(options.storeHost, options.bodyBytesMax);
   const appender = new Appender({ ...derived, clock, log, writer }, lastTimestamp);
+  derived.light.start(log, (name) => queues.remove(name));
   if (queues.removeMisplaced() && checkpoint.point !== undefined) {
     checkpoint.setPoint({ ...checkpoint.point, topics: queues.countFolders() });
   }
@@ -182,8 +185,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   const { scannedBytes } = recovered;
   const tookMs = Math.round(clock.monotonicMs() - startedMs);
   logger.info('Opened the store', { folder, wasCrash, minOffset, maxOffset, scannedBytes, tookMs });
-  const { index } = derived;
-  const gap = found.indexGap;
+  const [{ index }, gap] = [derived, found.indexGap];
   const indexBuild = index && new IndexBuild({ ...found, clock, logger, log, index, gap });
   const replay = new Replay({ ...derived, log: logger, extents }, log.writtenEnd);
   const copier = new RecordCopier({
@@ -348,8 +350,9 @@ function confirmedEndOf(
 function openDerived(
   runtime: StoreRuntime,
   options: StoreOptions,
-  { background, deps, extents, folders, guard }: ReturnType<typeof openFiles>,
+  found: ReturnType<typeof openFiles>,
 ) {
+  const { background, deps, extents, folders, guard } = found;
   const onFailure = (error: DiskError): void => guard.onFailure(error);
   const cold = new ColdFiles(runtime.clock, background);
   const writer = new QueueWriter({ clock: runtime.clock, background });
@@ -375,7 +378,9 @@ function openDerived(
       return options.delayLevelsMs;
     },
   });
-  return { cold, memory, index, observers, dispatch, queues, requests };
+  const light = new LightQueues({ ...found, runtime, options, cold, observers, onFailure });
+  dispatch.light = light.feed;
+  return { cold, memory, index, observers, dispatch, queues, requests, light };
 }
 
 function openIndex(

@@ -36,6 +36,8 @@ export interface StoreOptions {
   readonly commitLogFileBytes: number;
   readonly consumeQueueFileBytes: number;
   readonly batchQueueFileBytes: number;
+  /** Whether new messages may name light queues that are no lite topics. */
+  readonly hasLightQueues: boolean;
   readonly isIndexed: boolean;
   readonly indexSlots: number;
   readonly indexEntries: number;
@@ -87,6 +89,7 @@ export const defaultStoreOptions: Omit<StoreOptions, 'folder' | 'storeHost'> = {
   commitLogFileBytes: 1024 ** 3,
   consumeQueueFileBytes: 6_000_000,
   batchQueueFileBytes: 13_800_000,
+  hasLightQueues: false,
   isIndexed: true,
   indexSlots: 5_000_000,
   indexEntries: 20_000_000,

@@ -8,6 +8,8 @@ import { findCompacted, readCompacted } from './compaction/compacted-read.ts';
 import { compactedOf } from './compaction/compacted-topic.ts';
 import type { Compaction } from './compaction/compaction.ts';
 import { CompactedTransfer } from './compaction/transfer.ts';
+import type { LightQueue } from './light/light-queue.ts';
+import type { LightQueues } from './light/light-queues.ts';
 import type { QueueOffset } from './log/offsets.ts';
 import { RecordReader } from './log/record-reader.ts';
 import type { ZeroCopyBytes } from './log/zero-copy.ts';
@@ -34,6 +36,7 @@ export class StoredMessages {
   readonly properties: PropertyReader;
   readonly keys: KeySearch;
   readonly tags: TagSearch;
+  readonly light: Omit<LightQueues, 'close' | 'feed' | 'files' | 'start'>;
   /** Loads what `read` needs in the background. */
   readonly coldReader: ColdReader;
   readonly compactedTransfer: CompactedTransfer;
@@ -47,6 +50,7 @@ export class StoredMessages {
     const { log, options } = parts;
     this.parts = parts;
     this.properties = new PropertyReader(log);
+    this.light = parts.light;
     this.keys = new KeySearch(parts);
     this.records = new RecordReader(log);
     this.tags = new TagSearch({
@@ -211,6 +215,16 @@ export class StoredMessages {
 
   offsetByTime(queue: ConsumeQueue, timeMs: number, boundary: Boundary): QueueOffset {
     return offsetByTime(queue, timeMs, boundary, this.records.storeTimeOf);
+  }
+
+  lightOffsetByTime(queue: LightQueue, timeMs: number, boundary: Boundary): number {
+    return queue.offsetByTime(timeMs, boundary, this.records.storeTimeOf);
+  }
+
+  /** Store time of the first message at or after `offset`; undefined if there is none. */
+  lightStoreTimeOf(queue: LightQueue, offset: number): number | undefined {
+    const [entry] = queue.read(offset, 1);
+    return entry && this.records.storeTimeOf(entry.logOffset);
   }
 
   /** Store time of the message at `offset` of the queue; undefined if there is none. */

@@ -36,6 +36,11 @@ const REFUSAL = /not signed|check signature failed|has no permission/;
 /** For the requests whose bodies name topics and groups. */
 const bodies: Readonly<Record<string, object>> = {
   HEART_BEAT: { clientID: 'c', consumerDataSet: [{ groupName: 'billing' }] },
+  LITE_SUBSCRIPTION_CTL: {
+    subscriptionSet: [
+      { action: 'PARTIAL_ADD', clientId: 'c', group: 'billing', topic: QUEUE.topic },
+    ],
+  },
   LOCK_BATCH_MQ: { consumerGroup: 'billing', mqSet: [QUEUE] },
   UNLOCK_BATCH_MQ: { consumerGroup: 'billing', mqSet: [QUEUE] },
   CHECK_CLIENT_CONFIG: { group: 'billing' },

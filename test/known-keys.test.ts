@@ -31,6 +31,7 @@ const ours = new Set([
   'controllerHeartBeatTimeoutMills',
   'flushIntervalCommitLog',
   'haMaxTimeSlaveNotCatchup',
+  'maxLiteSubscriptionCount',
   'maxTransferBytesOnMessageInDisk',
   'maxTransferCountOnMessageInDisk',
   'syncBrokerMetadataPeriod',

@@ -1,6 +1,5 @@
 /** Requests that read messages or wait for them: pop, peek and notification. */
-import { waitMsMaxOf } from '../../access/mod.ts';
-import { type brokerRequests, Failure, isOneway, responseCodes } from '../../protocol/mod.ts';
+import { type brokerRequests, isOneway, responseCodes } from '../../protocol/mod.ts';
 import {
   type Handlers,
   NO_ANSWER,
@@ -15,11 +14,14 @@ import { type PopAnswer, type PopOptions, queueOffsetsOf, take } from './pop-ans
 import type { PopService } from './pop-service.ts';
 import {
   type Addressed,
+  attemptOf,
   NO_FILTER,
   requireFilter,
+  requireInTime,
   requireInvisibleTime,
   requireReadable,
   requireWithin,
+  waitMsOf,
 } from './request-checks.ts';
 import { whenSafe } from './safe-answer.ts';
 import { type ReadOptions, Selection } from './selection.ts';
@@ -37,12 +39,6 @@ interface Search<T> {
 }
 
 const INIT_MODE_MIN = 0;
-const ATTEMPT_ID_LENGTH_MAX = 256;
-/** A pop that arrives this long after its deadline takes nothing: its client has given up. */
-const OVERDUE_MS = 500;
-/** A poll ends this much before its deadline, so that the answer is in time. */
-const EARLY_MS = 50;
-const POLL_MS_MAX = 3_600_000;
 /** If more than this is waiting to be sent to a client, each of its pops gets only one message. */
 const UNSENT_BYTES_MAX = 4_194_304;
 
@@ -115,12 +111,7 @@ function popSearch(
 ): Search<PopAnswer> {
   const { parts } = pop;
   const { consumerGroup: group, invisibleTime, maxMsgNums } = header;
-  if (timeLeftMs(parts, header) < -OVERDUE_MS) {
-    throw new Failure(
-      'PollingTimedOut',
-      'Cannot pop: bornTime plus pollTime has passed; check the clocks of client and broker',
-    );
-  }
+  requireInTime(parts, header);
   requireWithin('maxMsgNums', maxMsgNums, 1, POP_MESSAGES_MAX);
   requireInvisibleTime(parts, invisibleTime);
   const { topic } = peekOptions(parts, header, 1);
@@ -177,8 +168,7 @@ function poll<T>(
   if (connection.closed) return search.nothing(false);
   const first = search.find(pop.requireSession());
   if (typeof first !== 'number') return first;
-  const leftMs = timeLeftMs(pop.parts, header) - EARLY_MS;
-  const waitMs = Math.min(leftMs, POLL_MS_MAX, waitMsMaxOf(pop.parts.config));
+  const waitMs = waitMsOf(pop.parts, header);
   if (waitMs <= 0) return search.nothing(false);
   const { promise, resolve, reject } = Promise.withResolvers<T>();
   const { topic, consumerGroup: group, queueId, order = false } = header;
@@ -225,21 +215,4 @@ function peekOptions(parts: PopParts, header: Addressed, messagesMax: number): R
     attemptId: undefined,
     isPeek: true,
   };
-}
-
-function attemptOf({
-  attemptId = '',
-}: {
-  readonly attemptId?: string | undefined;
-}): string | undefined {
-  requireWithin('The length of attemptId', attemptId.length, 0, ATTEMPT_ID_LENGTH_MAX);
-  return attemptId === '' ? undefined : attemptId;
-}
-
-/** A `bornTime` of 0 means now. */
-function timeLeftMs(
-  { clock }: PopParts,
-  { bornTime = 0, pollTime }: { readonly bornTime?: number | undefined; readonly pollTime: number },
-): number {
-  return bornTime === 0 ? pollTime : pollTime - Math.max(0, clock.wallMs() - bornTime);
 }

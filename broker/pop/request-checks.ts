@@ -1,4 +1,5 @@
 /** The checks of POP requests, with RocketMQ's codes. A waiting pop is checked again when it wakes. */
+import { waitMsMaxOf } from '../../access/mod.ts';
 import { Failure, PERMISSION, realTopicOf } from '../../protocol/mod.ts';
 import { type QueueQuery, TOPIC_BYTES_MAX } from '../../store/mod.ts';
 import { filterOf, isTagType, tagSubscription } from '../clients/subscription.ts';
@@ -16,13 +17,28 @@ export interface Addressed {
   readonly order?: boolean | undefined;
 }
 
+interface Timed {
+  /** 0 means now. */
+  readonly bornTime?: number | undefined;
+  readonly pollTime: number;
+}
+
+type CheckParts = Pick<PopParts, 'clock' | 'config' | 'groups' | 'topics'>;
+
+const ATTEMPT_ID_LENGTH_MAX = 256;
+/** A pop that arrives this long after its deadline takes nothing: its client has given up. */
+const OVERDUE_MS = 500;
+/** A poll ends this much before its deadline, so that the answer is in time. */
+const EARLY_MS = 50;
+const POLL_MS_MAX = 3_600_000;
+
 export type Filter = Pick<QueueQuery, 'matches' | 'accepts'>;
 
 export const NO_FILTER: Filter = { matches: undefined, accepts: undefined };
 
 /** Returns the topic if the group may read it. */
 export function requireReadable(
-  parts: PopParts,
+  parts: CheckParts,
   addressed: Addressed,
   request: 'new' | 'waiting',
 ): Topic {
@@ -52,14 +68,36 @@ export function requireReadable(
   return topic;
 }
 
-export function requireTopic({ topics }: PopParts, name: string): Topic {
+export function requireTopic({ topics }: CheckParts, name: string): Topic {
   const topic = topics.find(name);
   if (topic !== undefined) return topic;
   throw new Failure('TopicNotFound', `topic[${name}] not exist, apply first please!${FAQ}`);
 }
 
-export function requireInvisibleTime({ config }: PopParts, invisibleMs: number): void {
+export function requireInvisibleTime({ config }: CheckParts, invisibleMs: number): void {
   requireWithin('invisibleTime', invisibleMs, 0, config.timerMaxDelaySec * 1000);
+}
+
+export function requireInTime(parts: CheckParts, request: Timed): void {
+  if (timeLeftMs(parts, request) >= -OVERDUE_MS) return;
+  throw new Failure(
+    'PollingTimedOut',
+    'Cannot pop: bornTime plus pollTime has passed; check the clocks of client and broker',
+  );
+}
+
+/** How long the request may wait for messages from now on. */
+export function waitMsOf(parts: CheckParts, request: Timed): number {
+  return Math.min(timeLeftMs(parts, request) - EARLY_MS, POLL_MS_MAX, waitMsMaxOf(parts.config));
+}
+
+export function attemptOf({
+  attemptId = '',
+}: {
+  readonly attemptId?: string | undefined;
+}): string | undefined {
+  requireWithin('The length of attemptId', attemptId.length, 0, ATTEMPT_ID_LENGTH_MAX);
+  return attemptId === '' ? undefined : attemptId;
 }
 
 export function requireWithin(name: string, value: number, min: number, max: number): void {
@@ -100,4 +138,8 @@ function whyUnsupported(
   const { length } = realTopicOf(name, group, 1);
   if (length <= TOPIC_BYTES_MAX) return topic.unsupported;
   return `the retry topic of this group and topic would have ${length} characters, limit is ${TOPIC_BYTES_MAX}`;
+}
+
+function timeLeftMs({ clock }: CheckParts, { bornTime = 0, pollTime }: Timed): number {
+  return bornTime === 0 ? pollTime : pollTime - Math.max(0, clock.wallMs() - bornTime);
 }

@@ -13,18 +13,26 @@ import type { PullTerms } from './pull-terms.ts';
 
 /**
  * The fields that contain the terms. One bit of `sysFlag` is also part of them. With `bname` among
- * them, the slow path checks each new value.
+ * them, the slow path checks each new value. Pulls with `liteTopic` never become known.
  */
-const STATING = ['topic', 'consumerGroup', 'subVersion', 'subscription', 'expressionType', 'bname'];
+const STATING = [
+  'topic',
+  'consumerGroup',
+  'subVersion',
+  'subscription',
+  'expressionType',
+  'bname',
+  'liteTopic',
+];
 /** The fields that differ from pull to pull. */
 const NUMBERS = {
-  sysFlag: 6,
-  queueId: 7,
-  queueOffset: 8,
-  maxMsgNums: 9,
-  commitOffset: 10,
-  suspendTimeoutMillis: 11,
-  maxMsgBytes: 12,
+  sysFlag: 7,
+  queueId: 8,
+  queueOffset: 9,
+  maxMsgNums: 10,
+  commitOffset: 11,
+  suspendTimeoutMillis: 12,
+  maxMsgBytes: 13,
 } as const;
 
 /**

@@ -30,6 +30,12 @@ export interface PermitParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
 }
 
+/** The part of them that a check reads. Light queues and their groups are in no table. */
+export interface PermitLookups extends Omit<PermitParts, 'groups' | 'topics'> {
+  readonly topics: Pick<Topics, 'find'>;
+  readonly groups: Pick<SubscriptionGroups, 'find' | 'mayRead' | 'peek'>;
+}
+
 /** A subscription as given in a request or a heartbeat. */
 export interface Filter {
   readonly expression: string | undefined;
@@ -72,7 +78,7 @@ const FORBIDDEN_BY = { broker: 1, group: 2, topic: 3, broadcasting: 4, subscript
  * Throws a `Failure` if the pull is not permitted. `before` is the last permission.
  */
 export function permitPull(
-  parts: PermitParts,
+  parts: PermitLookups,
   terms: Terms,
   place: Place,
   before?: PullPermit,
@@ -90,7 +96,7 @@ export function permitPull(
 }
 
 function expressionOf(
-  { config }: PermitParts,
+  { config }: PermitLookups,
   subscription: Subscription,
   { filter }: Terms,
 ): Evaluate | undefined {
@@ -100,7 +106,7 @@ function expressionOf(
 }
 
 function requireGroup(
-  { config, groups, role }: PermitParts,
+  { config, groups, role }: PermitLookups,
   { isLite, group: name }: Terms,
 ): SubscriptionGroupConfig {
   if (!role.isMaster && !config.slaveReadEnable && !config.enableSlaveActingMaster) {
@@ -127,7 +133,7 @@ function requireGroup(
 }
 
 function requireTopic(
-  { topics }: PermitParts,
+  { topics }: PermitLookups,
   { topic: name, isPhysical }: Terms,
   { queueId, client }: Place,
 ): Topic {
@@ -167,7 +173,7 @@ function statedSubscription({ topic, version }: Terms, filter: Filter): Subscrip
 
 /** The subscription from the heartbeats of the group. */
 function groupSubscription(
-  parts: PermitParts,
+  parts: PermitLookups,
   { group: name, topic, version }: Terms,
   client: Address,
 ): Subscription {

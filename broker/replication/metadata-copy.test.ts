@@ -22,7 +22,8 @@ import { MetadataCopy, type MetadataCopyParts } from './metadata-copy.ts';
 
 const MASTER = { host: '127.0.0.1', port: 10911 };
 
-const newTopics = () => new Topics(() => 0, {} as StoredTopics);
+const newTopics = () =>
+  new Topics(() => 0, { setCleanup: () => undefined } as unknown as StoredTopics);
 
 function emptyTables() {
   const topics = newTopics();

@@ -10,9 +10,9 @@ import {
   type PropertyList,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import type { BrokerConfig } from '../config.ts';
 import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { DelayTopic, Destination, Target } from '../delays/delay-topic.ts';
+import { type RoutingParts, routeToLightQueues } from '../light/routing.ts';
 import type { TimedDestination, TimerTopic } from '../timers/timer-topic.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -21,8 +21,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import { routeByPriority } from './priority.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 
-export interface DestinationParts {
-  readonly config: BrokerConfig;
+export interface DestinationParts extends RoutingParts {
   readonly topics: Topics;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
@@ -50,6 +49,7 @@ export function destinationOf(
   const hasLevel = delayLevelOf(properties) > 0;
   requireNoBatch(properties);
   if (!hasLevel) parts.timerTopic.require(properties);
+  routeToLightQueues(parts, target.topic.name, properties);
   properties.delete(STRIPPED);
   if (isTransactional) {
     parts.transactions.requireRoom(target.topic.name, properties);

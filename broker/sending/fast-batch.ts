@@ -58,7 +58,7 @@ function store(parts: SendParts, topic: Topic, batch: Buffer): LogOffset[] | und
   const { intake } = parts;
   const { input, output } = intake;
   const item = new BatchCursor(batch);
-  const bytes = measure(item, input.extraProperties, topic);
+  const bytes = measure(parts, item, input.extraProperties, topic);
   if (bytes > RECORDS_BYTES_MAX) return undefined;
   intake.beginBatch(bytes);
   input.body = input.properties = batch;
@@ -74,9 +74,9 @@ function store(parts: SendParts, topic: Topic, batch: Buffer): LogOffset[] | und
 }
 
 /** Infinite if the slow path must tell why the batch is refused. */
-function measure(item: BatchCursor, extra: Buffer, topic: Topic): number {
+function measure(parts: SendParts, item: BatchCursor, extra: Buffer, topic: Topic): number {
   try {
-    return requireStorable(item, extra, topic);
+    return requireStorable(parts, item, extra, topic);
   } catch (error) {
     if (error instanceof Failure) return Number.POSITIVE_INFINITY;
     throw error;

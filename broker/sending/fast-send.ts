@@ -193,6 +193,9 @@ function findDestination(
   if (input.arePropertiesEscaped) properties.readEscaped(input.properties, start, end);
   else properties.read(input.properties, start, end);
   if (properties.has(PROPERTY.IDEMPOTENT)) return undefined;
+  // Only the slow path checks the access to light queues.
+  const mayNeedAccess = parts.config.authorizationEnabled && !properties.has(PROPERTY.LITE_TOPIC);
+  if (mayNeedAccess && properties.has(PROPERTY.INNER_MULTI_DISPATCH)) return undefined;
   // A refusal is counted, so only one path may check the limit.
   if (properties.has(PROPERTY.TRANSACTION) && parts.transactions.isNearlyFull) return undefined;
   try {

@@ -24,6 +24,7 @@ import {
 } from '../../store/mod.ts';
 import { delayLevelOf } from '../delays/delay-levels.ts';
 import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
+import { asksForLightQueues } from '../light/routing.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
 import { timeRequest } from '../timers/timed-message.ts';
@@ -56,9 +57,9 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
   }
   const shared = closed(Buffer.from(uncounted(request.header.properties)));
   const sharedProperties = parseProperties(shared);
-  requireBatchable(sharedProperties);
+  requireBatchable(parts, sharedProperties);
   const extra = Buffer.concat([shared, parts.addedProperties.bytes]);
-  const bytes = requireStorable(new BatchCursor(body), extra, topic);
+  const bytes = requireStorable(parts, new BatchCursor(body), extra, topic);
   const key = sharedProperties.get(PROPERTY.UNIQUE_KEY);
   if (isStoredWhole(topic, key)) {
     sendWholeBatch(parts, request, target, { items: decodeBatch(body), properties: shared, key });
@@ -154,7 +155,12 @@ function requireBatchTopic(topic: Topic): void {
 /**
  * Checks all messages before the first is stored. Returns an upper limit of the size of their records.
  */
-export function requireStorable(item: BatchCursor, extra: Buffer, topic: Topic): number {
+export function requireStorable(
+  parts: SendParts,
+  item: BatchCursor,
+  extra: Buffer,
+  topic: Topic,
+): number {
   let bytes = 0;
   while (item.next()) {
     const { bodyStart, bodyEnd, propertiesStart, propertiesEnd } = item;
@@ -175,7 +181,10 @@ export function requireStorable(item: BatchCursor, extra: Buffer, topic: Topic):
       );
     }
     if (hasAnyProperty(item, propertiesStart, propertiesEnd, featureProperties)) {
-      requireBatchable(parseProperties(item.buffer.subarray(propertiesStart, propertiesEnd)));
+      requireBatchable(
+        parts,
+        parseProperties(item.buffer.subarray(propertiesStart, propertiesEnd)),
+      );
     }
     bytes += RECORD_BYTES_MAX + topic.bytes.length + bodyEnd - bodyStart + propertiesBytes;
   }
@@ -183,8 +192,14 @@ export function requireStorable(item: BatchCursor, extra: Buffer, topic: Topic):
   return bytes;
 }
 
-function requireBatchable(properties: Properties): void {
+function requireBatchable(parts: SendParts, properties: Properties): void {
   requireNoBatch(properties);
+  if (asksForLightQueues(parts, properties)) {
+    throw new Failure(
+      'IllegalMessage',
+      'Cannot store the batch: send messages for lite topics and light queues one by one',
+    );
+  }
   if (delayLevelOf(properties) <= 0 && timeRequest(properties) === undefined) return;
   throw new Failure('IllegalMessage', 'Cannot store the batch: a batch cannot be delayed');
 }

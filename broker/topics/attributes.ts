@@ -75,6 +75,12 @@ export function quotaOf(attributes: Attributes): Quota | undefined {
   return set.length === 0 ? undefined : Object.fromEntries(set);
 }
 
+/** The minutes after which an idle lite topic expires, or -1; undefined unless the type is `LITE`. */
+export function liteExpirationOf(attributes: Attributes): number | undefined {
+  if (attributes.get('message.type') !== 'LITE') return undefined;
+  return Number(attributes.get('lite.topic.expiration') ?? -1);
+}
+
 /** Parses changes such as `+a=b,-c`; names keep their sign. */
 export function parseAttributes(text: string): Attributes {
   const pairs = text

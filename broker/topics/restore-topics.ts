@@ -3,11 +3,14 @@
  * older copy. Otherwise their messages would be hidden. They get the settings of a new topic, with
  * as many queues as have messages.
  */
-import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
+import { LIGHT_JOURNAL_TOPIC, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { newTopic } from './topic-config.ts';
 import type { Topics } from './topics.ts';
+
+/** These are in no table, so that no client sees them. */
+const UNLISTED = [METADATA_JOURNAL_TOPIC, LIGHT_JOURNAL_TOPIC];
 
 export function restoreTopics(
   topics: Topics,
@@ -15,7 +18,7 @@ export function restoreTopics(
   log: Log,
 ): void {
   const missing = [...store.topicNames].filter(
-    (name) => name !== METADATA_JOURNAL_TOPIC && topics.find(name) === undefined,
+    (name) => !UNLISTED.includes(name) && topics.find(name) === undefined,
   );
   if (missing.length === 0) return;
   log.warn('Topics have messages but no settings: they get the settings of new topics', {

@@ -47,6 +47,7 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
   const context = {
     clusterName,
     topicAt: (logOffset: number) => topicAt(store, logOffset),
+    hasLightQueues: config.enableLmq,
     popsOldRetryTopics: () =>
       !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1,
   };

@@ -111,7 +111,6 @@ test('every refused key blocks, and every unsupported one differs or blocks', ()
 });
 
 test.each([
-  'enableLmq=true',
   'messageStorePlugIn=org.apache.rocketmq.tieredstore.TieredMessageStore',
   'popConsumerKVServiceEnable=true',
   'popConsumerKVServiceInit=true',

@@ -43,7 +43,6 @@ const POPPED = 'run `mqadmin exportPopRecord`, stop RocketMQ, and remove the fol
  * the check cannot see the store. Each has what to do about that data.
  */
 export const DATA_ELSEWHERE: Readonly<Record<string, string>> = {
-  enableLmq: 'keep their messages on a broker of RocketMQ',
   messageStorePlugIn: 'let consumers read the messages that only the plug-in has',
   popConsumerKVServiceEnable: POPPED,
   popConsumerKVServiceInit: POPPED,

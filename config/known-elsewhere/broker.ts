@@ -67,10 +67,6 @@ const unsupported = {
   ...atDefault('each broker watches the whole disk', {
     replicasPerDiskPartition: '1',
   }),
-  ...atDefault('light message queues are not here yet', {
-    enableLmq: 'false',
-    enableMultiDispatch: 'false',
-  }),
   ...atDefault('timed messages cannot be paused', {
     timerStopDequeue: 'false',
     timerStopEnqueue: 'false',

@@ -4,6 +4,7 @@ export * from './compacted.ts';
 export * from './group-attributes.ts';
 export * from './groups.ts';
 export * from './journal.ts';
+export * from './lite.ts';
 export * from './offsets.ts';
 export * from './operations.ts';
 export * from './pop.ts';

@@ -179,6 +179,18 @@ export const failures = {
     retriable: true,
     doc: 'The server is stopping: open a new connection and ask again.',
   },
+  LightQueuesExceeded: {
+    remoting: 2017,
+    grpc: 42901,
+    retriable: false,
+    doc: 'The broker has as many light queues and lite topics as it may.',
+  },
+  LiteSubscriptionsExceeded: {
+    remoting: 2018,
+    grpc: 42902,
+    retriable: false,
+    doc: 'The broker or the client has as many subscriptions to lite topics as it may.',
+  },
   FencedMasterEpoch: {
     remoting: 2000,
     retriable: false,

@@ -15,6 +15,8 @@ export const TIMER_TOPIC = `${SYSTEM_PREFIX}wheel_timer`;
 export const POP_JOURNAL_TOPIC = `${SYSTEM_PREFIX}pop_journal`;
 /** Gantry's masters keep their topics, groups and offsets in this topic, for their replicas. */
 export const METADATA_JOURNAL_TOPIC = `${SYSTEM_PREFIX}metadata_journal`;
+/** Gantry keeps offsets and removals of light queues in this topic. */
+export const LIGHT_JOURNAL_TOPIC = `${SYSTEM_PREFIX}light_journal`;
 const SYSTEM_GROUP_PREFIX = 'CID_RMQ_SYS_';
 /** The progress in the revive topic is stored as the offsets of this group. */
 export const REVIVE_GROUP = `${SYSTEM_GROUP_PREFIX}REVIVE_GROUP`;
@@ -53,6 +55,7 @@ const closedTopics: ReadonlySet<string> = new Set([
   POP_JOURNAL_TOPIC,
   METADATA_JOURNAL_TOPIC,
   ...rocksDbTopics,
+  LIGHT_JOURNAL_TOPIC,
   SCHEDULE_TOPIC,
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,

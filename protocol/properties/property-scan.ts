@@ -1,8 +1,8 @@
 /**
  * Finds, in one pass over a record's properties, those that the store needs: tags, keys, the unique
- * key, the sharding key, the delay level, and whether the sender waits or may send the message
- * again. Follows RocketMQ's decoder: the last separator may be missing, items without a name or a
- * value are ignored, and of several items with the same name the last one wins.
+ * key, the sharding key, the delay level, light queues, and whether the sender waits or may send the
+ * message again. Follows RocketMQ's decoder: the last separator may be missing, items without a name
+ * or a value are ignored, and of several items with the same name the last one wins.
  */
 import { hasBytesAt } from '../bytes/copy-compare.ts';
 import { ViewCache, type ViewedBuffer } from '../bytes/data-view.ts';
@@ -32,6 +32,7 @@ const DELAY = Buffer.from(PROPERTY.DELAY);
 const UNIQ_KEY = Buffer.from(PROPERTY.UNIQUE_KEY);
 const IDEMPOTENT = Buffer.from(PROPERTY.IDEMPOTENT);
 const SHARDING_KEY = Buffer.from(PROPERTY.SHARDING_KEY);
+const LIGHT_QUEUES = Buffer.from(PROPERTY.INNER_MULTI_DISPATCH);
 const TRUE = Buffer.from('true');
 
 export class PropertyScan extends ScannedProperties {
@@ -162,10 +163,15 @@ export class PropertyScan extends ScannedProperties {
           this.isIdempotent = valueEnd - value === TRUE.length && hasBytesAt(TRUE, buffer, value);
         }
         break;
-      case 13:
-        if (hasBytesAt(SHARDING_KEY, buffer, start)) this.isSharded = true;
-        break;
       default:
+        this.#noteLongName(buffer, start, nameEnd - start);
+    }
+  }
+
+  #noteLongName(buffer: Buffer, start: number, length: number): void {
+    if (length === SHARDING_KEY.length) this.isSharded ||= hasBytesAt(SHARDING_KEY, buffer, start);
+    else if (length === LIGHT_QUEUES.length) {
+      this.namesLightQueues ||= hasBytesAt(LIGHT_QUEUES, buffer, start);
     }
   }
 

@@ -16,6 +16,7 @@ export class ScannedProperties {
   isIdempotent = false;
   /** Whether the message has a sharding key: messages with the same key are consumed in order. */
   isSharded = false;
+  namesLightQueues = false;
   /** Whether one of the reserved names was found. */
   isReserved = false;
 
@@ -27,6 +28,7 @@ export class ScannedProperties {
     this.waits = true;
     this.isIdempotent = false;
     this.isSharded = false;
+    this.namesLightQueues = false;
     this.isReserved = false;
   }
 
@@ -42,6 +44,7 @@ export class ScannedProperties {
     this.waits = facts.waits;
     this.isIdempotent = facts.isIdempotent;
     this.isSharded = facts.isSharded;
+    this.namesLightQueues = facts.namesLightQueues;
     this.isReserved = facts.isReserved;
   }
 }

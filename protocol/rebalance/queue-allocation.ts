@@ -3,7 +3,9 @@
  * by RocketMQ's rules. Either each consumer computes its own share, or it asks a broker. All must
  * come to the same result, so they use queues and client ids in the same order. Pure.
  */
+
 import type { MessageQueue, RequestModeSetting } from '../bodies/mod.ts';
+import { javaHash } from '../bytes/hash.ts';
 
 /** The queues of the consumer at `place` among `count` consumers. */
 type Strategy = (queues: readonly MessageQueue[], place: number, count: number) => MessageQueue[];
@@ -75,4 +77,20 @@ function compareQueues(left: MessageQueue, right: MessageQueue): number {
   if (left.topic !== right.topic) return left.topic < right.topic ? -1 : 1;
   if (left.brokerName !== right.brokerName) return left.brokerName < right.brokerName ? -1 : 1;
   return left.queueId - right.queueId;
+}
+
+/** The queue that RocketMQ chooses for a message group or a lite topic, among `queues` sorted ones. */
+export function queueIndexOf(key: string, queues: number): number {
+  return jumpHash(javaHash(key), queues);
+}
+
+/** Jump consistent hash (Lamping and Veach), with the rounding of Guava. */
+function jumpHash(key: number, buckets: number): number {
+  let state = BigInt(key);
+  for (let bucket = 0; ; ) {
+    state = BigInt.asUintN(64, state * 2_862_933_555_777_941_757n + 1n);
+    const next = Math.trunc((bucket + 1) / (((Number(state >> 33n) + 1) | 0) / 2 ** 31));
+    if (next < 0 || next >= buckets) return bucket;
+    bucket = next;
+  }
 }

@@ -3,6 +3,7 @@ import { accessRequests } from './access.ts';
 import { relayedRequests } from './client.ts';
 import { consumerRequests } from './consumers.ts';
 import { groupRequests } from './groups.ts';
+import { liteRequests } from './lite.ts';
 import { messagingRequests } from './messaging.ts';
 import { operationRequests } from './operations.ts';
 import { popRequests } from './pop.ts';
@@ -11,6 +12,7 @@ import { topicRequests } from './topics.ts';
 export const brokerRequests = {
   ...messagingRequests,
   ...popRequests,
+  ...liteRequests,
   ...consumerRequests,
   ...topicRequests,
   ...groupRequests,

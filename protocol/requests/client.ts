@@ -66,6 +66,14 @@ export const clientRequests = {
     request: header({ consumerGroup: group, ...addressed }),
     response: nothing,
   },
+  NOTIFY_UNSUBSCRIBE_LITE: {
+    code: 200_073,
+    doc: 'Tells a lite consumer that another one of its exclusive group has taken a lite topic.',
+    servedBy,
+    oneway: true,
+    request: header({ liteTopic: text, consumerGroup: group, clientId: text, ...addressed }),
+    response: nothing,
+  },
   RESET_CONSUMER_CLIENT_OFFSET: {
     code: 220,
     doc: 'Makes consumers of a group go on from other offsets.',

@@ -38,6 +38,7 @@ export const consumerRequests = {
       ...queue,
       timestamp: long,
       boundaryType: optional(boundary),
+      liteTopic: optional(text),
       ...topicAddressed,
     }),
     response: header({ offset: optional(long) }),

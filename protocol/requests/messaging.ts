@@ -62,6 +62,7 @@ const pull = header({
   maxMsgBytes: optional(int),
   requestSource: optional(int),
   proxyFrowardClientId: optional(text),
+  liteTopic: optional(text),
   ...topicAddressed,
 });
 

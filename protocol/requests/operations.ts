@@ -279,7 +279,7 @@ export const operationRequests = {
   },
   COPY_COMPACTED: {
     code: 52_040,
-    doc: 'For a replica: the records of a compacted queue from an offset on; without a topic, the list of these queues.',
+    doc: 'For a replica: records of a compacted queue; without a topic, the list of these queues.',
     servedBy,
     isRoutine: true,
     actions: ['update'],

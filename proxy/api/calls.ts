@@ -45,6 +45,7 @@ const telemetryCommand = message({
   ],
   printThreadStackTraceCommand: [6, nonce],
   verifyMessageCommand: [7, optional(message({ nonce: [1, text], message: [2, apiMessage] }))],
+  notifyUnsubscribeLiteCommand: [9, optional(message({ liteTopic: [1, text] }))],
 });
 
 const sendResult = message({
@@ -56,6 +57,14 @@ const sendResult = message({
 });
 
 const ackEntry = { messageId: [1, text], receiptHandle: [2, text] } as const;
+
+/** Only one is set. */
+const offsetOption = message({
+  policy: [1, optional(int)],
+  offset: [2, optional(long)],
+  tailN: [3, optional(long)],
+  timestamp: [4, optional(long)],
+});
 
 export const calls = {
   QueryRoute: {
@@ -116,7 +125,7 @@ export const calls = {
     request: message({
       group: [1, resource],
       topic: [2, resource],
-      entries: [3, repeated(message(ackEntry))],
+      entries: [3, repeated(message({ ...ackEntry, liteTopic: [3, optional(text)] }))],
     }),
     response: message({
       status: [1, status],
@@ -130,6 +139,7 @@ export const calls = {
       receiptHandle: [3, text],
       invisibleDuration: [4, duration],
       messageId: [5, text],
+      liteTopic: [6, optional(text)],
       suspend: [7, bool],
     }),
     response: message({ status: [1, status], receiptHandle: [2, text] }),
@@ -140,6 +150,17 @@ export const calls = {
       topic: [2, resource],
       receiptHandle: [3, text],
       messageId: [4, text],
+      liteTopic: [7, optional(text)],
+    }),
+    response: statusOnly,
+  },
+  SyncLiteSubscription: {
+    request: message({
+      action: [1, int],
+      topic: [2, resource],
+      group: [3, resource],
+      liteTopicSet: [4, repeated(text)],
+      offsetOption: [6, optional(offsetOption)],
     }),
     response: statusOnly,
   },

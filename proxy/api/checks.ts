@@ -1,6 +1,7 @@
 /** Checks of the parts that several requests share: names and filters. */
 import {
   Failure,
+  findLiteTopicProblem,
   isSystemTopic,
   parseTagExpression,
   requireGroupName,
@@ -62,4 +63,16 @@ export function filterOf({ type, expression }: FilterExpression): Filter {
   const tags = parseTagExpression(expression);
   if (tags === undefined) throw refusal('* or tags separated by ||');
   return { type: 'TAG', expression: tags.length === 0 ? '*' : expression, tags };
+}
+
+export function liteTopicName(
+  { maxLiteTopicSize }: { readonly maxLiteTopicSize: number },
+  name: string,
+): string {
+  const problem = findLiteTopicProblem(name, maxLiteTopicSize);
+  if (problem === undefined) return name;
+  throw new StatusError(
+    'ILLEGAL_LITE_TOPIC',
+    `Cannot use ${quoted(name)} as a lite topic: ${problem}`,
+  );
 }

@@ -15,12 +15,21 @@ import {
   timestamp,
 } from './protobuf.ts';
 
-export const MESSAGE_TYPE = { NORMAL: 1, FIFO: 2, DELAY: 3, TRANSACTION: 4, PRIORITY: 6 } as const;
+export const MESSAGE_TYPE = {
+  NORMAL: 1,
+  FIFO: 2,
+  DELAY: 3,
+  TRANSACTION: 4,
+  LITE: 5,
+  PRIORITY: 6,
+} as const;
 export const CLIENT_TYPE = {
   PRODUCER: 1,
   PUSH_CONSUMER: 2,
   SIMPLE_CONSUMER: 3,
   PULL_CONSUMER: 4,
+  LITE_PUSH_CONSUMER: 5,
+  LITE_SIMPLE_CONSUMER: 6,
 } as const;
 export const QUEUE_PERMISSION = { NONE: 1, READ: 2, WRITE: 3, READ_WRITE: 4 } as const;
 export const ADDRESS_SCHEME = { IPV4: 1, IPV6: 2, DOMAIN_NAME: 3 } as const;
@@ -79,6 +88,7 @@ const systemProperties = message({
   traceContext: [18, optional(text)],
   orphanedTransactionRecoveryDuration: [19, duration],
   deadLetterQueue: [20, optional(message({ topic: [1, text], messageId: [2, text] }))],
+  liteTopic: [21, optional(text)],
   priority: [22, optional(int)],
 });
 
@@ -120,6 +130,8 @@ const subscription = message({
   fifo: [3, optional(bool)],
   receiveBatchSize: [4, optional(int)],
   longPollingTimeout: [5, duration],
+  liteSubscriptionQuota: [6, optional(int)],
+  maxLiteTopicSize: [7, optional(int)],
 });
 
 const userAgent = message({

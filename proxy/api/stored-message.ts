@@ -35,6 +35,7 @@ const ALSO_RESERVED: ReadonlySet<string> = new Set([
   PROPERTY.POP_CHECK_POINT_OFFSET,
   PROPERTY.FIRST_POP_TIME,
   PROPERTY.BORN_HOST,
+  PROPERTY.LITE_TOPIC,
 ]);
 
 /** Whether gRPC clients may send and will receive a property of this name. */
@@ -46,7 +47,8 @@ export function messageTypeOf(properties: PropertyLookup): MessageType {
   if (properties.get(PROPERTY.TRANSACTION) === 'true') return 'TRANSACTION';
   if (DELAYS.some((name) => properties.has(name))) return 'DELAY';
   if (properties.has(PROPERTY.SHARDING_KEY)) return 'FIFO';
-  return properties.has(PROPERTY.PRIORITY) ? 'PRIORITY' : 'NORMAL';
+  if (properties.has(PROPERTY.PRIORITY)) return 'PRIORITY';
+  return properties.has(PROPERTY.LITE_TOPIC) ? 'LITE' : 'NORMAL';
 }
 
 function messageIdOf(record: DecodedRecord, properties: PropertyLookup): string {
@@ -57,6 +59,8 @@ interface Delivery {
   readonly topic: Written<Resource>;
   readonly attempt: number;
   readonly receiptHandle?: string;
+  /** In its lite topic. */
+  readonly queueOffset?: number | undefined;
   /** What is left of `INFLATED_BYTES_MAX`. */
   readonly roomBytes?: number;
 }
@@ -64,13 +68,15 @@ interface Delivery {
 export function toApiMessage(
   record: DecodedRecord,
   properties: Properties,
-  { topic, attempt, receiptHandle, roomBytes = INFLATED_BYTES_MAX }: Delivery,
+  { topic, attempt, receiptHandle, queueOffset, roomBytes = INFLATED_BYTES_MAX }: Delivery,
 ): Written<ApiMessage> {
   const plain = findPlainBody(record, roomBytes);
   const body = plain ?? record.body;
   const userProperties = [];
+  const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
+  const addedByBroker = liteTopic && PROPERTY.INNER_MULTI_DISPATCH;
   for (const [key, value] of properties) {
-    if (isUserProperty(key)) userProperties.push({ key, value });
+    if (isUserProperty(key) && key !== addedByBroker) userProperties.push({ key, value });
   }
   const deliveryMs = Number(properties.get(PROPERTY.TIMER_DELIVER_MS));
   return {
@@ -94,11 +100,12 @@ export function toApiMessage(
       deliveryTimestamp: deliveryMs > 0 ? Math.floor(deliveryMs) : undefined,
       receiptHandle,
       queueId: record.queueId,
-      queueOffset: record.queueOffset,
+      queueOffset: queueOffset ?? record.queueOffset,
       deliveryAttempt: attempt,
       messageGroup: properties.get(PROPERTY.SHARDING_KEY),
       traceContext: properties.get(PROPERTY.TRACE_CONTEXT),
       deadLetterQueue: originOf(properties),
+      liteTopic,
       priority: priorityOf(properties),
     },
     body,

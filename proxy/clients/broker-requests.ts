@@ -26,6 +26,7 @@ interface Target {
   readonly telemetry: Call | undefined;
   readonly settings: Settings | undefined;
   readonly transactionTopics: ReadonlySet<string>;
+  readonly lite: { readonly liteTopics: Set<string> } | undefined;
   consumerData(): ConsumerData[];
 }
 
@@ -39,8 +40,12 @@ const LOOK_MS = 10;
 /** A client with more than this to read is asked no question that has a time limit. */
 const ASKED_BYTES_MAX = 16 * 1024 * 1024;
 
-const { CHECK_TRANSACTION_STATE, GET_CONSUMER_RUNNING_INFO, CONSUME_MESSAGE_DIRECTLY } =
-  clientRequests;
+const {
+  NOTIFY_UNSUBSCRIBE_LITE,
+  CHECK_TRANSACTION_STATE,
+  GET_CONSUMER_RUNNING_INFO,
+  CONSUME_MESSAGE_DIRECTLY,
+} = clientRequests;
 
 export class BrokerRequests {
   readonly #clock: Clock;
@@ -69,6 +74,7 @@ export class BrokerRequests {
   async #bodyFor(command: Command, broker: ClientConnection): Promise<Buffer | undefined> {
     if (command.code === GET_CONSUMER_RUNNING_INFO.code) return this.#runningInfo(command);
     if (command.code === CONSUME_MESSAGE_DIRECTLY.code) return this.#consume(command);
+    if (command.code === NOTIFY_UNSUBSCRIBE_LITE.code) return this.#unsubscribe(command);
     if (command.code !== CHECK_TRANSACTION_STATE.code) {
       throw new Failure('RequestNotSupported', `gRPC clients do not know request ${command.code}`);
     }
@@ -91,6 +97,15 @@ export class BrokerRequests {
       this.#resumeLater(broker, checker);
     }
     return undefined;
+  }
+
+  #unsubscribe({ fields }: Command): undefined {
+    const { liteTopic } = NOTIFY_UNSUBSCRIBE_LITE.request.decode(fields);
+    const { lite, telemetry } = this.#client;
+    lite?.liteTopics.delete(liteTopic);
+    // Otherwise the broker tells it again when it repeats its subscription.
+    if (telemetry === undefined || isBehind(telemetry)) return;
+    send(telemetry, { notifyUnsubscribeLiteCommand: { liteTopic } });
   }
 
   /** A broker gives a transaction up after some checks, so each one that it sends must arrive. */

@@ -6,6 +6,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { ProxyConfig } from '../config.ts';
 import type { Client } from './client.ts';
 import type { Clients } from './clients.ts';
+import { endLiteSubscription } from './lite-handlers.ts';
 import { checkSettings, completeSettings } from './settings.ts';
 
 interface ClientParts {
@@ -66,6 +67,7 @@ export function clientHandlers({
       if (client !== undefined) {
         clients.remove(client);
         leases.releaseAll(client);
+        endLiteSubscription(cluster, client, context);
       }
       return { status: OK };
     },

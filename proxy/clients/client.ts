@@ -22,10 +22,12 @@ import { ignoreFailure } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ClientLabels } from '../metrics.ts';
 import { BrokerRequests, type FindChecker } from './broker-requests.ts';
+import type { LiteCopy } from './lite-subscription.ts';
 
 /** Longer than a long poll, and than three of the usual heartbeat periods. */
 const ALIVE_MS = 35_000;
 const VERSION_LENGTH_MAX = 32;
+const PUSH_TYPES: readonly number[] = [CLIENT_TYPE.PUSH_CONSUMER, CLIENT_TYPE.LITE_PUSH_CONSUMER];
 
 export class Client {
   readonly id: string;
@@ -40,6 +42,7 @@ export class Client {
   /** Unknown while the client's telemetry stream goes to another proxy. */
   settings: Settings | undefined;
   telemetry: Call | undefined;
+  lite: LiteCopy | undefined;
   readonly #clock: Clock;
   readonly #cluster: Cluster;
   /** Topics whose open transactions the client may be asked about. */
@@ -155,7 +158,7 @@ export class Client {
   consumerData(): ConsumerData[] {
     if (this.settings?.subscription === undefined) return [];
     const { group, subscriptions } = this.settings.subscription;
-    const isPush = this.settings.clientType === CLIENT_TYPE.PUSH_CONSUMER;
+    const isPush = PUSH_TYPES.includes(this.settings.clientType);
     const subscriptionDataSet = subscriptions.map((entry) => {
       const { type, expression, tags } = filterOf(entry.expression);
       return {

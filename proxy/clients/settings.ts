@@ -1,6 +1,7 @@
 /** Checks the settings that a client sends, and adds those that the server decides. */
 import {
   DEFAULT_EXPONENTIAL_RETRIES,
+  groupAttribute,
   type SubscriptionGroupConfig,
   subscriptionGroupConfig,
 } from '../../protocol/bodies/mod.ts';
@@ -31,7 +32,7 @@ export function checkSettings(settings: Settings): void {
   const { clientType, publishing, subscription } = settings;
   checkClientProperties(settings.clientProperties);
   if (
-    clientType > CLIENT_TYPE.PULL_CONSUMER ||
+    clientType > CLIENT_TYPE.LITE_SIMPLE_CONSUMER ||
     (publishing === undefined) === (subscription === undefined)
   ) {
     throw new StatusError(
@@ -83,6 +84,8 @@ export async function completeSettings(
   }
   const topic = subscription.subscriptions[0]?.topic.name;
   const group = await cluster.freshGroup(subscription.group.name, topic).catch(defaultsIfMissing);
+  requireMatchingKind(settings, group);
+  const quota = groupAttribute(group, 'lite.sub.client.quota');
   return {
     ...common,
     backoffPolicy: isOldNodeClient(settings)
@@ -93,8 +96,29 @@ export async function completeSettings(
       fifo: group.consumeMessageOrderly,
       receiveBatchSize: config.grpcClientConsumerLongPollingBatchSize,
       longPollingTimeout: config.grpcClientConsumerMaxLongPollingTimeoutMillis,
+      liteSubscriptionQuota: quota < 0 ? INT32_MAX : Math.min(quota, INT32_MAX),
+      maxLiteTopicSize: config.maxLiteTopicSize,
     },
   };
+}
+
+/** The group decides how a receive is served, so a consumer of the other kind would get wrong messages. */
+function requireMatchingKind(
+  { clientType, subscription }: Settings,
+  group: SubscriptionGroupConfig,
+): void {
+  const parent = groupAttribute(group, 'lite.bind.topic');
+  const topics = subscription?.subscriptions.map(({ topic }) => topic.name) ?? [];
+  const isLite = clientType >= CLIENT_TYPE.LITE_PUSH_CONSUMER;
+  const isBound = topics.every((name) => name === parent) && parent !== undefined;
+  if (isLite ? isBound : parent === undefined) return;
+  const wanted = isLite
+    ? `a lite consumer needs a group with lite.bind.topic=${topics[0] ?? 'TOPIC'}`
+    : `it has lite.bind.topic=${parent}, so it is for lite consumers`;
+  throw new StatusError(
+    'ILLEGAL_CONSUMER_GROUP',
+    `Cannot use group ${subscription?.group.name}: ${wanted}`,
+  );
 }
 
 /** Not if the brokers cannot be reached: with the defaults, a FIFO consumer would lose its order. */

@@ -1,7 +1,7 @@
 /**
  * Handles the route requests of gRPC clients. Every queue has the address that the client dialled.
  */
-import type { QueueData } from '../../protocol/bodies/mod.ts';
+import { groupAttribute, type QueueData } from '../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../protocol/mod.ts';
 import { type Clock, DueSteps } from '../../runtime/mod.ts';
 import type { Handlers } from '../api/calls.ts';
@@ -60,12 +60,14 @@ export function routeHandlers({
       const group = await cluster.group(groupName(request.group), name);
       const { brokers } = await cluster.topics.require(name);
       // All members share all queues. A FIFO consumer needs one receive for each queue.
+      const isByQueue =
+        group.consumeMessageOrderly && groupAttribute(group, 'lite.bind.topic') !== name;
       const readable = brokers.filter(isReadable);
       if (readable.length === 0) throw notReadable(name);
       return turns.run(name, () => ({
         status: OK,
         assignments: (call.isOpen ? readable : []).flatMap((broker) => {
-          const ids = group.consumeMessageOrderly ? idsBelow(broker.readQueueNums) : [ANY_QUEUE];
+          const ids = isByQueue ? idsBelow(broker.readQueueNums) : [ANY_QUEUE];
           return ids.map((id) => ({ messageQueue: queueOf(broker, id) }));
         }),
       }));

@@ -5,7 +5,7 @@ import {
   type QueueData,
   type TopicRouteData,
 } from '../../protocol/bodies/mod.ts';
-import { isDerivedTopic, javaHash, PERMISSION } from '../../protocol/mod.ts';
+import { isDerivedTopic, PERMISSION, queueIndexOf } from '../../protocol/mod.ts';
 import type { MessageType } from '../api/stored-message.ts';
 
 /**
@@ -110,7 +110,7 @@ export class Topic {
 
   /** The same queue that RocketMQ's proxy chooses for this message group. */
   queueOf(messageGroup: string): Queue | undefined {
-    return this.#orderedQueues[jumpHash(javaHash(messageGroup), this.#orderedQueues.length)];
+    return this.#orderedQueues[queueIndexOf(messageGroup, this.#orderedQueues.length)];
   }
 }
 
@@ -145,15 +145,4 @@ function fixedQueues(text = ''): Map<string, Writable> | undefined {
   const parts = [...text.matchAll(/([^:;]+):(\d+)/g)];
   if (parts.length === 0) return undefined;
   return new Map(parts.map(([, name = '', queues]) => [name, { queues: Number(queues) }]));
-}
-
-/** Jump consistent hash (Lamping and Veach), with the rounding of Guava. */
-function jumpHash(key: number, buckets: number): number {
-  let state = BigInt(key);
-  for (let bucket = 0; ; ) {
-    state = BigInt.asUintN(64, state * 2_862_933_555_777_941_757n + 1n);
-    const next = Math.trunc((bucket + 1) / (((Number(state >> 33n) + 1) | 0) / 2 ** 31));
-    if (next < 0 || next >= buckets) return bucket;
-    bucket = next;
-  }
 }

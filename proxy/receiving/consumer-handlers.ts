@@ -17,9 +17,10 @@ const ENTRIES_MAX = 4096;
 export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
   const { config, leases, settlement } = parts;
   const ack = (current: ReceiptHandle) => settlement.ack(current);
-  const ackEntry = async (group: string, topic: string, { messageId, receiptHandle }: AckEntry) => {
+  const ackEntry = async (group: string, topic: string, entry: AckEntry) => {
+    const { messageId, receiptHandle, liteTopic } = entry;
     try {
-      await leases.settle(parseReceiptHandle(group, topic, receiptHandle), ack);
+      await leases.settle(parseReceiptHandle(group, topic, receiptHandle, liteTopic), ack);
       return { messageId, receiptHandle, status: OK };
     } catch (error) {
       return { messageId, receiptHandle, status: statusOf(error) };
@@ -71,6 +72,7 @@ function receiptHandleIn({
   group,
   topic,
   receiptHandle,
+  liteTopic,
 }: Request<'ForwardMessageToDeadLetterQueue'>): ReceiptHandle {
-  return parseReceiptHandle(groupName(group), topicName(topic), receiptHandle);
+  return parseReceiptHandle(groupName(group), topicName(topic), receiptHandle, liteTopic);
 }

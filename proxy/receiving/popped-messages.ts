@@ -20,14 +20,14 @@ export interface Popped {
   readonly retries: number;
 }
 
-interface Source {
+export interface PopSource {
   readonly group: string;
   readonly topic: string;
   readonly brokerName: string;
 }
 
 export function readPopped(
-  { group, topic, brokerName }: Source,
+  { group, topic, brokerName }: PopSource,
   header: ResponseHeader<typeof brokerRequests, 'POP_MESSAGE'>,
   body: Buffer,
 ): Popped[] {
@@ -57,7 +57,7 @@ export function readPopped(
 }
 
 /** Views, which decode only the fields that are used. */
-function recordsIn(body: Buffer): RecordView[] {
+export function recordsIn(body: Buffer): RecordView[] {
   const records: RecordView[] = [];
   for (let at = 0; at < body.length; ) {
     const record = new RecordView().read(body.subarray(at));

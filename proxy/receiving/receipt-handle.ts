@@ -1,5 +1,6 @@
 /**
- * The format of a receipt handle: the broker's POP handle, a space, and the message's log offset.
+ * The format of a receipt handle: the broker's POP handle, a space, and the message's log offset. For
+ * a message of a lite topic its name follows, because not all clients send it back.
  */
 import { Failure, formatPopHandle, type PopHandle, parsePopHandle } from '../../protocol/mod.ts';
 import { quoted, StatusError } from '../api/status.ts';
@@ -10,20 +11,31 @@ export interface ReceiptHandle {
   readonly topic: string;
   readonly handle: PopHandle;
   readonly logOffset: number;
+  readonly liteTopic?: string | undefined;
 }
 
 const HANDLE_LENGTH_MAX = 512;
+const POP_FIELDS = 8;
 
-export function formatReceiptHandle({ handle, logOffset }: ReceiptHandle): string {
-  return `${formatPopHandle(handle)} ${logOffset}`;
+export function formatReceiptHandle({ handle, logOffset, liteTopic }: ReceiptHandle): string {
+  return `${formatPopHandle(handle)} ${logOffset}${liteTopic ? ` ${liteTopic}` : ''}`;
 }
 
-export function parseReceiptHandle(group: string, topic: string, text: string): ReceiptHandle {
-  const split = text.lastIndexOf(' ');
-  const handle = findPopHandle(text.slice(0, split));
-  const logOffset = Number.parseInt(text.slice(split + 1), 10);
+/** `named` is the lite topic in the request, for a handle that RocketMQ's proxy has made. */
+export function parseReceiptHandle(
+  group: string,
+  topic: string,
+  text: string,
+  named?: string,
+): ReceiptHandle {
+  const handle = findPopHandle(text);
+  const { [POP_FIELDS]: logField = '', [POP_FIELDS + 1]: liteTopic = named } = text.split(
+    ' ',
+    POP_FIELDS + 2,
+  );
+  const logOffset = Number.parseInt(logField, 10);
   if (handle !== undefined && Number.isSafeInteger(logOffset)) {
-    return { group, topic, handle, logOffset };
+    return { group, topic, handle, logOffset, ...(liteTopic && { liteTopic }) };
   }
   throw new StatusError(
     'INVALID_RECEIPT_HANDLE',

@@ -2,9 +2,10 @@
  * ReceiveMessage: one pop from one broker. The settings of the group come from the broker and not
  * from the client's session, so any proxy can serve any receive.
  */
-import type { SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
+import { groupAttribute, type SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
+  type Command,
   isDeadLetterTopic,
   PROPERTY,
   responseCodes,
@@ -22,6 +23,7 @@ import type { Clients } from '../clients/clients.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { ANY_QUEUE, isReadable, notReadable } from '../cluster/route-handlers.ts';
 import type { ProxyConfig } from '../config.ts';
+import { popLite, readLitePopped } from './lite-pop.ts';
 import { type Popped, readPopped } from './popped-messages.ts';
 import { formatReceiptHandle } from './receipt-handle.ts';
 import type { ReceiptHandleRenewal } from './receipt-handle-renewal.ts';
@@ -83,7 +85,7 @@ export async function receive(
   asked.client.beginReceive(call, asked.topic);
   try {
     const group = await parts.cluster.group(asked.group, asked.topic);
-    const popped = await pop(parts, asked, group.consumeMessageOrderly);
+    const popped = await pop(parts, asked, group);
     // An answer without memory would be dropped, and its messages would lose an attempt.
     if (!hasRoom(asked, popped)) await waitForMemory(parts, asked, popped);
     const exhausted = exhaustedOf(popped, group);
@@ -191,43 +193,86 @@ function pollingTime(config: ProxyConfig, askedMs: number | undefined, timeoutMs
   return Math.min(possibleMs, possibleMs < minMs ? wantedMs : Math.max(wantedMs, minMs));
 }
 
-async function pop(parts: ConsumerParts, asked: Receive, isOrdered: boolean): Promise<Popped[]> {
-  const { request, context, client, group, topic, filter } = asked;
+async function pop(
+  parts: ConsumerParts,
+  asked: Receive,
+  settings: SubscriptionGroupConfig,
+): Promise<Popped[]> {
+  const { context, group, topic } = asked;
   const brokerName = await parts.popTurns.run(group, () => chooseBroker(parts, asked));
   parts.cluster.largeTopics.requireRoom(topic, (bytes) => context.call.hasRoomFor(bytes));
   const attempt = async (address: string): Promise<Popped[]> => {
     if (!context.call.isOpen) return [];
-    const leftMs = Math.ceil(asked.pollEndMs - parts.clock.monotonicMs());
-    const pollTime = leftMs > 0 ? leftMs + BROKER_EARLY_MS : 0;
-    const { code, request: headerCodec, response } = brokerRequests.POP_MESSAGE;
-    const fields = headerCodec.encode({
-      consumerGroup: group,
-      topic,
-      queueId: ANY_QUEUE,
-      maxMsgNums: Math.min(request.batchSize, BATCH_MAX),
-      invisibleTime: asked.invisibleMs,
-      pollTime,
-      // The broker then uses its own clock.
-      bornTime: 0,
-      initMode: FROM_LATEST,
-      expType: filter.type,
-      exp: filter.expression,
-      order: isOrdered,
-      attemptId: request.attemptId,
-    });
-    const answer = await client.remoting.call(
-      address,
-      { code, fields: { ...fields, ...context.clientFields } },
-      { timeoutMs: pollTime + ANSWER_MS_MAX },
-    );
+    const answer = await askBroker(parts, asked, settings, address);
     parts.cluster.largeTopics.noteAnswer(topic, answer.body);
     if (NOTHING_FOUND.includes(answer.code)) return [];
     if (answer.code !== responseCodes.SUCCESS) {
       throw new RemoteRefusal(`receive from ${brokerName}`, answer);
     }
-    return readPopped({ group, topic, brokerName }, response.decode(answer.fields), answer.body);
+    const source = { group, topic, brokerName };
+    if (isLite(asked, settings)) return readLitePopped(source, answer);
+    return readPopped(
+      source,
+      brokerRequests.POP_MESSAGE.response.decode(answer.fields),
+      answer.body,
+    );
   };
   return parts.cluster.masters.call(brokerName, attempt, 'reader', context);
+}
+
+function isLite({ topic }: Receive, settings: SubscriptionGroupConfig): boolean {
+  return groupAttribute(settings, 'lite.bind.topic') === topic;
+}
+
+function askBroker(
+  { clock }: ConsumerParts,
+  asked: Receive,
+  settings: SubscriptionGroupConfig,
+  address: string,
+): Promise<Command> {
+  const { request, context, client, group: consumerGroup, topic, filter } = asked;
+  const nowMs = clock.monotonicMs();
+  const leftMs = Math.ceil(asked.pollEndMs - nowMs);
+  const pollTime = leftMs > 0 ? leftMs + BROKER_EARLY_MS : 0;
+  const timeoutMs = pollTime + ANSWER_MS_MAX;
+  const maxMsgNums = Math.min(request.batchSize, BATCH_MAX);
+  const { attemptId } = request;
+  const invisibleTime = asked.invisibleMs;
+  // The broker then uses its own clock.
+  const bornTime = 0;
+  if (isLite(asked, settings)) {
+    const header = {
+      consumerGroup,
+      topic,
+      maxMsgNum: maxMsgNums,
+      invisibleTime,
+      pollTime,
+      bornTime,
+      attemptId,
+    };
+    const isWildcard = groupAttribute(settings, 'lite.sub.wildcard');
+    return popLite(address, { client, context, header, isWildcard, nowMs, timeoutMs });
+  }
+  const { code, request: headerCodec } = brokerRequests.POP_MESSAGE;
+  const fields = headerCodec.encode({
+    consumerGroup,
+    topic,
+    queueId: ANY_QUEUE,
+    maxMsgNums,
+    invisibleTime,
+    pollTime,
+    bornTime,
+    initMode: FROM_LATEST,
+    expType: filter.type,
+    exp: filter.expression,
+    order: settings.consumeMessageOrderly,
+    attemptId,
+  });
+  return client.remoting.call(
+    address,
+    { code, fields: { ...fields, ...context.clientFields } },
+    { timeoutMs },
+  );
 }
 
 /** The broker that the client names, or any other if that one no longer has the topic. */
@@ -245,15 +290,16 @@ async function chooseBroker(
 }
 
 /**
- * In a FIFO group, only the first message of each queue: the consumer may never have reached the
- * others.
+ * In a FIFO group or a lite topic, only the first message of each queue: the consumer may never have
+ * reached the others.
  */
 function exhaustedOf(popped: readonly Popped[], group: SubscriptionGroupConfig): Popped[] {
   const exhausted = popped.filter(({ retries }) => retries > Math.max(0, group.retryMaxTimes));
-  if (!group.consumeMessageOrderly) return exhausted;
-  return exhausted.filter(
-    ({ record }, index) => record.queueId !== exhausted[index - 1]?.record.queueId,
-  );
+  if (!group.consumeMessageOrderly && exhausted[0]?.receipt.liteTopic === undefined) {
+    return exhausted;
+  }
+  const queues = exhausted.map(({ receipt, record }) => receipt.liteTopic ?? record.queueId);
+  return exhausted.filter((_, index) => queues[index] !== queues[index - 1]);
 }
 
 /** Undefined if the message goes to the client. */
@@ -296,6 +342,7 @@ async function deliver(
       topic,
       attempt: retries + 1,
       receiptHandle: formatReceiptHandle(receipt),
+      queueOffset: receipt.liteTopic === undefined ? undefined : receipt.handle.offset,
       roomBytes,
     };
     const message = toApiMessage(record, properties, delivery);

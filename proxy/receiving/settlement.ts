@@ -45,7 +45,7 @@ export class Settlement {
   ack(receipt: ReceiptHandle): Promise<unknown> {
     const { handle } = receipt;
     const bit = handle.offset - handle.startOffset;
-    if (!this.#mergesAcks || bit < 0 || bit >= BITS_MAX) {
+    if (!this.#mergesAcks || receipt.liteTopic !== undefined || bit < 0 || bit >= BITS_MAX) {
       const request = { header: headerOf(receipt), what: 'acknowledge the message' };
       return this.#request(receipt, brokerRequests.ACK_MESSAGE, request);
     }
@@ -138,13 +138,14 @@ function fits({ first, handles }: Batch, { topic, handle }: ReceiptHandle): bool
   );
 }
 
-function headerOf({ group, topic, handle }: ReceiptHandle) {
+function headerOf({ group, topic, handle, liteTopic }: ReceiptHandle) {
   return {
     consumerGroup: group,
     topic: realTopicOf(topic, group, handle.retry),
     queueId: handle.queueId,
     offset: handle.offset,
     extraInfo: formatPopHandle(handle),
+    liteTopic,
   };
 }
 

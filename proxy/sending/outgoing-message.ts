@@ -1,6 +1,7 @@
 /** Checks a message of a gRPC producer and converts it to what a broker stores. */
 import { PROPERTIES_BYTES_MAX, PROPERTY, SYS_FLAG } from '../../protocol/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
+import { liteTopicName } from '../api/checks.ts';
 import { type ApiMessage, ENCODING, MESSAGE_TYPE } from '../api/messages.ts';
 import { type CodeName, quoted, StatusError } from '../api/status.ts';
 import { isUserProperty, type MessageType } from '../api/stored-message.ts';
@@ -10,7 +11,7 @@ export interface OutgoingMessage {
   readonly topic: string;
   readonly id: string;
   readonly type: MessageType;
-  /** Empty if the message belongs to no message group. */
+  /** Its message group or lite topic, whose messages must stay in order; or empty. */
   readonly group: string;
   readonly sysFlag: number;
   readonly bornMs: number;
@@ -34,7 +35,12 @@ export function toOutgoing(
   nowMs: number,
 ): OutgoingMessage {
   const { body, systemProperties: system } = message;
-  const { messageId: id, messageGroup: group = '', bornTimestamp: bornMs = nowMs } = system;
+  const {
+    messageId: id,
+    messageGroup = '',
+    liteTopic = '',
+    bornTimestamp: bornMs = nowMs,
+  } = system;
   const topic = message.topic.name;
   checkBody(config, body);
   const type = typeOf(system);
@@ -43,7 +49,8 @@ export function toOutgoing(
     property(PROPERTY.UNIQUE_KEY, checked(id, 'ILLEGAL_MESSAGE_ID', 'id')) +
     (type === 'TRANSACTION' ? transactionProperties(config, system, topic) : '') +
     delayProperty(config, system, nowMs) +
-    groupProperty(config, group) +
+    groupProperty(config, messageGroup) +
+    liteProperty(config, liteTopic, type) +
     priorityProperty(system, type) +
     optionalProperty(PROPERTY.TRACE_CONTEXT, system.traceContext) +
     optionalProperty(PROPERTY.BORN_HOST, system.bornHost || sender.host);
@@ -56,7 +63,7 @@ export function toOutgoing(
   const sysFlag =
     (system.bodyEncoding === ENCODING.GZIP ? SYS_FLAG.compressed : 0) |
     (type === 'TRANSACTION' ? SYS_FLAG.transactionPrepared : 0);
-  return { topic, id, type, group, sysFlag, bornMs, properties, body };
+  return { topic, id, type, group: messageGroup || liteTopic, sysFlag, bornMs, properties, body };
 }
 
 /** As in RocketMQ, the fields decide and not the declared type, except for transactions. */
@@ -65,17 +72,24 @@ function typeOf({
   deliveryTimestamp,
   messageGroup = '',
   priority,
+  liteTopic = '',
 }: System): MessageType {
-  if (messageType > MESSAGE_TYPE.TRANSACTION && messageType !== MESSAGE_TYPE.PRIORITY) {
+  if (messageType > MESSAGE_TYPE.PRIORITY) {
     refuse(
       'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
-      `its type is ${messageType}, expected NORMAL, FIFO, DELAY, TRANSACTION or PRIORITY`,
+      `its type is ${messageType}, expected NORMAL, FIFO, DELAY, TRANSACTION, LITE or PRIORITY`,
     );
   }
   if (messageType === MESSAGE_TYPE.TRANSACTION) return 'TRANSACTION';
   if (deliveryTimestamp !== undefined) return 'DELAY';
   if (messageGroup !== '') return 'FIFO';
-  return priority === undefined ? 'NORMAL' : 'PRIORITY';
+  if (priority !== undefined) return 'PRIORITY';
+  if (liteTopic !== '') return 'LITE';
+  if (messageType !== MESSAGE_TYPE.LITE) return 'NORMAL';
+  return refuse(
+    'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
+    'its type is LITE, but it has no lite topic',
+  );
 }
 
 function checkBody(config: ProxyConfig, { length }: Buffer): void {
@@ -171,6 +185,14 @@ function groupProperty({ maxMessageGroupSize }: ProxyConfig, group: string): str
     );
   }
   return property(PROPERTY.SHARDING_KEY, checked(group, 'ILLEGAL_MESSAGE_GROUP', 'message group'));
+}
+
+function liteProperty(config: ProxyConfig, liteTopic: string, type: MessageType): string {
+  if (liteTopic === '') return '';
+  if (type !== 'LITE') {
+    refuse('MESSAGE_PROPERTY_CONFLICT_WITH_TYPE', `a ${type} message cannot have a lite topic`);
+  }
+  return property(PROPERTY.LITE_TOPIC, liteTopicName(config, liteTopic));
 }
 
 /** A broker would drop the priority of a message of another type. */

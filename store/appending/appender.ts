@@ -10,6 +10,7 @@ import {
   RecordPosition,
   type RecordProperties,
 } from '../dispatch/dispatch-requests.ts';
+import type { LightQueues } from '../light/light-queues.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
 import type { Chunk } from '../log/log-tail.ts';
@@ -17,9 +18,11 @@ import { logOffset, queueOffset } from '../log/offsets.ts';
 import { hasQueueOffset, isRecordAt } from '../log/record-layout.ts';
 import { batchProperties } from '../queues/batch-record.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
-import type { Append, Appended, AppendStatus } from './append.ts';
+import { Append, type Appended, type AppendStatus } from './append.ts';
 import type { EntryHeaders } from './entry-headers.ts';
 import type { RecordWriter } from './record-writer.ts';
+
+const NOTHING = Buffer.alloc(0);
 
 export interface AppenderParts {
   readonly clock: Pick<Clock, 'wallMs'>;
@@ -28,6 +31,7 @@ export interface AppenderParts {
   readonly requests: DispatchRequests;
   readonly writer: RecordWriter;
   readonly memory: { readonly isBusy: boolean };
+  readonly light: Pick<LightQueues, 'feed'>;
 }
 
 export class Appender {
@@ -37,6 +41,9 @@ export class Appender {
   readonly #requests: DispatchRequests;
   readonly #writer: RecordWriter;
   readonly #memory: AppenderParts['memory'];
+  readonly #light: LightQueues['feed'];
+  /** A message with its offsets in light queues. */
+  readonly #lightInput = new Append();
   readonly #position = new RecordPosition();
   readonly #properties: RecordProperties;
   /** Store time of this turn's messages; 0 before the first one. */
@@ -47,10 +54,11 @@ export class Appender {
   #headers: EntryHeaders | undefined;
 
   constructor(
-    { clock, log, dispatch, requests, writer, memory }: AppenderParts,
+    { clock, log, dispatch, requests, writer, memory, light }: AppenderParts,
     lastTimestamp: number,
   ) {
     this.#memory = memory;
+    this.#light = light.feed;
     this.#clock = clock;
     this.#log = log;
     this.#dispatch = dispatch;
@@ -102,8 +110,17 @@ export class Appender {
       output.status = 'busy';
       return;
     }
+    this.#write(input, topic, output);
+  }
+
+  #write(input: Append, topic: StoredTopic, output: Appended): void {
     let chunk = this.#log.chunkFor(this.#writer.boundOf(input));
     let status = this.#writer.write(input, topic, chunk);
+    const isLight = this.#writer.scan.namesLightQueues && topic.feedsLightQueues;
+    if (isLight && status === 'stored' && input !== this.#lightInput) {
+      this.#write(this.#withLightOffsets(input, topic, chunk), topic, output);
+      return;
+    }
     const bytes = this.#writer.headerBytes + this.#writer.size;
     if (status === 'stored' && !this.#log.fits(bytes)) {
       status = this.#rollFor(bytes);
@@ -114,6 +131,19 @@ export class Appender {
     }
     output.status = status;
     if (status === 'stored') this.#place(input, topic, chunk, output);
+  }
+
+  /** The message that was just encoded in `chunk`, with one more property. */
+  #withLightOffsets(input: Append, { name }: StoredTopic, { buffer }: Chunk): Append {
+    const { propertiesStart, end } = this.#writer;
+    const changed = Object.assign(this.#lightInput, input);
+    changed.properties = this.#light.assign(name, buffer, propertiesStart, end);
+    changed.propertiesStart = 0;
+    changed.propertiesEnd = changed.properties.length;
+    changed.arePropertiesEscaped = false;
+    changed.extraProperties = NOTHING;
+    changed.reserved = undefined;
+    return changed;
   }
 
   /** A batch is one record; its properties say which queue offsets it occupies. */
@@ -184,7 +214,22 @@ export class Appender {
     position.storeTimestamp = this.#turnMs;
     this.#properties.buffer = chunk.buffer;
     this.#requests.add(queue.reference, topic, position, this.#properties);
+    if (scan.namesLightQueues || topic.isLightJournal) this.#feedLightQueues(topic, chunk, output);
     this.#log.take(chunk, headerBytes + size);
+  }
+
+  #feedLightQueues(topic: StoredTopic, { buffer }: Chunk, output: Appended): void {
+    const { end, propertiesStart, size, sysFlag } = this.#writer;
+    const { logOffset, storeTimestamp } = output;
+    this.#light.add(topic, {
+      buffer,
+      logOffset,
+      propertiesStart,
+      propertiesEnd: end,
+      size,
+      storeTimestamp,
+      sysFlag,
+    });
   }
 
   #now(): number {

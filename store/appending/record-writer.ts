@@ -49,8 +49,10 @@ export class RecordWriter {
   size = 0;
   /** System flags of the last record, with the address bits. */
   sysFlag = 0;
+  /** Where in its chunk the last record's properties begin, and where it ends. */
+  propertiesStart = 0;
+  end = 0;
   #storeTimestampAt = 0;
-  #end = 0;
 
   constructor({ address, port }: Host, bodyBytesMax: number) {
     this.#host = Buffer.alloc(address.length + 4);
@@ -104,7 +106,7 @@ export class RecordWriter {
     const status = this.#writeProperties(input, chunk, at);
     if (status !== 'stored') return status;
 
-    const size = this.#end - start;
+    const size = this.end - start;
     if (size > this.bodyBytesMax + BESIDES_BODY_BYTES_MAX && !input.isCopy) return 'recordTooLarge';
     view.setInt32(start, size);
     view.setInt32(start + RECORD.magic, isLong ? MAGIC_V2 : MAGIC_V1);
@@ -167,7 +169,8 @@ export class RecordWriter {
     }
     if (end - start > PROPERTIES_BYTES_MAX) return 'propertiesTooLarge';
     view.setInt16(at, end - start);
-    this.#end = end;
+    this.propertiesStart = start;
+    this.end = end;
     return 'stored';
   }
 

@@ -6,6 +6,7 @@
 
 import type { Dispatch } from '../dispatch/dispatch.ts';
 import { endTimeOf, type IndexMark, type MessageIndex } from '../index/message-index.ts';
+import type { LightQueues } from '../light/light-queues.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
@@ -24,17 +25,20 @@ export interface SnapshotParts {
   readonly queues: Queues;
   readonly index: MessageIndex | undefined;
   readonly extents: Extents;
+  readonly light: Pick<LightQueues, 'files'>;
   readonly log: Pick<CommitLog, 'minOffset'>;
 }
 
-/** Records the current state of dispatch. */
+/** Records the current state of dispatch. Throws `DiskError`. */
 export function takeSnapshot({
   checkpoint,
   dispatch,
   extents,
   index,
+  light,
   log,
 }: SnapshotParts): CheckpointSnapshot {
+  light.files.prepare();
   // First, because it may add a file.
   const mark = index?.mark();
   extents.take({

@@ -7,6 +7,7 @@
  */
 
 import type { MessageIndex } from '../index/message-index.ts';
+import type { LightFeed } from '../light/light-feed.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
 import { NO_QUEUE, PendingRing } from '../queues/pending-ring.ts';
@@ -23,6 +24,8 @@ export class Dispatch {
   /** Queues with entries that are not yet in a file. */
   readonly dirty: ConsumeQueue[] = [];
   readonly #grown: ConsumeQueue[] = [];
+  /** Follows `end`, and is rolled back with the pending messages. */
+  light: Pick<LightFeed, 'advance' | 'rollBack'> | undefined = undefined;
   /** Log offset after the last message in queues and index. */
   end = 0;
   /** The part up to here is known to be confirmed; at most `end`. */
@@ -57,6 +60,7 @@ export class Dispatch {
   advanceEarly(offset: number): void {
     const { pending } = this;
     while (pending.firstEnd <= offset) this.#move();
+    this.light?.advance(this.end);
     const grown = this.#grown;
     for (let index = 0; index < grown.length; index++) {
       const queue = grown[index] as ConsumeQueue;
@@ -77,11 +81,13 @@ export class Dispatch {
 
   /** Forgets all pending messages. */
   clear(): void {
+    this.light?.rollBack(-1);
     while (this.pending.popAfter(-1) !== undefined);
   }
 
   /** Forgets the pending messages that end after `offset` and frees their queue offsets. */
   rollBack(offset: number): void {
+    this.light?.rollBack(offset);
     for (;;) {
       const reference = this.pending.popAfter(offset);
       if (reference === undefined) return;

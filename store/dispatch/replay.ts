@@ -6,6 +6,7 @@
 
 import { hasBytesAt, PropertyScan } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
+import type { LightQueues } from '../light/light-queues.ts';
 import type { ScannedRecord } from '../log/log-scan.ts';
 import { hasQueueOffset, isBatch } from '../log/record-layout.ts';
 import { countMessages } from '../queues/batch-record.ts';
@@ -27,6 +28,7 @@ export interface ReplayParts {
   readonly dispatch: Dispatch;
   readonly requests: DispatchRequests;
   readonly extents: Extents;
+  readonly light: LightQueues;
 }
 
 export class Replay {
@@ -65,6 +67,11 @@ export class Replay {
         reference = queue.reference;
       } else if (!topic.hasBatches) return;
     }
+    this.#register(reference, topic, record);
+    if (messages > 1 && reference !== NO_QUEUE) this.#parts.dispatch.pending.repeat(messages - 1);
+  }
+
+  #register(reference: number, topic: StoredTopic, record: ScannedRecord): void {
     const position = this.#position;
     position.sysFlag = record.sysFlag;
     position.logEnd = record.end;
@@ -73,8 +80,8 @@ export class Replay {
     this.#properties.buffer = record.buffer;
     this.#properties.scan.run(record.buffer, record.propertiesStart, record.propertiesEnd);
     this.#parts.requests.add(reference, topic, position, this.#properties);
-    if (messages > 1 && reference !== NO_QUEUE) {
-      this.#parts.dispatch.pending.repeat(messages - 1);
+    if (this.#properties.scan.namesLightQueues || topic.isLightJournal) {
+      this.#parts.light.feed.add(topic, record);
     }
   }
 

@@ -103,23 +103,3 @@ test('a topic that turns out to have batches gets its queues from the log', asyn
   expect(batchQueues().has(`store/batchconsumequeue/late/0/${'0'.repeat(20)}`)).toBe(true);
   requireKinds();
 });
-
-describe('light message queues are not changed', () => {
-  const path = `store/consumequeue/%LMQ%a/0/${'0'.repeat(20)}`;
-  const entries = Buffer.alloc(20_000);
-  entries.writeInt32BE(100, 8);
-
-  test.each(['stop', 'kill'])('after a %s', async (end) => {
-    driven.runtime.disk.makeFolder(`${FOLDER}/store/consumequeue/%LMQ%a/0`);
-    driven.write(path, entries);
-    const store = await driven.open();
-    expect([...store.topicNames]).toEqual(expect.not.arrayContaining(['%LMQ%a']));
-    if (end === 'stop') await driven.close();
-    else driven.kill();
-    // All queues are rebuilt from the log.
-    await driven.remove('store/consumequeue/Waiting');
-    await driven.open();
-    await driven.close();
-    expect(driven.files('store/consumequeue').get(path)).toEqual(entries);
-  });
-});

@@ -3,22 +3,15 @@
  *
  *     consumequeue/TOPIC/QUEUE/        of most topics
  *     batchconsumequeue/TOPIC/QUEUE/   of topics with the attribute queue.type=BatchCQ
- *     consumequeue/%LMQ%NAME/0/        light message queues, in addition to a message's own queue
  *
- * Light message queues are not changed: only RocketMQ can use them. RocketMQ does not start if
- * a topic has a folder of the wrong kind.
+ * RocketMQ does not start if a topic has a folder of the wrong kind.
  */
 import { topicConfigTable } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
 import { foldersIn, readBytes } from '../files/store-files.ts';
 
-const LIGHT_QUEUE_PREFIX = '%LMQ%';
 const BATCH = 'BatchCQ';
-
-export function isLightQueue(topic: string): boolean {
-  return topic.startsWith(LIGHT_QUEUE_PREFIX);
-}
 
 /**
  * Finds topics with batches by the folders and by the attributes of topics, because a topic without

@@ -3,6 +3,7 @@
  * that a store with thousands of queues opens quickly. If the extents know it, or its topic is new,
  * that needs no disk.
  */
+import { isLightName } from '../../protocol/mod.ts';
 import type { FileRange, Log } from '../../runtime/mod.ts';
 import { folderRange } from '../files/cold-files.ts';
 import type { FileRemover } from '../files/file-remover.ts';
@@ -13,7 +14,7 @@ import { BatchQueue } from './batch-queue.ts';
 import type { ConsumeQueue, QueueIdentity } from './consume-queue.ts';
 import type { Extents } from './extents.ts';
 import { type FilesState, QueueFiles } from './queue-files.ts';
-import { findBatchTopics, isLightQueue } from './queue-kinds.ts';
+import { findBatchTopics } from './queue-kinds.ts';
 import type { QueueMemory } from './queue-memory.ts';
 import type { QueueTable } from './queue-table.ts';
 import { SimpleQueue, type Unchecked } from './simple-queue.ts';
@@ -82,7 +83,7 @@ export class Queues implements Unchecked {
     this.#oldFolders = new Set(this.#topicFolders);
     // If a topic's folder is missing, its queues are rebuilt from the log.
     const names = [...this.#folders(), ...deps.extents.topics()];
-    this.#names = new Set(names.filter((name) => !isLightQueue(name)));
+    this.#names = new Set(names.filter((name) => !isLightName(name)));
   }
 
   /** Whether the topic's queues hold batches. */

@@ -2,7 +2,14 @@
  * The store's handle of a topic, used to append messages and to find queues. Look it up once by
  * name and keep it. Everything that can be computed from the name is computed here, once.
  */
-import { javaHash, POP_JOURNAL_TOPIC, TIMER_TOPIC, unpooledBytes } from '../../protocol/mod.ts';
+import {
+  feedsLightQueues,
+  javaHash,
+  LIGHT_JOURNAL_TOPIC,
+  POP_JOURNAL_TOPIC,
+  TIMER_TOPIC,
+  unpooledBytes,
+} from '../../protocol/mod.ts';
 import type { ConsumeQueue, QueueTopic, TopicCleanup } from './consume-queue.ts';
 
 export class StoredTopic implements QueueTopic {
@@ -17,6 +24,9 @@ export class StoredTopic implements QueueTopic {
   /** Whether it holds messages that wait for their delivery time. */
   readonly isTimerTopic: boolean;
   readonly hasBatches: boolean;
+  /** Whether its messages go to the light queues that they name. */
+  readonly feedsLightQueues: boolean;
+  readonly isLightJournal: boolean;
   readonly #openQueue: (topic: StoredTopic, queueId: number) => ConsumeQueue;
   /** By queue id; may have holes. */
   readonly #queues: ConsumeQueue[] = [];
@@ -37,6 +47,8 @@ export class StoredTopic implements QueueTopic {
     this.keyHashSeed = javaHash(`${name}#`);
     this.isDelayTopic = name === 'SCHEDULE_TOPIC_XXXX';
     this.isTimerTopic = name === TIMER_TOPIC;
+    this.feedsLightQueues = feedsLightQueues(name);
+    this.isLightJournal = name === LIGHT_JOURNAL_TOPIC;
     this.#openQueue = openQueue;
   }
 
@@ -54,7 +66,7 @@ export class StoredTopic implements QueueTopic {
 
   /** Whether its records are stored also when the disk is too full for messages. */
   get usesReserve(): boolean {
-    return this.name === POP_JOURNAL_TOPIC;
+    return this.name === POP_JOURNAL_TOPIC || this.isLightJournal;
   }
 
   /** The queues that were looked up since the store was opened. */

@@ -19,6 +19,7 @@ import type { Segments } from '../files/segments.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { IndexGap } from '../index/index-gap.ts';
 import type { MessageIndex } from '../index/message-index.ts';
+import type { LightQueues } from '../light/light-queues.ts';
 import { ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
 import { LogScan, logDamage, type ScanOptions } from '../log/log-scan.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
@@ -40,6 +41,7 @@ export interface RecoveryParts {
   readonly requests: DispatchRequests;
   readonly extents: Extents;
   readonly gap: IndexGap;
+  readonly light: LightQueues;
 }
 
 export interface Recovered {
@@ -280,8 +282,9 @@ function replay(
   start: number,
   { confirmOffset, ...options }: Scan,
 ): Recovered {
-  const { checkpoint, dispatch, log, segments } = parts;
+  const { checkpoint, dispatch, light, log, segments } = parts;
   const records = new Replay(parts, start);
+  light.files.catchUp(light.feed, start);
   dispatch.end = start;
   dispatch.confirmedEnd = checkpoint.point === undefined ? start : Math.min(start, confirmOffset);
   const end = new LogScan(segments).run(

@@ -14,6 +14,7 @@ import type { Replay } from '../dispatch/replay.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { IndexGap } from '../index/index-gap.ts';
 import type { MessageIndex } from '../index/message-index.ts';
+import type { LightQueues } from '../light/light-queues.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, recordBefore } from '../log/log-scan.ts';
 import type { LogOffset } from '../log/offsets.ts';
@@ -32,6 +33,7 @@ export interface TruncationParts {
   readonly extents: Extents;
   readonly repair: Repairs;
   readonly compaction: { followCut(): void };
+  readonly light: LightQueues;
   readonly index: MessageIndex | undefined;
   readonly indexGap: IndexGap;
   readonly indexBuild: IndexBuild | undefined;
@@ -51,6 +53,7 @@ export function truncate(
   if (offset < dispatch.end) cutDerived(parts, writeBehind, offset);
   // The extents may be ahead of the checkpoint, if a crash came between the two writes.
   else if (offset < (extents.log?.end ?? 0)) writeBehind.finishNow();
+  parts.light.files.cutTo(offset);
   log.truncate(offset);
   parts.replay.rewindTo(offset);
 }
@@ -70,6 +73,7 @@ export function clear(parts: TruncationParts, writeBehind: WriteBehind): void {
     extents.note(queue);
     queue.clear(0);
   }
+  parts.light.files.clear();
   index?.clear();
   if (index !== undefined) indexGap.end = undefined;
   log.beginAt(0);

@@ -29,7 +29,6 @@ describe('a part that this version cannot use is refused by name, and the store 
     ['config/topics/CURRENT', 'configuration in RocksDB'],
     ['config/consumerOffsets/CURRENT', 'configuration in RocksDB'],
     ['kvStore/CURRENT', 'popped messages in RocksDB'],
-    ['config/lmqConsumerOffset.json', 'consumer offsets of light message queues'],
     ['dledger-n0/data/00000000000000000000', 'a DLedger commit log'],
   ])('%s: %s', async (path, name, end = '') => {
     const driven = await storeWith([path], end && end.padStart(50_000));
@@ -81,26 +80,7 @@ test.each([
   },
 );
 
-describe('a part that only RocketMQ can complete from the log', () => {
-  const queues = [[`consumequeue/%LMQ%a/0/${'0'.repeat(20)}`, 'light message queues']] as const;
-
-  test.each(queues)('%s: is refused after a crash of RocketMQ', async (path, name) => {
-    const driven = await storeWith([path], '\0'.repeat(200));
-    driven.write('abort', Buffer.from('4711'));
-    await expect(driven.open()).rejects.toThrow(
-      `RocketMQ did not stop cleanly, and it has ${name} (${FOLDER}/`,
-    );
-  });
-
-  test.each(queues)('%s: is accepted after a crash of this broker', async (path) => {
-    const driven = await storeWith([path], '\0'.repeat(200));
-    await driven.open();
-    driven.kill();
-    await expect(driven.open()).resolves.toBeDefined();
-  });
-});
-
-test('a crash of RocketMQ without such a part is accepted', async () => {
+test('a store is accepted after a crash of RocketMQ', async () => {
   const driven = await storeWith([]);
   driven.write('abort', Buffer.from('4711'));
   await expect(driven.open()).resolves.toBeDefined();

@@ -6,16 +6,12 @@
 import type { Disk, Runtime } from '../../runtime/mod.ts';
 import { isCheckpointOurs } from '../checkpoint/checkpoint.ts';
 import { StoreError } from '../files/store-error.ts';
-import { foldersIn, readText } from '../files/store-files.ts';
-import { isLightQueue } from '../queues/queue-kinds.ts';
+import { readText } from '../files/store-files.ts';
 
-interface Part {
+interface UnsupportedPart {
   readonly name: string;
   /** Returns the path that shows that the store has this part. */
   readonly find: (disk: Disk, folder: string) => string | undefined;
-}
-
-interface UnsupportedPart extends Part {
   readonly remedy: string;
 }
 
@@ -80,22 +76,6 @@ const unsupported: readonly UnsupportedPart[] = [
     remedy:
       'Let RocketMQ move them into its log with `mqadmin exportPopRecord`, stop it, then remove that folder',
   },
-  {
-    name: 'consumer offsets of light message queues',
-    find: (disk, folder) =>
-      disk.exists(`${folder}/config/consumerOffset.json`)
-        ? undefined
-        : file('config/lmqConsumerOffset.json')(disk, folder),
-    remedy: 'Copy that file to consumerOffset.json to keep the offsets of ordinary topics',
-  },
-];
-
-/**
- * After a crash RocketMQ fills these from the log, but not if the store was closed cleanly in
- * between.
- */
-const filledByRocketmq: readonly Part[] = [
-  { name: 'light message queues', find: subfolder('consumequeue', isLightQueue) },
 ];
 
 export function requireSupported(
@@ -115,23 +95,11 @@ export function requireSupported(
       `Cannot open ${folder}: it has ${name} (${path}), which this version does not support. ${remedy}`,
     );
   }
-  if (!hasRocketmqCrashed(disk, folder)) return;
-  for (const { name, find } of filledByRocketmq) {
-    const path = find(disk, folder);
-    if (path === undefined) continue;
-    throw new StoreError(
-      'NotSupported',
-      `Cannot open ${folder}: RocketMQ did not stop cleanly, and it has ${name} (${path}), which only RocketMQ can complete. Start RocketMQ on this store once and stop it with SIGTERM`,
-    );
-  }
 }
 
 /** All parts whose messages or settings would not be served. It only reads. */
 export function findUnsupportedParts(disk: Disk, folder: string) {
-  const unused = filledByRocketmq.map((part) => {
-    return { ...part, remedy: 'Keep their messages on a broker of RocketMQ' };
-  });
-  return [...unsupported, ...unused].flatMap(({ name, find, remedy }) => {
+  return unsupported.flatMap(({ name, find, remedy }) => {
     const path = find(disk, folder);
     return path === undefined ? [] : [{ name, path, remedy }];
   });
@@ -143,23 +111,15 @@ export function hasRocketmqCrashed(disk: Disk, folder: string): boolean {
   return disk.exists(path) && Number(readText(disk, path)) > 0;
 }
 
-function file(path: string): Part['find'] {
+function file(path: string): UnsupportedPart['find'] {
   return (disk, folder) => (disk.exists(`${folder}/${path}`) ? `${folder}/${path}` : undefined);
-}
-
-/** Finds the first folder in `parent` whose name `matches`. */
-function subfolder(parent: string, matches = (_name: string) => true): Part['find'] {
-  return (disk, folder) => {
-    const name = foldersIn(disk, `${folder}/${parent}`).find(matches);
-    return name && [folder, parent, name].filter(Boolean).join('/');
-  };
 }
 
 /**
  * RocketMQ 5.5 makes `rocksdbstore` with all its column families, also if it uses none. Only a
  * family with data has a table file. In it, the name of the family follows `name`, the end of a key.
  */
-function columnFamily(family: string): Part['find'] {
+function columnFamily(family: string): UnsupportedPart['find'] {
   return (disk, folder) =>
     disk
       .list(`${folder}/rocksdbstore`)

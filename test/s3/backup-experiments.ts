@@ -1,7 +1,7 @@
 /** What the operator sees of the live options of backups. */
 import { kvTable } from '../../protocol/bodies/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import type { Experiment, OptionWorld } from '../fakes/option-world.ts';
+import type { Experiment, OptionWorld } from '../live-options/option-world.ts';
 
 const on = ['backupEndpoint=http://s3', 'backupId=one'];
 

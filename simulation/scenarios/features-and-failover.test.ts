@@ -1,9 +1,12 @@
-/** Priorities, suspended messages and gRPC pulls keep their promises while masters change under load. */
+/** Priorities, suspension, lite topics, light queues and gRPC pulls keep their promises while masters change under load. */
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { unmetDemands } from '../checks/liveness.ts';
 import { GrpcClient } from '../clients/grpc-client.ts';
+import { LiteClient } from '../clients/lite-client.ts';
+import { LiteConsumers } from '../clients/lite-consumers.ts';
 import {
   PRIORITY_LEVELS,
   PRIORITY_TOPIC,
@@ -74,6 +77,32 @@ test.each(SEEDS)(
     expect([...unmet, ...consumers.findBroken()].slice(0, 5), replay(seed)).toEqual([]);
     expect(consumers.resumed).toBeGreaterThan(0);
     expect(consumers.overtaking).toBeGreaterThan(0);
+  },
+);
+
+test.each(SEEDS)(
+  'lite topics and light queues lose nothing and keep their order (seed %d)',
+  async (seed) => {
+    const consumers = new LiteConsumers();
+    const group = new ElectedGroup(
+      seed,
+      [...settings, 'enableLmq=true', 'autoCreateTopicEnable=false'],
+      (runtime, broker) => consumers.start(runtime, broker),
+    );
+    await createTopic(group, 'sessions', 1, 'LITE');
+    const runtime = group.simulation.host('creator').boot();
+    const remoting = new RemotingClient(runtime);
+    for (const { name } of group.brokers) {
+      const client = new LiteClient((request) => remoting.call(`${name}:10911`, request));
+      await group.simulation.settle(client.putGroup());
+    }
+    await failOver(group);
+    consumers.isSending = false;
+    await group.simulation.run(2000);
+    const demand = { what: 'all messages are consumed', isMet: () => consumers.hasSeenAll };
+    const unmet = await unmetDemands(group.simulation, [demand], 60_000);
+    expect([...unmet, ...consumers.findBroken()].slice(0, 5), replay(seed)).toEqual([]);
+    expect([...consumers.sent.values()].flat().length).toBeGreaterThan(100);
   },
 );
 

@@ -2,7 +2,7 @@
 import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
 import { RemotingServer } from '../../remoting/mod.ts';
 import { readBytes, sleep } from '../../runtime/mod.ts';
-import { pullHeader, STORE, sendHeader } from './broker-world.ts';
+import { pullHeader, STORE, sendHeader } from '../fakes/broker-world.ts';
 import type { Experiment, OptionWorld as World } from './option-world.ts';
 
 let names = 0;

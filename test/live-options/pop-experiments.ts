@@ -4,9 +4,9 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { nameServerProgram } from '../../simulation/clusters/servers.ts';
-import { BROKER_AT } from './broker-world.ts';
+import { BROKER_AT } from '../fakes/broker-world.ts';
+import { ordersHeader, popClientOf } from '../fakes/pop-world.ts';
 import type { Experiment, OptionWorld } from './option-world.ts';
-import { ordersHeader, popClientOf } from './pop-world.ts';
 
 let groups = 0;
 const newGroup = (world: OptionWorld) =>

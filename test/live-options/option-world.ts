@@ -5,8 +5,8 @@ import { brokerRequests, type Command, decodeRecords } from '../../protocol/mod.
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { Host, Simulation } from '../../simulation/mod.ts';
-import type { StoreOptions } from '../../store/mod.ts';
-import { BROKER_AT, pullHeader, sendHeader } from './broker-world.ts';
+import type { MessageStore, StoreOptions } from '../../store/mod.ts';
+import { BROKER_AT, pullHeader, sendHeader } from '../fakes/broker-world.ts';
 
 type Name = Extract<keyof typeof brokerRequests, string>;
 
@@ -34,12 +34,19 @@ export class OptionWorld {
   readonly client: RemotingClient;
   /** The options that the store received at the start. */
   readonly options: StoreOptions;
+  readonly store: MessageStore;
 
-  constructor(simulation: Simulation, host: Host, runtime: Runtime, options: StoreOptions) {
+  constructor(
+    simulation: Simulation,
+    host: Host,
+    runtime: Runtime,
+    { options, store }: Pick<OptionWorld, 'options' | 'store'>,
+  ) {
     this.simulation = simulation;
     this.host = host;
     this.runtime = runtime;
     this.options = options;
+    this.store = store;
     this.client = new RemotingClient(runtime, {
       callTimeoutMs: 60_000,
       onRequest: (command) => this.told.push(command),

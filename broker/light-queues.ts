@@ -1,0 +1,89 @@
+/** Connects light queues (`light/`) and lite topics (`lite/`) with the other parts of a broker. */
+import type { brokerRequests } from '../protocol/mod.ts';
+import type { Handlers } from '../remoting/mod.ts';
+import type { Runtime } from '../runtime/mod.ts';
+import type { MessageStore } from '../store/mod.ts';
+import { openOffsetsFile } from './light/offsets-file.ts';
+import type { LightParts } from './light/parts.ts';
+import { withQueueHandlers } from './light/queue-handlers.ts';
+import { liteConsumerHandlers } from './lite/consumer-handlers.ts';
+import { liteInfoHandlers } from './lite/info-handlers.ts';
+import { LightService } from './lite/light-service.ts';
+import type { OtherBrokers } from './other-brokers.ts';
+import type { PullHandlerParts } from './pulling/pull-request.ts';
+import type { ReplicaGroup } from './replication-mode.ts';
+import type { openTables } from './tables.ts';
+
+type AllHandlers = Handlers<typeof brokerRequests>;
+
+interface Surroundings {
+  readonly runtime: Runtime;
+  readonly store: MessageStore;
+  readonly tables: ReturnType<typeof openTables>;
+  readonly group: ReplicaGroup;
+  readonly storing: Pick<LightParts, 'admission' | 'intake'>;
+  readonly pulling: PullHandlerParts;
+  readonly schedule: () => void;
+}
+
+/** Call it after the metadata journal was given to the role: a new master needs its tables first. */
+export async function openLight({
+  runtime,
+  store,
+  tables,
+  group,
+  storing,
+  pulling,
+  schedule,
+}: Surroundings): Promise<LightService> {
+  const { topics, groups, offsets, metadata } = tables;
+  const { config, consumers, delivered, heldMemory, polling, quotas, subscriptionRefresh } =
+    pulling;
+  const { role } = group;
+  await openOffsetsFile({ runtime, config, store, offsets, metadata });
+  const light = new LightService(
+    {
+      clock: runtime.clock,
+      log: runtime.log,
+      memoryBytes: runtime.disk.memoryBytes,
+      config,
+      role,
+      store,
+      intake: storing.intake,
+      admission: storing.admission,
+      topics,
+      groups,
+      offsets,
+      quotas,
+      heldMemory,
+      delivered,
+      hasElections: group.replication.hasElections,
+      schedule,
+    },
+    { consumers, subscriptionRefresh, polling },
+  );
+  role.whileMaster(light);
+  role.onChange(() => light.lite.wakeAll());
+  return light;
+}
+
+/** Adds their requests, and takes those of `ordinary` that name a light queue. */
+export function withLightQueues(
+  light: LightService,
+  otherBrokers: OtherBrokers,
+  ordinary: Partial<AllHandlers>,
+): Partial<AllHandlers> {
+  const { journal, lite, pulls } = light;
+  const queueParts = {
+    parts: light.parts,
+    journal,
+    pulls,
+    restartLite: (name: string, group: string) => lite.restart(name, group),
+    remove: (name: string) => light.remove([['remove', name, '', 0]]),
+  };
+  return {
+    ...withQueueHandlers(queueParts, ordinary),
+    ...liteConsumerHandlers(lite, ordinary as AllHandlers),
+    ...liteInfoHandlers(lite, otherBrokers),
+  };
+}

@@ -1,0 +1,161 @@
+/**
+ * Writes the commits and removals of light queues to the log: those of a turn are one message. The
+ * store applies them, on replicas too, so they are as safe as a sent message.
+ *
+ * A queue without an offset is read from its oldest message. So a commit may expire with the log: all
+ * messages that it covers are older than it.
+ */
+import { Failure, type Host, LIGHT_JOURNAL_TOPIC, NO_BODY } from '../../protocol/mod.ts';
+import { inParts } from '../../runtime/mod.ts';
+import { encodeJournal, type JournalChange, type LightQueue } from '../../store/mod.ts';
+import type { StoreResult } from '../storing/acknowledgements.ts';
+import { requirePutOk } from '../storing/append-failures.ts';
+import { storeMessage } from '../storing/store-message.ts';
+import { Topic } from '../topics/topic.ts';
+import { newTopic } from '../topics/topic-config.ts';
+import type { LightParts } from './parts.ts';
+
+/** The store takes only records with this address, which no connection has. */
+const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
+/** Bounds the size of a record, which must fit into a file of the log. */
+const CHANGE_BYTES_MAX = 600;
+const CHANGES_PER_RECORD = 1024;
+/** Each commit searches the offsets of its queue. */
+const GROUPS_PER_QUEUE_MAX = 1024;
+
+export class LightJournal {
+  readonly #parts: LightParts;
+  readonly #topic: Topic;
+  /** Commits that are not in the log yet, by `name/group`. */
+  readonly #unsaved = new Map<string, JournalChange>();
+  /** For the requests of this turn, and for those of all turns whose records are not safe yet. */
+  #turn: PromiseWithResolvers<StoreResult> | undefined;
+  readonly #waiting = new Set<PromiseWithResolvers<StoreResult>>();
+
+  constructor(parts: LightParts) {
+    this.#parts = parts;
+    this.#topic = new Topic(newTopic(LIGHT_JOURNAL_TOPIC, 1), parts.store);
+  }
+
+  get hasUnsaved(): boolean {
+    return this.#unsaved.size > 0;
+  }
+
+  /** Throws a `Failure` unless offsets may be changed now. */
+  requireWritable(): void {
+    const { admission, config, role, store } = this.#parts;
+    const reason = role.isMaster ? admission.whyUnsafe : 'this broker is a slave, ask its master';
+    if (reason !== undefined) {
+      throw new Failure('ServiceNotAvailable', `Cannot serve consumers of light queues: ${reason}`);
+    }
+    if (!store.hasReserve) requirePutOk('notWritable', config);
+  }
+
+  offsetOf(queue: LightQueue, group: string): number | undefined {
+    const unsaved =
+      this.#unsaved.size === 0 ? undefined : this.#unsaved.get(`${queue.name}/${group}`);
+    return unsaved?.[3] ?? queue.offsetOf(group);
+  }
+
+  /** Throws a `Failure` if too many groups have an offset in the queue, and this is none of them. */
+  requireRoom(queue: LightQueue, group: string): void {
+    if (queue.offsetOf(group) !== undefined) return;
+    if (queue.listOffsets().length < GROUPS_PER_QUEUE_MAX) return;
+    throw new Failure(
+      'InvalidParameter',
+      `Cannot keep an offset of ${group} in ${queue.name}: ${GROUPS_PER_QUEUE_MAX} groups have one there, which is the limit`,
+    );
+  }
+
+  /** Does nothing on a slave, whose log is a copy. */
+  commit(name: string, group: string, offset: number): void {
+    const { role, schedule, store } = this.#parts;
+    const end = store.light.nextOffset(name);
+    if (!role.isMaster || end === 0) return;
+    this.#unsaved.set(`${name}/${group}`, ['commit', name, group, Math.min(offset, end)]);
+    schedule();
+  }
+
+  /** Appends `changes` at once, so that no message comes in between. False if the store refuses. */
+  append(changes: readonly JournalChange[]): boolean {
+    if (!this.#parts.role.isMaster) return false;
+    if (this.#unsaved.size > 0 && !this.#appendCommits()) return false;
+    return this.#partsOf(changes).every((part) => this.#appendRecord(part));
+  }
+
+  /**
+   * Resolves with `answer` when all commits so far are safe. With elections that needs a record even
+   * if there are none: only its replicas can show that this broker is still the master.
+   */
+  whenSafe<T>(answer: T): T | Promise<T> {
+    const { hasElections, schedule } = this.#parts;
+    if (this.#unsaved.size === 0 && !hasElections) return answer;
+    if (this.#turn === undefined) {
+      this.#turn = Promise.withResolvers();
+      this.#waiting.add(this.#turn);
+      schedule();
+    }
+    return this.#turn.promise.then((result) => {
+      // If a configured slave or the disk is late, consumers go on.
+      if (result === 'stored' || (result !== 'lost' && !hasElections)) return answer;
+      throw new Failure(
+        'ServiceNotAvailable',
+        'Cannot store the change safely: ask the master again',
+      );
+    });
+  }
+
+  /** Called at the end of each turn, before the log is written. */
+  endTurn(): void {
+    const turn = this.#turn;
+    if (turn === undefined && this.#unsaved.size === 0) return;
+    this.#turn = undefined;
+    const isStored = this.#unsaved.size > 0 ? this.#appendCommits() : this.#appendRecord([]);
+    if (turn === undefined) return;
+    const onResult = (result: StoreResult): void => {
+      this.#waiting.delete(turn);
+      turn.resolve(result);
+    };
+    if (isStored) this.#parts.intake.whenStored(onResult);
+    else onResult('lost');
+  }
+
+  /** This broker is no longer the master. */
+  giveUp(): void {
+    this.#unsaved.clear();
+    this.#turn = undefined;
+    for (const { resolve } of this.#waiting) resolve('lost');
+    this.#waiting.clear();
+  }
+
+  /** What the store refuses stays unsaved. */
+  #appendCommits(): boolean {
+    if (!this.#partsOf(this.#unsaved.values()).every((part) => this.#appendRecord(part))) {
+      return false;
+    }
+    this.#unsaved.clear();
+    return true;
+  }
+
+  #partsOf(changes: Iterable<JournalChange>): Generator<JournalChange[]> {
+    const fitting = Math.floor(this.#parts.config.mappedFileSizeCommitLog / 2 / CHANGE_BYTES_MAX);
+    return inParts(changes, Math.max(1, Math.min(CHANGES_PER_RECORD, fitting)));
+  }
+
+  #appendRecord(changes: readonly JournalChange[]): boolean {
+    const { clock, intake } = this.#parts;
+    const status = storeMessage(intake, {
+      topic: this.#topic,
+      queueId: 0,
+      properties: NO_BODY,
+      flag: 0,
+      sysFlag: 0,
+      bornTimestamp: clock.wallMs(),
+      bornHost: NO_CLIENT,
+      reconsumeTimes: 0,
+      preparedTransactionOffset: 0,
+      body: encodeJournal(changes),
+    });
+    return status === 'stored';
+  }
+}

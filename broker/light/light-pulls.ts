@@ -1,0 +1,321 @@
+/** Pulls of light queues. They have the checks and the answers of other pulls, but no fast path. */
+import { subscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
+import {
+  type brokerRequests,
+  Failure,
+  isLightName,
+  isOneway,
+  PULL_FLAG,
+  requireGroupName,
+  responseCodes,
+} from '../../protocol/mod.ts';
+import { NO_ANSWER, type Request, type Response, refusalOf } from '../../remoting/mod.ts';
+import type { LightEntry, LightQueue } from '../../store/mod.ts';
+import type { Consumers } from '../clients/consumers.ts';
+import type { Share } from '../clients/held-memory.ts';
+import { filterOf } from '../clients/subscription.ts';
+import type { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
+import { recordFilter } from '../filters/record-filter.ts';
+import { HeldPull, type LongPolling, type PolledQueue } from '../pulling/long-polling.ts';
+import { codeOf, type PullStatus } from '../pulling/pull-answer.ts';
+import { type PermitLookups, type PullPermit, permitPull } from '../pulling/pull-permit.ts';
+import { deadlineOf, type PullName } from '../pulling/pull-request.ts';
+import { Topic } from '../topics/topic.ts';
+import { newTopic } from '../topics/topic-config.ts';
+import type { LightJournal } from './light-journal.ts';
+import type { LightParts } from './parts.ts';
+import { examinedBy, type LightMessages, type LightQuery, readMessages } from './reading.ts';
+
+type Table = typeof brokerRequests;
+type PullRequest = Request<Table, PullName>;
+type PullResponse = Response<Table, PullName>;
+
+export interface PullingParts {
+  readonly consumers: Consumers;
+  readonly subscriptionRefresh: SubscriptionRefresh;
+  readonly polling: LongPolling;
+}
+
+type Ends = Pick<LightQueue, 'maxOffset' | 'minOffset'>;
+
+interface Waited extends PolledQueue {
+  pulls: number;
+}
+
+/** The memory of a waiting pull without the texts of its request. */
+const HELD_BYTES = 2048;
+const RESETS_MAX = 10_000;
+const NO_ENDS: Ends = { minOffset: 0, maxOffset: 0 };
+const NOTHING: LightMessages = { records: [], offsets: [], bytes: 0, nextOffset: 0 };
+
+export class LightPulls {
+  readonly #parts: LightParts;
+  readonly #journal: LightJournal;
+  readonly #polling: LongPolling;
+  readonly #lookups: PermitLookups;
+  readonly #waited = new Map<string, Waited>();
+  /** Of those, the ones with new messages. */
+  readonly #grown = new Set<Waited>();
+  /** Offsets that an operator has set and that the next pull is told, by `name/group`. */
+  readonly #resets = new Map<string, number>();
+
+  constructor(parts: LightParts, journal: LightJournal, pulling: PullingParts) {
+    const { config, groups, role, store, topics } = parts;
+    this.#parts = parts;
+    this.#journal = journal;
+    this.#polling = pulling.polling;
+    this.#lookups = {
+      config,
+      role,
+      consumers: pulling.consumers,
+      subscriptionRefresh: pulling.subscriptionRefresh,
+      topics: {
+        find: (name) =>
+          isLightName(name) ? new Topic(newTopic(name, 1), store) : topics.find(name),
+      },
+      groups: {
+        find: (name) => (isLightName(name) ? this.#findLightGroup(name) : groups.find(name)),
+        peek: (name) => groups.peek(name),
+        mayRead: (group, topic) => groups.mayRead(group, topic),
+      },
+    };
+  }
+
+  /** `name` is that of the light queue. */
+  pull(request: PullRequest, name: string): Promise<PullResponse> | typeof NO_ANSWER {
+    const { clock, quotas, store } = this.#parts;
+    const { command, connection, header } = request;
+    const { commitOffset, consumerGroup, sysFlag } = header;
+    const permit = this.#permit(request);
+    quotas.requireCredit(permit.topic, connection.userName);
+    if ((sysFlag & PULL_FLAG.commitOffset) !== 0 && commitOffset >= 0) {
+      this.commit(name, consumerGroup, commitOffset);
+    }
+    if (isOneway(command)) return NO_ANSWER;
+    const { promise, resolve, reject } = Promise.withResolvers<PullResponse>();
+    const { userName } = connection;
+    const attempt = (mayWait: boolean): boolean => {
+      try {
+        const response = this.#answer(request, name, { mayWait, userName });
+        if (response === undefined) return false;
+        resolve(response);
+      } catch (error) {
+        if (refusalOf(error) === undefined) throw error;
+        reject(error);
+      }
+      return true;
+    };
+    const deadlineMs = deadlineOf(
+      this.#parts,
+      clock.monotonicMs(),
+      sysFlag,
+      header.suspendTimeoutMillis,
+    );
+    const begin = (): void => {
+      if (attempt(deadlineMs > 0) || this.#hold(request, name, deadlineMs, attempt)) return;
+      attempt(false);
+    };
+    const count = examinedBy(this.#queryOf(request, permit));
+    if (!store.light.loads([{ name, offset: header.queueOffset, count }], begin)) begin();
+    return promise;
+  }
+
+  /** Returns false if a reset is pending, which the consumer does not know yet. */
+  commit(name: string, group: string, offset: number): boolean {
+    if (this.#resets.has(`${name}/${group}`)) return false;
+    const queue = this.#parts.store.light.find(name);
+    if (queue === undefined || this.#journal.offsetOf(queue, group) === offset) return true;
+    this.#journal.requireRoom(queue, group);
+    this.#journal.commit(name, group, offset);
+    return true;
+  }
+
+  noteReset(name: string, group: string, offset: number): void {
+    const [oldest] = this.#resets.keys();
+    if (oldest !== undefined && this.#resets.size >= RESETS_MAX) this.#resets.delete(oldest);
+    this.#resets.set(`${name}/${group}`, offset);
+  }
+
+  onArrival(name: string): void {
+    const waited = this.#waited.size === 0 ? undefined : this.#waited.get(name);
+    if (waited !== undefined) this.#grown.add(waited);
+  }
+
+  /** Answers the pulls whose queues have grown. */
+  wake(): void {
+    if (this.#grown.size === 0) return;
+    for (const waited of this.#grown) this.#polling.onArrival(waited);
+    this.#grown.clear();
+  }
+
+  #findLightGroup(groupName: string) {
+    requireGroupName(groupName);
+    return (
+      this.#parts.groups.peek(groupName) ?? { ...subscriptionGroupConfig.fallback(), groupName }
+    );
+  }
+
+  #permit({ connection, header, name }: PullRequest): PullPermit {
+    const { consumerGroup, expressionType, queueId, subscription, subVersion, sysFlag } = header;
+    const isStated = (sysFlag & PULL_FLAG.subscription) !== 0;
+    const terms = {
+      isLite: name === 'LITE_PULL_MESSAGE',
+      isPhysical: false,
+      group: consumerGroup,
+      topic: header.topic,
+      version: subVersion,
+      filter: isStated ? { expression: subscription, expressionType } : undefined,
+    };
+    return permitPull(this.#lookups, terms, { queueId, client: connection.remote });
+  }
+
+  #queryOf(
+    { connection, header }: PullRequest,
+    { expression, subscription }: PullPermit,
+  ): LightQuery {
+    const { config, store } = this.#parts;
+    const byTags = filterOf(subscription);
+    const byProperties = expression && recordFilter(store.properties, expression);
+    const matches = ({ logOffset, size, tagsHash }: LightEntry): boolean =>
+      byTags?.(tagsHash) !== false && byProperties?.(logOffset, size) !== false;
+    const bytesMax = Math.min(config.maxTransferBytesOnMessageInMemory, connection.answerBytesMax);
+    return {
+      offset: header.queueOffset,
+      messagesMax: Math.max(
+        1,
+        Math.min(header.maxMsgNums, config.maxTransferCountOnMessageInMemory),
+      ),
+      bytesMax: Math.min(bytesMax, header.maxMsgBytes ?? bytesMax),
+      matches: (byTags ?? byProperties) && matches,
+    };
+  }
+
+  /** Undefined if the pull should wait. */
+  #answer(
+    request: PullRequest,
+    name: string,
+    { mayWait, userName }: { readonly mayWait: boolean; readonly userName: string },
+  ): PullResponse | undefined {
+    const { delivered, quotas, store } = this.#parts;
+    const { connection, header } = request;
+    const permit = this.#permit(request);
+    const queue = header.queueId === 0 ? store.light.find(name) : undefined;
+    const ends = { minOffset: queue?.minOffset ?? 0, maxOffset: queue?.maxOffset ?? 0 };
+    const [status, read] = this.#select(request, name, permit, queue && { queue, ...ends });
+    const code = codeOf(status, header.queueOffset);
+    if (mayWait && code === responseCodes.PULL_NOT_FOUND) return undefined;
+    const { bytes, nextOffset: nextBeginOffset, records } = read;
+    if (bytes > connection.answerBytesMax) {
+      throw new Failure('FlowControl', 'Cannot send this large message now: pull again');
+    }
+    quotas.count(permit.topic, userName, records.length, bytes);
+    // A series for each light queue would be too many.
+    const counted = isLightName(header.topic) ? '%LMQ%' : header.topic;
+    const group = isLightName(header.consumerGroup) ? '%LMQ%' : header.consumerGroup;
+    delivered.pulled(counted, group, { messages: records.length, bytes });
+    const flags = { topicSysFlag: 0, groupSysFlag: permit.group.groupSysFlag };
+    const fields = { suggestWhichBrokerId: 0, nextBeginOffset, ...ends, ...flags };
+    return { code, remark: status, header: fields, body: Buffer.concat(records) };
+  }
+
+  #select(
+    request: PullRequest,
+    name: string,
+    permit: PullPermit,
+    found: (Ends & { readonly queue: LightQueue }) | undefined,
+  ): [PullStatus, LightMessages] {
+    const { consumerGroup, queueOffset: offset } = request.header;
+    const goOnAt = (nextOffset: number): LightMessages => ({ ...NOTHING, nextOffset });
+    const reset = this.#resets.get(`${name}/${consumerGroup}`);
+    this.#resets.delete(`${name}/${consumerGroup}`);
+    if (reset !== undefined) return ['OFFSET_RESET', goOnAt(reset)];
+    const outside = this.#findOutside(name, offset, found ?? NO_ENDS);
+    if (outside !== undefined) return [outside[0], goOnAt(outside[1])];
+    const read = readMessages(
+      this.#parts,
+      found?.queue as LightQueue,
+      this.#queryOf(request, permit),
+    );
+    if (read.records.length > 0) return ['FOUND', read];
+    return [read.nextOffset > offset ? 'NO_MATCHED_MESSAGE' : 'OFFSET_FOUND_NULL', read];
+  }
+
+  /** If the queue has no message at `offset`: the status, and where the consumer goes on. */
+  #findOutside(
+    name: string,
+    offset: number,
+    { maxOffset, minOffset }: Ends,
+  ): [PullStatus, number] | undefined {
+    const { role, store } = this.#parts;
+    // The consumer may have got these messages from a former master. A slave may lack them.
+    const mayCome = offset > maxOffset && offset <= store.light.nextOffset(name);
+    const isOutside = offset < minOffset || offset > maxOffset;
+    if (mayCome || (isOutside && !role.isMaster)) return ['OFFSET_FOUND_NULL', offset];
+    if (maxOffset === 0) return ['NO_MESSAGE_IN_QUEUE', 0];
+    if (offset < minOffset) return ['OFFSET_TOO_SMALL', minOffset];
+    if (offset > maxOffset) return ['OFFSET_OVERFLOW_BADLY', maxOffset];
+    return offset === maxOffset ? ['OFFSET_OVERFLOW_ONE', offset] : undefined;
+  }
+
+  /** Returns false if too many pulls wait. */
+  #hold(
+    { connection, header }: PullRequest,
+    name: string,
+    deadlineMs: number,
+    attempt: (mayWait: boolean) => boolean,
+  ): boolean {
+    const { heldMemory } = this.#parts;
+    const waited = this.#waited.get(name) ?? { waiters: undefined, pulls: 0 };
+    const bytes = HELD_BYTES + 2 * (header.subscription?.length ?? 0);
+    let share: Share | undefined;
+    const reserve = (): boolean => {
+      share = heldMemory.take(connection.remote, bytes);
+      if (share !== undefined && waited.pulls++ === 0) this.#waited.set(name, waited);
+      return share !== undefined;
+    };
+    const release = (): void => {
+      if (share !== undefined) heldMemory.giveBack(share, bytes);
+      if (--waited.pulls === 0) this.#waited.delete(name);
+    };
+    const hooks = { attempt, reserve, release, isAbandoned: () => connection.closed };
+    return this.#polling.hold(new HeldLightPull(waited, deadlineMs, hooks));
+  }
+}
+
+interface Hooks extends Pick<HeldPull, 'release' | 'reserve'> {
+  readonly attempt: (mayWait: boolean) => boolean;
+  readonly isAbandoned: () => boolean;
+}
+
+class HeldLightPull extends HeldPull {
+  readonly #hooks: Hooks;
+
+  constructor(queue: PolledQueue, deadlineMs: number, hooks: Hooks) {
+    super(queue, deadlineMs);
+    this.#hooks = hooks;
+  }
+
+  override get isAbandoned(): boolean {
+    return this.#hooks.isAbandoned();
+  }
+
+  override get filter(): 'none' {
+    return 'none';
+  }
+
+  override attempt(): boolean {
+    return this.#hooks.attempt(true);
+  }
+
+  override giveUp(): void {
+    this.#hooks.attempt(false);
+  }
+
+  override reserve(): boolean {
+    return this.#hooks.reserve();
+  }
+
+  override release(): void {
+    this.#hooks.release();
+  }
+}

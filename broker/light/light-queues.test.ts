@@ -1,0 +1,112 @@
+import { expect, test } from 'vitest';
+import { lightOffsetsFile } from '../../protocol/bodies/mod.ts';
+import { decodeRecords, LIGHT_JOURNAL_TOPIC, PROPERTY, responseCodes } from '../../protocol/mod.ts';
+import { readBytes, sleep } from '../../runtime/mod.ts';
+import {
+  type BrokerWorld,
+  pullHeader,
+  STORE,
+  sendHeader,
+  withBroker,
+} from '../../test/fakes/broker-world.ts';
+
+const place = { topic: '%LMQ%a', queueId: 0, consumerGroup: '%LMQ%reader' };
+const WAITS = { sysFlag: 6, suspendTimeoutMillis: 15_000 };
+
+function toolsOf({ ask, restart, runtime }: BrokerWorld) {
+  return {
+    send: (names: string, text: string, more = '') => {
+      const properties = `${PROPERTY.INNER_MULTI_DISPATCH}\u0001${names}\u0002${more}`;
+      return ask('SEND_MESSAGE', sendHeader({ properties }), Buffer.from(text));
+    },
+    pull: async (fields: Parameters<typeof pullHeader>[0] = {}) => {
+      const { body, fields: answered } = await ask(
+        'PULL_MESSAGE',
+        pullHeader({ ...place, ...fields }),
+      );
+      const texts = Array.from(decodeRecords(body), (record) => record.body.toString());
+      return `${texts.join('')}>${answered['nextBeginOffset']}`;
+    },
+    offset: async () => (await ask('QUERY_CONSUMER_OFFSET', place)).fields['offset'],
+    restart: () => restart().then(() => sleep(runtime.clock, 10)),
+  };
+}
+
+function withLight(
+  body: (world: Omit<BrokerWorld, 'restart'> & ReturnType<typeof toolsOf>) => Promise<void>,
+) {
+  return withBroker(['enableLmq=true'], (world) => body({ ...world, ...toolsOf(world) }));
+}
+
+test('a message is in its own queue and in each light queue that it names', () =>
+  withLight(async ({ pull, send }) => {
+    await send('%LMQ%a', '1');
+    await send('%LMQ%b,%LMQ%a', '2', 'TAGS\u0001red\u0002');
+    expect(await pull()).toBe('12>2');
+    expect(await pull({ topic: '%LMQ%b' })).toBe('2>1');
+    expect(await pull({ topic: 'orders', consumerGroup: 'g' })).toBe('12>2');
+    expect(await pull({ subscription: 'red' })).toBe('2>2');
+    expect(await pull({ queueOffset: 9 })).toBe('>2');
+  }));
+
+test('a pull waits for the first message of a queue', () =>
+  withLight(async ({ pull, runtime, send, simulation }) => {
+    const pulling = pull(WAITS);
+    await sleep(runtime.clock, 1000);
+    const sentMs = simulation.nowMs;
+    await send('%LMQ%a', '1');
+    expect(await pulling).toBe('1>1');
+    expect(simulation.nowMs - sentMs).toBeLessThan(100);
+  }));
+
+test('a delayed message comes into its light queue when it is due', () =>
+  withLight(async ({ pull, send }) => {
+    await send('%LMQ%a', 'late', 'DELAY\u00011\u0002');
+    await send('%LMQ%a', 'early');
+    expect(await pull()).toBe('early>1');
+    expect(await pull({ ...WAITS, queueOffset: 1 })).toBe('late>2');
+  }));
+
+test('offsets survive a restart, and a deletion removes them with the queue', () =>
+  withLight(async ({ ask, offset, pull, restart, send }) => {
+    for (const text of '123') await send('%LMQ%a', text);
+    await ask('UPDATE_CONSUMER_OFFSET', { ...place, commitOffset: 2 });
+    await restart();
+    expect([await offset(), await pull()]).toEqual(['2', '123>3']);
+    await ask('DELETE_TOPIC_IN_BROKER', place);
+    await restart();
+    await send('%LMQ%a', '4');
+    expect([await offset(), await pull()]).toEqual(['0', '4>1']);
+  }));
+
+test("a stop writes the offsets into RocketMQ's file", () =>
+  withLight(async ({ ask, broker, runtime, send }) => {
+    await send('%LMQ%a', '1');
+    await ask('UPDATE_CONSUMER_OFFSET', { ...place, commitOffset: 1 });
+    await broker.close();
+    const file = readBytes(runtime.disk, `${STORE}/config/lmqConsumerOffset.json`);
+    expect([...lightOffsetsFile.decode(file).lmqOffsetTable]).toEqual([['%LMQ%a@%LMQ%reader', 1]]);
+  }));
+
+test('no client can write to the journal', () =>
+  withLight(async ({ ask, pull, runtime, send }) => {
+    await send('%LMQ%a', '1');
+    const removal = Buffer.from('[["remove","%LMQ%a","",0]]');
+    const direct = await ask('SEND_MESSAGE', sendHeader({ topic: LIGHT_JOURNAL_TOPIC }), removal);
+    const properties = `DELAY\u00011\u0002REAL_TOPIC\u0001${LIGHT_JOURNAL_TOPIC}\u0002`;
+    await ask('SEND_MESSAGE', sendHeader({ properties }), removal);
+    await sleep(runtime.clock, 3000);
+    expect(direct.code).not.toBe(responseCodes.SUCCESS);
+    expect(await pull()).toBe('1>1');
+  }));
+
+test.each([
+  ['a', 'it does not begin with %LMQ%'],
+  ['%LMQ%../a', 'it contains "/"'],
+  ['%LMQ%a,%LMQ%a', 'it is named twice'],
+  [`%LMQ%${'é'.repeat(126)}`, 'it has 257 bytes'],
+])('a message for %s is refused', (names, reason) =>
+  withLight(async ({ send }) => {
+    expect((await send(names, '1')).remark).toContain(reason);
+  }),
+);

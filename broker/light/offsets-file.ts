@@ -1,0 +1,86 @@
+/**
+ * With `enableLmq`, RocketMQ keeps the offsets of all groups in `lmqConsumerOffset.json`. A start takes
+ * them over and removes the file; a stop writes it together with RocketMQ's files of light queues.
+ */
+import { type LightOffsetsFile, lightOffsetsFile } from '../../protocol/bodies/mod.ts';
+import { Failure, isLightName } from '../../protocol/mod.ts';
+import { DiskError, type Runtime, readBytes, replaceFile } from '../../runtime/mod.ts';
+import { type MessageStore, StoreError } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { Metadata } from '../metadata/metadata.ts';
+import { type ConsumerOffsets, halvesOf } from '../offsets/consumer-offsets.ts';
+
+export interface OffsetsFileParts {
+  readonly runtime: Pick<Runtime, 'disk' | 'log'>;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly offsets: ConsumerOffsets;
+  readonly metadata: Pick<Metadata, 'saveOffsets'>;
+}
+
+/** Throws a `StoreError` if the file cannot be read. */
+export async function openOffsetsFile(parts: OffsetsFileParts): Promise<void> {
+  const { config, metadata, runtime, store } = parts;
+  const path = `${config.storePathRootDir}/config/lmqConsumerOffset.json`;
+  const versions = [path, `${path}.bak`].filter((version) => runtime.disk.exists(version));
+  const file = versions.length === 0 ? undefined : readFirst(parts, versions);
+  try {
+    if (file !== undefined && file.isExported !== true) {
+      takeOver(parts, file);
+      await metadata.saveOffsets();
+    }
+    for (const version of versions.toReversed()) await runtime.disk.remove(version);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    runtime.log.warn('Cannot save the offsets of RocketMQ yet', { path, error });
+  }
+  store.light.export = {
+    get queuesMax() {
+      return config.lightQueuesExportedMax;
+    },
+    writeOffsets: () => replaceFile(runtime.disk, path, encodeAll(parts)),
+  };
+}
+
+function readFirst({ runtime }: OffsetsFileParts, versions: readonly string[]): LightOffsetsFile {
+  for (const path of versions) {
+    const bytes = readBytes(runtime.disk, path);
+    try {
+      if (bytes.length > 0) return lightOffsetsFile.decode(bytes);
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+    }
+  }
+  throw new StoreError(
+    'Unreadable',
+    `Cannot read ${versions[0]}: it is damaged. Put it back from a backup; or remove it, and consumers get old messages again`,
+  );
+}
+
+/** If RocketMQ has not used the file last, it only adds the offsets that are missing. */
+function takeOver({ config, offsets, store }: OffsetsFileParts, file: LightOffsetsFile): void {
+  const isCurrent = config.enableLmq && !store.facts().wasOurs;
+  const ofLightGroups = Array.from(
+    file.lmqOffsetTable,
+    ([key, offset]) => [key, new Map([[0, offset]])] as const,
+  );
+  const taken = [...file.offsetTable, ...ofLightGroups].filter(
+    ([key]) => isCurrent || !offsets.has(...halvesOf(key)),
+  );
+  offsets.load({ dataVersion: offsets.version, offsetTable: new Map(taken) });
+  offsets.isUnsaved = true;
+}
+
+function encodeAll({ offsets, store }: OffsetsFileParts): Buffer {
+  const offsetTable = new Map(offsets.toBody().offsetTable);
+  for (const queue of store.light.list('').flatMap((queues) => queues)) {
+    for (const [group, offset] of queue.listOffsets()) {
+      offsetTable.set(`${queue.name}@${group}`, new Map([[0, offset]]));
+    }
+  }
+  const lmqOffsetTable = new Map<string, number>();
+  for (const [key, queues] of offsetTable) {
+    if (isLightName(halvesOf(key)[1])) lmqOffsetTable.set(key, queues.get(0) ?? 0);
+  }
+  return lightOffsetsFile.encode({ isExported: true, lmqOffsetTable, offsetTable }, 'standard');
+}

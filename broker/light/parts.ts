@@ -1,0 +1,37 @@
+/** What the parts for light queues and lite topics depend on. */
+import type { Clock, Log } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { DeliveryCounts } from '../clients/delivery-counts.ts';
+import type { HeldMemory } from '../clients/held-memory.ts';
+import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { BrokerRole } from '../role.ts';
+import type { Admission } from '../storing/admission.ts';
+import type { Intake } from '../storing/intake.ts';
+import type { Topics } from '../topics/topics.ts';
+import type { RateQuotas } from '../users/rate-quotas.ts';
+
+export interface LightParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly config: BrokerConfig;
+  readonly memoryBytes: number;
+  readonly role: Pick<BrokerRole, 'isMaster'>;
+  readonly store: MessageStore;
+  readonly intake: Intake;
+  readonly admission: Admission;
+  readonly topics: Topics;
+  readonly groups: SubscriptionGroups;
+  /** Those of ordinary topics. Offsets that RocketMQ has made for light queues arrive there too. */
+  readonly offsets: ConsumerOffsets;
+  readonly quotas: RateQuotas;
+  readonly heldMemory: HeldMemory;
+  readonly delivered: DeliveryCounts;
+  readonly hasElections: boolean;
+  /** Port to the server: requests the end-of-turn work of this turn. */
+  readonly schedule: () => void;
+}
+
+/** Each needs about a fifth of that. */
+export const MEMORY_PER_NAME = 512;

@@ -1,0 +1,186 @@
+/** Requests about topics and offsets, if their topic is a light queue. Others are passed on. */
+import { consumeStats, resetOffsets, topicStatsTable } from '../../protocol/bodies/mod.ts';
+import {
+  type brokerRequests,
+  Failure,
+  findLightNameProblem,
+  isLightName,
+  liteQueueOf,
+  requireGroupName,
+} from '../../protocol/mod.ts';
+import type { Handlers, Request } from '../../remoting/mod.ts';
+import type { LightJournal } from './light-journal.ts';
+import type { LightPulls } from './light-pulls.ts';
+import type { LightParts } from './parts.ts';
+
+type Table = typeof brokerRequests;
+type BrokerHandlers = Partial<Handlers<Table>>;
+/** `name` is that of the light queue. */
+type LightHandlers = {
+  readonly [N in keyof Table]?: (
+    request: Request<Table, N>,
+    name: string,
+  ) => ReturnType<Handlers<Table>[N]>;
+};
+
+export interface QueueHandlerParts {
+  readonly parts: LightParts;
+  readonly journal: LightJournal;
+  readonly pulls: LightPulls;
+  /** Port to lite consumers: returns false if the group is none of them. */
+  readonly restartLite: (name: string, group: string) => boolean;
+  /** Removes the queue, and what consumers have of it. Returns false if the store refuses. */
+  readonly remove: (name: string) => boolean;
+}
+
+interface Naming {
+  readonly header: { readonly topic?: string | undefined; readonly liteTopic?: string | undefined };
+}
+
+export function withQueueHandlers(
+  light: QueueHandlerParts,
+  ordinary: BrokerHandlers,
+): BrokerHandlers {
+  const handlers = { ...consumerHandlers(light), ...operatorHandlers(light) };
+  const wrapped = Object.entries(handlers).map(([requestName, handler]) => {
+    const other = ordinary[requestName as keyof Table] as (request: Naming) => unknown;
+    const choose = (request: Naming): unknown => {
+      const name = findName(light.parts, request);
+      return name === undefined ? other(request) : handler(request as never, name);
+    };
+    return [requestName, choose] as const;
+  });
+  return { ...ordinary, ...Object.fromEntries(wrapped) };
+}
+
+/** Undefined if the request is about an ordinary topic. */
+function findName({ config, store, topics }: LightParts, { header }: Naming): string | undefined {
+  const { topic = '', liteTopic = '' } = header;
+  if (liteTopic !== '') return liteQueueOf(topic, liteTopic);
+  if (!isLightName(topic) || topics.find(topic) !== undefined) return undefined;
+  const mayExist = config.enableLmq && findLightNameProblem(topic) === undefined;
+  return mayExist || store.light.find(topic) !== undefined ? topic : undefined;
+}
+
+function consumerHandlers({ journal, parts, pulls }: QueueHandlerParts) {
+  const { offsets, store } = parts;
+  const queueOf = ({ queueId }: { readonly queueId: number }, name: string) =>
+    queueId === 0 ? store.light.find(name) : undefined;
+  return {
+    PULL_MESSAGE: (request, name) => pulls.pull(request, name),
+    LITE_PULL_MESSAGE: (request, name) => pulls.pull(request, name),
+
+    POP_MESSAGE: (_, name) => {
+      throw new Failure(
+        'InvalidParameter',
+        `Cannot pop: ${name} is a light queue, which can only be pulled`,
+      );
+    },
+
+    QUERY_CONSUMER_OFFSET: ({ header }, name) => {
+      const { consumerGroup: group, setZeroIfNotFound } = header;
+      const queue = queueOf(header, name);
+      const offset = (queue && journal.offsetOf(queue, group)) ?? offsets.find(name, group, 0);
+      if (offset !== undefined) return { header: { offset } };
+      // The group's commit may have expired, so its client must not start at the end.
+      if (setZeroIfNotFound !== false) return { header: { offset: queue?.minOffset ?? 0 } };
+      throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
+    },
+
+    UPDATE_CONSUMER_OFFSET: ({ header: { commitOffset, consumerGroup, queueId } }, name) => {
+      requireGroup(parts, consumerGroup);
+      if (queueId !== 0 || commitOffset < 0) {
+        throw new Failure(
+          'InvalidParameter',
+          `QueueId is ${queueId} and offset is ${commitOffset}, expected 0, and 0 or more`,
+        );
+      }
+      journal.requireWritable();
+      const isTaken = pulls.commit(name, consumerGroup, commitOffset);
+      return journal.whenSafe(isTaken ? {} : { remark: 'Offset has been previously reset' });
+    },
+
+    GET_MAX_OFFSET: ({ header }, name) => ({
+      header: { offset: queueOf(header, name)?.maxOffset ?? 0 },
+    }),
+    GET_MIN_OFFSET: ({ header }, name) => ({
+      header: { offset: queueOf(header, name)?.minOffset ?? 0 },
+    }),
+
+    SEARCH_OFFSET_BY_TIMESTAMP: ({ header }, name) => {
+      const { boundaryType = 'LOWER', timestamp } = header;
+      const queue = queueOf(header, name);
+      return {
+        header: { offset: queue ? store.lightOffsetByTime(queue, timestamp, boundaryType) : 0 },
+      };
+    },
+
+    GET_EARLIEST_MSG_STORETIME: ({ header }, name) => {
+      const queue = queueOf(header, name);
+      return { header: { timestamp: (queue && store.lightStoreTimeOf(queue, 0)) ?? -1 } };
+    },
+  } satisfies LightHandlers;
+}
+
+function operatorHandlers({ journal, parts, pulls, remove, restartLite }: QueueHandlerParts) {
+  const { config, store } = parts;
+  const keyOf = (topic: string) => ({ brokerName: config.brokerName, queueId: 0, topic });
+  return {
+    GET_TOPIC_STATS_INFO: (_, name) => {
+      const offsetTable = new Map([[keyOf(name), describeQueue(parts, name)]]);
+      return { body: topicStatsTable.encode({ offsetTable, topicPutTps: 0 }) };
+    },
+
+    GET_CONSUME_STATS: ({ header }, name) => {
+      const queue = store.light.find(name);
+      const consumerOffset = (queue && journal.offsetOf(queue, header.consumerGroup)) ?? 0;
+      const hasConsumed = queue !== undefined && consumerOffset > 0;
+      const progress = {
+        brokerOffset: queue?.maxOffset ?? 0,
+        consumerOffset,
+        pullOffset: consumerOffset,
+        lastTimestamp: hasConsumed ? (store.lightStoreTimeOf(queue, consumerOffset - 1) ?? 0) : 0,
+      };
+      const offsetTable = new Map([[keyOf(name), progress]]);
+      return { body: consumeStats.encode({ consumeTps: 0, offsetTable }) };
+    },
+
+    INVOKE_BROKER_TO_RESET_OFFSET: ({ header: { group, offset = -1, timestamp } }, name) => {
+      requireGroup(parts, group);
+      journal.requireWritable();
+      const queue = store.light.find(name);
+      if (queue === undefined) throw new Failure('TopicNotFound', `Topic ${name} does not exist`);
+      const byTime =
+        timestamp < 0 ? queue.maxOffset : store.lightOffsetByTime(queue, timestamp, 'LOWER');
+      const target = Math.min(queue.maxOffset, offset < 0 ? byTime : offset);
+      journal.requireRoom(queue, group);
+      journal.commit(name, group, target);
+      if (!restartLite(name, group)) pulls.noteReset(name, group, target);
+      const offsetTable = new Map([[keyOf(name), target]]);
+      return journal.whenSafe({ body: resetOffsets.encode({ offsetTable }) });
+    },
+
+    DELETE_TOPIC_IN_BROKER: (_, name) => {
+      if (!parts.role.isMaster) {
+        return { remark: 'Nothing was changed: this slave copies that from its master' };
+      }
+      journal.requireWritable();
+      if (store.light.nextOffset(name) === 0 || remove(name)) return journal.whenSafe({});
+      throw new Failure('ServiceNotAvailable', `Cannot delete ${name}: the log is not writable`);
+    },
+  } satisfies LightHandlers;
+}
+
+export function describeQueue({ store }: LightParts, name: string) {
+  const queue = store.light.find(name);
+  const { minOffset = 0, maxOffset = 0 } = queue ?? {};
+  const lastUpdateTimestamp = (queue && store.lightStoreTimeOf(queue, maxOffset - 1)) ?? 0;
+  return { minOffset, maxOffset, lastUpdateTimestamp };
+}
+
+function requireGroup({ groups }: LightParts, group: string): void {
+  if (isLightName(group)) requireGroupName(group);
+  else if (groups.peek(group) === undefined) {
+    throw new Failure('GroupNotFound', `Group ${group} not exist!`);
+  }
+}

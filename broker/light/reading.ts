@@ -1,0 +1,66 @@
+/** Reads the messages of a light queue for a consumer. */
+import type { LightEntry, LightQueue } from '../../store/mod.ts';
+import type { LightParts } from './parts.ts';
+
+/** A filter examines this many messages for one answer. */
+const EXAMINED_MAX = 256;
+
+export interface LightQuery {
+  readonly offset: number;
+  readonly messagesMax: number;
+  readonly bytesMax: number;
+  /** If not, one message is read however large it is. */
+  readonly mayBeEmpty?: boolean;
+  readonly matches?: ((entry: LightEntry) => boolean) | undefined;
+}
+
+export interface LightMessages {
+  readonly records: Buffer[];
+  /** In the light queue. */
+  readonly offsets: number[];
+  readonly bytes: number;
+  /** It is past the messages that do not match, have expired or are lost. */
+  readonly nextOffset: number;
+}
+
+/** How many entries a query looks at. */
+export function examinedBy({ matches, messagesMax }: LightQuery): number {
+  return matches === undefined ? messagesMax : Math.max(messagesMax, EXAMINED_MAX);
+}
+
+/** Stops at a damaged message that another broker may repair. Throws `DiskError`. */
+export function readMessages(
+  { log, store }: Pick<LightParts, 'log' | 'store'>,
+  queue: LightQueue,
+  query: LightQuery,
+): LightMessages {
+  const { matches, offset } = query;
+  const entries = queue.read(offset, examinedBy(query));
+  const records: Buffer[] = [];
+  const offsets: number[] = [];
+  let bytes = 0;
+  let nextOffset = entries.length === 0 ? Math.max(offset, queue.maxOffset) : offset;
+  for (const entry of entries) {
+    const { logOffset, queueOffset, size } = entry;
+    if (isFull(query, records.length, bytes + size)) break;
+    if (matches?.(entry) !== false) {
+      const record = store.findRecord(logOffset);
+      if (record?.length === size) {
+        records.push(record);
+        offsets.push(queueOffset);
+        bytes += size;
+      } else if (store.awaitsRepair(logOffset)) break;
+      else log.error('A message of a light queue is lost', { queue: queue.name, queueOffset });
+    }
+    nextOffset = queueOffset + 1;
+  }
+  return { records, offsets, bytes, nextOffset };
+}
+
+function isFull(
+  { bytesMax, mayBeEmpty, messagesMax }: LightQuery,
+  count: number,
+  bytes: number,
+): boolean {
+  return count >= messagesMax || (bytes > bytesMax && (count > 0 || mayBeEmpty === true));
+}

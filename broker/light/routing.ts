@@ -1,0 +1,105 @@
+/** Checks the light queues that a client's message names. The store gives it its offsets there. */
+import {
+  Failure,
+  feedsLightQueues,
+  findLightNameProblem,
+  findLiteTopicProblem,
+  isLiteQueue,
+  liteQueueOf,
+  PROPERTIES_BYTES_MAX,
+  PROPERTY,
+  type PropertyList,
+  type PropertyLookup,
+} from '../../protocol/mod.ts';
+import { type LightParts, MEMORY_PER_NAME } from './parts.ts';
+
+/** Bounds the work and the memory for one message. */
+const QUEUES_PER_MESSAGE_MAX = 1024;
+const OFFSET_BYTES_MAX = 16;
+/** For the other properties that a broker adds. */
+const ADDED_BYTES_MAX = 1024;
+
+export interface RoutingParts extends Pick<LightParts, 'config' | 'memoryBytes'> {
+  readonly lightQueues: Pick<LightParts['store']['light'], 'count' | 'nextOffset'>;
+}
+
+/** Names the queue of a lite topic in `properties`. Throws a `Failure` if the message is refused. */
+export function routeToLightQueues(
+  parts: RoutingParts,
+  topic: string,
+  properties: PropertyList,
+): void {
+  if (!asksForLightQueues(parts, properties) || !feedsLightQueues(topic)) return;
+  const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
+  const names =
+    liteTopic === undefined ? requirePlainNames(properties) : [requireLiteName(topic, liteTopic)];
+  requireRoom(parts, names);
+  if (liteTopic !== undefined) properties.set(PROPERTY.INNER_MULTI_DISPATCH, names[0] as string);
+  // A message that waits gets its offsets later, when it cannot be refused any more.
+  const bytes = properties.bytes().length + ADDED_BYTES_MAX + OFFSET_BYTES_MAX * names.length;
+  if (bytes <= PROPERTIES_BYTES_MAX) return;
+  throw new Failure(
+    'IllegalMessage',
+    `Cannot store the message: with its light queues its properties may have ${bytes} bytes, limit is ${PROPERTIES_BYTES_MAX}`,
+  );
+}
+
+/** Without `enableLmq`, the property that names light queues has no meaning. */
+export function asksForLightQueues(
+  { config }: Pick<RoutingParts, 'config'>,
+  properties: PropertyLookup,
+): boolean {
+  const isNamed = config.enableLmq && properties.has(PROPERTY.INNER_MULTI_DISPATCH);
+  return isNamed || properties.has(PROPERTY.LITE_TOPIC);
+}
+
+export function lightQueuesMax({ config, memoryBytes }: Omit<RoutingParts, 'lightQueues'>): number {
+  const fitting = Math.floor(memoryBytes / MEMORY_PER_NAME);
+  return config.enableLmqQuota ? Math.min(fitting, config.maxLmqConsumeQueueNum) : fitting;
+}
+
+function requireLiteName(topic: string, liteTopic: string): string {
+  const problem = findLiteTopicProblem(liteTopic);
+  if (problem !== undefined) throw illegalName('lite topic', liteTopic, problem);
+  return liteQueueOf(topic, liteTopic);
+}
+
+function requirePlainNames(properties: PropertyLookup): string[] {
+  const names = properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? [];
+  if (names.length > QUEUES_PER_MESSAGE_MAX) {
+    throw new Failure(
+      'IllegalMessage',
+      `Cannot store the message: it names ${names.length} light queues, limit is ${QUEUES_PER_MESSAGE_MAX}`,
+    );
+  }
+  const seen = new Set<string>();
+  for (const name of names) {
+    const lite = isLiteQueue(name)
+      ? `only ${PROPERTY.LITE_TOPIC} can name a lite topic`
+      : undefined;
+    const problem = seen.has(name) ? 'it is named twice' : (lite ?? findLightNameProblem(name));
+    if (problem !== undefined) throw illegalName('light queue', name, problem);
+    seen.add(name);
+  }
+  return names;
+}
+
+function requireRoom(parts: RoutingParts, names: readonly string[]): void {
+  const light = parts.lightQueues;
+  const queuesMax = lightQueuesMax(parts);
+  if (light.count + names.length <= queuesMax) return;
+  const fresh = names.filter((name) => light.nextOffset(name) === 0);
+  if (fresh.length === 0 || light.count + fresh.length <= queuesMax) return;
+  throw new Failure(
+    'LightQueuesExceeded',
+    `Cannot create the light queue ${fresh[0]}: the broker has ${light.count}, limit is ${queuesMax}. Give it more memory, or raise maxLmqConsumeQueueNum if enableLmqQuota is set`,
+  );
+}
+
+function illegalName(kind: string, name: string, problem: string): Failure {
+  const shown = name.length > 40 ? `${name.slice(0, 40)}…` : name;
+  return new Failure(
+    'IllegalMessage',
+    `Cannot use "${shown}" as the name of a ${kind}: ${problem}`,
+  );
+}

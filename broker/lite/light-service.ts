@@ -1,0 +1,102 @@
+/**
+ * Light queues and lite topics as the rest of the broker sees them. A broker without any has no timer
+ * for them, and writes nothing.
+ */
+import { isLightName, liteQueueOf } from '../../protocol/mod.ts';
+import type { Timer } from '../../runtime/mod.ts';
+import type { JournalChange } from '../../store/mod.ts';
+import { LightJournal } from '../light/light-journal.ts';
+import { LightPulls, type PullingParts } from '../light/light-pulls.ts';
+import type { LightParts } from '../light/parts.ts';
+import { Upkeep } from '../light/upkeep.ts';
+import { halvesOf } from '../offsets/consumer-offsets.ts';
+import { LiteConsumers } from './lite-consumers.ts';
+
+const TICK_MS = 5000;
+
+export class LightService {
+  readonly parts: LightParts;
+  readonly journal: LightJournal;
+  readonly pulls: LightPulls;
+  readonly lite: LiteConsumers;
+  readonly #upkeep: Upkeep;
+  #isMaster = false;
+  #tick: Timer | undefined;
+
+  constructor(parts: LightParts, pulling: PullingParts) {
+    this.parts = parts;
+    this.journal = new LightJournal(parts);
+    this.pulls = new LightPulls(parts, this.journal, pulling);
+    this.lite = new LiteConsumers(parts, this.journal);
+    this.#upkeep = new Upkeep(parts, (changes) => this.remove(changes));
+  }
+
+  /** This broker has become the master. */
+  start(): void {
+    this.#isMaster = true;
+    this.#upkeep.start();
+    if (this.parts.store.light.count === 0) return;
+    this.#adoptOffsets();
+    this.#startTicks();
+  }
+
+  stop(): void {
+    this.#isMaster = false;
+    this.#tick?.cancel();
+    this.#tick = undefined;
+    this.#upkeep.stop();
+    this.journal.giveUp();
+    this.lite.forgetAll();
+  }
+
+  onArrival(name: string): void {
+    this.pulls.onArrival(name);
+    if (!this.#isMaster) return;
+    this.#startTicks();
+    this.lite.onArrival(name);
+  }
+
+  /** Serves the consumers that wait for the messages that have arrived. */
+  wake(): void {
+    this.pulls.wake();
+    this.lite.wake();
+  }
+
+  /** Appends changes that may remove queues. Returns false if the store refuses. */
+  remove(changes: readonly JournalChange[]): boolean {
+    // Even after a refusal, some of them may be in the log.
+    for (const [kind, name] of changes) if (kind === 'remove') this.lite.unlock(name);
+    return this.journal.append(changes);
+  }
+
+  /** If the store refuses now, `Upkeep` removes the lite topics later. */
+  forgetTopic(parent: string): void {
+    this.lite.forgetParent(parent);
+    if (this.#tick !== undefined) this.journal.append([['removeAll', liteQueueOf(parent), '', 0]]);
+  }
+
+  /** Returns false if the store refuses to remove the offsets. */
+  forgetGroup(group: string, withOffsets: boolean): boolean {
+    this.lite.forgetGroup(group);
+    if (!withOffsets || this.#tick === undefined) return true;
+    return this.journal.append([['removeGroup', '', group, 0]]);
+  }
+
+  /** Moves the offsets that came from RocketMQ, in its file or from its master, to the journal. */
+  #adoptOffsets(): void {
+    const { offsets, store, topics } = this.parts;
+    const names = new Set<string>();
+    for (const [key, queues] of offsets.toBody().offsetTable) {
+      if (!isLightName(key)) continue;
+      const [name, group] = halvesOf(key);
+      if (topics.find(name) !== undefined) continue;
+      if (store.light.nextOffset(name) > 0) this.journal.commit(name, group, queues.get(0) ?? 0);
+      names.add(name);
+    }
+    for (const name of names) offsets.forgetTopic(name);
+  }
+
+  #startTicks(): void {
+    this.#tick ??= this.parts.clock.every(TICK_MS, () => this.#upkeep.runIfDue());
+  }
+}

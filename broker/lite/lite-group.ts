@@ -1,0 +1,138 @@
+/**
+ * The clients of one group, and the lite topics that they have subscribed to. A million subscriptions
+ * must fit, so lite topics are numbers here. It is only in memory: clients repeat their subscriptions.
+ *
+ * The clients of a wildcard group share one subscriber, which has a lite topic only while it is ready.
+ */
+import { liteQueueOf } from '../../protocol/mod.ts';
+import type { ServerConnection } from '../../remoting/mod.ts';
+import { NameIndex, NO_NUMBER } from '../../store/mod.ts';
+
+/** A request that waits for messages. */
+export interface WaitingPop {
+  readonly client: LiteClient | undefined;
+  /** Searches again, and answers if it finds messages or is refused. */
+  attempt(): void;
+}
+
+export class Subscriber {
+  readonly topics = new Set<number>();
+  /** Those that may have unread messages, the oldest first. */
+  readonly ready = new Set<number>();
+  readonly pops = new Set<WaitingPop>();
+  /** A new iterator would pass all deleted items again. */
+  #next: Iterator<number> | undefined;
+
+  takeReady(): number | undefined {
+    if (this.ready.size === 0) return undefined;
+    const { value } = (this.#next ??= this.ready.values()).next() as IteratorYieldResult<number>;
+    this.ready.delete(value);
+    return value;
+  }
+}
+
+export class LiteClient extends Subscriber {
+  readonly id: string;
+  connection: ServerConnection;
+  /** Lite topics that it has lost to another client, until it stops naming them. */
+  readonly evicted = new Set<string>();
+  /** Whether it has named all its lite topics since this broker became the master. */
+  isComplete = false;
+  seenMs = 0;
+  /** By the wall clock. */
+  lastPopMs = 0;
+  lastConsumeMs = 0;
+  /** The lite topics of its last answer. */
+  attempt: { readonly id: string; readonly liteTopics: readonly string[] } | undefined;
+
+  constructor(id: string, connection: ServerConnection) {
+    super();
+    this.id = id;
+    this.connection = connection;
+  }
+}
+
+export class LiteGroup {
+  readonly name: string;
+  readonly parent: string;
+  /** Of the names of its light queues. */
+  readonly prefix: string;
+  readonly clients = new Map<string, LiteClient>();
+  readonly wildcard: Subscriber | undefined;
+  subscriptions = 0;
+  readonly #names: NameIndex;
+  /** By the number of the lite topic. Most have one. */
+  readonly #subscribers: (Subscriber | Set<Subscriber> | undefined)[] = [];
+
+  constructor(name: string, parent: string, isWildcard: boolean, seed: number) {
+    this.name = name;
+    this.parent = parent;
+    this.prefix = liteQueueOf(parent);
+    this.wildcard = isWildcard ? new Subscriber() : undefined;
+    this.#names = new NameIndex(seed);
+  }
+
+  nameOf(number: number): string {
+    return this.#names.nameOf(number);
+  }
+
+  has(subscriber: Subscriber, liteTopic: string): boolean {
+    return subscriber === this.wildcard || subscriber.topics.has(this.#names.find(liteTopic));
+  }
+
+  subscribersOf(liteTopic: string): Subscriber[] {
+    const found = this.#subscribers[this.#names.find(liteTopic)];
+    if (found === undefined) return [];
+    return found instanceof Set ? [...found] : [found];
+  }
+
+  /** Returns the number of the lite topic. */
+  subscribe(subscriber: Subscriber, liteTopic: string): number {
+    const number = this.#names.add(liteTopic);
+    if (subscriber.topics.has(number)) return number;
+    subscriber.topics.add(number);
+    if (subscriber !== this.wildcard) this.subscriptions++;
+    const others = this.#subscribers[number];
+    if (others instanceof Set) others.add(subscriber);
+    else this.#subscribers[number] = others ? new Set([others, subscriber]) : subscriber;
+    return number;
+  }
+
+  /** Returns false if there was no such subscription. */
+  unsubscribe(subscriber: Subscriber, liteTopic: string): boolean {
+    const number = this.#names.find(liteTopic);
+    if (number === NO_NUMBER || !subscriber.topics.delete(number)) return false;
+    subscriber.ready.delete(number);
+    if (subscriber !== this.wildcard) this.subscriptions--;
+    const all = this.#subscribers[number];
+    if (all instanceof Set && all.delete(subscriber) && all.size > 0) return true;
+    this.#subscribers[number] = undefined;
+    this.#names.remove(number);
+    return true;
+  }
+
+  /** Marks the lite topic as ready for its subscribers, and adds those that wait to `woken`. */
+  offer(liteTopic: string, woken: Set<Subscriber>): void {
+    const { wildcard } = this;
+    const number = wildcard ? this.subscribe(wildcard, liteTopic) : this.#names.find(liteTopic);
+    const found = number === NO_NUMBER ? undefined : this.#subscribers[number];
+    if (found === undefined) return;
+    for (const subscriber of found instanceof Set ? found : [found]) {
+      subscriber.ready.add(number);
+      if (subscriber.pops.size > 0) woken.add(subscriber);
+    }
+  }
+
+  /** Takes up to `count` ready lite topics. Offer them again if they still have messages. */
+  takeReady(subscriber: Subscriber, count: number): string[] {
+    const liteTopics: string[] = [];
+    while (liteTopics.length < count) {
+      const number = subscriber.takeReady();
+      if (number === undefined) break;
+      const liteTopic = this.nameOf(number);
+      if (subscriber === this.wildcard) this.unsubscribe(subscriber, liteTopic);
+      liteTopics.push(liteTopic);
+    }
+    return liteTopics;
+  }
+}

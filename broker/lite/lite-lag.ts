@@ -1,0 +1,131 @@
+/**
+ * How far a group is behind in its lite topics: those that it has subscribed to, or has an offset in.
+ * Measuring looks at every light queue, so it runs in slices.
+ */
+import { groupAttribute, type LiteLag } from '../../protocol/bodies/mod.ts';
+import { liteQueueOf } from '../../protocol/mod.ts';
+import type { LightQueue } from '../../store/mod.ts';
+import type { LiteConsumers } from './lite-consumers.ts';
+
+/** A result for metrics is used again for this long, for each light queue: 30 s for a million. */
+const KEPT_MS_PER_QUEUE = 0.03;
+
+export interface GroupLag {
+  readonly messages: number;
+  /** The lite topics with the most unread messages, and those with the oldest. Each is sorted. */
+  readonly largest: readonly LiteLag[];
+  readonly oldest: readonly LiteLag[];
+}
+
+/** A lite topic with unread messages, and the log offset of the first. */
+interface Behind {
+  readonly liteTopic: string;
+  readonly consumerOffset: number;
+  readonly lagCount: number;
+  readonly logOffset: number;
+}
+
+export class LiteLags {
+  readonly #lite: LiteConsumers;
+  #kept = new Map<string, number>();
+  #keptUntilMs = 0;
+
+  constructor(lite: LiteConsumers) {
+    this.#lite = lite;
+  }
+
+  /** The groups with `lite.bind.topic`, by that topic. */
+  boundGroups(): Map<string, string[]> {
+    const { groups } = this.#lite.parts;
+    const byParent = new Map<string, string[]>();
+    for (const name of groups.names()) {
+      const parent = groupAttribute(groups.peek(name), 'lite.bind.topic');
+      if (parent === undefined) continue;
+      if (!byParent.has(parent)) byParent.set(parent, []);
+      byParent.get(parent)?.push(name);
+    }
+    return byParent;
+  }
+
+  /** The unread messages of all bound groups. Yields undefined where it should pause. */
+  *all(): Generator<{ group: string; parent: string; messages: number } | undefined> {
+    const { clock, offsets, role, store } = this.#lite.parts;
+    if (store.light.count === 0 || !role.isMaster) return;
+    const isKept = clock.monotonicMs() < this.#keptUntilMs;
+    const measured = new Map<string, number>();
+    for (const [parent, groups] of this.boundGroups()) {
+      // A group that also reads the parent has the same series for that.
+      for (const group of groups.filter((name) => !offsets.has(parent, name))) {
+        let messages = isKept ? this.#kept.get(group) : undefined;
+        const steps = this.measure(group, parent, 0);
+        while (messages === undefined) {
+          const step = steps.next();
+          if (step.done === true) messages = step.value.messages;
+          else yield undefined;
+        }
+        measured.set(group, messages);
+        yield { group, parent, messages };
+      }
+    }
+    this.#kept = measured;
+    if (!isKept) this.#keptUntilMs = clock.monotonicMs() + KEPT_MS_PER_QUEUE * store.light.count;
+  }
+
+  /** Names up to `listedMax` lite topics in each list. Throws `DiskError`. */
+  *measure(group: string, parent: string, listedMax: number): Generator<'pause', GroupLag> {
+    const { store } = this.#lite.parts;
+    const prefix = liteQueueOf(parent);
+    let messages = 0;
+    let [largest, oldest]: [Behind[], Behind[]] = [[], []];
+    for (const queues of store.light.list(prefix)) {
+      const behind = this.#findBehind(queues, group, prefix, listedMax > 0);
+      messages += behind.reduce((sum, { lagCount }) => sum + lagCount, 0);
+      if (listedMax > 0) {
+        largest = [...largest, ...behind]
+          .sort((a, b) => b.lagCount - a.lagCount)
+          .slice(0, listedMax);
+        oldest = [...oldest, ...behind]
+          .sort((a, b) => a.logOffset - b.logOffset)
+          .slice(0, listedMax);
+      }
+      yield 'pause';
+    }
+    const withTime = ({ consumerOffset, lagCount, liteTopic }: Behind): LiteLag => {
+      const queue = store.light.find(prefix + liteTopic);
+      const timeMs = queue && store.lightStoreTimeOf(queue, consumerOffset);
+      return { consumerOffset, lagCount, liteTopic, earliestUnconsumedTimestamp: timeMs ?? -1 };
+    };
+    return { messages, largest: largest.map(withTime), oldest: oldest.map(withTime) };
+  }
+
+  #findBehind(
+    queues: readonly LightQueue[],
+    group: string,
+    prefix: string,
+    needsLogOffset: boolean,
+  ): Behind[] {
+    const lite = this.#lite;
+    const { groups, store } = lite.parts;
+    const isWildcard = groupAttribute(groups.peek(group), 'lite.sub.wildcard');
+    const members = lite.find(group);
+    // Only its entry tells whether a message has expired.
+    const readsEntry = needsLogOffset || store.minOffset > 0;
+    return queues
+      .filter((queue) => lite.hasUnread(queue, group))
+      .flatMap((queue) => {
+        const liteTopic = queue.name.slice(prefix.length);
+        const committed = lite.journal.offsetOf(queue, group);
+        const isSubscribed = isWildcard || Boolean(members?.subscribersOf(liteTopic).length);
+        if (committed === undefined && !isSubscribed) return [];
+        const position = { queueOffset: committed ?? 0, logOffset: 0 };
+        const { logOffset, queueOffset } =
+          (readsEntry && queue.read(position.queueOffset, 1)[0]) || position;
+        return {
+          liteTopic,
+          consumerOffset: queueOffset,
+          lagCount: queue.maxOffset - queueOffset,
+          logOffset,
+        };
+      });
+  }
+}

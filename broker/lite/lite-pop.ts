@@ -1,0 +1,301 @@
+/**
+ * One pop of a lite consumer until its answer. It names no queue: it reads the lite topics that are
+ * ready for its client, and locks each of them. A notification only waits until there is one.
+ */
+import { groupAttribute } from '../../protocol/bodies/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+import { refusalOf, type ServerConnection } from '../../remoting/mod.ts';
+import type { Timer } from '../../runtime/mod.ts';
+import type { Share } from '../clients/held-memory.ts';
+import { readMessages } from '../light/reading.ts';
+import { isSameAttempt, lockAfterPop } from '../pop/order-lock.ts';
+import { requireReadable } from '../pop/request-checks.ts';
+import { liteExpirationOf } from '../topics/attributes.ts';
+import type { Topic } from '../topics/topic.ts';
+import type { LiteConsumers } from './lite-consumers.ts';
+import type { LiteClient, LiteGroup, Subscriber, WaitingPop } from './lite-group.ts';
+
+/** The memory of a waiting pop. */
+const HELD_BYTES = 2048;
+/** A lite topic that cannot be read now is tried again after this time. */
+const RETRY_MS = 200;
+
+export interface LitePopRequest {
+  readonly connection: ServerConnection;
+  /** Whose quota counts; may be empty. */
+  readonly userName: string;
+  readonly topic: string;
+  readonly consumerGroup: string;
+  readonly clientId: string;
+  /** 0 for a notification. */
+  readonly messagesMax: number;
+  readonly invisibleMs: number;
+  readonly attemptId: string | undefined;
+  readonly waitMs: number;
+  /** Whether the client wants to know at once that it is unknown. */
+  readonly hasSubscribed: boolean;
+}
+
+export interface Popped {
+  readonly outcome: 'found' | 'nothing' | 'full' | 'unknownClient';
+  readonly popMs: number;
+  readonly records: readonly Buffer[];
+  readonly bytes: number;
+  /** How often each was delivered before. */
+  readonly counts: readonly number[];
+}
+
+interface Taken {
+  readonly popMs: number;
+  readonly records: Buffer[];
+  readonly counts: number[];
+  readonly liteTopics: string[];
+  bytes: number;
+}
+
+export class LitePop implements WaitingPop {
+  client: LiteClient | undefined;
+  readonly #lite: LiteConsumers;
+  readonly #request: LitePopRequest;
+  readonly #result = Promise.withResolvers<Popped>();
+  readonly #deadlineMs: number;
+  #group: LiteGroup | undefined;
+  /** The subscriber among whose pops it waits. */
+  #waitsAt: Subscriber | undefined;
+  #held: { readonly timer: Timer; readonly share: Share } | undefined;
+  #isNew = true;
+
+  constructor(lite: LiteConsumers, request: LitePopRequest) {
+    this.#lite = lite;
+    this.#request = request;
+    this.#deadlineMs = lite.parts.clock.monotonicMs() + request.waitMs;
+  }
+
+  get result(): Promise<Popped> {
+    return this.#result.promise;
+  }
+
+  attempt(): void {
+    this.#run([]);
+  }
+
+  /** `loaded` are lite topics that it has taken before, and whose messages are in memory now. */
+  #run(loaded: readonly string[]): void {
+    const former = this.#group;
+    this.#waitsAt?.pops.delete(this);
+    this.#lite.waiting.delete(this);
+    try {
+      const topic = this.#check();
+      this.#search(topic, this.#group === former ? loaded : []);
+    } catch (error) {
+      if (refusalOf(error) === undefined) throw error;
+      this.#release();
+      this.#result.reject(error);
+    }
+    if (former === undefined) return;
+    // For those that it has not locked.
+    for (const liteTopic of loaded) this.#lite.offerIfUnread(former, liteTopic);
+  }
+
+  /** Throws a `Failure` if the pop is not permitted now. */
+  #check(): Topic {
+    const lite = this.#lite;
+    const { clock, groups, quotas } = lite.parts;
+    const { clientId, consumerGroup, topic: name, userName } = this.#request;
+    lite.journal.requireWritable();
+    const place = { consumerGroup, topic: name, queueId: -1 };
+    const topic = requireReadable(lite.parts, place, this.#isNew ? 'new' : 'waiting');
+    if (liteExpirationOf(topic.config.attributes) === undefined) {
+      throw new Failure(
+        'InvalidParameter',
+        `Cannot pop lite topics: ${name} does not have message.type=LITE`,
+      );
+    }
+    if (groupAttribute(groups.peek(consumerGroup), 'lite.bind.topic') !== name) {
+      throw new Failure(
+        'InvalidParameter',
+        `Cannot pop lite topics: group ${consumerGroup} does not have lite.bind.topic=${name}`,
+      );
+    }
+    this.#group = lite.find(consumerGroup);
+    this.client = this.#group?.clients.get(clientId);
+    if (this.#isNew) {
+      quotas.requireCredit(topic, userName);
+      if (this.client !== undefined) this.client.seenMs = clock.monotonicMs();
+      if (this.client !== undefined) this.client.lastPopMs = clock.wallMs();
+    }
+    return topic;
+  }
+
+  #search(topic: Topic, loaded: readonly string[]): void {
+    const { client } = this;
+    const group = this.#group;
+    const { connection, hasSubscribed, messagesMax } = this.#request;
+    const again = this.#isNew ? this.#lastAnswer() : [];
+    this.#isNew = false;
+    if (connection.closed) return this.#end('nothing');
+    if (hasSubscribed && client?.isComplete !== true) return this.#end('unknownClient');
+    if (group === undefined || client === undefined) return this.#wait(undefined);
+    const subscriber = group.wildcard ?? client;
+    if (messagesMax === 0) return this.#notify(subscriber);
+    if (!this.#deliver(topic, group, [...again, ...loaded])) {
+      this.#takeReady(topic, group, subscriber);
+    }
+  }
+
+  #notify(subscriber: Subscriber): void {
+    if (subscriber.ready.size > 0) this.#end('found');
+    else this.#wait(subscriber);
+  }
+
+  #takeReady(topic: Topic, group: LiteGroup, subscriber: Subscriber): void {
+    while (subscriber.ready.size > 0) {
+      const liteTopics = group.takeReady(subscriber, this.#request.messagesMax);
+      if (this.#loads(group, liteTopics) || this.#deliver(topic, group, liteTopics)) return;
+    }
+    this.#wait(subscriber);
+  }
+
+  /** A client repeats its attempt id if it got no answer. It then gets the same messages again. */
+  #lastAnswer(): readonly string[] {
+    const attempt = this.client?.attempt;
+    return attempt !== undefined && attempt.id === this.#request.attemptId
+      ? attempt.liteTopics
+      : [];
+  }
+
+  /** Returns true if messages must first be read from disk; the pop then continues by itself. */
+  #loads(group: LiteGroup, liteTopics: readonly string[]): boolean {
+    const { journal, parts } = this.#lite;
+    const { light } = parts.store;
+    if (!light.hasColdMessages) return false;
+    const reads = liteTopics.map((liteTopic) => {
+      const name = group.prefix + liteTopic;
+      const queue = light.find(name);
+      const offset = (queue && journal.offsetOf(queue, group.name)) ?? 0;
+      return { name, offset, count: this.#request.messagesMax };
+    });
+    const isLoading = light.loads(reads, () => {
+      this.#run(liteTopics);
+      this.#lite.wake();
+    });
+    if (isLoading) this.#release();
+    return isLoading;
+  }
+
+  /** Answers if the lite topics have messages for it. */
+  #deliver(topic: Topic, group: LiteGroup, liteTopics: readonly string[]): boolean {
+    if (liteTopics.length === 0) return false;
+    const { clock, delivered, quotas } = this.#lite.parts;
+    const { attemptId, userName } = this.#request;
+    const client = this.client as LiteClient;
+    const taken: Taken = {
+      popMs: clock.wallMs(),
+      records: [],
+      counts: [],
+      liteTopics: [],
+      bytes: 0,
+    };
+    let done = 0;
+    try {
+      for (const liteTopic of liteTopics) {
+        if (group.has(group.wildcard ?? client, liteTopic)) this.#take(group, liteTopic, taken);
+        done++;
+      }
+    } finally {
+      // The disk has failed.
+      for (const liteTopic of liteTopics.slice(done)) this.#retryLater(group, liteTopic);
+    }
+    const { bytes, records } = taken;
+    if (records.length === 0) return false;
+    client.lastConsumeMs = taken.popMs;
+    client.attempt =
+      attemptId === undefined ? undefined : { id: attemptId, liteTopics: taken.liteTopics };
+    delivered.pulled(topic.name, group.name, { messages: records.length, bytes });
+    quotas.count(topic, userName, records.length, bytes);
+    this.#release();
+    this.#result.resolve({ ...taken, outcome: 'found' });
+    return true;
+  }
+
+  /** Takes the lite topic's next messages unless it is locked. It stays ready if they do not fit. */
+  #take(group: LiteGroup, liteTopic: string, taken: Taken): void {
+    const { locks } = this.#lite;
+    const former = locks.find(group.name, liteTopic);
+    const isHeld = former !== undefined && former.untilMs > taken.popMs;
+    if (isHeld && !isSameAttempt(former.info, this.#request.attemptId)) return;
+    if (former === undefined && !locks.hasRoom()) this.#retryLater(group, liteTopic);
+    else if (taken.records.length === this.#request.messagesMax) this.#lite.offer(group, liteTopic);
+    else this.#read(group, liteTopic, taken);
+  }
+
+  #read(group: LiteGroup, liteTopic: string, taken: Taken): void {
+    const { journal, locks, parts } = this.#lite;
+    const { attemptId, connection, invisibleMs } = this.#request;
+    const queue = parts.store.light.find(group.prefix + liteTopic);
+    if (queue === undefined) return;
+    const offset = journal.offsetOf(queue, group.name) ?? 0;
+    const messagesMax = this.#request.messagesMax - taken.records.length;
+    const answerBytesMax = Math.min(
+      parts.config.maxTransferBytesOnMessageInMemory,
+      connection.answerBytesMax,
+    );
+    const bytesMax = answerBytesMax - taken.bytes;
+    const query = { offset, messagesMax, bytesMax, mayBeEmpty: taken.bytes > 0 };
+    const { bytes, nextOffset, offsets, records } = readMessages(parts, queue, query);
+    if (records.length === 0) {
+      if (nextOffset > offset) journal.commit(queue.name, group.name, nextOffset);
+      if (nextOffset >= queue.maxOffset) return;
+      if (query.mayBeEmpty) this.#lite.offer(group, liteTopic);
+      else this.#retryLater(group, liteTopic);
+      return;
+    }
+    const former = locks.find(group.name, liteTopic)?.info;
+    const info = lockAfterPop(former, offsets, { attemptId, popMs: taken.popMs, invisibleMs });
+    locks.set({ group: group.name, liteTopic, info, untilMs: taken.popMs + invisibleMs });
+    taken.records.push(...records);
+    for (const popped of offsets) taken.counts.push(info.oc?.get(popped) ?? 0);
+    taken.liteTopics.push(liteTopic);
+    taken.bytes += bytes;
+  }
+
+  #retryLater({ name: group }: LiteGroup, liteTopic: string): void {
+    const { locks, parts } = this.#lite;
+    const info = locks.find(group, liteTopic)?.info;
+    if (locks.isHeld(group, liteTopic)) return;
+    locks.set({ group, liteTopic, info, untilMs: parts.clock.wallMs() + RETRY_MS });
+  }
+
+  #wait(subscriber: Subscriber | undefined): void {
+    const { parts, waiting } = this.#lite;
+    const { clock, config, heldMemory } = parts;
+    const leftMs = this.#deadlineMs - clock.monotonicMs();
+    if (leftMs <= 0) return this.#end('nothing');
+    if (this.#held === undefined) {
+      const hasRoom = waiting.size < config.maxPopPollingSize;
+      const share = hasRoom
+        ? heldMemory.take(this.#request.connection.remote, HELD_BYTES)
+        : undefined;
+      if (share === undefined) return this.#end('full');
+      this.#held = { share, timer: clock.after(leftMs, () => this.#end('nothing')) };
+    }
+    this.#waitsAt = subscriber;
+    subscriber?.pops.add(this);
+    waiting.add(this);
+  }
+
+  #end(outcome: Popped['outcome']): void {
+    this.#release();
+    const popMs = this.#lite.parts.clock.wallMs();
+    this.#result.resolve({ outcome, popMs, records: [], bytes: 0, counts: [] });
+  }
+
+  #release(): void {
+    this.#waitsAt?.pops.delete(this);
+    this.#lite.waiting.delete(this);
+    if (this.#held === undefined) return;
+    this.#held.timer.cancel();
+    this.#lite.parts.heldMemory.giveBack(this.#held.share, HELD_BYTES);
+    this.#held = undefined;
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * Names of light queues. A message names them in a property, and is then in each of them as well as
+ * in its own queue. A lite topic is a light queue that belongs to a parent topic:
+ *
+ *     %LMQ%NAME           a light queue
+ *     %LMQ%$PARENT$NAME   the queue of a lite topic
+ */
+import { HALF_TOPIC, isDerivedTopic, SCHEDULE_TOPIC } from './topic-names.ts';
+
+const LIGHT_PREFIX = '%LMQ%';
+const LITE_PREFIX = `${LIGHT_PREFIX}$`;
+/** RocketMQ uses the name for a folder. */
+export const LIGHT_NAME_BYTES_MAX = 255;
+/** With the longest name of a parent, the queue's name still fits. */
+export const LITE_TOPIC_BYTES_MAX = 120;
+
+/** Also for groups: those with such a name need no settings. */
+export function isLightName(name: string): boolean {
+  return name.startsWith(LIGHT_PREFIX);
+}
+
+export function isLiteQueue(name: string): boolean {
+  return name.startsWith(LITE_PREFIX);
+}
+
+/** Without `liteTopic`, the prefix of all queues of the parent. */
+export function liteQueueOf(parent: string, liteTopic = ''): string {
+  return `${LITE_PREFIX}${parent}$${liteTopic}`;
+}
+
+/** Undefined for any other light queue. */
+export function splitLiteQueue(name: string): [parent: string, liteTopic: string] | undefined {
+  const end = isLiteQueue(name) ? name.indexOf('$', LITE_PREFIX.length) : -1;
+  return end < 0 ? undefined : [name.slice(LITE_PREFIX.length, end), name.slice(end + 1)];
+}
+
+/** False for the topics in which a message only waits, or into which it is copied after a failure. */
+export function feedsLightQueues(topic: string): boolean {
+  const isWaiting = topic === SCHEDULE_TOPIC || topic === HALF_TOPIC;
+  return !isWaiting && !isDerivedTopic(topic) && !topic.startsWith('rmq_sys_');
+}
+
+/** What is wrong with the name of a light queue; undefined if nothing is. */
+export function findLightNameProblem(name: string): string | undefined {
+  if (!isLightName(name)) return `it does not begin with ${LIGHT_PREFIX}`;
+  // `@` separates it from the group in RocketMQ's file of offsets.
+  const wrong = /[\p{Cc}/,@]/u.exec(name)?.[0];
+  if (wrong !== undefined) return `it contains ${JSON.stringify(wrong)}`;
+  const bytes = Buffer.byteLength(name);
+  if (bytes <= LIGHT_NAME_BYTES_MAX) return undefined;
+  return `it has ${bytes} bytes, at most ${LIGHT_NAME_BYTES_MAX} are allowed`;
+}
+
+/** What is wrong with the name of a lite topic; undefined if nothing is. */
+export function findLiteTopicProblem(
+  name: string,
+  bytesMax: number = LITE_TOPIC_BYTES_MAX,
+): string | undefined {
+  if (name === '') return 'it is empty';
+  const wrong = /[^\w-]/.exec(name)?.[0];
+  if (wrong !== undefined) {
+    return `it contains ${JSON.stringify(wrong)}, allowed are letters of ASCII, digits, - and _`;
+  }
+  if (name.length <= bytesMax) return undefined;
+  return `it has ${name.length} characters, at most ${bytesMax} are allowed`;
+}

@@ -1,0 +1,93 @@
+/** Requests about lite topics. Their messages are acknowledged like other popped ones (`pop.ts`). */
+import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
+import type { RequestTable } from './row.ts';
+import { addressed, nothing } from './shared-fields.ts';
+
+const servedBy = ['broker', 'fast'] as const;
+
+export const liteRequests = {
+  POP_LITE_MESSAGE: {
+    code: 200_070,
+    doc: 'Takes messages of the lite topics that a client has subscribed to, in order.',
+    servedBy: ['broker'],
+    actions: ['sub'],
+    request: header({
+      clientId: text,
+      consumerGroup: group,
+      topic,
+      maxMsgNum: int,
+      invisibleTime: long,
+      pollTime: long,
+      bornTime: optional(long),
+      attemptId: optional(text),
+      /** Only in Gantry: the client has subscribed, so it wants to know if the broker has forgotten. */
+      hasSubscribed: optional(flag),
+      ...addressed,
+    }),
+    response: header({
+      popTime: long,
+      invisibleTime: long,
+      reviveQid: int,
+      orderCountInfo: optional(text),
+      /** Only in Gantry: the client must send its subscription again. */
+      lacksSubscription: optional(flag),
+    }),
+  },
+  LITE_SUBSCRIPTION_CTL: {
+    code: 200_071,
+    doc: 'Changes which lite topics a client consumes.',
+    servedBy,
+    actions: ['sub'],
+    request: nothing,
+    response: nothing,
+  },
+  GET_BROKER_LITE_INFO: {
+    code: 200_074,
+    doc: 'How many light queues and lite subscriptions a broker has.',
+    servedBy,
+    actions: ['get'],
+    request: nothing,
+    response: nothing,
+  },
+  GET_PARENT_TOPIC_INFO: {
+    code: 200_075,
+    doc: 'How many lite topics a parent topic has, and its groups.',
+    servedBy,
+    actions: ['get'],
+    request: header({ topic }),
+    response: nothing,
+  },
+  GET_LITE_TOPIC_INFO: {
+    code: 200_076,
+    doc: 'The offsets and the subscribers of a lite topic.',
+    servedBy,
+    actions: ['get'],
+    request: header({ parentTopic: topic, liteTopic: text }),
+    response: nothing,
+  },
+  GET_LITE_CLIENT_INFO: {
+    code: 200_077,
+    doc: 'The lite topics that a client has subscribed to.',
+    servedBy,
+    actions: ['get'],
+    request: header({ parentTopic: topic, group, clientId: text, maxCount: optional(int) }),
+    response: nothing,
+  },
+  GET_LITE_GROUP_INFO: {
+    code: 200_078,
+    doc: 'How far a group is behind in one lite topic, or in all of them.',
+    servedBy,
+    actions: ['get'],
+    request: header({ group, liteTopic: optional(text), topK: optional(int) }),
+    response: nothing,
+  },
+  TRIGGER_LITE_DISPATCH: {
+    code: 200_079,
+    doc: 'Looks for unread messages in all lite topics of a group, or of one client.',
+    servedBy,
+    actions: ['update'],
+    request: header({ group, clientId: optional(text) }),
+    response: nothing,
+  },
+} as const satisfies RequestTable;

@@ -1,0 +1,136 @@
+import { expect, test } from 'vitest';
+import type { GrpcClient } from '../../simulation/clients/grpc-client.ts';
+import {
+  ack,
+  codeOf,
+  deliveries,
+  GROUP,
+  message,
+  ProxiedCluster,
+  type ProxiedOptions,
+  receive,
+  send,
+} from '../../simulation/clusters/proxied-cluster.ts';
+
+const topic = { name: 'sessions' };
+const [PARTIAL_ADD, LITE_SIMPLE_CONSUMER] = [0, 6];
+const FROM = { messageQueue: { topic } };
+
+function withLite(
+  options: ProxiedOptions & { readonly attributes?: Record<string, string> },
+  body: (cluster: ProxiedCluster, client: GrpcClient) => Promise<void>,
+): Promise<void> {
+  return ProxiedCluster.run(options, async (cluster, client) => {
+    await cluster.putTopic(topic.name, 'LITE');
+    const attributes = { '+lite.bind.topic': topic.name, ...options.attributes };
+    await cluster.putGroup({ attributes: new Map(Object.entries(attributes)) });
+    await body(cluster, client);
+  });
+}
+
+async function startConsumer(cluster: ProxiedCluster, id: string) {
+  const client = await cluster.connect(id);
+  const subscription = { group: GROUP, subscriptions: [{ topic }] };
+  const settings = { clientType: LITE_SIMPLE_CONSUMER, subscription };
+  const telemetry = client.open('Telemetry', { settings });
+  await cluster.sleep(100);
+  const subscribe = async (...liteTopicSet: string[]) =>
+    codeOf(
+      await client.call('SyncLiteSubscription', {
+        action: PARTIAL_ADD,
+        topic,
+        group: GROUP,
+        liteTopicSet,
+      }),
+    );
+  const drain = async (): Promise<string[]> => {
+    const messages = await receive(client, FROM);
+    if (messages.length === 0) return [];
+    const entries = messages.map(({ systemProperties }) => systemProperties);
+    await client.call('AckMessage', { group: GROUP, topic, entries });
+    return [...messages.map(({ body }) => body.toString()), ...(await drain())];
+  };
+  return { client, telemetry, subscribe, drain };
+}
+
+const sendTo = async (client: GrpcClient, liteTopic: string, id: string) =>
+  codeOf(await send(client, { ...message(id, { liteTopic }), topic }));
+
+test('lite topics are spread over the brokers, and each arrives in order', () =>
+  withLite({ brokers: 2 }, async (cluster, producer) => {
+    const consumer = await startConsumer(cluster, 'consumer');
+    const names = ['a', 'b', 'c', 'd', 'e', 'f'];
+    expect(await consumer.subscribe(...names)).toBe('OK');
+    for (const number of '123') {
+      for (const name of [...names, 'z']) await sendTo(producer, name, name + number);
+    }
+    const received = [...(await consumer.drain()), ...(await consumer.drain())];
+    const byName = names.map((name) => received.filter((id) => id.startsWith(name)).join(''));
+    expect(byName).toEqual(names.map((name) => `${name}1${name}2${name}3`));
+    expect(received).toHaveLength(18);
+  }));
+
+test('a restarted broker gets the subscription from the proxy', () =>
+  withLite({}, async (cluster, producer) => {
+    const consumer = await startConsumer(cluster, 'consumer');
+    await consumer.subscribe('a');
+    await sendTo(producer, 'a', 'first');
+    await cluster.sleep(1000);
+    cluster.brokers[0]?.kill();
+    cluster.brokers[0]?.restart();
+    await cluster.sleep(3000);
+    expect(await consumer.drain()).toEqual(['first']);
+  }));
+
+test('a suspended message comes again as the same attempt, and its handle serves no other topic', () =>
+  withLite({}, async (cluster, producer) => {
+    const { client, subscribe } = await startConsumer(cluster, 'consumer');
+    await subscribe('a');
+    await sendTo(producer, 'a', 'm');
+    const first = await receive(client, FROM);
+    expect(first[0]?.systemProperties.liteTopic).toBe('a');
+    expect(await ack(client, first)).not.toBe('OK');
+    const change = {
+      group: GROUP,
+      topic,
+      ...first[0]?.systemProperties,
+      invisibleDuration: 1000,
+      suspend: true,
+    };
+    expect(codeOf(await client.call('ChangeInvisibleDuration', change))).toBe('OK');
+    expect(deliveries(await receive(client, FROM))).toEqual(['m#1']);
+  }));
+
+test('a client is told when another takes its exclusive lite topic', () =>
+  withLite({ attributes: { '+lite.sub.model': 'Exclusive' } }, async (cluster) => {
+    const [first, second] = [
+      await startConsumer(cluster, 'first'),
+      await startConsumer(cluster, 'second'),
+    ];
+    await first.subscribe('a');
+    await second.subscribe('a');
+    await cluster.sleep(100);
+    expect(first.telemetry.responses.at(-1)).toMatchObject({
+      notifyUnsubscribeLiteCommand: { liteTopic: 'a' },
+    });
+  }));
+
+test('names and quotas are checked', () =>
+  withLite({ attributes: { '+lite.sub.client.quota': '2' } }, async (cluster, producer) => {
+    const { subscribe } = await startConsumer(cluster, 'consumer');
+    expect([
+      await sendTo(producer, 'a b', 'm'),
+      await sendTo(producer, 'x'.repeat(65), 'm'),
+      codeOf(await send(producer, { ...message('m'), topic })),
+      await subscribe('a/b'),
+      await subscribe('a', 'b', 'c'),
+      await subscribe('a', 'b'),
+    ]).toEqual([
+      'ILLEGAL_LITE_TOPIC',
+      'ILLEGAL_LITE_TOPIC',
+      'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
+      'ILLEGAL_LITE_TOPIC',
+      'LITE_SUBSCRIPTION_QUOTA_EXCEEDED',
+      'OK',
+    ]);
+  }));

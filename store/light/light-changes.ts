@@ -1,0 +1,97 @@
+/**
+ * The changes of light queues, and the records of the log that contain them. A message names its
+ * queues and its offsets there in two properties. All other changes are in the light journal: a topic
+ * whose messages are JSON lists of `[kind, name, group, offset]`.
+ */
+import {
+  isLightName,
+  LIGHT_NAME_BYTES_MAX,
+  PROPERTY,
+  type PropertyLookup,
+} from '../../protocol/mod.ts';
+
+const JOURNAL_KINDS = [
+  /** The group has consumed the queue up to the offset. */
+  'commit',
+  /** The queue's next message gets the offset. For a queue whose messages have all expired. */
+  'end',
+  'remove',
+  /** Removes all queues whose names begin with the name. */
+  'removeAll',
+  /** Removes the group's offsets in all queues. */
+  'removeGroup',
+] as const;
+
+/** Members that a kind does not need are empty or 0. */
+export type JournalChange = readonly [
+  kind: (typeof JOURNAL_KINDS)[number],
+  name: string,
+  group: string,
+  offset: number,
+];
+
+/** What the changes of one record share. */
+export interface ChangeRecord {
+  readonly logOffset: number;
+  readonly size: number;
+  readonly storeTimestamp: number;
+  readonly tagsHash: number;
+}
+
+export interface LightChange {
+  readonly kind: JournalChange[0] | 'message';
+  readonly name: string;
+  readonly group: string;
+  readonly offset: number;
+  readonly record: ChangeRecord;
+}
+
+export function encodeJournal(changes: readonly JournalChange[]): Buffer {
+  return Buffer.from(JSON.stringify(changes));
+}
+
+/** Skips kinds that this version does not know. */
+export function journalChanges(body: string, record: ChangeRecord): LightChange[] {
+  return parseList(body)
+    .filter(isJournalChange)
+    .map(([kind, name, group, offset]) => ({ kind, name, group, offset, record }));
+}
+
+/** Skips the names that RocketMQ cannot store either. */
+export function messageChanges(properties: PropertyLookup, record: ChangeRecord): LightChange[] {
+  const names = properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? [];
+  const offsets = properties.get(PROPERTY.INNER_MULTI_QUEUE_OFFSET)?.split(',') ?? [];
+  const changes: LightChange[] = [];
+  if (names.length !== offsets.length) return changes;
+  for (const [index, name] of names.entries()) {
+    const offset = offsets[index] as string;
+    if (!isStorable(name) || !/^\d{1,15}$/.test(offset) || names.indexOf(name) < index) continue;
+    changes.push({ kind: 'message', name, group: '', offset: Number(offset), record });
+  }
+  return changes;
+}
+
+function parseList(text: string): unknown[] {
+  try {
+    const parsed: unknown = JSON.parse(text);
+    return Array.isArray(parsed) ? parsed : [];
+  } catch (error) {
+    if (error instanceof SyntaxError) return [];
+    throw error;
+  }
+}
+
+function isJournalChange(value: unknown): value is JournalChange {
+  if (!Array.isArray(value)) return false;
+  const [kind, name, group, offset] = value as unknown[];
+  const hasName = typeof name === 'string' && (kind === 'removeGroup' || isStorable(name));
+  const hasOffset = Number.isSafeInteger(offset) && (offset as number) >= 0;
+  const isKnown = (JOURNAL_KINDS as readonly unknown[]).includes(kind);
+  return isKnown && hasName && typeof group === 'string' && hasOffset;
+}
+
+function isStorable(name: string): boolean {
+  return (
+    isLightName(name) && !name.includes('/') && Buffer.byteLength(name) <= LIGHT_NAME_BYTES_MAX
+  );
+}

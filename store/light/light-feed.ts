@@ -1,0 +1,154 @@
+/**
+ * Brings the records of the log to the light queues: gives a new message its offsets there, and
+ * applies the changes of each record when it is confirmed.
+ */
+import {
+  findLightNameProblem,
+  isLiteQueue,
+  javaHash,
+  liteQueueOf,
+  PROPERTY,
+  PropertyList,
+  RECORD,
+  SYS_FLAG,
+} from '../../protocol/mod.ts';
+import { DiskError } from '../../runtime/mod.ts';
+import type { ScannedRecord } from '../log/log-scan.ts';
+import { bodyAt, hasQueueOffset } from '../log/record-layout.ts';
+import { journalChanges, type LightChange, messageChanges } from './light-changes.ts';
+import type { LightState } from './light-state.ts';
+import { NO_NUMBER, SLOT_MASK } from './name-index.ts';
+import type { PendingChanges } from './pending-changes.ts';
+
+/** After the address of an IPv4 sender. */
+const BORN_PORT_AT = RECORD.bornHost + 4;
+
+export interface LightFeedParts {
+  readonly state: LightState;
+  readonly pending: PendingChanges;
+  /** Whether messages may name light queues that are no lite topics. */
+  readonly hasPlainQueues: () => boolean;
+  readonly onApplied: (change: LightChange) => void;
+  readonly onFailure: (error: DiskError) => void;
+}
+
+/** A record in memory. It ends with its properties. */
+export type FedRecord = Pick<
+  ScannedRecord,
+  | 'buffer'
+  | 'logOffset'
+  | 'propertiesEnd'
+  | 'propertiesStart'
+  | 'size'
+  | 'storeTimestamp'
+  | 'sysFlag'
+>;
+
+export interface FeedingTopic {
+  readonly isLightJournal: boolean;
+  readonly feedsLightQueues: boolean;
+}
+
+export class LightFeed {
+  readonly #parts: LightFeedParts;
+  readonly #properties = new PropertyList();
+
+  constructor(parts: LightFeedParts) {
+    this.#parts = parts;
+  }
+
+  /** The offset of the queue's next message, confirmed or not. */
+  nextOffset(name: string): number {
+    const { pending, state } = this.#parts;
+    const next = pending.findNextOffset(name);
+    if (next !== undefined) return next;
+    const queue = state.table.names.find(name);
+    if (queue === NO_NUMBER) return 0;
+    return state.table.pageOf(queue).nextOffsets[queue & SLOT_MASK] as number;
+  }
+
+  /**
+   * The properties to store for a new message of `topic` that names light queues; valid until the next
+   * call. Offsets that it has already never stay: they are from an earlier copy, or from a client.
+   */
+  assign(topic: string, buffer: Buffer, start: number, end: number): Buffer {
+    const properties = this.#properties.read(buffer, start, end);
+    const names = properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? [];
+    properties.delete(PROPERTY.INNER_MULTI_QUEUE_OFFSET);
+    const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
+    const ownName = liteTopic && liteQueueOf(topic, liteTopic);
+    if (names.every((name) => this.#mayFeed(name, ownName))) {
+      const offsets = names.map((name) => this.nextOffset(name));
+      properties.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, offsets.join(','));
+    }
+    return properties.bytes();
+  }
+
+  /** Registers a message that names light queues, or is in the light journal. */
+  add(topic: FeedingTopic, record: FedRecord): void {
+    if (topic.isLightJournal) this.#addJournal(record);
+    else if (topic.feedsLightQueues) this.#addMessage(record);
+  }
+
+  /** Applies the changes of the records that end at or before `logEnd`. */
+  advance(logEnd: number): void {
+    const { pending, state } = this.#parts;
+    if (pending.length > 0) this.#applyUntil(logEnd);
+    if (logEnd > state.end) state.end = logEnd;
+  }
+
+  /** Forgets the changes of the records that end after `logEnd`, unless they are applied. */
+  rollBack(logEnd: number): void {
+    this.#parts.pending.rollBack(logEnd);
+  }
+
+  #addMessage(record: FedRecord): void {
+    const { buffer, logOffset, size, storeTimestamp } = record;
+    if (logOffset < this.#parts.state.end || !hasQueueOffset(record.sysFlag)) return;
+    const properties = this.#properties.read(buffer, record.propertiesStart, record.propertiesEnd);
+    const tagsHash = javaHash(properties.get(PROPERTY.TAGS) ?? '');
+    this.#register(messageChanges(properties, { logOffset, size, storeTimestamp, tagsHash }));
+  }
+
+  #addJournal({
+    buffer,
+    logOffset,
+    propertiesEnd,
+    size,
+    storeTimestamp,
+    sysFlag,
+  }: FedRecord): void {
+    const start = propertiesEnd - size;
+    // A delayed message can name any topic, but it keeps the address of its sender.
+    const isFromClient =
+      (sysFlag & SYS_FLAG.bornHostIpv6) !== 0 || buffer.readInt32BE(start + BORN_PORT_AT) !== 0;
+    if (logOffset < this.#parts.state.end || isFromClient) return;
+    const bodyStart = start + bodyAt(sysFlag);
+    const body = buffer.toString('utf8', bodyStart, bodyStart + buffer.readInt32BE(bodyStart - 4));
+    this.#register(journalChanges(body, { logOffset, size, storeTimestamp, tagsHash: 0 }));
+  }
+
+  /** The only lite topic that a message can be in is the one that it names, under its own topic. */
+  #mayFeed(name: string, ownName: string | undefined): boolean {
+    const isAllowed = isLiteQueue(name) ? name === ownName : this.#parts.hasPlainQueues();
+    return isAllowed && findLightNameProblem(name) === undefined;
+  }
+
+  #register(changes: readonly LightChange[]): void {
+    for (const change of changes) this.#parts.pending.push(change);
+  }
+
+  #applyUntil(logEnd: number): void {
+    const { onApplied, onFailure, pending, state } = this.#parts;
+    for (let change = pending.take(logEnd); change !== undefined; change = pending.take(logEnd)) {
+      state.apply(change);
+      onApplied(change);
+    }
+    try {
+      if (state.entries.hasFullChunk) state.entries.writeOut();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      onFailure(error);
+    }
+  }
+}

@@ -1,0 +1,274 @@
+/**
+ * The folder `gantry-light` through the life of a store: its start, its first light queue, a cut of
+ * the log, its stop. A store that never had a light queue has no such folder.
+ *
+ * All of it is derived from the log. If it is damaged, or RocketMQ has written the store since, the
+ * start builds it again from the whole log.
+ */
+import { feedsLightQueues, LIGHT_JOURNAL_TOPIC, PropertyScan } from '../../protocol/mod.ts';
+import {
+  AssertionError,
+  type BackgroundDisk,
+  DiskError,
+  makeDurableFolder,
+  type Runtime,
+} from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
+import { Segments, type SegmentsDeps } from '../files/segments.ts';
+import { LogScan } from '../log/log-scan.ts';
+import { LightCheckpoint, TABLE_FILE } from './light-checkpoint.ts';
+import { ENTRIES_FILE_BYTES, LightEntries } from './light-entries.ts';
+import type { LightFeed } from './light-feed.ts';
+import type { LightQueue } from './light-queue.ts';
+import { LightState } from './light-state.ts';
+import { LightTable } from './light-table.ts';
+import { NO_NUMBER } from './name-index.ts';
+import { RocketmqFiles } from './rocketmq-files.ts';
+import { readTable } from './table-file.ts';
+
+export interface LightFilesParts {
+  readonly runtime: Pick<Runtime, 'clock' | 'disk' | 'log'>;
+  /** Those of the store. */
+  readonly options: {
+    readonly folder: string;
+    readonly checkpointIntervalMs: number;
+    readonly consumeQueueFileBytes: number;
+    readonly hasLightQueues: boolean;
+    readonly readLimits: { readonly memoryBytes: number };
+  };
+  readonly deps: SegmentsDeps;
+  /** Of the log. */
+  readonly segments: Segments;
+  /** The store's. It has no point if RocketMQ wrote it last. */
+  readonly checkpoint: { readonly point: { readonly logOffset: number } | undefined };
+  readonly background: BackgroundDisk;
+  readonly cold: ColdFiles;
+  readonly onFailure: (error: DiskError) => void;
+}
+
+/** The log, once it is open. */
+export interface OpenLog {
+  readonly writtenEnd: number;
+  readonly flushedEnd: number;
+  syncNow(): void;
+}
+
+export class LightFiles {
+  readonly state: LightState;
+  /** Whether the store has the folder, or is about to get it. */
+  isUsed = false;
+  readonly #parts: LightFilesParts;
+  readonly #folder: string;
+  readonly #checkpoint: LightCheckpoint;
+  readonly #rocketmq: RocketmqFiles;
+  readonly #foreignQueues: readonly string[];
+  #isRebuilding = false;
+  #log: OpenLog | undefined;
+
+  constructor(parts: LightFilesParts) {
+    const { cold, deps, options, runtime, segments } = parts;
+    const { clock, disk } = runtime;
+    const folder = `${options.folder}/gantry-light`;
+    const own = { ...deps, unsyncedFolders: new Set<string>() };
+    const entries = new LightEntries(new Segments(own, `${folder}/entries`, ENTRIES_FILE_BYTES));
+    this.#parts = parts;
+    this.#folder = folder;
+    this.state = new LightState(
+      { entries, cold, logStart: () => segments.start, onDamage: (entry) => this.#giveUp(entry) },
+      new LightTable(clock.wallMs() | 0),
+    );
+    this.#checkpoint = new LightCheckpoint({
+      clock,
+      folder,
+      files: deps.files,
+      background: parts.background,
+      state: this.state,
+      intervalMs: options.checkpointIntervalMs,
+      flushedEnd: () => this.#log?.flushedEnd ?? 0,
+      onFailure: parts.onFailure,
+    });
+    const fileBytes = options.consumeQueueFileBytes;
+    this.#rocketmq = new RocketmqFiles({ disk, root: options.folder, fileBytes });
+    this.#foreignQueues = this.#rocketmq.listQueues();
+    this.#load();
+  }
+
+  /** A start needs the log from here on; or infinite. */
+  get neededFrom(): number {
+    return this.#checkpoint.neededFrom;
+  }
+
+  /** During recovery: adds the records before `start`, where the store's own scan begins. */
+  catchUp(feed: LightFeed, start: number): void {
+    const { segments } = this.#parts;
+    if (!this.isUsed && !this.#isRebuilding) return;
+    const scan = new PropertyScan();
+    new LogScan(segments).run(
+      Math.max(this.state.end, segments.start),
+      (record) => {
+        const { buffer, topicEnd, topicStart } = record;
+        scan.run(buffer, record.propertiesStart, record.propertiesEnd);
+        if (!scan.namesLightQueues && topicEnd - topicStart !== LIGHT_JOURNAL_TOPIC.length) return;
+        const topic = buffer.toString('utf8', topicStart, topicEnd);
+        const isLightJournal = topic === LIGHT_JOURNAL_TOPIC;
+        feed.add({ isLightJournal, feedsLightQueues: feedsLightQueues(topic) }, record);
+        feed.advance(record.end);
+      },
+      { until: start, validEnd: start },
+    );
+    feed.advance(start);
+  }
+
+  /** After recovery. `removeFolder` removes a topic's folder among the consume queues. */
+  start(log: OpenLog, removeFolder: (name: string) => void): void {
+    this.#log = log;
+    try {
+      this.cutTo(log.writtenEnd);
+      if (this.#isRebuilding) this.#finishRebuilding();
+      if (this.isUsed) this.#rocketmq.addGuard();
+      for (const name of this.#foreignQueues) removeFolder(name);
+    } catch (error) {
+      // A store on a full disk must open, so that it can be read and cleaned.
+      if (!(error instanceof DiskError && error.code === 'NoSpace')) throw error;
+      this.#parts.onFailure(error);
+    }
+    if (this.isUsed) this.#checkpoint.start();
+  }
+
+  /**
+   * Creates the folder if there is a first light queue. Call it before the store's checkpoint moves,
+   * because a start without the folder scans only the log after that. Throws `DiskError`.
+   */
+  prepare(): void {
+    const { checkpoint, runtime } = this.#parts;
+    if (this.isUsed) return;
+    if (this.state.table.names.size === 0) {
+      // No queue was created, or all are gone again.
+      if (this.neededFrom < Number.POSITIVE_INFINITY) this.#clearState(this.state.end);
+      return;
+    }
+    this.#rocketmq.addGuard();
+    makeDurableFolder(runtime.disk, this.#folder);
+    this.#checkpoint.saveEmpty(checkpoint.point?.logOffset ?? 0);
+    this.isUsed = true;
+    this.#checkpoint.start();
+  }
+
+  /** Call it before the log is cut. Throws `DiskError`, and can then be repeated. */
+  cutTo(logOffset: number): void {
+    if (logOffset < this.state.end) {
+      this.#checkpoint.cancelRound();
+      this.state.cutTo(logOffset);
+    }
+    if (logOffset < (this.#checkpoint.saved?.logEnd ?? 0)) this.#saveNow();
+  }
+
+  /** Removes all queues. Throws `DiskError`, and can then be repeated. */
+  clear(): void {
+    this.#checkpoint.cancelRound();
+    this.#clearState();
+    if (this.isUsed) this.#checkpoint.saveEmpty(0);
+  }
+
+  stop(): void {
+    this.#checkpoint.stop();
+  }
+
+  /** For a stop, when the log is durable. Throws `DiskError`. */
+  save(): void {
+    if (this.isUsed) this.#checkpoint.finish();
+  }
+
+  /** Writes RocketMQ's files, so that its broker can open the store. Rejects with a `DiskError`. */
+  async export(queues: Iterable<LightQueue>): Promise<void> {
+    const unsynced = this.#rocketmq.write(queues);
+    await new Promise<void>((resolve, reject) => {
+      this.#parts.background.sync(unsynced, (error) => (error ? reject(error) : resolve()));
+    });
+    await this.#rocketmq.removeGuard();
+  }
+
+  #load(): void {
+    const { checkpoint, runtime, segments } = this.#parts;
+    const isOurs = checkpoint.point !== undefined;
+    this.isUsed = runtime.disk.exists(this.#folder) || this.#rocketmq.hasGuard;
+    this.state.entries.segments.load('derived');
+    if (this.isUsed && isOurs && this.#loadTable()) return;
+    const isForeign = this.#foreignQueues.length > 0 || (!isOurs && this.#rocketmq.hasOffsets);
+    if (!this.isUsed && !isForeign) return;
+    const facts = { logBytes: segments.end - segments.start };
+    runtime.log.warn('The light queues are built from the whole log', facts);
+    this.#discardTable();
+    this.#clearState();
+    this.#isRebuilding = true;
+  }
+
+  /** Returns false if the table is damaged, or does not belong to the entries and the log. */
+  #loadTable(): boolean {
+    const { files } = this.#parts.deps;
+    const path = `${this.#folder}/${TABLE_FILE}`;
+    const found = files.disk.exists(path) ? readTable(files.open(path)) : undefined;
+    if (found === undefined) return false;
+    const { header, pages } = found;
+    this.state.entries.endAt(header.entriesEnd);
+    if (!this.#hasAllEntries()) return false;
+    this.state.restart(new LightTable(header.seed, pages), header.logEnd);
+    this.#checkpoint.saved = header;
+    return true;
+  }
+
+  #hasAllEntries(): boolean {
+    const { segments } = this.#parts;
+    const { entries } = this.state;
+    if (entries.end === 1) return entries.start === 1;
+    if (entries.segments.isEmpty || entries.start >= entries.end) return false;
+    const [first, last] = [entries.find(entries.start), entries.find(entries.end - 1)];
+    if (first === undefined || last === undefined) return false;
+    if (entries.start > 1 && first.logOffset >= segments.start) return false;
+    if (last.logOffset < segments.start) return true;
+    return new LogScan(segments).find(last.logOffset)?.size === last.size;
+  }
+
+  #finishRebuilding(): void {
+    const { state } = this;
+    for (const name of this.#foreignQueues) {
+      // Only the folder tells where a queue goes on whose messages have all expired.
+      const end = state.table.names.find(name) === NO_NUMBER ? this.#rocketmq.readEnd(name) : 0;
+      if (end > 0) state.setEnd(name, end, 0);
+    }
+    if (!this.isUsed && state.table.names.size === 0) return;
+    makeDurableFolder(this.#parts.runtime.disk, this.#folder);
+    this.isUsed = true;
+    state.unsavedFrom = 0;
+    this.#saveNow();
+  }
+
+  #saveNow(): void {
+    this.#log?.syncNow();
+    this.#checkpoint.saveNow();
+  }
+
+  #clearState(logEnd = 0): void {
+    const { state } = this;
+    state.entries.clear();
+    state.restart(new LightTable(state.table.names.seed), logEnd);
+    state.unsavedFrom = Number.POSITIVE_INFINITY;
+  }
+
+  #discardTable(): void {
+    const { files } = this.#parts.deps;
+    const path = `${this.#folder}/${TABLE_FILE}`;
+    if (!files.disk.exists(path)) return;
+    const file = files.open(path);
+    file.resize(0);
+    file.syncNow();
+  }
+
+  #giveUp(entry: number): never {
+    this.#checkpoint.stop();
+    this.#discardTable();
+    throw new AssertionError(
+      `Expected entry ${entry} in ${this.#folder}/entries to be intact. The next start builds the light queues from the log again`,
+    );
+  }
+}

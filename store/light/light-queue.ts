@@ -1,0 +1,96 @@
+/** One light queue, as consumers see it. Do not keep it beyond the turn: its number may be reused. */
+import type { LightEntry } from './light-entries.ts';
+import type { LightState } from './light-state.ts';
+import type { QueuePage } from './light-table.ts';
+import { SLOT_MASK } from './name-index.ts';
+import type { PendingChanges } from './pending-changes.ts';
+
+export interface LightQueueParts {
+  readonly state: LightState;
+  readonly pending: PendingChanges;
+  readonly logStart: () => number;
+}
+
+export class LightQueue {
+  readonly #parts: LightQueueParts;
+  readonly #number: number;
+  readonly #page: QueuePage;
+  readonly #slot: number;
+  #name: string | undefined;
+
+  constructor(parts: LightQueueParts, number: number, name?: string) {
+    this.#parts = parts;
+    this.#number = number;
+    this.#page = parts.state.table.pageOf(number);
+    this.#slot = number & SLOT_MASK;
+    this.#name = name;
+  }
+
+  get name(): string {
+    return (this.#name ??= this.#parts.state.table.names.nameOf(this.#number));
+  }
+
+  /** The offset after the last confirmed message. */
+  get maxOffset(): number {
+    return this.#page.nextOffsets[this.#slot] as number;
+  }
+
+  /** The first offset whose message is still in the log; `maxOffset` if none is. It may read files. */
+  get minOffset(): number {
+    const { logStart, state } = this.#parts;
+    if (logStart() === 0 && this.hasMessages) return 0;
+    const oldest = state.lowest(this.#number, { queueOffset: 0, entry: state.firstLive });
+    return oldest?.queueOffset ?? this.maxOffset;
+  }
+
+  get hasMessages(): boolean {
+    return this.#head >= this.#parts.state.firstLive;
+  }
+
+  /** Whether a broker that has only the log would know this queue. */
+  get isInLog(): boolean {
+    return this.hasMessages || -this.#head > this.#parts.logStart();
+  }
+
+  /** The store time of the newest message, rounded up to a second; 0 if it is not known. */
+  get lastStoreMs(): number {
+    return 1000 * (this.#page.seconds[this.#slot] as number);
+  }
+
+  /** The group's offset in the log, confirmed or not. */
+  offsetOf(group: string): number | undefined {
+    const { pending } = this.#parts;
+    const confirmed = this.#page.offsets.find(this.#slot, group);
+    return pending.length === 0 ? confirmed : pending.offsetAfter(this.name, group, confirmed);
+  }
+
+  /** The confirmed offsets of all groups. */
+  listOffsets(): [group: string, offset: number][] {
+    return this.#page.offsets.list(this.#slot);
+  }
+
+  /** Up to `count` messages from `offset` on, or from the first that is still in the log. */
+  read(offset: number, count: number): LightEntry[] {
+    return offset >= this.maxOffset ? [] : this.#parts.state.read(this.#number, offset, count);
+  }
+
+  /** The same rules as for other queues (`time-search.ts`). */
+  offsetByTime(
+    timeMs: number,
+    boundary: 'LOWER' | 'UPPER',
+    storeTimeOf: (logOffset: number, size: number) => number | undefined,
+  ): number {
+    const { state } = this.#parts;
+    const firstMs = boundary === 'LOWER' ? timeMs : timeMs + 1;
+    const isLater = ({ logOffset, size }: LightEntry): boolean =>
+      (storeTimeOf(logOffset, size) ?? 0) >= firstMs;
+    const entry = state.firstWhere(isLater, state.firstLive);
+    const later = state.lowest(this.#number, { queueOffset: 0, entry })?.queueOffset;
+    const offset = later ?? this.maxOffset;
+    return boundary === 'LOWER' ? offset : Math.max(this.minOffset, offset - 1);
+  }
+
+  get #head(): number {
+    return this.#page.heads[this.#slot] as number;
+  }
+}

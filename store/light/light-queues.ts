@@ -1,0 +1,158 @@
+/**
+ * The light queues of a store, as the broker sees them. They exist to be many, so they share their
+ * files and have no objects of their own (docs/adr/0035-light-queues-share-their-files.md).
+ */
+import { DiskError, type FileRange } from '../../runtime/mod.ts';
+import type { LightEntry } from './light-entries.ts';
+import { LightFeed } from './light-feed.ts';
+import { LightFiles, type LightFilesParts } from './light-files.ts';
+import { LightQueue, type LightQueueParts } from './light-queue.ts';
+import { NO_NUMBER } from './name-index.ts';
+import { PendingChanges } from './pending-changes.ts';
+
+/** Writing this many entries for RocketMQ takes as long as creating one more queue. */
+const ENTRIES_PER_EXPORTED_QUEUE = 4096;
+
+export interface LightQueuesParts extends LightFilesParts {
+  readonly observers: { lightArrival(name: string): void };
+}
+
+/** A read that a consumer is about to make. */
+export interface LightRead {
+  readonly name: string;
+  readonly offset: number;
+  readonly count: number;
+}
+
+/** What the owner of the store adds when a stop writes the files of RocketMQ. */
+export interface LightExport {
+  /** With more queues than this, nothing is written. */
+  readonly queuesMax: number;
+  /** Writes the offsets of all groups. Throws `DiskError`. */
+  writeOffsets(): void;
+}
+
+export class LightQueues {
+  readonly feed: LightFeed;
+  readonly files: LightFiles;
+  export: LightExport | undefined;
+  readonly #parts: LightQueuesParts;
+  readonly #queueParts: LightQueueParts;
+  /** The end of the log when it was opened. */
+  #openedEnd = 0;
+
+  constructor(parts: LightQueuesParts) {
+    const { observers, onFailure, options, segments } = parts;
+    this.#parts = parts;
+    this.files = new LightFiles(parts);
+    const { state } = this.files;
+    const pending = new PendingChanges();
+    this.#queueParts = { state, pending, logStart: () => segments.start };
+    this.feed = new LightFeed({
+      state,
+      pending,
+      hasPlainQueues: () => options.hasLightQueues,
+      onApplied: ({ kind, name }) => kind === 'message' && observers.lightArrival(name),
+      onFailure,
+    });
+  }
+
+  get count(): number {
+    return this.files.state.table.names.size;
+  }
+
+  /** Whether `loads` can have anything to do. */
+  get hasColdMessages(): boolean {
+    return this.#coldEnd > this.#parts.segments.start;
+  }
+
+  /** After recovery. */
+  start(...args: Parameters<LightFiles['start']>): void {
+    this.#openedEnd = args[0].writtenEnd;
+    this.files.start(...args);
+  }
+
+  /** Undefined if the queue has no confirmed message, or the log has its removal. */
+  find(name: string): LightQueue | undefined {
+    const { pending, state } = this.#queueParts;
+    const number = state.table.names.find(name);
+    if (number === NO_NUMBER || (pending.length > 0 && pending.isRemoved(name))) return undefined;
+    return new LightQueue(this.#queueParts, number, name);
+  }
+
+  /** The offset of the queue's next message, confirmed or not. */
+  nextOffset(name: string): number {
+    return this.feed.nextOffset(name);
+  }
+
+  /** The queues whose names begin with `prefix`. Each step looks at a thousand names, and may find none. */
+  *list(prefix: string): Generator<LightQueue[]> {
+    const { state } = this.files;
+    const bytes = Buffer.from(prefix);
+    for (let pageNumber = 0; pageNumber < state.table.pageCount; pageNumber++) {
+      const numbers = state.table.names.listPage(pageNumber, bytes);
+      yield numbers.map((number) => new LightQueue(this.#queueParts, number));
+    }
+  }
+
+  /**
+   * Returns false if the reads can be made at once. Otherwise their entries and messages are loaded in
+   * the background, and `done` is called afterwards.
+   */
+  loads(reads: readonly LightRead[], done: () => void): boolean {
+    if (!this.hasColdMessages) return false;
+    let waiting = 0;
+    const onLoaded = (): void => {
+      if (--waiting === 0) done();
+    };
+    for (const read of reads) if (this.#loadsOne(read, onLoaded)) waiting++;
+    return waiting > 0;
+  }
+
+  /** For a stop, when the log is durable. Nothing is lost if the disk refuses. */
+  async close(): Promise<void> {
+    const { files } = this;
+    const { log } = this.#parts.runtime;
+    try {
+      files.stop();
+      files.save();
+      if (this.export === undefined || !(files.isUsed || this.#parts.options.hasLightQueues)) {
+        return;
+      }
+      const { end } = files.state.entries;
+      const entries = end - files.state.firstLive;
+      const needed = Math.max(this.count, Math.ceil(entries / ENTRIES_PER_EXPORTED_QUEUE));
+      if (needed > this.export.queuesMax) {
+        const text = 'RocketMQ cannot open this store: too many light queues to write its files';
+        log.info(text, { lightQueuesExportedMax: this.export.queuesMax, needed });
+        return;
+      }
+      this.export.writeOffsets();
+      await files.export(this.list('').flatMap((queues) => queues));
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      log.warn('Cannot save the light queues: the next start reads them from the log', { error });
+    }
+  }
+
+  /** The log before this is older than the process, or too old for the system's cache. */
+  get #coldEnd(): number {
+    const { memoryBytes } = this.#parts.options.readLimits;
+    return Math.max(this.#openedEnd, this.files.state.end - memoryBytes);
+  }
+
+  #loadsOne({ name, offset, count }: LightRead, done: () => void): boolean {
+    const { cold, segments } = this.#parts;
+    let entries: LightEntry[] = [];
+    const loadsMessages = (): boolean => {
+      const ranges: FileRange[] = entries
+        .filter(({ logOffset }) => logOffset < this.#coldEnd)
+        .map(({ logOffset, size }) => segments.rangeAt(logOffset, size));
+      return ranges.length > 0 && cold.loads(ranges, done);
+    };
+    const readEntries = (): void => {
+      entries = this.find(name)?.read(offset, count) ?? [];
+    };
+    return cold.delays(readEntries, () => loadsMessages() || done()) || loadsMessages();
+  }
+}

@@ -1,0 +1,212 @@
+/**
+ * The confirmed state of all light queues: the table and the entries.
+ *
+ * Invariant: it has exactly the changes of the records that end at or before `end`. Only a cut of the
+ * confirmed log breaks that: commits and removals in the part that is cut stay in effect.
+ */
+import type { ColdFiles } from '../files/cold-files.ts';
+import type { LightChange } from './light-changes.ts';
+import { LINK_STEPS, type LightEntries, type LightEntry } from './light-entries.ts';
+import type { LightTable } from './light-table.ts';
+import { NO_NUMBER, SLOT_MASK } from './name-index.ts';
+
+/** So many of the newest entries are assumed to be in the system's cache. */
+const CACHED_ENTRIES = 1 << 20;
+
+export interface LightStateParts {
+  readonly entries: LightEntries;
+  readonly cold: ColdFiles;
+  readonly logStart: () => number;
+  readonly onDamage: (entry: number) => never;
+}
+
+/** The lower limits of a search. */
+interface Limits {
+  readonly queueOffset: number;
+  readonly entry: number;
+}
+
+export class LightState {
+  readonly entries: LightEntries;
+  table: LightTable;
+  end = 0;
+  /** Where the oldest record begins whose change is in no checkpoint; or infinite. */
+  unsavedFrom = Number.POSITIVE_INFINITY;
+  /** Entries before this one were written by an earlier process. */
+  openedEnd = 0;
+  readonly #parts: LightStateParts;
+  /** Valid while the log begins at `logStart`. */
+  #live = { logStart: 0, firstEntry: 1 };
+
+  constructor(parts: LightStateParts, table: LightTable) {
+    this.#parts = parts;
+    this.entries = parts.entries;
+    this.table = table;
+  }
+
+  /** The number of the oldest entry whose message is still in the log. */
+  get firstLive(): number {
+    const logStart = this.#parts.logStart();
+    if (logStart !== this.#live.logStart) {
+      const firstEntry = this.firstWhere(
+        ({ logOffset }) => logOffset >= logStart,
+        this.entries.start,
+      );
+      this.#live = { logStart, firstEntry };
+    }
+    return this.#live.firstEntry;
+  }
+
+  apply(change: LightChange): void {
+    const { table } = this;
+    const { kind, name, group, offset, record } = change;
+    this.unsavedFrom = Math.min(this.unsavedFrom, record.logOffset);
+    if (kind === 'message') this.#addMessage(change);
+    else if (kind === 'end') this.setEnd(name, offset, record.logOffset);
+    else if (kind === 'removeGroup') table.removeGroup(group);
+    else if (kind === 'removeAll') this.#removeAll(Buffer.from(name));
+    else {
+      const queue = table.names.find(name);
+      if (queue === NO_NUMBER) return;
+      if (kind === 'remove') table.remove(queue);
+      else {
+        const { nextOffsets, offsets } = table.change(queue);
+        const slot = queue & SLOT_MASK;
+        offsets.set(slot, group, Math.min(offset, nextOffsets[slot] as number));
+      }
+    }
+  }
+
+  /** The queue's next offset is at least `offset`. `logOffset` is 0 if no record says so. */
+  setEnd(name: string, offset: number, logOffset: number): void {
+    const queue = this.#require(name);
+    const { heads, nextOffsets } = this.table.change(queue);
+    const slot = queue & SLOT_MASK;
+    nextOffsets[slot] = Math.max(offset, nextOffsets[slot] as number);
+    if ((heads[slot] as number) < this.firstLive) heads[slot] = -logOffset;
+  }
+
+  /** Takes back the messages from `logOffset` on. Throws `DiskError`, and can then be repeated. */
+  cutTo(logOffset: number): void {
+    const { entries, table } = this;
+    for (let number = entries.end - 1; number >= entries.start; number--) {
+      const { links, logOffset: start, queue, queueOffset } = this.entry(number);
+      if (start < logOffset) break;
+      const slot = queue & SLOT_MASK;
+      if (table.names.has(queue) && table.pageOf(queue).heads[slot] === number) {
+        const page = table.change(queue);
+        page.setLinks(slot, links);
+        page.nextOffsets[slot] = queueOffset;
+        page.offsets.limit(slot, queueOffset);
+        if (queueOffset === 0) table.remove(queue);
+      }
+      entries.endAt(number);
+    }
+    this.end = Math.min(this.end, logOffset);
+    this.#live.firstEntry = Math.min(this.#live.firstEntry, entries.end);
+  }
+
+  /** Starts again with `table`, which belongs to the entries that there are. */
+  restart(table: LightTable, end: number): void {
+    this.table = table;
+    this.end = end;
+    this.openedEnd = this.entries.end;
+    this.#live = { logStart: Number.NaN, firstEntry: 1 };
+  }
+
+  /** The entries of up to `count` messages of the queue, from `queueOffset` on. */
+  read(queue: number, queueOffset: number, count: number): LightEntry[] {
+    const { firstLive } = this;
+    const found: LightEntry[] = [];
+    const head = this.table.pageOf(queue).heads[queue & SLOT_MASK] as number;
+    let entry = this.lowest(queue, { queueOffset: queueOffset + count - 1, entry: firstLive });
+    if (entry === undefined && head >= firstLive) entry = this.entry(head);
+    while (entry !== undefined && entry.queueOffset >= queueOffset) {
+      found.push(entry);
+      const before = entry.links[0] as number;
+      const hasMore = before >= firstLive && entry.queueOffset > queueOffset;
+      entry = hasMore ? this.entry(before) : undefined;
+    }
+    const first = found.at(-1)?.queueOffset ?? queueOffset;
+    return first > queueOffset ? this.read(queue, first, count) : found.reverse();
+  }
+
+  /** The oldest entry of the queue that is within both limits. */
+  lowest(queue: number, limits: Limits): LightEntry | undefined {
+    const page = this.table.pageOf(queue);
+    const slot = queue & SLOT_MASK;
+    if ((page.heads[slot] as number) < limits.entry) return undefined;
+    let found: LightEntry | undefined;
+    let next = this.#stepBack(page.linksOf(slot), page.nextOffsets[slot] as number, limits);
+    for (; next !== undefined; next = this.#stepBack(next.links, next.queueOffset, limits)) {
+      found = next;
+    }
+    return found;
+  }
+
+  /** The number of the first entry that `matches`. All entries after it must match too. */
+  firstWhere(matches: (entry: LightEntry) => boolean, from: number): number {
+    let [low, high] = [from, this.entries.end];
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if (matches(this.entry(middle))) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+
+  /** Throws `DiskError`. */
+  entry(number: number): LightEntry {
+    const { cold, entries, onDamage } = this.#parts;
+    if (cold.isTrying && number < Math.max(this.openedEnd, entries.end - CACHED_ENTRIES)) {
+      const range = entries.rangeOf(number);
+      if (range !== undefined) cold.require([range]);
+    }
+    return entries.find(number) ?? onDamage(number);
+  }
+
+  /** Follows the longest of the `links` that stays within the limits. They lead below `end`. */
+  #stepBack(links: readonly number[], end: number, limits: Limits): LightEntry | undefined {
+    for (let level = LINK_STEPS.length - 1; level >= 0; level--) {
+      const number = links[level] as number;
+      const blockStart = end - 1 - ((end - 1) % (LINK_STEPS[level] as number));
+      if (number < limits.entry || blockStart < limits.queueOffset) continue;
+      // It is further back if offsets are missing, because the log has lost their messages.
+      const entry = this.entry(number);
+      if (entry.queueOffset >= limits.queueOffset) return entry;
+    }
+    return undefined;
+  }
+
+  #addMessage({ name, offset: queueOffset, record }: LightChange): void {
+    const { logOffset, size, storeTimestamp, tagsHash } = record;
+    const queue = this.#require(name);
+    const page = this.table.change(queue);
+    const slot = queue & SLOT_MASK;
+    // RocketMQ has deleted the queue, which its log does not show.
+    if (queueOffset < (page.nextOffsets[slot] as number)) this.table.reset(queue);
+    const last = Math.max(0, (page.nextOffsets[slot] as number) - 1);
+    const links = page.linksOf(slot);
+    const number = this.entries.add({ logOffset, queueOffset, size, tagsHash, queue, links });
+    links[0] = number;
+    for (let level = 1; level < LINK_STEPS.length; level++) {
+      const step = LINK_STEPS[level] as number;
+      if (Math.floor(queueOffset / step) > Math.floor(last / step)) links[level] = number;
+    }
+    page.setLinks(slot, links);
+    page.nextOffsets[slot] = queueOffset + 1;
+    page.seconds[slot] = Math.ceil(storeTimestamp / 1000);
+  }
+
+  #require(name: string): number {
+    const queue = this.table.names.find(name);
+    return queue === NO_NUMBER ? this.table.add(name) : queue;
+  }
+
+  #removeAll(prefix: Buffer): void {
+    const { table } = this;
+    for (let pageNumber = 0; pageNumber < table.pageCount; pageNumber++) {
+      for (const queue of table.names.listPage(pageNumber, prefix)) table.remove(queue);
+    }
+  }
+}

@@ -1,0 +1,318 @@
+/** A sample of each body of the protocol. */
+import * as bodies from '../../protocol/bodies/mod.ts';
+import type { BodyCodec } from '../../protocol/codecs/body.ts';
+
+const queue = '{"brokerName":"broker-a","queueId":0,"topic":"T"}';
+const version = '{"counter":3,"stateVersion":0,"timestamp":1700000000000}';
+export const subscription =
+  '{"classFilterMode":false,"codeSet":[2598919,2598920],"expressionType":"TAG","subString":"TagA || TagB","subVersion":1700000000000,"tagsSet":["TagA","TagB"],"topic":"T"}';
+const connection =
+  '{"clientAddr":"10.0.0.9:5555","clientId":"10.0.0.9@1","language":"JAVA","version":479}';
+const members =
+  '{"brokerAddrs":{0:"10.0.0.1:10911",1:"10.0.0.2:10911"},"brokerName":"broker-a","cluster":"DefaultCluster"}';
+const topic =
+  '{"attributes":{"message.type":"NORMAL"},"order":false,"perm":6,"readQueueNums":8,"topicFilterType":"SINGLE_TAG","topicName":"T","topicSysFlag":0,"writeQueueNums":8}';
+export const group =
+  '{"attributes":{},"brokerId":0,"consumeBroadcastEnable":true,"consumeEnable":true,"consumeFromMinEnable":true,"consumeMessageOrderly":false,"consumeTimeoutMinute":15,"groupName":"cg","groupRetryPolicy":{"type":"CUSTOMIZED"},"groupSysFlag":0,"notifyConsumerIdsChangedEnable":true,"retryMaxTimes":16,"retryQueueNums":1,"whichBrokerWhenConsumeSlowly":1}';
+const lock =
+  '{"a":"abc","cm":1,"i":60000,"l":1700000000000,"o":[100,1,2],"oc":{100:1},"popTime":1700000000000}';
+export const mode = '{"consumerGroup":"cg","mode":"POP","popShareQueueNum":3,"topic":"T"}';
+export const mapping =
+  '{"bname":"broker-a","currIdMap":{0:0,1:1},"dirty":false,"epoch":1700000000000,"scope":"__global__","topic":"st","totalQueues":4}';
+const detail =
+  '{"bname":"broker-a","currIdMap":{0:0},"dirty":false,"epoch":1,"hostedQueues":{0:[{"bname":"broker-a","endOffset":-1,"gen":0,"logicOffset":0,"queueId":0,"startOffset":0,"timeOfEnd":-1,"timeOfStart":-1}]},"scope":"__global__","topic":"st","totalQueues":1}';
+export const legacyRoute =
+  '{"brokerDatas":[{"brokerAddrs":{0:"10.0.0.1:10911",1:"10.0.0.2:10911"},"brokerName":"broker-a","cluster":"DefaultCluster","enableActingMaster":false}],"filterServerTable":{},"queueDatas":[{"brokerName":"broker-a","perm":6,"readQueueNums":8,"topicSysFlag":0,"writeQueueNums":8}]}';
+export const registration = `{"filterServerList":[],"topicConfigSerializeWrapper":{"dataVersion":${version},"mappingDataVersion":${version},"topicConfigTable":{"T":${topic}},"topicQueueMappingDetailMap":{},"topicQueueMappingInfoMap":{}}}`;
+
+/** The bodies in the specification, as Java peers write them. */
+export const samples: [string, BodyCodec<never>, string][] = [
+  ['dataVersion', bodies.dataVersion, version],
+  ['messageQueue', bodies.messageQueue, queue],
+  [
+    'compactedOffer',
+    bodies.compactedOffer,
+    '{"logOffset":9,"queues":[{"cleanEnd":3,"copiedEnd":4,"lacksKeys":false,"logStart":1,"queueId":0,"reliedEnd":2,"topic":"T"}]}',
+  ],
+  ['groupDeletions', bodies.groupDeletions, '{"cleanOffset":true,"groupNameList":["g"]}'],
+  [
+    'liteSubscriptions',
+    bodies.liteSubscriptions,
+    '{"subscriptionSet":[{"action":"PARTIAL_ADD","clientId":"c","group":"g","liteTopicSet":["a"],"offsetOption":{"type":"TAIL_N","value":3},"topic":"T","version":0}]}',
+  ],
+  [
+    'brokerLiteInfo',
+    bodies.brokerLiteInfo,
+    '{"cqTableSize":3,"currentLmqNum":2,"eventMapSize":0,"groupMeta":{"T":["g"]},"liteSubscriptionCount":1,"maxLmqNum":20000,"offsetTableSize":1,"orderInfoCount":0,"storeType":"default","topicMeta":{"T":60}}',
+  ],
+  [
+    'parentTopicInfo',
+    bodies.parentTopicInfo,
+    '{"groups":["g"],"liteTopicCount":2,"lmqNum":2,"topic":"T","ttl":60}',
+  ],
+  [
+    'liteTopicInfo',
+    bodies.liteTopicInfo,
+    '{"liteTopic":"a","parentTopic":"T","shardingToBroker":true,"subscriber":[{"clientId":"c","group":"g"}],"topicOffset":{"lastUpdateTimestamp":5,"maxOffset":2,"minOffset":0}}',
+  ],
+  [
+    'liteClientInfo',
+    bodies.liteClientInfo,
+    '{"clientId":"c","group":"g","lastAccessTime":5,"lastConsumeTime":4,"liteTopicCount":1,"liteTopicSet":["%LMQ%$T$a"],"parentTopic":"T"}',
+  ],
+  [
+    'liteGroupInfo',
+    bodies.liteGroupInfo,
+    '{"earliestUnconsumedTimestamp":5,"group":"g","lagCountTopK":[{"consumerOffset":1,"earliestUnconsumedTimestamp":5,"lagCount":1,"liteTopic":"a"}],"parentTopic":"T","totalLagCount":1}',
+  ],
+  [
+    'lightOffsetsFile',
+    bodies.lightOffsetsFile,
+    '{"lmqOffsetTable":{"%LMQ%a@%LMQ%g":2},"offsetTable":{"T@g":{0:1}}}',
+  ],
+  [
+    'electionHistory',
+    bodies.electionHistory,
+    '{"groups":{"a":{"cluster":"c","events":[{"brokerId":2,"epoch":3,"formerMasterId":1,"kind":"elected","reason":"r","timestamp":4}]}}}',
+  ],
+  [
+    'popGroupState',
+    bodies.popGroupState,
+    '{"queues":[{"inFlight":1,"isLocked":false,"isOrdered":true,"lagMs":5,"oldest":{"attempts":2,"popTimestamp":3,"queueOffset":7,"visibleTimestamp":4},"queueId":0,"topic":"T"}],"recentDeliveries":6,"stage":"inFlight"}',
+  ],
+  ['kvTable', bodies.kvTable, '{"table":{"brokerVersion":"479"}}'],
+  ['topicList', bodies.topicList, '{"brokerAddr":"10.0.0.1:10911","topicList":["T"]}'],
+  ['groupList', bodies.groupList, '{"groupList":["cg"]}'],
+  ['consumerIdList', bodies.consumerIdList, '{"consumerIdList":["10.0.0.9@1"]}'],
+  ['connection', bodies.connection, connection],
+  ['subscriptionData', bodies.subscriptionData, subscription],
+  ['syncStateSet', bodies.syncStateSet, '{"syncStateSet":[1,2],"syncStateSetEpoch":3}'],
+  ['brokerMemberGroup', bodies.brokerMemberGroup, members],
+  ['brokerMemberGroupAnswer', bodies.brokerMemberGroupAnswer, `{"brokerMemberGroup":${members}}`],
+  ['topicRouteData', bodies.topicRouteData, legacyRoute],
+  ['topicQueueMappingInfo', bodies.topicQueueMappingInfo, mapping],
+  ['topicQueueMappingDetail', bodies.topicQueueMappingDetail, detail],
+  [
+    'clusterInfo',
+    bodies.clusterInfo,
+    '{"brokerAddrTable":{"broker-a":{"brokerAddrs":{0:"10.0.0.1:10911"},"brokerName":"broker-a","cluster":"DefaultCluster","enableActingMaster":false}},"clusterAddrTable":{"DefaultCluster":["broker-a"]}}',
+  ],
+  ['topicConfig', bodies.topicConfig, topic],
+  [
+    'topicConfigTable',
+    bodies.topicConfigTable,
+    `{"dataVersion":${version},"topicConfigTable":{"T":${topic}}}`,
+  ],
+  [
+    'topicQueueMappingTable',
+    bodies.topicQueueMappingTable,
+    `{"dataVersion":${version},"topicQueueMappingInfoMap":{"st":${detail}}}`,
+  ],
+  ['topicConfigList', bodies.topicConfigList, `{"topicConfigList":[${topic}]}`],
+  [
+    'topicChange',
+    bodies.topicChange,
+    `{"changed":[${topic}],"from":${version},"removed":["U"],"to":${version}}`,
+  ],
+  ['topicConfigAndQueueMapping', bodies.topicConfigAndQueueMapping, topic],
+  ['registration', bodies.registration, registration],
+  [
+    'heartbeatData',
+    bodies.heartbeatData,
+    `{"clientID":"10.0.0.9@1234#5678","consumerDataSet":[{"consumeFromWhere":"CONSUME_FROM_LAST_OFFSET","consumeType":"CONSUME_PASSIVELY","groupName":"cg","messageModel":"CLUSTERING","subscriptionDataSet":[${subscription}],"unitMode":false}],"heartbeatFingerprint":0,"producerDataSet":[{"groupName":"pg"}],"withoutSub":false}`,
+  ],
+  [
+    'lockRequest',
+    bodies.lockRequest,
+    `{"clientId":"10.0.0.9@1","consumerGroup":"cg","mqSet":[${queue}],"onlyThisBroker":false}`,
+  ],
+  ['lockAnswer', bodies.lockAnswer, `{"lockOKMQSet":[${queue}]}`],
+  [
+    'checkClientRequest',
+    bodies.checkClientRequest,
+    `{"clientId":"c1","group":"cg","subscriptionData":${subscription}}`,
+  ],
+  [
+    'assignmentRequest',
+    bodies.assignmentRequest,
+    '{"clientId":"c1","consumerGroup":"cg","messageModel":"CLUSTERING","strategyName":"AVG","topic":"T"}',
+  ],
+  [
+    'assignmentAnswer',
+    bodies.assignmentAnswer,
+    `{"messageQueueAssignments":[{"messageQueue":${queue},"mode":"POP"}]}`,
+  ],
+  ['an assignment of nothing', bodies.assignmentAnswer, '{"messageQueueAssignments":[]}'],
+  ['no assignment', bodies.assignmentAnswer, '{}'],
+  ['requestModeSetting', bodies.requestModeSetting, mode],
+  ['requestModeTable', bodies.requestModeTable, `{"messageRequestModeMap":{"T":{"cg":${mode}}}}`],
+  ['resetOffsets', bodies.resetOffsets, `{"offsetTable":{${queue}:5}}`],
+  [
+    'resetOffsetsForCpp',
+    bodies.resetOffsetsForCpp,
+    '{"offsetTable":[{"brokerName":"broker-a","offset":5,"queueId":0,"topic":"T"}]}',
+  ],
+  [
+    'consumerStatus',
+    bodies.consumerStatus,
+    `{"consumerTable":{"10.0.0.9@1":{${queue}:5}},"messageQueueTable":{${queue}:5}}`,
+  ],
+  [
+    'consumeResult',
+    bodies.consumeResult,
+    '{"autoCommit":true,"consumeResult":"CR_SUCCESS","order":false,"spentTimeMills":3}',
+  ],
+  [
+    'consumerRunningInfo',
+    bodies.consumerRunningInfo,
+    `{"mqPopTable":{${queue}:{"droped":false,"lastPopTimestamp":0,"waitAckCount":0}},"mqTable":{${queue}:{"cachedMsgCount":0,"cachedMsgMaxOffset":0,"cachedMsgMinOffset":0,"cachedMsgSizeInMiB":0,"commitOffset":0,"droped":false,"lastConsumeTimestamp":0,"lastLockTimestamp":0,"lastPullTimestamp":0,"locked":false,"transactionMsgCount":0,"transactionMsgMaxOffset":0,"transactionMsgMinOffset":0,"tryUnlockTimes":0}},"properties":{"PROP_CONSUME_TYPE":"CONSUME_PASSIVELY"},"statusTable":{"T":{"consumeFailedMsgs":0,"consumeFailedTPS":0.0,"consumeOKTPS":0.0,"consumeRT":0.0,"pullRT":0.0,"pullTPS":0.0}},"subscriptionSet":[${subscription}],"userConsumerInfo":{}}`,
+  ],
+  [
+    'consumerOffsetTable',
+    bodies.consumerOffsetTable,
+    `{"dataVersion":${version},"groupTopicMap":{"cg":["T"]},"offsetTable":{"T@cg":{0:5,1:6}}}`,
+  ],
+  [
+    'delayOffsetTable',
+    bodies.delayOffsetTable,
+    `{"dataVersion":${version},"offsetTable":{1:100,2:50}}`,
+  ],
+  ['subscriptionGroupConfig', bodies.subscriptionGroupConfig, group],
+  [
+    'subscriptionGroupTable',
+    bodies.subscriptionGroupTable,
+    `{"dataVersion":${version},"forbiddenTable":{"cg":{"T":4}},"subscriptionGroupTable":{"cg":${group}}}`,
+  ],
+  ['subscriptionGroupList', bodies.subscriptionGroupList, `{"groupConfigList":[${group}]}`],
+  [
+    'timerMetrics',
+    bodies.timerMetrics,
+    `{"dataVersion":${version},"timingCount":{"T":{"count":5,"timeStamp":1700000000000}}}`,
+  ],
+  ['orderInfo', bodies.orderInfo, lock],
+  ['orderInfoTable', bodies.orderInfoTable, `{"table":{"T@cg":{0:${lock}}}}`],
+  [
+    'reviveNote',
+    bodies.reviveNote,
+    '{"ao":101,"bn":"broker-a","c":"cg","pt":1700000000000,"q":2,"so":100,"t":"T"}',
+  ],
+  [
+    'popJournalRecord',
+    bodies.popJournalRecord,
+    '{"entries":[{"checkpoints":[[100,1700000000000,60000,3,1,-1,0,1]],"group":"cg","next":102,"queueId":2,"topic":"T"}],"from":7,"neededFrom":4096,"notesEnd":0}',
+  ],
+  [
+    'journalRecord',
+    bodies.journalRecord,
+    '{"beginsSnapshot":true,"delays":[{"key":"3","value":12}],"deletedTopics":["Old"],"endsSnapshot":true,"groups":[{"key":"cg","value":{"forbidden":{"T":4}}}],"locks":[{"key":"k","value":"client"}],"modes":[{"key":"T@cg"}],"offsets":[{"key":"T@cg","value":{"committed":{0:7},"resets":{0:7}}}],"queueEnds":{"T":{0:20}},"timers":[{"key":"checkpoint","value":"00ff"}],"topics":[{"key":"Old"}]}',
+  ],
+  ['lockOwners', bodies.lockOwners, '{"groups":{"cg":{"T@b@0":{"owner":"client"}}}}'],
+  [
+    'forcedElection',
+    bodies.forcedElection,
+    '{"brokerId":2,"masterEpoch":5,"replicas":[{"address":"b:10911","brokerId":2,"confirmOffset":90,"isAlive":true,"maxOffset":100,"wasComplete":false}]}',
+  ],
+  [
+    'batchAck',
+    bodies.batchAck,
+    '{"acks":[{"b":"BQI=","c":"cg","it":60000,"pt":1700000000000,"q":3,"r":"0","rq":2,"so":100,"t":"T"}],"brokerName":"broker-a"}',
+  ],
+  [
+    'topicStatsTable',
+    bodies.topicStatsTable,
+    `{"offsetTable":{${queue}:{"lastUpdateTimestamp":1700000000000,"maxOffset":10,"minOffset":0}},"topicPutTps":0.0}`,
+  ],
+  [
+    'consumeStats',
+    bodies.consumeStats,
+    `{"consumeTps":1.5,"offsetTable":{${queue}:{"brokerOffset":10,"consumerOffset":7,"lastTimestamp":1700000000000,"pullOffset":8}}}`,
+  ],
+  [
+    'consumeStatsList',
+    bodies.consumeStatsList,
+    '{"brokerAddr":"10.0.0.1:10911","consumeStatsList":[{"cg":[{"consumeTps":0.0,"offsetTable":{}}]}],"totalDiff":3,"totalInflightDiff":0}',
+  ],
+  [
+    'consumerConnection',
+    bodies.consumerConnection,
+    `{"connectionSet":[${connection}],"consumeFromWhere":"CONSUME_FROM_LAST_OFFSET","consumeType":"CONSUME_PASSIVELY","messageModel":"CLUSTERING","subscriptionTable":{"T":${subscription}}}`,
+  ],
+  ['producerConnection', bodies.producerConnection, `{"connectionSet":[${connection}]}`],
+  [
+    'producerTable',
+    bodies.producerTable,
+    '{"data":{"pg":[{"clientId":"10.0.0.9@1","language":"JAVA","lastUpdateTimestamp":1700000000000,"remoteIP":"10.0.0.9:5555","version":479}]}}',
+  ],
+  [
+    'consumeTimeSpans',
+    bodies.consumeTimeSpans,
+    `{"consumeTimeSpanSet":[{"consumeTimeStamp":3,"consumeTimeStampStr":"1970-01-01#00:00:00:003","delayTime":4,"maxTimeStamp":2,"messageQueue":${queue},"minTimeStamp":1}]}`,
+  ],
+  ['correctionOffsets', bodies.correctionOffsets, '{"correctionOffsets":{0:9223372036854775807}}'],
+  [
+    'subscriptionAnswer',
+    bodies.subscriptionAnswer,
+    `{"group":"cg","subscriptionData":${subscription},"topic":"T"}`,
+  ],
+  [
+    'consumeQueueAnswer',
+    bodies.consumeQueueAnswer,
+    '{"maxQueueIndex":9,"minQueueIndex":0,"queueData":[{"eval":false,"physicOffset":1,"physicSize":2,"tagsCode":3}]}',
+  ],
+  [
+    'brokerStats',
+    bodies.brokerStats,
+    '{"statsDay":{"avgpt":2.0,"sum":5,"tps":1.5},"statsHour":{"avgpt":0.0,"sum":0,"tps":0.0},"statsMinute":{"avgpt":0.0,"sum":0,"tps":0.0}}',
+  ],
+  ['groupForbidden', bodies.groupForbidden, '{"group":"cg","readable":true,"topic":"T"}'],
+  [
+    'haRuntimeInfo',
+    bodies.haRuntimeInfo,
+    '{"haClientRuntimeInfo":{"lastReadTimestamp":0,"lastWriteTimestamp":0,"masterFlushOffset":0,"maxOffset":0,"transferredByteInSecond":0},"haConnectionInfo":[{"diff":0,"inSync":false,"slaveAckOffset":0,"transferFromWhere":0,"transferredByteInSecond":0}],"inSyncSlaveNums":0,"master":true,"masterCommitLogMaxOffset":0}',
+  ],
+  [
+    'epochCache',
+    bodies.epochCache,
+    '{"brokerId":1,"brokerName":"broker-a","clusterName":"DefaultCluster","epochList":[{"endOffset":100,"epoch":1,"startOffset":0},{"endOffset":9223372036854775807,"epoch":2,"startOffset":100}],"maxOffset":200}',
+  ],
+  [
+    'brokerReplicas',
+    bodies.brokerReplicas,
+    '{"replicasInfoTable":{"broker-a":{"inSyncReplicas":[{"alive":true,"brokerAddress":"10.0.0.1:10911","brokerId":1,"brokerName":"broker-a"}],"masterAddress":"10.0.0.1:10911","masterBrokerId":1,"masterEpoch":1,"notInSyncReplicas":[],"syncStateSetEpoch":2}}}',
+  ],
+  [
+    'electMasterAnswer',
+    bodies.electMasterAnswer,
+    `{"brokerMemberGroup":${members},"syncStateSet":[1]}`,
+  ],
+  ['brokerNames', bodies.brokerNames, '["broker-a","broker-b"]'],
+  [
+    'userInfo',
+    bodies.userInfo,
+    '{"password":"p","userStatus":"enable","userType":"Normal","username":"u"}',
+  ],
+  ['userList', bodies.userList, '[{"username":"u"}]'],
+  [
+    'aclInfo',
+    bodies.aclInfo,
+    '{"policies":[{"entries":[{"actions":["Pub","Sub"],"decision":"Allow","resource":"Topic:*","sourceIps":["10.0.0.0/8"]}],"policyType":"Custom"}],"subject":"User:u"}',
+  ],
+  ['aclList', bodies.aclList, '[{"policies":[],"subject":"User:u"}]'],
+  [
+    'storedUser',
+    bodies.storedUser,
+    '{"password":"p","policies":[],"userStatus":"enable","userType":"Normal"}',
+  ],
+  ['userTable', bodies.userTable, '{"users":{}}'],
+  [
+    'coldReadInfo',
+    bodies.coldReadInfo,
+    '{"cgColdReadThreshold":3145728,"configTable":{"readers":1048576},"globalAcc":5,"globalColdReadThreshold":104857600,"runtimeTable":{"readers":{"coldAcc":5,"createTimeMills":1700000000000,"lastColdReadTimeMills":1700000000000}}}',
+  ],
+  [
+    'slaveProgress',
+    bodies.slaveProgress,
+    '{"commits":[{"key":"t@g","masterOffset":3,"offset":5,"queueId":1}],"escaped":{"delayed":[{"end":4,"from":2,"level":3}],"halves":[700],"held":[300],"timed":{"fromMs":1,"logEnd":900,"logStart":100,"untilMs":2}}}',
+  ],
+  ['rocksDbProgress', bodies.rocksDbProgress, '{"checkResult":"ok","checkStatus":0}'],
+] as unknown as [string, BodyCodec<never>, string][];

@@ -1,12 +1,12 @@
 import { deflateSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import {
+  bodySamples,
   group,
   legacyRoute,
   mapping,
   mode,
   registration,
-  samples,
   subscription,
 } from '../../test/fakes/body-samples.ts';
 import { crc32 } from '../bytes/crc32.ts';
@@ -14,6 +14,8 @@ import { javaHash } from '../bytes/hash.ts';
 import type { BodyCodec } from '../codecs/body.ts';
 import { Failure } from '../failures/failures.ts';
 import * as bodies from './mod.ts';
+
+const samples = bodySamples as unknown as [string, BodyCodec<never>, string][];
 
 test.each(samples)('%s is read and written as Java does', (_name, codec, json) => {
   const value = codec.decode(Buffer.from(json));

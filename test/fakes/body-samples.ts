@@ -1,6 +1,5 @@
 /** A sample of each body of the protocol. */
 import * as bodies from '../../protocol/bodies/mod.ts';
-import type { BodyCodec } from '../../protocol/codecs/body.ts';
 
 const queue = '{"brokerName":"broker-a","queueId":0,"topic":"T"}';
 const version = '{"counter":3,"stateVersion":0,"timestamp":1700000000000}';
@@ -26,7 +25,7 @@ export const legacyRoute =
 export const registration = `{"filterServerList":[],"topicConfigSerializeWrapper":{"dataVersion":${version},"mappingDataVersion":${version},"topicConfigTable":{"T":${topic}},"topicQueueMappingDetailMap":{},"topicQueueMappingInfoMap":{}}}`;
 
 /** The bodies in the specification, as Java peers write them. */
-export const samples: [string, BodyCodec<never>, string][] = [
+export const bodySamples = [
   ['dataVersion', bodies.dataVersion, version],
   ['messageQueue', bodies.messageQueue, queue],
   [
@@ -315,4 +314,4 @@ export const samples: [string, BodyCodec<never>, string][] = [
     '{"commits":[{"key":"t@g","masterOffset":3,"offset":5,"queueId":1}],"escaped":{"delayed":[{"end":4,"from":2,"level":3}],"halves":[700],"held":[300],"timed":{"fromMs":1,"logEnd":900,"logStart":100,"untilMs":2}}}',
   ],
   ['rocksDbProgress', bodies.rocksDbProgress, '{"checkResult":"ok","checkStatus":0}'],
-] as unknown as [string, BodyCodec<never>, string][];
+];

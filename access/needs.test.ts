@@ -3,7 +3,8 @@ import { brokerRequests, type Command, NO_BODY } from '../protocol/mod.ts';
 import { needsOf } from './needs.ts';
 
 function needs(name: keyof typeof brokerRequests, request: object, popsOld: boolean): string {
-  const context = { clusterName: 'c', topicAt: () => undefined, popsOldRetryTopics: () => popsOld };
+  const cluster = { clusterName: 'c', topicAt: () => undefined, hasLightQueues: true };
+  const context = { ...cluster, popsOldRetryTopics: () => popsOld };
   const command = { fields: {}, body: NO_BODY, ...request } as Command;
   const all = needsOf(name, brokerRequests[name], command, context);
   return [...new Set(all.map((one) => `${one.type}:${one.name}`))].sort().join(' ');
@@ -34,4 +35,18 @@ test('it may pull that topic only while pops use such names', () => {
   const pull = { fields: { consumerGroup: 'a', topic: '%RETRY%a_orders' } };
   expect(needs('PULL_MESSAGE', pull, true)).toBe('Group:a Topic:orders');
   expect(needs('PULL_MESSAGE', pull, false)).toBe('Group:a Group:a_orders');
+});
+
+test('the queue of a lite topic counts as its parent, and any other light queue as itself', () => {
+  const pull = (topic: string) =>
+    needs('PULL_MESSAGE', { fields: { consumerGroup: 'a', topic } }, true);
+  expect(pull('%LMQ%$secrets$one')).toBe('Group:a Topic:secrets');
+  expect(pull('%LMQ%one')).toBe('Group:a Topic:%LMQ%one');
+});
+
+test('a sender needs the light queues that it names, unless it hands a message back', () => {
+  const properties = 'INNER_MULTI_DISPATCH\u0001%LMQ%one\u0002';
+  const send = (topic: string) => needs('SEND_MESSAGE', { fields: { topic, properties } }, true);
+  expect(send('orders')).toBe('Topic:%LMQ%one Topic:orders');
+  expect(send('%RETRY%a')).toBe('Group:a');
 });

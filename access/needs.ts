@@ -21,6 +21,7 @@ import {
   type Action,
   type brokerRequests,
   type Command,
+  feedsLightQueues,
   HALF_TOPIC,
   isLiteQueue,
   isRetryTopic,
@@ -29,6 +30,7 @@ import {
   parseProperties,
   popRetryTopicV1,
   type RequestRow,
+  splitLiteQueue,
 } from '../protocol/mod.ts';
 import type { Need } from './rules.ts';
 
@@ -135,7 +137,9 @@ export function needsOf(
   // The answer to a check names the topic in which the message waits.
   const isNamed = (topic: string): boolean => name !== 'END_TRANSACTION' || topic !== HALF_TOPIC;
   const topics = namesOf(inHeader(row, command, 'topic').filter(isNamed), more?.topics);
-  for (const queue of lightQueuesOf(name, command, context)) topics.add(queue);
+  if (topics.values().some(feedsLightQueues)) {
+    for (const queue of lightQueuesOf(name, command, context)) topics.add(queue);
+  }
   if (more === undefined && groups.size + topics.size === 0) {
     return [{ type: 'Cluster', name: context.clusterName, actions }];
   }
@@ -154,9 +158,14 @@ export function resourceKeysOf(name: string, { request }: RequestRow): string[] 
   return request.rows.flatMap(({ key, field }) => (field.resource === undefined ? [] : key));
 }
 
-/** A retry topic counts as its group, whose consumers may also send to it. */
+/**
+ * A retry topic counts as its group, whose consumers may also send to it. The queue of a lite topic
+ * counts as its parent.
+ */
 export function topicNeed(topic: string, actions: readonly Action[]): Need {
-  if (!isRetryTopic(topic)) return { type: 'Topic', name: topic, actions };
+  if (!isRetryTopic(topic)) {
+    return { type: 'Topic', name: splitLiteQueue(topic)?.[0] ?? topic, actions };
+  }
   const [name = ''] = topic.slice(topic.indexOf('%', 1) + 1).split('+');
   return { type: 'Group', name, actions: actions.map((one) => (one === 'pub' ? 'sub' : one)) };
 }

@@ -8,6 +8,7 @@ import {
   PULL_FLAG,
   requireGroupName,
   responseCodes,
+  splitLiteQueue,
 } from '../../protocol/mod.ts';
 import { NO_ANSWER, type Request, type Response, refusalOf } from '../../remoting/mod.ts';
 import type { LightEntry, LightQueue } from '../../store/mod.ts';
@@ -60,7 +61,7 @@ export class LightPulls {
   readonly #resets = new Map<string, number>();
 
   constructor(parts: LightParts, journal: LightJournal, pulling: PullingParts) {
-    const { config, groups, role, store, topics } = parts;
+    const { config, groups, role } = parts;
     this.#parts = parts;
     this.#journal = journal;
     this.#polling = pulling.polling;
@@ -69,10 +70,7 @@ export class LightPulls {
       role,
       consumers: pulling.consumers,
       subscriptionRefresh: pulling.subscriptionRefresh,
-      topics: {
-        find: (name) =>
-          isLightName(name) ? new Topic(newTopic(name, 1), store) : topics.find(name),
-      },
+      topics: { find: (name) => this.#findTopic(name) },
       groups: {
         find: (name) => (isLightName(name) ? this.#findLightGroup(name) : groups.find(name)),
         peek: (name) => groups.peek(name),
@@ -146,6 +144,13 @@ export class LightPulls {
     if (this.#grown.size === 0) return;
     for (const waited of this.#grown) this.#polling.onArrival(waited);
     this.#grown.clear();
+  }
+
+  /** The topic whose permissions and quota apply. */
+  #findTopic(name: string): Topic | undefined {
+    const { store, topics } = this.#parts;
+    const owner = splitLiteQueue(name)?.[0] ?? name;
+    return isLightName(owner) ? new Topic(newTopic(owner, 1), store) : topics.find(owner);
   }
 
   #findLightGroup(groupName: string) {

@@ -1,5 +1,7 @@
 /** Reads the messages of a light queue for a consumer. */
+import { splitLiteQueue } from '../../protocol/mod.ts';
 import type { LightEntry, LightQueue } from '../../store/mod.ts';
+import { cleanupOf } from '../topics/attributes.ts';
 import type { LightParts } from './parts.ts';
 
 /** A filter examines this many messages for one answer. */
@@ -30,11 +32,13 @@ export function examinedBy({ matches, messagesMax }: LightQuery): number {
 
 /** Stops at a damaged message that another broker may repair. Throws `DiskError`. */
 export function readMessages(
-  { log, store }: Pick<LightParts, 'log' | 'store'>,
+  parts: LightParts,
   queue: LightQueue,
   query: LightQuery,
 ): LightMessages {
-  const { matches, offset } = query;
+  const { log, store } = parts;
+  const { matches } = query;
+  const offset = skipExpired(parts, queue, query.offset);
   const entries = queue.read(offset, examinedBy(query));
   const records: Buffer[] = [];
   const offsets: number[] = [];
@@ -55,6 +59,20 @@ export function readMessages(
     nextOffset = queueOffset + 1;
   }
   return { records, offsets, bytes, nextOffset };
+}
+
+/** A lite topic has the retention time of its parent. */
+function skipExpired(
+  { clock, store, topics }: LightParts,
+  queue: LightQueue,
+  offset: number,
+): number {
+  const parent = topics.find(splitLiteQueue(queue.name)?.[0] ?? '');
+  const keptMs = parent && cleanupOf(parent.config.attributes).keptMs;
+  if (keptMs === undefined) return offset;
+  const oldestMs = clock.wallMs() - keptMs;
+  const hasExpired = (store.lightStoreTimeOf(queue, offset) ?? oldestMs) < oldestMs;
+  return hasExpired ? Math.max(offset, store.lightOffsetByTime(queue, oldestMs, 'LOWER')) : offset;
 }
 
 function isFull(

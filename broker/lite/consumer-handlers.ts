@@ -76,7 +76,7 @@ export function liteConsumerHandlers(
 
     ACK_MESSAGE: (request) => {
       const { header } = request;
-      if (!header.liteTopic) return ordinary.ACK_MESSAGE(request);
+      if (!isLite(lite, header)) return ordinary.ACK_MESSAGE(request);
       acknowledge(lite, requireTarget(lite, header));
       lite.wake();
       return journal.whenSafe({});
@@ -84,7 +84,7 @@ export function liteConsumerHandlers(
 
     CHANGE_MESSAGE_INVISIBLETIME: (request) => {
       const { header } = request;
-      if (!header.liteTopic) return ordinary.CHANGE_MESSAGE_INVISIBLETIME(request);
+      if (!isLite(lite, header)) return ordinary.CHANGE_MESSAGE_INVISIBLETIME(request);
       const target = requireTarget(lite, header);
       requireInvisibleTime(parts, header.invisibleTime);
       const visibleMs = parts.clock.wallMs() + header.invisibleTime;
@@ -137,6 +137,12 @@ function search(lite: LiteConsumers, request: LitePopRequest): Promise<Popped> {
   started.attempt();
   lite.wake();
   return started.result;
+}
+
+/** Other groups get such messages from the parent or as dead letters, and may name the lite topic too. */
+function isLite({ parts }: LiteConsumers, { consumerGroup, liteTopic }: AckHeader): boolean {
+  if (!liteTopic) return false;
+  return groupAttribute(parts.groups.peek(consumerGroup), 'lite.bind.topic') !== undefined;
 }
 
 function requireTarget({ journal, parts }: LiteConsumers, header: AckHeader): Target {

@@ -103,7 +103,7 @@ export class LitePop implements WaitingPop {
     const { clock, groups, quotas } = lite.parts;
     const { clientId, consumerGroup, topic: name, userName } = this.#request;
     lite.journal.requireWritable();
-    const place = { consumerGroup, topic: name, queueId: -1 };
+    const place = { consumerGroup, topic: name, queueId: -1, isLite: true };
     const topic = requireReadable(lite.parts, place, this.#isNew ? 'new' : 'waiting');
     if (liteExpirationOf(topic.config.attributes) === undefined) {
       throw new Failure(

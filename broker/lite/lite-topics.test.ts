@@ -7,6 +7,7 @@ import { LiteClient, type LiteMessage } from '../../simulation/mod.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
+  pullHeader,
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
@@ -177,6 +178,45 @@ describe('subscriptions', () => {
       expect(await lite.drain()).toBe(expected);
     }),
   );
+});
+
+describe('the settings of the parent', () => {
+  test('retention.hours hides the older messages of its lite topics', () =>
+    withLite({}, async ({ lite, send, wallClock }) => {
+      await lite.putTopic(',+retention.hours=1');
+      await send('a', 'x'.repeat(40));
+      await send('b', 'y');
+      wallClock.offsetMs += 3_700_000;
+      await send('a', '12');
+      await lite.change('PARTIAL_ADD', ['a', 'b']);
+      expect(await lite.drain()).toBe('12');
+    }));
+
+  test('a lite topic cannot be pulled by the name of its queue if the parent is not readable', () =>
+    withLite({}, async ({ ask, send }) => {
+      const pull = () => ask('PULL_MESSAGE', pullHeader({ topic: '%LMQ%$sessions$a' }));
+      await send('a', '1');
+      expect((await pull()).code).toBe(responseCodes.SUCCESS);
+      await ask('UPDATE_AND_CREATE_TOPIC', {
+        topic: 'sessions',
+        defaultTopic: 'TBW102',
+        readQueueNums: 1,
+        writeQueueNums: 1,
+        perm: 2,
+        topicFilterType: 'SINGLE_TAG',
+        order: false,
+      });
+      expect((await pull()).code).toBe(responseCodes.NO_PERMISSION);
+    }));
+
+  test('queue.type=BatchCQ does not keep consumers from its lite topics', () =>
+    withLite({}, async ({ ask, lite, send }) => {
+      await ask('DELETE_TOPIC_IN_BROKER', { topic: 'sessions' });
+      await lite.putTopic(',+queue.type=BatchCQ');
+      await send('a', '12');
+      await lite.change('PARTIAL_ADD', ['a']);
+      expect(await lite.drain()).toBe('12');
+    }));
 });
 
 describe('the end of lite topics', () => {

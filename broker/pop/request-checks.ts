@@ -15,6 +15,8 @@ export interface Addressed {
   /** Negative for all queues. */
   readonly queueId: number;
   readonly order?: boolean | undefined;
+  /** The request reads the topic's lite topics, and not its queues. */
+  readonly isLite?: boolean;
 }
 
 interface Timed {
@@ -63,7 +65,7 @@ export function requireReadable(
   if (!group.consumeEnable || !groups.mayRead(consumerGroup, name)) {
     throw new Failure('NoPermission', `Cannot pop: group ${consumerGroup} may not consume ${name}`);
   }
-  const reason = whyUnsupported(topic, addressed);
+  const reason = addressed.isLite === true ? topic.unsupported : whyUnsupported(topic, addressed);
   if (reason !== undefined) throw new Failure('InvalidParameter', `Cannot pop: ${reason}`);
   return topic;
 }

@@ -101,6 +101,18 @@ test('a suspended message comes again as the same attempt, and its handle serves
     expect(deliveries(await receive(client, FROM))).toEqual(['m#1']);
   }));
 
+test('an ordinary group can acknowledge such a message, also if its client names the lite topic', () =>
+  withLite({}, async (cluster, client) => {
+    const group = { name: 'archive' };
+    await cluster.putGroup({ groupName: group.name });
+    await sendTo(client, 'a', 'm');
+    const entries = (await receive(client, { ...FROM, group })).map((one) => one.systemProperties);
+    expect(entries).toMatchObject([{ liteTopic: 'a' }]);
+    expect(codeOf(await client.call('AckMessage', { group, topic, entries }))).toBe('OK');
+    await cluster.sleep(70_000);
+    expect(await receive(client, { ...FROM, group })).toEqual([]);
+  }));
+
 test('a client is told when another takes its exclusive lite topic', () =>
   withLite({ attributes: { '+lite.sub.model': 'Exclusive' } }, async (cluster) => {
     const [first, second] = [

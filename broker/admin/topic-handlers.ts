@@ -16,6 +16,7 @@ import {
 import type { Handlers } from '../../remoting/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { BrokerConfig } from '../config.ts';
+import { requireNoLightName } from '../light/routing.ts';
 import { type LargeBodies, snapshotOf } from '../metadata/large-bodies.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import { pageOf } from '../metadata/pages.ts';
@@ -162,6 +163,7 @@ export function configFor(
   requireNumbers(request);
   topics.requireRoom([sizeOf(request)], 'administrator');
   const current = topics.find(topicName)?.config.attributes;
+  if (current === undefined) requireNoLightName({ config }, topicName);
   const changed = changeAttributes(current ?? new Map(), wanted, current === undefined);
   if ('attributes' in changed) return { ...rest, attributes: changed.attributes };
   throw new Failure('InternalError', `Cannot set topic ${topicName}: ${changed.problem}`);

@@ -146,7 +146,13 @@ function isSame(record: DecodedRecord, message: SentMessage, topic: Topic): bool
   return (
     record.flag === message.flag &&
     record.body.equals(message.body) &&
+    lightQueuesOf(stored) === lightQueuesOf(message.properties) &&
     content.every((name) => stored.get(name) === message.properties.get(name)) &&
     (stored.get(PROPERTY.REAL_TOPIC) ?? record.topic) === topic.name
   );
+}
+
+/** The broker names the queue of a lite topic itself, so only the stored message has that name. */
+function lightQueuesOf(properties: Properties): string | undefined {
+  return properties.get(PROPERTY.LITE_TOPIC) ?? properties.get(PROPERTY.INNER_MULTI_DISPATCH);
 }

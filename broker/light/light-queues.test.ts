@@ -4,11 +4,14 @@ import { decodeRecords, LIGHT_JOURNAL_TOPIC, PROPERTY, responseCodes } from '../
 import { readBytes, sleep } from '../../runtime/mod.ts';
 import {
   type BrokerWorld,
+  brokerConfig,
   pullHeader,
   STORE,
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
+import { setTopic } from '../../test/stores/compacted-world.ts';
+import { startBroker } from '../mod.ts';
 
 const place = { topic: '%LMQ%a', queueId: 0, consumerGroup: '%LMQ%reader' };
 const WAITS = { sysFlag: 6, suspendTimeoutMillis: 15_000 };
@@ -86,6 +89,39 @@ test("a stop writes the offsets into RocketMQ's file", () =>
     await broker.close();
     const file = readBytes(runtime.disk, `${STORE}/config/lmqConsumerOffset.json`);
     expect([...lightOffsetsFile.decode(file).lmqOffsetTable]).toEqual([['%LMQ%a@%LMQ%reader', 1]]);
+  }));
+
+test('no topic can have the name of a light queue, because a stop gives them one folder', () =>
+  withLight(async (world) => {
+    await world.send('%LMQ%a', '1');
+    const answers = [
+      await world.ask('SEND_MESSAGE', sendHeader({ topic: '%LMQ%a' }), Buffer.from('2')),
+      await setTopic(world, '', '%LMQ%a'),
+    ];
+    for (const { remark } of answers) expect(remark).toContain('are those of light queues');
+    expect(await world.pull()).toBe('1>1');
+  }));
+
+test('a topic with such a name from before enableLmq stays a topic', () =>
+  withBroker([], async (world) => {
+    const { pull, send } = toolsOf(world);
+    await world.ask('SEND_MESSAGE', sendHeader({ topic: '%LMQ%a' }), Buffer.from('1'));
+    await world.broker.close();
+    await using _broker = await startBroker(world.runtime, brokerConfig(['enableLmq=true']));
+    await sleep(world.runtime.clock, 10);
+    expect((await send('%LMQ%a', '2')).remark).toContain('a topic has this name');
+    expect(await pull({ consumerGroup: 'g' })).toBe('1>1');
+  }));
+
+test('a message that is sent again is a duplicate only for the same queues', () =>
+  withLight(async ({ pull, send }) => {
+    const once = `${PROPERTY.IDEMPOTENT}\u0001true\u0002UNIQ_KEY\u0001key\u0002`;
+    const lite = (name: string) => `${once}${PROPERTY.LITE_TOPIC}\u0001${name}\u0002`;
+    for (const name of 'aba') await send(`%LMQ%${name}`, '1', once);
+    for (const name of 'aba') await send('%LMQ%unused', '2', lite(name));
+    const topics = ['%LMQ%a', '%LMQ%b', '%LMQ%$orders$a', '%LMQ%$orders$b'];
+    const pulled = await Promise.all(topics.map((topic) => pull({ topic })));
+    expect(pulled).toEqual(['1>1', '1>1', '2>1', '2>1']);
   }));
 
 test('no client can write to the journal', () =>

@@ -4,6 +4,7 @@ import {
   feedsLightQueues,
   findLightNameProblem,
   findLiteTopicProblem,
+  isLightName,
   isLiteQueue,
   liteQueueOf,
   PROPERTIES_BYTES_MAX,
@@ -19,7 +20,7 @@ const OFFSET_BYTES_MAX = 16;
 /** For the other properties that a broker adds. */
 const ADDED_BYTES_MAX = 1024;
 
-export interface RoutingParts extends Pick<LightParts, 'config' | 'memoryBytes'> {
+export interface RoutingParts extends Pick<LightParts, 'config' | 'memoryBytes' | 'topics'> {
   readonly lightQueues: Pick<LightParts['store']['light'], 'count' | 'nextOffset'>;
 }
 
@@ -32,7 +33,9 @@ export function routeToLightQueues(
   if (!asksForLightQueues(parts, properties) || !feedsLightQueues(topic)) return;
   const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
   const names =
-    liteTopic === undefined ? requirePlainNames(properties) : [requireLiteName(topic, liteTopic)];
+    liteTopic === undefined
+      ? requirePlainNames(parts, properties)
+      : [requireLiteName(topic, liteTopic)];
   requireRoom(parts, names);
   if (liteTopic !== undefined) properties.set(PROPERTY.INNER_MULTI_DISPATCH, names[0] as string);
   // A message that waits gets its offsets later, when it cannot be refused any more.
@@ -53,7 +56,19 @@ export function asksForLightQueues(
   return isNamed || properties.has(PROPERTY.LITE_TOPIC);
 }
 
-export function lightQueuesMax({ config, memoryBytes }: Omit<RoutingParts, 'lightQueues'>): number {
+/** For a new topic. It would hide the light queue, and RocketMQ's files of both have one folder. */
+export function requireNoLightName({ config }: Pick<RoutingParts, 'config'>, topic: string): void {
+  if (!config.enableLmq || !isLightName(topic)) return;
+  throw new Failure(
+    'InvalidParameter',
+    `Cannot create topic ${topic}: with enableLmq, such names are those of light queues. Send to another topic, and name the queue in ${PROPERTY.INNER_MULTI_DISPATCH}`,
+  );
+}
+
+export function lightQueuesMax({
+  config,
+  memoryBytes,
+}: Pick<RoutingParts, 'config' | 'memoryBytes'>): number {
   const fitting = Math.floor(memoryBytes / MEMORY_PER_NAME);
   return config.enableLmqQuota ? Math.min(fitting, config.maxLmqConsumeQueueNum) : fitting;
 }
@@ -64,7 +79,7 @@ function requireLiteName(topic: string, liteTopic: string): string {
   return liteQueueOf(topic, liteTopic);
 }
 
-function requirePlainNames(properties: PropertyLookup): string[] {
+function requirePlainNames({ topics }: RoutingParts, properties: PropertyLookup): string[] {
   const names = properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? [];
   if (names.length > QUEUES_PER_MESSAGE_MAX) {
     throw new Failure(
@@ -79,6 +94,8 @@ function requirePlainNames(properties: PropertyLookup): string[] {
       : undefined;
     const problem = seen.has(name) ? 'it is named twice' : (lite ?? findLightNameProblem(name));
     if (problem !== undefined) throw illegalName('light queue', name, problem);
+    if (topics.find(name) !== undefined)
+      throw illegalName('light queue', name, 'a topic has this name');
     seen.add(name);
   }
   return names;

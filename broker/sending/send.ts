@@ -25,6 +25,7 @@ import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
 import type { Destination, Target } from '../delays/delay-topic.ts';
 import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
+import { requireNoLightName } from '../light/routing.ts';
 import {
   countDeadLetter,
   deadLettersOf,
@@ -261,6 +262,7 @@ function createTopic(
   { config, topics }: SlowSendParts,
   header: SendRequest['header'],
 ): Topic | undefined {
+  requireNoLightName({ config }, header.topic);
   const isRetry = isRetryTopic(header.topic);
   const unitFlag = isRetry ? UNIT_SUBSCRIPTION : UNIT;
   const topicSysFlag = header.unitMode === true ? unitFlag : 0;

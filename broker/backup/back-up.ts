@@ -3,7 +3,7 @@
  * start after a crash.
  *
  * The copy has the log and what cannot be derived from it. Queues and index are rebuilt by the
- * start. Order makes the copy consistent:
+ * start, and an empty table tells it to rebuild light queues. Order makes the copy consistent:
  *
  * - The log comes after the other files. So it has every message that they refer to.
  * - Of a compacted queue it has the records and the state, from one moment. The start rebuilds the rest.
@@ -34,6 +34,8 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
     const bytes = readUnchanged(disk, `${folder}/${name}`);
     if (bytes.length > 0) yield* small(name, bytes);
   }
+  // After the checkpoint, which moves only once light queues have their folder.
+  if (disk.exists(`${folder}/gantry-light`)) yield* small('gantry-light/table', Buffer.alloc(0));
   for (const path of compactedQueuesIn(disk, folder)) yield* compacted(disk, folder, path);
   yield* log(disk, folder);
   if (historyOf(disk, folder) !== history) {

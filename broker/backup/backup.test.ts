@@ -2,9 +2,10 @@
 import { expect, test } from 'vitest';
 import { decodeRecords, responseCodes } from '../../protocol/mod.ts';
 import { type Disk, type Runtime, sleep } from '../../runtime/mod.ts';
-import { Simulation } from '../../simulation/mod.ts';
+import { LiteClient, Simulation } from '../../simulation/mod.ts';
 import { seeds } from '../../simulation/seeds.ts';
 import {
+  BROKER_AT,
   type BrokerWorld,
   pullHeader,
   STORE,
@@ -221,4 +222,27 @@ test('a copy has the keys of compacted topics that have left the log', async () 
     expect([await readKeys(world), await readKeys(world, { topic })]).toEqual(keys);
   };
   await withBroker(COMPACTING, check, 1, (disk) => restore(disk, STORE, pieces(archive, 1000)));
+});
+
+test('a copy has the lite topics and their offsets, also those from before its checkpoint', async () => {
+  const liteOf = ({ client }: BrokerWorld) =>
+    new LiteClient((request) => client.call(BROKER_AT, request));
+  const archive = await withBroker([], async (world) => {
+    const lite = liteOf(world);
+    await lite.putTopic();
+    await lite.putGroup();
+    await lite.change('PARTIAL_ADD', ['a']);
+    await lite.send('a', '1');
+    await lite.drain();
+    await lite.send('a', '2');
+    await sleep(world.runtime.clock, 30_000);
+    await lite.send('a', '3');
+    return collect(inSteps(world.runtime, world.runtime.disk, 1));
+  });
+  const check = async (world: BrokerWorld): Promise<void> => {
+    const lite = liteOf(world);
+    await lite.change('PARTIAL_ADD', ['a']);
+    expect(await lite.drain()).toBe('23');
+  };
+  await withBroker([], check, 1, (disk) => restore(disk, STORE, pieces(archive, 1000)));
 });

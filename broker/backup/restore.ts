@@ -7,7 +7,8 @@ import { StoreError } from '../../store/mod.ts';
 import { BLOCK_BYTES, paddingAfter, readTarHeader } from './tar.ts';
 
 /** Whatever else an archive holds, it is no backup, or not for this place. */
-const NAME = /^(?:\.\/)?((?:config\/|commitlog\/|compaction\/\w+\/[\w%|-]+\/\d+\/)?\w[\w.-]*)$/;
+const NAME =
+  /^(?:\.\/)?((?:config\/|commitlog\/|gantry-light\/|compaction\/\w+\/[\w%|-]+\/\d+\/)?\w[\w.-]*)$/;
 const END = Buffer.alloc(BLOCK_BYTES);
 
 /** Throws `StoreError` or `DiskError`, and there is no store then. */

@@ -25,6 +25,7 @@ import { forgetGroup, forgetTopic } from './deletions.ts';
 import { roleHandlers } from './failover/role-handlers.ts';
 import { withSafeAnswers } from './journal/safe-answers.ts';
 import { withLightQueues } from './light-queues.ts';
+import { LiteLags } from './lite/lite-lag.ts';
 import { offsetHandlers } from './offsets/offset-handlers.ts';
 import { ackHandlers } from './pop/ack-handlers.ts';
 import { assignmentHandlers } from './pop/assignment-handlers.ts';
@@ -204,6 +205,7 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
   const { topics, groups, offsets } = parts.tables;
   const { consumers } = parts.clients;
   const { pop } = parts.delivery;
+  const liteLags = new LiteLags(parts.light.lite);
   return {
     ...resetHandlers({ config, topics, groups, offsets, store, pop }),
     ...relayHandlers({ config, consumers, groups, topics, store }),
@@ -218,6 +220,7 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
       store,
       statistics,
       delivered: parts.delivered,
+      liteLag: (group) => liteLags.recent(group),
     }),
     ...popStateHandlers({ pop, statistics }),
     ...statsHandlers({

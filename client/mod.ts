@@ -1,9 +1,14 @@
-export type { PopGroupState, PopQueueState, StoredUser } from '../protocol/bodies/mod.ts';
+export type {
+  LightBacklog,
+  PopGroupState,
+  PopQueueState,
+  StoredUser,
+} from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName, roleCredentials } from '../protocol/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';
 export { type Log, NetworkError, type Runtime } from '../runtime/mod.ts';
-export { Admin, type GroupRequest, type TopicRequest } from './admin/admin.ts';
+export { Admin, type ByBroker, type GroupRequest, type TopicRequest } from './admin/admin.ts';
 export type {
   BrokerStatus,
   ClusterInfo,
@@ -46,6 +51,15 @@ export type {
   Replication,
   TopicConsumeStats,
 } from './admin/inspector-answers.ts';
+export type {
+  LiteClientQuery,
+  LiteClientState,
+  LiteLag,
+  LiteLagQuery,
+  LiteParent,
+  LiteTopicLag,
+  LiteTopicState,
+} from './admin/lite-inspector.ts';
 export {
   type KeyQuery,
   type MessagePage,

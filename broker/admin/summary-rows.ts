@@ -31,7 +31,15 @@ export interface SummaryParts extends ProgressParts {
   readonly consumers: Consumers;
   readonly delivered: DeliveryCounts;
   readonly statistics: Statistics;
+  /** Port to lite consumers: the lag of a group that has a parent topic. */
+  readonly liteLag: (group: string) => Generator<undefined, LiteLag | undefined>;
   readonly store: Pick<MessageStore, 'storedQueueIds' | 'storeTimeOf' | 'topicNames'>;
+}
+
+interface LiteLag {
+  readonly parent: string;
+  readonly messages: number;
+  readonly oldest: readonly { readonly earliestUnconsumedTimestamp: number }[];
 }
 
 /** A row, or `undefined` for a step that has not finished one. */
@@ -58,7 +66,7 @@ export class SummaryRows {
     for (const topic of topics.all()) yield yield* this.#topicRow(topic);
     const budget = { reads: READS_MAX };
     for (const group of groups.names()) {
-      yield isSystemGroup(group) ? undefined : yield* this.#groupRow(group, budget);
+      yield isSystemGroup(group) ? undefined : yield* this.#withLiteLag(group, budget);
     }
     for (const group of this.#oldest.keys()) {
       if (groups.peek(group) === undefined) this.#oldest.delete(group);
@@ -114,14 +122,31 @@ export class SummaryRows {
     return messages;
   }
 
-  *#groupRow(group: string, budget: { reads: number }): Generator<undefined, SummaryStep> {
+  *#withLiteLag(group: string, budget: { reads: number }): Generator<undefined, SummaryStep> {
+    const lite = yield* this.#parts.liteLag(group);
+    const row = yield* this.#groupRow(group, lite?.parent, budget);
+    if (lite === undefined || row === undefined) return row;
+    const [, topics, members, isEnabled, lag, lagMs, outPerSecond] = row;
+    const nowMs = this.#parts.clock.wallMs();
+    const oldestMs = lite.oldest[0]?.earliestUnconsumedTimestamp ?? nowMs;
+    const ageMs = lagMs === null || oldestMs < 0 ? null : Math.max(lagMs, nowMs - oldestMs);
+    const sum = lag === null ? null : lag + lite.messages;
+    return [group, topics, members, isEnabled, sum, ageMs, outPerSecond];
+  }
+
+  /** A group needs no offsets in the `parent` of its lite topics. */
+  *#groupRow(
+    group: string,
+    parent: string | undefined,
+    budget: { reads: number },
+  ): Generator<undefined, GroupSummaryEntry | undefined> {
     const { consumers, delivered, groups, offsets, topics } = this.#parts;
     const connected = consumers.find(group);
     const names: string[] = [];
     const waiting: Waiting[] = [];
     const unstarted: Topic[] = [];
     let [lag, outPerSecond] = [0, 0];
-    for (const name of this.#topicsOf(group, connected)) {
+    for (const name of withParent(this.#topicsOf(group, connected), parent)) {
       yield undefined;
       const topic = topics.find(name);
       if (topic === undefined) continue;
@@ -130,7 +155,7 @@ export class SummaryRows {
         outPerSecond += this.#rate('GROUP_GET_NUMS', `${name}@${group}`);
       }
       if (offsets.has(name, group)) lag += this.#lagIn(topic, group, waiting);
-      else unstarted.push(topic);
+      else if (name !== parent) unstarted.push(topic);
     }
     const unstartedLag = connected ? this.#unstartedLag(connected, unstarted, waiting) : 0;
     const lagMs = yield* this.#oldestAgeMs(group, waiting, budget);
@@ -211,6 +236,10 @@ export class SummaryRows {
   #rate(statistic: string, key: string): number {
     return this.#parts.statistics.rate(statistic, key, 'minute')?.perSecond ?? 0;
   }
+}
+
+function withParent(topics: Iterable<string>, parent: string | undefined): Iterable<string> {
+  return parent === undefined ? topics : new Set([parent, ...topics]);
 }
 
 /** Between two steps, the topic may have been deleted or the message may have expired. */

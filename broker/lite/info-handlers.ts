@@ -3,6 +3,7 @@ import {
   brokerLiteInfo,
   groupAttribute,
   type LiteGroupInfo,
+  lightBacklogs,
   liteClientInfo,
   liteGroupInfo,
   liteTopicInfo,
@@ -21,6 +22,7 @@ import { describeQueue } from '../light/queue-handlers.ts';
 import { lightQueuesMax } from '../light/routing.ts';
 import type { OtherBrokers } from '../other-brokers.ts';
 import { liteExpirationOf } from '../topics/attributes.ts';
+import { countBacklogs } from './backlog.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import { LiteClient, type LiteGroup } from './lite-group.ts';
 import { LiteLags } from './lite-lag.ts';
@@ -36,8 +38,14 @@ const NO_TIME = -1;
 export function liteInfoHandlers(
   lite: LiteConsumers,
   otherBrokers: Pick<OtherBrokers, 'findRoute'>,
-): Pick<Handlers<Table>, TopicNames | GroupNames> {
-  return { ...topicHandlers(lite, otherBrokers), ...groupHandlers(lite) };
+): Pick<Handlers<Table>, TopicNames | GroupNames | 'GET_LIGHT_BACKLOG'> {
+  return {
+    ...topicHandlers(lite, otherBrokers),
+    ...groupHandlers(lite),
+    GET_LIGHT_BACKLOG: async () => ({
+      body: lightBacklogs.encode({ backlogs: await inSlices(lite, countBacklogs(lite)) }),
+    }),
+  };
 }
 
 function topicHandlers(
@@ -181,9 +189,7 @@ async function lagInAll(
   topK: number,
 ): Promise<Lag> {
   const steps = new LiteLags(lite).measure(group, parent, Math.max(1, topK));
-  let step = steps.next();
-  for (; step.done !== true; step = steps.next()) await pause(lite);
-  const { largest, messages, oldest } = step.value;
+  const { largest, messages, oldest } = await inSlices(lite, steps);
   return {
     totalLagCount: messages,
     earliestUnconsumedTimestamp: oldest[0]?.earliestUnconsumedTimestamp ?? NO_TIME,
@@ -224,6 +230,12 @@ function requireBound({ parts: { groups } }: LiteConsumers, name: string): strin
     'InvalidParameter',
     `Group ${name} does not have the attribute lite.bind.topic`,
   );
+}
+
+async function inSlices<T>(lite: LiteConsumers, steps: Generator<'pause', T>): Promise<T> {
+  let step = steps.next();
+  for (; step.done !== true; step = steps.next()) await pause(lite);
+  return step.value;
 }
 
 function pause({ parts: { clock } }: LiteConsumers): Promise<void> {

@@ -29,6 +29,7 @@ export class LiteLags {
   readonly #lite: LiteConsumers;
   #kept = new Map<string, number>();
   #keptUntilMs = 0;
+  readonly #recent = new WeakMap<object, { readonly lag: GroupLag; readonly untilMs: number }>();
 
   constructor(lite: LiteConsumers) {
     this.#lite = lite;
@@ -69,6 +70,22 @@ export class LiteLags {
     }
     this.#kept = measured;
     if (!isKept) this.#keptUntilMs = clock.monotonicMs() + KEPT_MS_PER_QUEUE * store.light.count;
+  }
+
+  /** For summaries, which are asked for every few seconds. Undefined unless the group is bound. */
+  *recent(group: string): Generator<undefined, (GroupLag & { parent: string }) | undefined> {
+    const { clock, groups, store } = this.#lite.parts;
+    const settings = groups.peek(group);
+    const parent = groupAttribute(settings, 'lite.bind.topic');
+    if (settings === undefined || parent === undefined) return undefined;
+    const known = this.#recent.get(settings);
+    if (known !== undefined && clock.monotonicMs() < known.untilMs) return { ...known.lag, parent };
+    const steps = this.measure(group, parent, 1);
+    let step = steps.next();
+    for (; step.done !== true; step = steps.next()) yield undefined;
+    const untilMs = clock.monotonicMs() + Math.floor(KEPT_MS_PER_QUEUE * store.light.count);
+    this.#recent.set(settings, { lag: step.value, untilMs });
+    return { ...step.value, parent };
   }
 
   /** Names up to `listedMax` lite topics in each list. Throws `DiskError`. */

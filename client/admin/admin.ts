@@ -42,6 +42,15 @@ import { type GroupConfig, newGroupConfig } from './direct-admin.ts';
 import type { Calls } from './direct-calls.ts';
 import { groupRequest, withAttributes } from './group-answers.ts';
 import { GroupInspector } from './group-inspector.ts';
+import {
+  type LiteClientQuery,
+  type LiteClientState,
+  LiteInspector,
+  type LiteLag,
+  type LiteLagQuery,
+  type LiteParent,
+  type LiteTopicState,
+} from './lite-inspector.ts';
 import { readPages } from './pages.ts';
 import { parseSettings, printSettings } from './settings.ts';
 import { type AttributeChanges, topicHeader } from './topic-header.ts';
@@ -80,14 +89,19 @@ export interface GroupRequest extends Partial<Omit<GroupConfig, 'groupName' | 'a
   readonly attributes?: AttributeChanges;
 }
 
+/** The answers of the masters that have a topic, sorted by their names. */
+export type ByBroker<T> = (T & { readonly brokerName: string })[];
+
 export class Admin implements AsyncDisposable {
   readonly #session: Session;
   readonly #groups: GroupInspector;
+  readonly #lite: LiteInspector;
 
   private constructor(runtime: Runtime, options: ClientOptions) {
     this.#session = new Session(runtime, { requestTimeoutMs: TIMEOUT_MS, ...options });
     const calls: Calls = { ask: (...call) => this.#session.remoting.request(...call) };
     this.#groups = new GroupInspector(calls);
+    this.#lite = new LiteInspector(calls);
   }
 
   /** Throws a `Failure` if an option is wrong. Connections are opened when first needed. */
@@ -302,6 +316,26 @@ export class Admin implements AsyncDisposable {
     };
   }
 
+  /** How many lite topics a topic of the type LITE has, and its groups. */
+  liteParent(topic: string): Promise<ByBroker<LiteParent>> {
+    return this.#askMastersOf(topic, (address) => this.#lite.parent(address, topic));
+  }
+
+  /** The offsets and subscribers of a lite topic. After scaling, several brokers may have it. */
+  liteTopic(parentTopic: string, liteTopic: string): Promise<ByBroker<LiteTopicState>> {
+    return this.#askMastersOf(parentTopic, (at) => this.#lite.topic(at, parentTopic, liteTopic));
+  }
+
+  /** The lite topics of a client. Brokers that do not know it are left out. */
+  liteClient(query: LiteClientQuery): Promise<ByBroker<LiteClientState>> {
+    return this.#askMastersOf(query.parentTopic, (at) => this.#lite.findClient(at, query));
+  }
+
+  /** The lag of a group that is bound to `parentTopic`; `consumerProgress` does not include it. */
+  liteLag(group: string, parentTopic: string, query?: LiteLagQuery): Promise<ByBroker<LiteLag>> {
+    return this.#askMastersOf(parentTopic, (address) => this.#lite.lag(address, group, query));
+  }
+
   /** The settings of the broker at `address`. */
   async brokerConfig(address: string): Promise<Map<string, string>> {
     const { GET_BROKER_CONFIG } = brokerRequests;
@@ -363,6 +397,20 @@ export class Admin implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  async #askMastersOf<T extends object>(
+    topic: string,
+    question: (address: string) => Promise<T | undefined>,
+  ): Promise<ByBroker<T>> {
+    const { brokers } = await this.#requireRoute(topic);
+    const sorted = brokers.toSorted((a, b) => a.brokerName.localeCompare(b.brokerName));
+    const answers = sorted.map(async ({ addresses, brokerName }) => {
+      const address = addresses.get(MASTER_ID);
+      const answer = address === undefined ? undefined : await question(address);
+      return answer === undefined ? [] : [{ brokerName, ...answer }];
+    });
+    return (await Promise.all(answers)).flat();
   }
 
   async #deleteRoute(topic: string, cluster: string | undefined): Promise<void> {

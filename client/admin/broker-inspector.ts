@@ -25,6 +25,7 @@ import {
   type Replication,
   replicationOf,
 } from './inspector-answers.ts';
+import { LiteInspector } from './lite-inspector.ts';
 import { MemberQuestions } from './member-questions.ts';
 import { nothingFound, uniqueQuery } from './message-search.ts';
 
@@ -48,12 +49,14 @@ export interface OffsetRange {
 export class BrokerInspector implements AsyncDisposable {
   /** Questions about single groups and their clients, over the same connections. */
   readonly groups: GroupInspector;
+  readonly lite: LiteInspector;
   readonly #calls: DirectCalls;
   readonly #questions = new MemberQuestions<MemberState>();
 
   private constructor(runtime: Runtime, options: DirectAdminOptions) {
     this.#calls = new DirectCalls(runtime, options);
     this.groups = new GroupInspector(this.#calls);
+    this.lite = new LiteInspector(this.#calls);
   }
 
   static start(options: DirectAdminOptions): BrokerInspector;

@@ -14,6 +14,8 @@ import {
   forcedElection,
   groupDeletions,
   kvTable,
+  type LightBacklog,
+  lightBacklogs,
   subscriptionGroupConfig,
   subscriptionGroupList,
   subscriptionGroupTable,
@@ -246,6 +248,14 @@ export class DirectAdmin implements AsyncDisposable {
       };
     });
     return committedOffsets(offsetTable);
+  }
+
+  /** What is unread in light queues. Empty if the broker does not know the request, as RocketMQ. */
+  async lightBacklogs(broker: string, limits: CallOptions): Promise<readonly LightBacklog[]> {
+    const { REQUEST_CODE_NOT_SUPPORTED: unknown } = responseCodes;
+    const request = { header: {}, outcomes: [unknown], what: 'read the light queues', ...limits };
+    const { body, code } = await this.#calls.ask(broker, brokerRequests.GET_LIGHT_BACKLOG, request);
+    return code === unknown ? [] : lightBacklogs.decode(body).backlogs;
   }
 
   /** Every consumer group of a broker, including its internal groups. */

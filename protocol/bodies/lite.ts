@@ -109,6 +109,22 @@ export const liteGroupInfo = body({
 });
 export type LiteGroupInfo = BodyOf<typeof liteGroupInfo>;
 
+/** The lite topics of one parent together, or all other light queues. */
+const lightBacklogRow = body({
+  /** The parent, or `%LMQ%`. */
+  topic: text,
+  /** The messages that these queues have ever had. */
+  received: whole,
+  /** Unread messages by group; with very many groups, the rest is under `*`. */
+  unread: tableOf(whole),
+  /** The messages of queues that no group reads. */
+  unclaimed: whole,
+});
+export type LightBacklog = BodyOf<typeof lightBacklogRow>;
+
+/** Only in Gantry. With very many unread queues, counts may include expired messages. */
+export const lightBacklogs = body({ backlogs: listOf(lightBacklogRow) });
+
 /** `lmqConsumerOffset.json`. With `enableLmq`, RocketMQ keeps all offsets there, by `topic@group`. */
 export const lightOffsetsFile = body({
   /** Only in Gantry's file. RocketMQ saves it again without this member. */

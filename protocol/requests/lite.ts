@@ -82,6 +82,14 @@ export const liteRequests = {
     request: header({ group, liteTopic: optional(text), topK: optional(int) }),
     response: nothing,
   },
+  GET_LIGHT_BACKLOG: {
+    code: 52_050,
+    doc: 'What is unread in all light queues and lite topics, to know whether a broker may be removed.',
+    servedBy,
+    actions: ['get'],
+    request: nothing,
+    response: nothing,
+  },
   TRIGGER_LITE_DISPATCH: {
     code: 200_079,
     doc: 'Looks for unread messages in all lite topics of a group, or of one client.',

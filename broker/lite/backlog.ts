@@ -1,0 +1,67 @@
+/**
+ * Counts what is unread in all light queues. A group reads a queue if it has an offset there, or has
+ * subscribed to the lite topic. A count is 0 only if no stored message is unread.
+ */
+import { groupAttribute, type LightBacklog } from '../../protocol/bodies/mod.ts';
+import { splitLiteQueue } from '../../protocol/mod.ts';
+import type { LightQueue } from '../../store/mod.ts';
+import type { LiteConsumers } from './lite-consumers.ts';
+import { LiteLags } from './lite-lag.ts';
+
+const PLAIN = '%LMQ%';
+const GROUPS_MAX = 100;
+/** The first offset of a queue may need a read. Beyond so many, queues count from 0. */
+const READS_MAX = 10_000;
+
+interface Counts {
+  readonly topic: string;
+  readonly unread: Map<string, number>;
+  received: number;
+  unclaimed: number;
+}
+
+/** Throws `DiskError`. */
+export function* countBacklogs(lite: LiteConsumers): Generator<'pause', LightBacklog[]> {
+  const bound = new LiteLags(lite).boundGroups();
+  const all = new Map<string, Counts>();
+  const budget = { reads: READS_MAX };
+  for (const queues of lite.parts.store.light.list('')) {
+    for (const queue of queues) {
+      const [topic = PLAIN, liteTopic = ''] = splitLiteQueue(queue.name) ?? [];
+      const counts = all.get(topic) ?? { topic, unread: new Map(), received: 0, unclaimed: 0 };
+      all.set(topic, counts);
+      counts.received += queue.maxOffset;
+      if (!queue.hasMessages) continue;
+      const subscribed = (bound.get(topic) ?? []).filter((it) => isSubscribed(lite, it, liteTopic));
+      const offsets = new Map([
+        ...subscribed.map((it) => [it, 0] as const),
+        ...queue.listOffsets(),
+      ]);
+      addUnread(counts, queue, offsets, budget);
+    }
+    yield 'pause';
+  }
+  return [...all.values()];
+}
+
+function isSubscribed(lite: LiteConsumers, group: string, liteTopic: string): boolean {
+  const isWildcard = groupAttribute(lite.parts.groups.peek(group), 'lite.sub.wildcard');
+  return isWildcard || Boolean(lite.find(group)?.subscribersOf(liteTopic).length);
+}
+
+function addUnread(
+  counts: Counts,
+  queue: LightQueue,
+  offsets: ReadonlyMap<string, number>,
+  budget: { reads: number },
+): void {
+  const { unread } = counts;
+  const countFrom = (offset: number): number =>
+    queue.maxOffset - Math.max(offset, budget.reads-- > 0 ? queue.minOffset : 0);
+  if (offsets.size === 0) counts.unclaimed += countFrom(0);
+  for (const [group, offset] of offsets) {
+    if (offset >= queue.maxOffset) continue;
+    const name = unread.has(group) || unread.size < GROUPS_MAX ? group : '*';
+    unread.set(name, (unread.get(name) ?? 0) + countFrom(offset));
+  }
+}

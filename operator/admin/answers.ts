@@ -163,6 +163,7 @@ export function contentsOf(
     topic,
     kind,
     ...(attributes.get('cleanup.policy') === 'COMPACTION' && { isCompacted: true }),
+    ...(attributes.get('message.type') === 'LITE' && { isLiteParent: true }),
     queues: queues.map(({ queueId, offsetMin, offsetMax }) => {
       const consumerOffsets = committed?.get(queueId) ?? new Map<string, number>();
       return { queueId, offsetMin, offsetMax, consumerOffsets };

@@ -6,7 +6,13 @@
  * unknown and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`.
  * Every call has a short timeout and is cancelled by its signal.
  */
-import type { Credentials, ElectionLoss, StoredUser, TlsOptions } from '../../client/mod.ts';
+import type {
+  Credentials,
+  ElectionLoss,
+  LightBacklog,
+  StoredUser,
+  TlsOptions,
+} from '../../client/mod.ts';
 import type { BackupFacts } from './backup-facts.ts';
 
 export interface ClusterAccess extends AsyncDisposable {
@@ -277,6 +283,10 @@ export interface TopicContents {
   readonly queues: readonly QueueContents[];
   /** Its keys are meant to stay, also after every group has read them. */
   readonly isCompacted?: boolean;
+  /** Its lite topics. All other light queues are in the topic `%LMQ%`, which has no queues. */
+  readonly light?: Omit<LightBacklog, 'topic'>;
+  /** Its type is `LITE`, so its messages are meant to be read from its lite topics. */
+  readonly isLiteParent?: boolean;
 }
 
 export interface QueueContents {

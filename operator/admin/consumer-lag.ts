@@ -2,7 +2,7 @@
  * Counts the messages of a topic that consumer groups have not read yet. A group that has read one
  * queue of a topic reads all of them, so a queue where it has no offset is unread. Pure.
  */
-import type { QueueContents } from './cluster-access.ts';
+import type { QueueContents, TopicContents } from './cluster-access.ts';
 
 /** Every group that has read any of `queues`. */
 export function readersOf(queues: readonly QueueContents[]): ReadonlySet<string> {
@@ -15,4 +15,16 @@ export function unreadBy(
   { offsetMin, offsetMax, consumerOffsets }: QueueContents,
 ): number {
   return Math.max(0, offsetMax - Math.max(consumerOffsets.get(group) ?? 0, offsetMin));
+}
+
+/**
+ * The stored messages of a topic that no group reads in its queues. Those that are in a lite topic of
+ * a parent count there instead.
+ */
+export function unclaimedIn({ isLiteParent, light, queues }: TopicContents): number {
+  const stored = queues.reduce((sum, it) => sum + Math.max(0, it.offsetMax - it.offsetMin), 0);
+  if (isLiteParent !== true || light === undefined) return stored;
+  // The others were sent without a lite topic, or theirs has expired.
+  const received = queues.reduce((sum, { offsetMax }) => sum + offsetMax, 0);
+  return Math.min(stored, Math.max(0, received - light.received));
 }

@@ -4,6 +4,8 @@ import { contentsOf, offsetsByTopic } from './answers.ts';
 import type { TopicContents } from './cluster-access.ts';
 
 const CALLS_AT_ONCE = 8;
+/** The broker looks at each light queue, and may have millions. */
+const BACKLOG_TIMEOUT_MS = 20_000;
 
 /** Of all topics, unless `only` is given. */
 export async function readContents(
@@ -23,5 +25,11 @@ export async function readContents(
     });
     for (const found of await Promise.all(some)) if (found) contents.push(found);
   }
-  return contents;
+  const backlogs = await admin.lightBacklogs(address, { signal, timeoutMs: BACKLOG_TIMEOUT_MS });
+  const byTopic = new Map(contents.map((one) => [one.topic, one]));
+  for (const { topic, ...light } of backlogs) {
+    if (only !== undefined && !byTopic.has(topic)) continue;
+    byTopic.set(topic, { topic, kind: 'user', queues: [], ...byTopic.get(topic), light });
+  }
+  return [...byTopic.values()];
 }

@@ -20,7 +20,7 @@ export type {
   TopicOfCluster,
   TopicSettings,
 } from './cluster-access.ts';
-export { readersOf, unreadBy } from './consumer-lag.ts';
+export { readersOf, unclaimedIn, unreadBy } from './consumer-lag.ts';
 export { liveAccess } from './live-access.ts';
 export { isOrdered, staysInPlace } from './metadata-copy.ts';
 export { FIXED_ATTRIBUTES } from './topic-request.ts';

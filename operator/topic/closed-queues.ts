@@ -2,7 +2,7 @@
  * Decides when queues that are closed for writing may be removed: all messages are read, and every
  * producer has had time to notice. Pure.
  */
-import { type Found, readersOf, type TopicContents, unreadBy } from '../admin/mod.ts';
+import { type Found, readersOf, type TopicContents, unclaimedIn, unreadBy } from '../admin/mod.ts';
 
 /**
  * Every consumer group that has read the topic on any broker: it needs the remaining messages too.
@@ -39,6 +39,9 @@ export function unreadOf(
   readers: readonly string[],
 ): string[] {
   if (typeof contents !== 'object') return [`${broker} does not say what is in its queues`];
+  // Lite topics go only with the whole topic.
+  const light = fromQueue === 0 ? unreadLiteTopics(broker, contents) : [];
+  if (readers.length === 0 && unclaimedIn(contents) === 0) return light;
   return contents.queues
     .filter(({ queueId }) => queueId >= fromQueue)
     .flatMap((queue) => {
@@ -57,7 +60,20 @@ export function unreadOf(
         const left = unreadBy(group, queue);
         return left > 0 ? [`${group} has ${left} messages to read in ${place}`] : [];
       });
-    });
+    })
+    .concat(light);
+}
+
+function unreadLiteTopics(broker: string, { light }: TopicContents): string[] {
+  if (light === undefined) return [];
+  const place = `lite topics of ${broker}`;
+  return [
+    ...Array.from(
+      light.unread,
+      ([group, left]) => `${group} has ${left} messages to read in ${place}`,
+    ),
+    ...(light.unclaimed > 0 ? [`nobody has read ${light.unclaimed} messages in ${place}`] : []),
+  ];
 }
 
 /**

@@ -2,7 +2,13 @@
  * Counts the messages on a broker group that consumers still need. Callers handle missing answers:
  * unknown does not mean empty. Pure.
  */
-import { type PendingMessages, readersOf, type TopicContents, unreadBy } from '../../admin/mod.ts';
+import {
+  type PendingMessages,
+  readersOf,
+  type TopicContents,
+  unclaimedIn,
+  unreadBy,
+} from '../../admin/mod.ts';
 
 export interface Blocker {
   readonly messages: number;
@@ -31,7 +37,7 @@ export function blockersOf(
   const { popped } = pending;
   const blockers = contents
     .filter(({ topic }) => !own.includes(topic) && !(popped !== undefined && describesPops(topic)))
-    .flatMap((topic) => blockersOfTopic(topic, options))
+    .flatMap((topic) => [...blockersOfTopic(topic, options), ...blockersOfLight(topic, options)])
     .concat(blockersOfPending(pending))
     .sort((left, right) => right.messages - left.messages);
   // This number includes unread messages, which must not be shown twice.
@@ -72,9 +78,8 @@ function blockersOfTopic(topic: TopicContents, options: EmptinessOptions): Block
   const what = `of "${topic.topic}"`;
   const readers = readersOf(topic.queues);
   const lags = new Map<string, number>();
-  let unclaimedMessages = 0;
+  const unclaimedMessages = readers.size === 0 ? unclaimedIn(topic) : 0;
   for (const queue of topic.queues) {
-    if (readers.size === 0) unclaimedMessages += Math.max(0, queue.offsetMax - queue.offsetMin);
     for (const group of readers) {
       const lag = unreadBy(group, queue);
       if (lag > 0) lags.set(group, (lags.get(group) ?? 0) + lag);
@@ -88,13 +93,27 @@ function blockersOfTopic(topic: TopicContents, options: EmptinessOptions): Block
   return [...blockers, { messages: unclaimedMessages, what, why }];
 }
 
+function blockersOfLight({ light, topic }: TopicContents, options: EmptinessOptions): Blocker[] {
+  if (light === undefined) return [];
+  const what = topic === '%LMQ%' ? 'of light queues' : `in lite topics of "${topic}"`;
+  const blockers = Array.from(light.unread, ([group, messages]) => {
+    return { messages, what, why: `group ${group} has not read them` };
+  });
+  if (light.unclaimed === 0 || options.unclaimed === 'Ignore') return blockers;
+  const why = 'nobody has read them; retention deletes them';
+  return [...blockers, { messages: light.unclaimed, what, why }];
+}
+
 /** Why messages that no group has read keep the broker group; undefined when they do not. */
 function whyUnclaimedCount(
-  { topic, kind, isCompacted }: TopicContents,
+  { topic, kind, isCompacted, isLiteParent }: TopicContents,
   { unclaimed, namesakes }: EmptinessOptions,
 ): string | undefined {
   // Retention never deletes them: `drain.compactedTopics` decides.
   if (isCompacted === true) return undefined;
+  const unread = isLiteParent
+    ? 'they have no lite topic, or it has expired'
+    : 'nobody has read them';
   switch (kind === 'system' && namesakes.includes(topic) ? 'user' : kind) {
     case 'retry':
       return 'they are to be delivered again';
@@ -103,7 +122,7 @@ function whyUnclaimedCount(
     case 'deadLetter':
       return unclaimed === 'Wait' ? 'they are dead letters; retention deletes them' : undefined;
     case 'user':
-      return unclaimed === 'Wait' ? 'nobody has read them; retention deletes them' : undefined;
+      return unclaimed === 'Wait' ? `${unread}; retention deletes them` : undefined;
   }
 }
 

@@ -24,6 +24,8 @@ export type AdminErrorCode =
   | 'OffsetOutOfRange'
   /** A broker has `useServerSideResetOffset=false`. */
   | 'ClientSideReset'
+  /** The group reads the topic through lite topics, whose offsets a reset does not move. */
+  | 'LiteGroupReset'
   /** A group was told where to start, but already has other offsets. */
   | 'GroupHasOffsets'
   /** No topic was given, so only the ids that brokers assign were searched. */

@@ -86,6 +86,7 @@ export {
   type TopicLag,
 } from './groups/description.ts';
 export { type GroupLag, type QueueLag, readGroupLag } from './groups/lag.ts';
+export { type GroupLiteLag, readLiteLag, readProgress } from './groups/lite-lag.ts';
 export {
   describeMembers,
   type MemberReport,

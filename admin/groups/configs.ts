@@ -33,11 +33,13 @@ export interface GroupSettings {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
-/** The sorted names of all groups, without the brokers' internal groups. */
-export async function groupNames(masters: Masters): Promise<string[]> {
-  const all = await masters.askAll(({ address }) => masters.direct.groupConfigs(address, {}));
-  const names = all.flat().map(({ groupName }) => groupName);
-  return [...new Set(names)].filter((name) => !isOwnGroup(name)).toSorted();
+/** All groups by name, without the brokers' internal groups. */
+export async function readGroups(masters: Masters): Promise<Map<string, GroupOnMaster[]>> {
+  const all = await masters.askAll(async (master) => {
+    const configs = await masters.direct.groupConfigs(master.address, {});
+    return configs.filter((it) => !isOwnGroup(it.groupName)).map((config) => ({ master, config }));
+  });
+  return Map.groupBy(all.flat(), ({ config }) => config.groupName);
 }
 
 /** One entry for every master, also for those that do not have the group. */
@@ -66,7 +68,7 @@ export async function groupNotFound(
   group: string,
   action: string,
 ): Promise<Failure> {
-  const similar = findNearest(group, await groupNames(masters));
+  const similar = findNearest(group, [...(await readGroups(masters)).keys()].toSorted());
   const hint = similar === undefined ? '' : ` (did you mean ${similar}?)`;
   return new Failure('GroupNotFound', `Cannot ${action} group "${group}": no broker has it${hint}`);
 }

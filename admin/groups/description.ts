@@ -4,12 +4,13 @@ import { isRetryTopic } from '../../protocol/mod.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import type { ClusterSelection } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { type GroupSettings, groupNames, requireGroup, settingsOf } from './configs.ts';
+import { type GroupSettings, readGroups, requireGroup, settingsOf } from './configs.ts';
 import { type GroupLag, type QueueLag, readGroupLag, sumLag } from './lag.ts';
+import { findLiteLag, type GroupLiteLag } from './lite-lag.ts';
 import { readConnections } from './members.ts';
 
 export interface GroupSummary extends Omit<GroupLag, 'queues'> {
-  /** The topics in which the group has offsets, without retry topics. */
+  /** The topics in which the group has offsets or lite topics, without retry topics. */
   readonly topics: readonly string[];
   readonly members: number;
 }
@@ -21,6 +22,8 @@ export interface GroupDescription extends GroupLag {
   readonly settings: readonly GroupSettings[];
   readonly members: readonly GroupMember[];
   readonly topics: readonly TopicLag[];
+  /** Only of a group that consumes lite topics. `lag` includes it. */
+  readonly lite?: GroupLiteLag;
 }
 
 export interface TopicLag {
@@ -37,14 +40,17 @@ const GROUPS_AT_ONCE = 32;
 /** All groups except the brokers' internal groups, sorted by name. */
 export async function listGroups(connection: Connection): Promise<GroupSummary[]> {
   const masters = await lookUpMasters(connection);
+  const configs = await readGroups(masters);
   const groups: GroupSummary[] = [];
   const summarise = async (group: string): Promise<GroupSummary> => {
     const { lag, tps, queues } = await readGroupLag(connection, group);
     const members = distinctMembers(await readConnections(masters, group)).length;
     const topics = new Set(queues.map(({ topic }) => topic).filter((name) => !isRetryTopic(name)));
-    return { group, topics: [...topics], members, lag, tps };
+    const lite = await findLiteLag(connection, configs.get(group) ?? [], { count: 1 });
+    if (lite !== undefined) topics.add(lite.parentTopic);
+    return { group, topics: [...topics], members, lag: lag + (lite?.lag ?? 0), tps };
   };
-  const names = await groupNames(masters);
+  const names = [...configs.keys()].toSorted();
   for (let at = 0; at < names.length; at += GROUPS_AT_ONCE) {
     connection.onProgress(`Asking for ${names[at]}`);
     groups.push(...(await Promise.all(names.slice(at, at + GROUPS_AT_ONCE).map(summarise))));
@@ -71,20 +77,22 @@ export async function describeGroup(
   const onMasters = await requireGroup(masters, group, 'describe');
   const connections = await readConnections(masters, group);
   const { lag, tps, queues } = await readGroupLag(connection, group);
+  const lite = await findLiteLag(connection, onMasters);
   const members = distinctMembers(connections);
   const subscriptions = connections.flatMap((one) => one.subscriptions);
   return {
     group,
     isOnline: members.length > 0,
     messageModel: connections[0]?.messageModel ?? null,
-    lag,
+    lag: lag + (lite?.lag ?? 0),
     tps,
     settings: onMasters.flatMap(({ master, config }) =>
       config ? [settingsOf(master, config)] : [],
     ),
     members,
-    topics: lagByTopic(subscriptions, queues),
+    topics: lagByTopic(subscriptions, queues, lite),
     queues,
+    ...(lite && { lite }),
   };
 }
 
@@ -97,12 +105,15 @@ function distinctMembers(connections: readonly GroupMembers[]): GroupMember[] {
 function lagByTopic(
   subscriptions: readonly GroupSubscription[],
   queues: readonly QueueLag[],
+  lite: GroupLiteLag | undefined,
 ): TopicLag[] {
   const expressions = new Map(subscriptions.map(({ topic, expression }) => [topic, expression]));
   const topics = new Set([...expressions.keys(), ...queues.map(({ topic }) => topic)]);
+  if (lite !== undefined) topics.add(lite.parentTopic);
   return [...topics].toSorted().map((topic) => {
     const own = queues.filter((queue) => queue.topic === topic);
     const lastTimestamp = Math.max(0, ...own.map((queue) => queue.lastTimestamp));
-    return { topic, subscription: expressions.get(topic) ?? null, lag: sumLag(own), lastTimestamp };
+    const lag = sumLag(own) + (topic === lite?.parentTopic ? lite.lag : 0);
+    return { topic, subscription: expressions.get(topic) ?? null, lag, lastTimestamp };
   });
 }

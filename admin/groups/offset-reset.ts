@@ -9,6 +9,7 @@ import {
   type StartFrom,
   showQueue,
 } from '../../client/mod.ts';
+import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
 import type { ClusterSelection } from '../brokers/selection.ts';
@@ -63,6 +64,11 @@ export async function previewOffsetReset(
   for (const queue of await selectQueues(masters, reset)) {
     const move = await planMove(masters, group, queue, to);
     moves.push(withPopState(move, popStates.get(showQueue(queue))));
+  }
+  const isBound = groupAttribute(findAnyConfig(onMasters), 'lite.bind.topic') === reset.topic;
+  if (isBound && moves.every(({ offsetBefore }) => offsetBefore === null)) {
+    const message = `Cannot reset group "${group}" in "${reset.topic}": it has its offsets in the lite topics. A consumer chooses its start when it subscribes`;
+    throw new AdminError('LiteGroupReset', message);
   }
   return { group, moves, onMasters };
 }

@@ -1,6 +1,6 @@
 /** Which groups read a topic, and whose retries a retry topic may hold. */
-import { isOwnGroup } from '../../client/mod.ts';
-import { retryTopic } from '../../protocol/mod.ts';
+import { isOwnGroup, type ReceivedMessage } from '../../client/mod.ts';
+import { PROPERTY, retryTopic } from '../../protocol/mod.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 
@@ -16,6 +16,20 @@ export async function groupsOfTopic(
   const committed = offsets.filter((offset) => offset.topic === topic).map(({ group }) => group);
   const others = listed.filter((group) => group !== topic);
   return [...new Set([...others, ...committed])].filter((group) => !isOwnGroup(group)).toSorted();
+}
+
+/** The groups of its topic, and those that consume the topic's lite topics. */
+export async function groupsOfMessage(
+  connection: Connection,
+  master: BrokerProcess,
+  { properties, topic }: ReceivedMessage,
+): Promise<string[]> {
+  const groups = await groupsOfTopic(connection, master, topic);
+  if (!properties.has(PROPERTY.LITE_TOPIC)) return groups;
+  const config = await connection.direct.findTopic(master.address, topic, {});
+  if (config?.attributes.get('message.type') !== 'LITE') return groups;
+  const parent = await connection.inspector.lite.parent(master.address, topic);
+  return [...new Set([...groups, ...parent.groups])].toSorted();
 }
 
 /**

@@ -4,6 +4,7 @@
  * to any broker. Only if a complete search finds none does the group's position count as success.
  */
 import type { GroupMembers, ReceivedMessage } from '../../client/mod.ts';
+import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import {
   deadLetterTopic,
   PROPERTY,
@@ -100,6 +101,8 @@ async function readPosition(
   message: ReceivedMessage,
 ): Promise<Position> {
   const { topic, queueId, queueOffset } = message;
+  const inLiteTopic = await findLitePosition(inspector, { address, group }, message);
+  if (inLiteTopic !== undefined) return inLiteTopic;
   const [offset = 0, stage] = await Promise.all([
     direct.findOffset(address, { group, topic, queueId }, {}),
     inspector.groups.findPopStage(address, group, message),
@@ -108,6 +111,24 @@ async function readPosition(
     stage: stage ?? (offset > queueOffset ? 'passed' : 'waiting'),
     messagesBefore: Math.max(0, queueOffset - Math.max(0, offset)),
   };
+}
+
+/** Undefined unless the group gets the message from a lite topic. */
+async function findLitePosition(
+  inspector: Connection['inspector'],
+  { address, group }: { readonly address: string; readonly group: string },
+  { properties, topic }: ReceivedMessage,
+): Promise<Position | undefined> {
+  const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
+  if (liteTopic === undefined) return undefined;
+  const { config } = await inspector.groups.entry(address, group);
+  if (groupAttribute(config, 'lite.bind.topic') !== topic) return undefined;
+  const { liteTopics } = await inspector.lite.lag(address, group, { liteTopic });
+  const own = Number(properties.get(PROPERTY.INNER_MULTI_QUEUE_OFFSET)) || 0;
+  const messagesBefore = own - (liteTopics[0]?.consumerOffset ?? 0);
+  return messagesBefore < 0
+    ? { stage: 'passed', messagesBefore: 0 }
+    : { stage: 'waiting', messagesBefore };
 }
 
 async function readFailureCopies(

@@ -21,7 +21,7 @@ import { AdminError } from '../admin-error.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { groupsOfTopic } from '../groups/topic-groups.ts';
+import { groupsOfMessage } from '../groups/topic-groups.ts';
 import { readOpen } from '../transactions/half-messages.ts';
 import {
   type Copies,
@@ -197,7 +197,7 @@ async function selectGroups(
   const prefix = [retryTopic(''), deadLetterTopic('')].find((one) => target.startsWith(one));
   const name = prefix === undefined ? undefined : target.slice(prefix.length);
   if (original === undefined) return name === undefined ? [] : [name.split('+')[0] ?? name];
-  const all = await groupsOfTopic(connection, master, original.topic);
+  const all = await groupsOfMessage(connection, master, original);
   const isOwner = (group: string): boolean =>
     [group, `${group}_${original.topic}`, `${group}+${original.topic}`].includes(name ?? '');
   const owner = all.find(isOwner) ?? (isDeadLetterTopic(target) ? name : undefined);

@@ -1,7 +1,7 @@
 /** Tracks a message: its state in each consumer group of its topic. */
 
 import type { Connection } from '../connection.ts';
-import { groupsOfTopic } from '../groups/topic-groups.ts';
+import { groupsOfMessage } from '../groups/topic-groups.ts';
 import { lookUpCluster, readWaitingCopies } from './copies.ts';
 import { type Delivery, readDelivery } from './delivery.ts';
 import { type MessageLookup, requireMessages } from './search.ts';
@@ -24,11 +24,11 @@ export async function trackMessage(
   const cluster = await lookUpCluster(connection);
   const tracks: MessageTrack[] = [];
   for (const message of await requireMessages(connection, lookup)) {
-    const { brokerName, queueId, queueOffset, topic } = message;
+    const { brokerName, queueId, queueOffset } = message;
     const master = cluster.masters.find((one) => one.brokerName === brokerName);
     if (master === undefined) continue;
     const waiting = await readWaitingCopies(connection, cluster, message);
-    const groups = await groupsOfTopic(connection, master, topic);
+    const groups = await groupsOfMessage(connection, master, message);
     const found = await askGroups(connection, groups, async (group) => {
       const { delivery } = await readDelivery(connection, {
         master,

@@ -3,7 +3,11 @@
  * names and the lag. Members, ages and stored messages need a request each, so only `SINGLES_MAX` of
  * each kind are made, for the groups that are furthest behind and for dead letters first.
  */
-import type { ConsumeStats } from '../../protocol/bodies/mod.ts';
+import {
+  type ConsumeStats,
+  groupAttribute,
+  type SubscriptionGroupConfig,
+} from '../../protocol/bodies/mod.ts';
 import {
   isDeadLetterTopic,
   isDerivedTopic,
@@ -33,7 +37,31 @@ interface Progress {
 export async function readBulkSummary(connection: Connection, address: string): Promise<Page> {
   const progress = await readProgress(connection, address);
   const topics = await readTopics(connection, address, progress);
-  return { topics, groups: await readGroups(connection, address, progress) };
+  const configs = await connection.survey.groups(address);
+  const groups = await readGroups(connection, address, configs, progress);
+  return { topics, groups: await withLiteLags(connection, address, configs, groups) };
+}
+
+/** The lag of a lite group that was not asked about is unknown. */
+async function withLiteLags(
+  { inspector, runtime }: Connection,
+  address: string,
+  configs: ReadonlyMap<string, SubscriptionGroupConfig>,
+  rows: readonly GroupEntry[],
+): Promise<GroupEntry[]> {
+  const parentOf = (group: string) => groupAttribute(configs.get(group), 'lite.bind.topic');
+  const bound = rows.map(([group]) => group).filter((group) => parentOf(group) !== undefined);
+  const lags = await askSome(bound, (group) => inspector.lite.lag(address, group, { count: 1 }));
+  const nowMs = runtime.clock.wallMs();
+  return rows.map((row) => {
+    const [group, topics, members, isEnabled, lag, , outPerSecond] = row;
+    const [parent, lite] = [parentOf(group), lags.get(group)];
+    if (parent === undefined) return row;
+    const sum = lite === undefined ? null : lite.lag + (lag ?? 0);
+    const lagMs = lite?.oldestTimestamp && !lag ? Math.max(0, nowMs - lite.oldestTimestamp) : null;
+    const all = [...new Set([parent, ...topics])];
+    return [group, all, members, isEnabled, sum, sum === 0 ? 0 : lagMs, outPerSecond];
+  });
 }
 
 async function readProgress({ survey }: Connection, address: string): Promise<Progress> {
@@ -99,9 +127,9 @@ async function readTopics(
 async function readGroups(
   { direct, runtime, survey }: Connection,
   address: string,
+  configs: ReadonlyMap<string, SubscriptionGroupConfig>,
   { byGroup, isKnown }: Progress,
 ): Promise<GroupEntry[]> {
-  const configs = await survey.groups(address);
   const groups = [...configs]
     .filter(([group]) => !isSystemGroup(group))
     .map(([group, { consumeEnable }]) => {
@@ -135,11 +163,11 @@ async function readGroups(
 }
 
 /** Asks about the first items. Those whose call fails are left out. */
-async function askSome<T>(
+async function askSome<T, Answer>(
   items: readonly T[],
-  ask: (item: T) => Promise<number>,
-): Promise<Map<T, number>> {
-  const answers = new Map<T, number>();
+  ask: (item: T) => Promise<Answer>,
+): Promise<Map<T, Answer>> {
+  const answers = new Map<T, Answer>();
   const calls = items
     .slice(0, SINGLES_MAX)
     .map((item) => ask(item).then((answer) => answers.set(item, answer), requireCallError));

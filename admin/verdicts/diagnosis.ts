@@ -10,10 +10,12 @@ import type { Gap } from '../brokers/answering-masters.ts';
 import type { Connection } from '../connection.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import { sumLag } from '../groups/lag.ts';
+import type { GroupLiteLag } from '../groups/lite-lag.ts';
 import type { MemberReport, MembersQuery } from '../groups/members.ts';
 import { flowOf } from './flow-rules.ts';
 import { judgeGroup } from './judge.ts';
 import {
+  findLiteLagOf,
   findSubscription,
   type Holder,
   heldBy,
@@ -32,7 +34,7 @@ export interface Diagnosis {
   readonly timestamp: number;
   /** The worst comes first. Empty if the group keeps up. */
   readonly verdicts: readonly Verdict[];
-  /** Over `queues`. In broadcast mode there are none, because brokers do not know the offsets. */
+  /** Over `queues` and `lite`. In broadcast mode there are no queues, because brokers do not know the offsets. */
   readonly lag: number;
   /** Age of the oldest waiting message. */
   readonly lagMs: number | null;
@@ -43,6 +45,8 @@ export interface Diagnosis {
   readonly settings: readonly GroupSettings[];
   readonly members: readonly DiagnosedMember[];
   readonly queues: readonly DiagnosedQueue[];
+  /** Only of a group that consumes lite topics. */
+  readonly lite?: GroupLiteLag;
   /** The broker groups that did not answer. All figures are without them. */
   readonly gaps: readonly Gap[];
 }
@@ -83,14 +87,16 @@ export async function diagnoseGroup(
   const verdicts = judgeGroup(seen);
   const holders = holdersByQueue(seen.members);
   const queues = seen.queues.map((it) => queueOf(it, holders.get(showQueue(it)) ?? [], seen));
-  const ages = queues.flatMap(({ lagMs }) => lagMs ?? []);
+  const lite = findLiteLagOf(seen);
+  const lagging = lite === undefined ? queues : [...queues, lite];
+  const ages = lagging.flatMap(({ lagMs }) => lagMs ?? []);
   const topics = new Set(brokers.flatMap((broker) => broker.topics.map(({ topic }) => topic)));
   const flows = [...topics].filter((it) => !isRetryTopic(it)).map((it) => flowOf(seen, it));
   return {
     group,
     timestamp,
     verdicts,
-    lag: sumLag(queues),
+    lag: sumLag(lagging),
     lagMs: ages.length === 0 ? null : ages.reduce((max, age) => Math.max(max, age)),
     inPerSecond: flows.length === 0 ? null : sumOf(flows, (it) => it.inPerSecond),
     outPerSecond: flows.length === 0 ? null : sumOf(flows, (it) => it.outPerSecond),
@@ -98,6 +104,7 @@ export async function diagnoseGroup(
     settings: brokers.flatMap(({ settings }) => settings ?? []),
     members: seen.members.map((member) => memberOf(member, queues, verdicts)),
     queues,
+    ...(lite && { lite }),
     gaps,
   };
 }

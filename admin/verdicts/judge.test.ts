@@ -84,6 +84,12 @@ const sole = (first: Partial<AssignedQueue> = {}, state: Partial<MemberState> = 
 const grpc = (clientId = 'g', state: Partial<MemberState> = {}) =>
   member(clientId, {}, { protocol: 'grpc', mode: 'pop', startTimestamp: 0, ...state });
 
+function inLiteTopics(ageMs: number): Partial<ObservedBroker> {
+  const lag = { lag: 3, oldestTimestamp: NOW - ageMs };
+  const liteTopics = [{ brokerName: 'a', liteTopic: 'chat', consumerOffset: 0, ...lag }];
+  return { lite: { parentTopic: 'T', ...lag, liteTopics } };
+}
+
 function observe(scene: Scene): Observations {
   const { members = sole(), later = members, queues = [], rates = [1, 1] } = scene;
   const holders = holdersByQueue(later);
@@ -345,6 +351,12 @@ const cases: Readonly<Record<string, readonly [Scene, ...VerdictKind[]]>> = {
     'noMembers',
     'messagesExpiring',
   ],
+  'a lite topic that waits': [
+    { members: [grpc()], broker: inLiteTopics(LONG_MS) },
+    'liteTopicsBehind',
+  ],
+  'a lite topic with a new message': [{ members: [grpc()], broker: inLiteTopics(1000) }],
+  'a lite topic without members': [{ members: [], broker: inLiteTopics(1000) }, 'noMembers'],
   'old keys of a compacted topic': [
     { members: [], queues: [{ ...behind(5), lagMs: 900 * HOUR_MS }], topic: { isCompacted: true } },
     'noMembers',

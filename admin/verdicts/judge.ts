@@ -7,6 +7,7 @@
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { bySeverity, findingOf } from '../findings/finding.ts';
 import { compareRates, findExpiry, findFailures, findUnevenLag } from './flow-rules.ts';
+import { findUnreadLiteTopics } from './lite-rules.ts';
 import { holdersByQueue, type Observations } from './observations.ts';
 import {
   findBans,
@@ -43,6 +44,7 @@ const RULES: readonly Rule[] = [
   findUnacknowledged,
   findUnevenLag,
   compareRates,
+  findUnreadLiteTopics,
   // Expiry is a consequence of any cause, so it neither hides a verdict nor is hidden.
   findExpiry,
 ];

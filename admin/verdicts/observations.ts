@@ -12,6 +12,7 @@ import { splitTagExpression } from '../../protocol/mod.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import type { QueueLag } from '../groups/lag.ts';
+import { type GroupLiteLag, sumLiteLags } from '../groups/lite-lag.ts';
 import type { Cleanup } from '../topics/attributes.ts';
 
 /**
@@ -35,6 +36,8 @@ export interface ObservedBroker {
   /** Null if the broker does not have the group. */
   readonly settings: GroupSettings | null;
   readonly forbiddenTopics: readonly string[];
+  /** Only of a group that consumes lite topics. */
+  readonly lite?: GroupLiteLag | undefined;
   /** The group's topics that the broker has. */
   readonly topics: readonly ObservedTopic[];
   /** This and the next are read only if the group is behind on the broker. */
@@ -103,6 +106,14 @@ export interface MessagePlace extends MessageQueue {
 
 export function isBehind({ lag, lagMs }: ObservedQueue): boolean {
   return lag > 0 && lagMs !== null && lagMs >= BEHIND_MS;
+}
+
+/** The lag in lite topics, with the age of its oldest message. */
+export function findLiteLagOf({ brokers, timestamp }: Observations) {
+  const lite = sumLiteLags(brokers.map((broker) => broker.lite));
+  if (lite === undefined) return undefined;
+  const ageMs = lite.oldestTimestamp === 0 ? null : Math.max(0, timestamp - lite.oldestTimestamp);
+  return { ...lite, lagMs: lite.lag === 0 ? 0 : ageMs };
 }
 
 /** The members that report each queue, by `showQueue`. */

@@ -12,6 +12,7 @@ import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { settingsOf } from '../groups/configs.ts';
 import { queueLag } from '../groups/lag.ts';
+import { findLiteLag } from '../groups/lite-lag.ts';
 import { cleanupOf } from '../topics/attributes.ts';
 import { isBehind, type ObservedBroker, type ObservedQueue } from './observations.ts';
 
@@ -52,7 +53,8 @@ export async function observeMaster(
   ]);
   const started = Map.groupBy(progress.queues, ({ topic }) => topic);
   const subscribed = members?.subscriptions.map(({ topic }) => topic) ?? [];
-  const names = new Set([...started.keys(), ...subscribed]);
+  const lite = await findLiteLag(connection, [{ master, config }]);
+  const names = new Set([...started.keys(), ...subscribed, ...(lite ? [lite.parentTopic] : [])]);
   const [deadLetters = [], ...found] = await Promise.all([
     connection.direct.findTopicStatus(master.address, deadLetterTopic(group), {}),
     ...Array.from(names, (topic) => observeTopic(at, topic, started.get(topic), pop)),
@@ -62,14 +64,17 @@ export async function observeMaster(
   const retries = topics.flatMap(({ statuses }) => statuses).filter((it) => isRetryTopic(it.topic));
   const [failures, limits] = await Promise.all([
     readFailures(at, [...retries, ...deadLetters]),
-    all.some(isBehind) ? readLimits(at) : UNKNOWN_LIMITS,
+    all.some(isBehind) || lite?.lag ? readLimits(at) : UNKNOWN_LIMITS,
   ]);
   const isStarted = (queue: ObservedQueue) => started.has(queue.topic) || queue.pop !== null;
+  // A lite consumer subscribes to the parent, but does not read its queues.
+  const read = subscribed.filter((topic) => topic !== lite?.parentTopic);
   return {
     broker: {
       brokerName: master.brokerName,
       settings: config === undefined ? null : settingsOf(master, config),
       forbiddenTopics,
+      lite,
       topics: topics.map(({ topic }) => topic),
       recentPops: pop?.recentDeliveries ?? null,
       ...limits,
@@ -77,7 +82,7 @@ export async function observeMaster(
     },
     messageModel: members?.messageModel,
     queues: all.filter(isStarted),
-    unstarted: all.filter((queue) => !isStarted(queue) && subscribed.includes(queue.topic)),
+    unstarted: all.filter((queue) => !isStarted(queue) && read.includes(queue.topic)),
   };
 }
 

@@ -43,14 +43,17 @@ export function findBans({ brokers, messageModel, open }: Evidence): Cause[] {
   ];
 }
 
+export function findNoMembers(evidence: Evidence): Cause[] {
+  const waiting = evidence.queues.filter(({ lag }) => lag > 0);
+  if (evidence.members.length > 0 || waiting.length === 0 || mayHideMembers(evidence)) return [];
+  return [{ kind: 'noMembers', facts: lagFacts(waiting), queues: waiting }];
+}
+
 /** A Java broker does not know the clients of a Java proxy, so there deliveries count as members. */
-export function findNoMembers({ brokers, members, queues }: Evidence): Cause[] {
-  const waiting = queues.filter(({ lag }) => lag > 0);
-  const mayHideMembers = brokers.some(
+export function mayHideMembers({ brokers }: Evidence): boolean {
+  return brokers.some(
     ({ recentPops, topics }) => recentPops === null && topics.some((it) => it.outPerSecond > 0),
   );
-  if (members.length > 0 || waiting.length === 0 || mayHideMembers) return [];
-  return [{ kind: 'noMembers', facts: lagFacts(waiting), queues: waiting }];
 }
 
 /** POP members may consume different topics, because they own no queues. Their filters must agree. */

@@ -171,6 +171,13 @@ export const verdictTexts = {
     advice:
       'Start more members: at this speed, {membersNeeded} are needed to keep up. Or make the handler faster or give it more threads.',
   },
+  liteTopicsBehind: {
+    severity: 'warning',
+    summary:
+      'The group is behind in lite topics of {topic}. Waiting messages: {lag}, the oldest for {lagMs} in lite topic {liteTopic}.',
+    advice:
+      'Look that lite topic up. If no member subscribes to it, its messages wait until one does, or until it expires. Otherwise check the log of that member: a message that is not acknowledged blocks its lite topic.',
+  },
   behind: {
     severity: 'warning',
     summary:

@@ -6,6 +6,7 @@ import { addCommands, type CommandTable, command, word } from './command-table.t
 import { deadLetterCommands } from './dead-letters/commands.ts';
 import { delayedCommands } from './delayed/commands.ts';
 import { groupCommands } from './groups/commands.ts';
+import { liteCommands } from './lite/commands.ts';
 import { consumeCommand, messageCommands, sendCommand } from './messages/commands.ts';
 import { producerCommands } from './producers/commands.ts';
 import { topicCommands } from './topics/commands.ts';
@@ -30,6 +31,7 @@ export const adminCommands: CommandTable = {
   broker: { doc: 'single brokers', commands: brokerCommands },
   topic: { doc: 'topics, their routes and their queues', commands: topicCommands },
   group: { doc: 'consumer groups', commands: groupCommands },
+  lite: { doc: 'lite topics and their consumers', commands: liteCommands },
   producer: { doc: 'producers that are connected', commands: producerCommands },
   send: sendCommand,
   consume: consumeCommand,

@@ -17,6 +17,7 @@ const ERRORS: Readonly<Record<AdminErrorCode, readonly [ExitName, Advice?]>> = {
   GroupExists: ['Failed', updateAdvice('group')],
   UserExists: ['Failed', updateAdvice('user')],
   OffsetOutOfRange: ['Usage', () => '. --queue moves one queue alone'],
+  LiteGroupReset: ['Rejected'],
   ClientSideReset: [
     'Rejected',
     () => '; `admin broker config set useServerSideResetOffset=true` changes that',

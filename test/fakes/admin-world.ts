@@ -12,7 +12,7 @@ import {
 } from '../../protocol/mod.ts';
 import { dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { PopClient, type PopFields } from '../../simulation/mod.ts';
+import { LiteClient, PopClient, type PopFields } from '../../simulation/mod.ts';
 import { sendHeader } from './broker-world.ts';
 import { FakeInvocation } from './invocation.ts';
 import { NAME_SERVER, withCluster } from './real-cluster.ts';
@@ -68,6 +68,11 @@ export class AdminWorld {
   /** A POP consumer at the first broker. */
   popClient(usual: PopFields): PopClient {
     return new PopClient((request) => this.#remoting.call(FIRST_BROKER, request), usual);
+  }
+
+  /** A lite consumer of the group `agents` in the topic `sessions`, and its producer. */
+  liteClient(address = FIRST_BROKER): LiteClient {
+    return new LiteClient((request) => this.#remoting.call(address, request));
   }
 
   /** Hands a message of the first broker back, as a consumer that wants it never again. */

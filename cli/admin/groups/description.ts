@@ -5,6 +5,7 @@ import { showText } from '../../../runtime/mod.ts';
 import { table } from '../../output.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
+import { liteLagText } from '../lite/lite-topics.ts';
 import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { showTime } from '../times.ts';
 import { settingsText } from './changes.ts';
@@ -65,5 +66,6 @@ function descriptionText(description: admin.GroupDescription): string {
     ...(topics.length === 0 ? [] : [rowsText('table', topics, topicColumns)]),
     ...(members.length === 0 ? [] : [rowsText('table', members, memberColumns)]),
     ...(queues.length === 0 ? [] : [rowsText('table', queues, progressColumns)]),
+    ...(description.lite === undefined ? [] : [liteLagText(description.lite)]),
   ].join('\n\n');
 }

@@ -3,6 +3,7 @@ import * as admin from '../../../admin/mod.ts';
 import { CommandError } from '../../command-error.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
+import { liteLagText } from '../lite/lite-topics.ts';
 import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { showTime } from '../times.ts';
 
@@ -33,11 +34,9 @@ export async function showProgress(
   group: string,
   { topic }: { readonly topic?: string | undefined },
 ): Promise<void> {
-  const progress = await withConnection(invocation, (it) =>
-    admin.readGroupLag(it, group, { topic }),
-  );
-  const { lag, tps, queues } = progress;
-  if (queues.length === 0) {
+  const progress = await withConnection(invocation, (it) => admin.readProgress(it, group, topic));
+  const { lag, lite, queues } = progress;
+  if (queues.length === 0 && lite === undefined) {
     const of = topic === undefined ? '' : ` of topic "${topic}"`;
     throw new CommandError('NotFound', `Group "${group}" has consumed nothing${of}`);
   }
@@ -45,8 +44,10 @@ export async function showProgress(
     invocation.print(jsonText(progress));
     return;
   }
-  const text = rowsText('table', queues, progressColumns);
-  invocation.print(
-    `${text}\n\n${group} is ${lag} messages behind, and receives ${tps.toFixed(1)}/s`,
-  );
+  const parts = [
+    ...(queues.length === 0 ? [] : [rowsText('table', queues, progressColumns)]),
+    ...(lite === undefined ? [] : [liteLagText(lite)]),
+    `${group} is ${lag} messages behind, and receives ${progress.tps.toFixed(1)}/s`,
+  ];
+  invocation.print(parts.join('\n\n'));
 }

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { sleep } from '../../runtime/mod.ts';
+import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
+import { connect } from '../connection.ts';
+import { readBulkSummary } from './bulk-summary.ts';
+
+test('without a summary from the broker, a lite group still has the lag of its lite topics', () =>
+  withAdminWorld(
+    1,
+    async (it) => {
+      const lite = it.liteClient();
+      await lite.putTopic();
+      await lite.putGroup();
+      await lite.change('PARTIAL_ADD', ['a']);
+      for (const name of ['a', 'a', 'unwanted']) await lite.send(name, 'm');
+      await sleep(it.runtime.clock, 5000);
+      await using connection = connect(it.runtime, { nameServers: [NAME_SERVER] });
+      const { groups } = await readBulkSummary(connection, '127.0.0.1:10911');
+      expect(groups).toEqual([['agents', ['sessions'], 0, 1, 2, expect.closeTo(5000, -3), 0]]);
+    },
+    1,
+  ));

@@ -1,0 +1,97 @@
+/** `gantry admin lite parent|topic|client|lag`. */
+import * as admin from '../../../admin/mod.ts';
+import type { LiteLagQuery } from '../../../client/mod.ts';
+import { CommandError } from '../../command-error.ts';
+import { withConnection } from '../connection.ts';
+import type { Invocation } from '../invocation.ts';
+import { DEFAULT_ROWS, jsonText, rowsText, showYesOrNo } from '../rows.ts';
+import { showTime } from '../times.ts';
+
+export async function showParent(invocation: Invocation, topic: string): Promise<void> {
+  const rows = await withConnection(invocation, (it) => it.admin.liteParent(topic));
+  const text = rowsText(invocation.form, rows, {
+    BROKER: ({ brokerName }) => brokerName,
+    'LITE TOPICS': ({ liteTopicCount }) => String(liteTopicCount),
+    'EXPIRE AFTER': ({ expirationMinutes: minutes }) =>
+      minutes === 0 ? 'never' : `${minutes} min`,
+    GROUPS: ({ groups }) => groups.join(' ') || '-',
+  });
+  invocation.print(text);
+}
+
+export async function showLiteTopic(
+  invocation: Invocation,
+  parent: string,
+  liteTopic: string,
+): Promise<void> {
+  const all = await withConnection(invocation, (it) => it.admin.liteTopic(parent, liteTopic));
+  if (all.every(({ offsetMax }) => offsetMax === 0)) {
+    invocation.note(`Lite topic "${liteTopic}" has had no message, or has expired`);
+  }
+  const rows = all.filter(({ isOwner, offsetMax }) => isOwner || offsetMax > 0);
+  const text = rowsText(invocation.form, rows, {
+    BROKER: ({ brokerName }) => brokerName,
+    'GETS NEW': ({ isOwner }) => showYesOrNo(isOwner),
+    MIN: ({ offsetMin }) => String(offsetMin),
+    MAX: ({ offsetMax }) => String(offsetMax),
+    'LAST MESSAGE': ({ lastStoreTimestamp }) => showTime(lastStoreTimestamp),
+    SUBSCRIBERS: ({ subscribers }) =>
+      subscribers.map(({ clientId, group }) => `${group}/${clientId}`).join(' ') || '-',
+  });
+  invocation.print(text);
+}
+
+export async function showClient(
+  invocation: Invocation,
+  group: string,
+  {
+    clientId,
+    count = DEFAULT_ROWS,
+  }: { readonly clientId: string; readonly count?: number | undefined },
+): Promise<void> {
+  const rows = await withConnection(invocation, async (it) => {
+    const settings = await admin.readGroupSettings(it, group);
+    const parentTopic = settings.find(({ liteParent }) => liteParent)?.liteParent;
+    if (parentTopic === undefined) throw notLite(group);
+    return it.admin.liteClient({ parentTopic, group, clientId, count });
+  });
+  if (rows.length === 0) {
+    throw new CommandError('NotFound', `No broker knows client ${clientId} in group "${group}"`);
+  }
+  const text = rowsText(invocation.form, rows, {
+    BROKER: ({ brokerName }) => brokerName,
+    'LAST POP': ({ lastPopTimestamp }) => showTime(lastPopTimestamp),
+    'LAST CONSUMED': ({ lastConsumeTimestamp }) => showTime(lastConsumeTimestamp),
+    COUNT: ({ liteTopicCount }) => String(liteTopicCount),
+    'LITE TOPICS': ({ liteTopics }) => liteTopics.join(' ') || '-',
+  });
+  invocation.print(text);
+}
+
+export async function showLag(
+  invocation: Invocation,
+  group: string,
+  query: LiteLagQuery,
+): Promise<void> {
+  const lite = await withConnection(invocation, (it) => admin.readLiteLag(it, group, query));
+  if (lite === undefined) throw notLite(group);
+  invocation.print(invocation.form === 'json' ? jsonText(lite) : liteLagText(lite));
+}
+
+export function liteLagText({ lag, liteTopics, parentTopic }: admin.GroupLiteLag): string {
+  const sum = `${lag} messages wait in lite topics of ${parentTopic}`;
+  if (liteTopics.length === 0) return sum;
+  const rows = rowsText('table', liteTopics, {
+    'LITE TOPIC': ({ liteTopic }) => liteTopic,
+    BROKER: ({ brokerName }) => brokerName,
+    CONSUMED: ({ consumerOffset }) => String(consumerOffset),
+    LAG: (one) => String(one.lag),
+    'WAITS SINCE': ({ oldestTimestamp }) => showTime(oldestTimestamp),
+  });
+  return `${rows}\n\n${sum}`;
+}
+
+function notLite(group: string): CommandError {
+  const message = `No broker has a group "${group}" that consumes lite topics: see --lite-parent of \`group create\``;
+  return new CommandError('NotFound', message);
+}

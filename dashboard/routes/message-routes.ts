@@ -126,7 +126,7 @@ export const messageRoutes: readonly Route[] = [
         storeHost,
         reconsumeTimes,
         priority: message.properties.get(PROPERTY.PRIORITY) ?? null,
-        liteTopic: message.properties.get('__LITE_TOPIC') ?? null,
+        liteTopic: message.properties.get(PROPERTY.LITE_TOPIC) ?? null,
         bodyError: message.bodyError ?? null,
         properties: Array.from(message.properties, ([key, value]) => ({ key, value })),
         body: hasBody ? viewOf(message.body, format) : null,

@@ -64,6 +64,26 @@ export const topicRoutes: readonly Route[] = [
   }),
   route({
     method: 'GET',
+    path: '/topics/:topic/lite-topics',
+    doc: 'How many lite topics a topic has; with a name, the offsets and subscribers of that one',
+    role: 'viewer',
+    input: strict({ topic: name, name: optional(name) }),
+    answer: answers.liteTopics,
+    run: async (call, { topic, name: liteTopic }) => {
+      const { person, reads } = call;
+      const { gaps, rows } = await reads.read(['lite topics', topic, liteTopic], 2000, () =>
+        readLiteTopics(call, topic, liteTopic),
+      );
+      const places = rows.flatMap(({ brokerName, state }) => {
+        if (state === undefined || !(state.isOwner || state.offsetMax > 0)) return [];
+        const subscribers = state.subscribers.filter(({ group }) => person.may('viewer', group));
+        return { ...state, brokerName, subscribers: subscribers.slice(0, ROWS_MAX) };
+      });
+      return { count: rows.reduce((sum, row) => sum + row.count, 0), places, gaps };
+    },
+  }),
+  route({
+    method: 'GET',
     path: '/producers',
     doc: 'The producers that are connected to the brokers; with a topic, those that have sent its newest messages',
     role: 'viewer',
@@ -89,6 +109,20 @@ export const topicRoutes: readonly Route[] = [
     },
   }),
 ];
+
+function readLiteTopics({ collector, connection }: Call, topic: string, liteTopic?: string) {
+  requireTopicName(topic);
+  const { direct, inspector } = connection;
+  return gather(liveMasters(connection, collector.topology), async ({ address, brokerName }) => {
+    const config = await direct.findTopic(address, topic, {});
+    if (config?.attributes.get('message.type') !== 'LITE') return [];
+    const [{ liteTopicCount: count }, state] = await Promise.all([
+      inspector.lite.parent(address, topic),
+      liteTopic === undefined ? undefined : inspector.lite.topic(address, topic, liteTopic),
+    ]);
+    return [{ brokerName, count, state }];
+  });
+}
 
 async function readTopic({ collector, connection }: Call, topic: string) {
   requireTopicName(topic);

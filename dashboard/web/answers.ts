@@ -19,6 +19,7 @@ export type Settings = Shape<typeof cluster.settings>;
 export type Users = Shape<typeof cluster.users>;
 export type AuditRecords = Shape<typeof cluster.auditRecords>;
 export type Topic = Shape<typeof clients.topic>;
+export type LiteTopics = Shape<typeof clients.liteTopics>;
 export type Group = Shape<typeof clients.group>;
 export type Verdict = Shape<typeof clients.verdict>;
 export type Stacks = Shape<typeof clients.stacks>;

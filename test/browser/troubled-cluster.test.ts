@@ -197,6 +197,39 @@ test('the preview of a skip says that a blocked member stays blocked', async () 
   await expect.poll(kinds).toContainEqual(expect.objectContaining({ kind: 'membersHold' }));
 });
 
+test('a lite topic and its group are made in forms, and the group shows where it is behind', () =>
+  viewing('/topics', async (viewer) => {
+    const create = async (button: string, fill: () => Promise<unknown>) => {
+      await viewer.click(viewer.button(button));
+      await fill();
+      await viewer.page.locator('dialog [type=submit]').click();
+      await viewer.page.locator('dialog:has(.outcome) [type=submit]:enabled').click();
+    };
+    const field = (name: string) => viewer.page.locator(`dialog [name=${name}]`);
+    await create('Create topic', async () => {
+      await field('topic').fill('sessions');
+      await field('messageType').selectOption('LITE');
+      await field('liteExpirationMinutes').fill('90');
+    });
+    await expect.poll(() => cluster.api.call('/topics/sessions'), RIPE).toHaveProperty('row.topic');
+    await viewer.open('/groups');
+    await create('Create group', async () => {
+      await field('group').fill('agents');
+      await field('liteParent').fill('sessions');
+      await field('wildcard').check();
+    });
+    await expect.poll(() => cluster.api.call('/groups/agents'), RIPE).toHaveProperty('lite');
+    await cluster.sendLite('chat-7');
+    await viewer.open('/groups/agents');
+    await viewer.notice('noMembers').waitFor();
+    expect(await viewer.findBarriers()).toEqual([]);
+    await viewer.click(viewer.link('chat-7'));
+    await expect.poll(() => viewer.text()).toMatch(/topic expiry.*Lite topics: 1.*shop-main-0/s);
+    expect(await viewer.findBarriers()).toEqual([]);
+    await viewer.open('/messages?by=tag&text=none&topic=sessions');
+    expect(await viewer.text()).toContain('No message found');
+  }));
+
 test('tags, keys, properties, bodies and addresses with HTML and escapes stay text', () =>
   viewing('/', async (viewer) => {
     await using producer = Producer.start({ nameServers: cluster.nameServer });

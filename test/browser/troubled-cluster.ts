@@ -5,6 +5,10 @@
 import { fileURLToPath } from 'node:url';
 import { Producer } from 'rocketmq-client-nodejs';
 import { vi } from 'vitest';
+import { Admin } from '../../client/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { LiteClient } from '../../simulation/mod.ts';
 import { plantGroups } from '../java/verdicts/plant.ts';
 import { Api, startDashboard, writeSetting } from '../processes/dashboard.ts';
 import { gantry } from '../processes/gantry.ts';
@@ -74,10 +78,19 @@ export async function startTroubledCluster() {
     api,
     expected,
     run,
+    sendLite,
     url: `http://${DASHBOARD}/`,
     pods: async () => (JSON.parse(await run('status', '-o', 'json')) as { pods: PodStatus[] }).pods,
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
+}
+
+/** Sends one message to a lite topic of `sessions`, on the first broker group. */
+async function sendLite(liteTopic: string): Promise<void> {
+  await using admin = Admin.start({ nameServers: PLACE.nameServer });
+  const address = (await admin.clusterInfo()).brokers.get('shop-main-0')?.addresses.get(0) ?? '';
+  await using remoting = new RemotingClient(nodeRuntime());
+  await new LiteClient((request) => remoting.call(address, request)).send(liteTopic, 'hello');
 }
 
 /** Three messages that will fail, one for in an hour, and a transaction that stays open. */

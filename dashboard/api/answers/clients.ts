@@ -46,6 +46,22 @@ export const topic = object({
   gaps,
 });
 
+export const liteTopics = object({
+  count: number,
+  /** With a name: the brokers that have that lite topic, and the one that gets its new messages. */
+  places: list(
+    object({
+      brokerName: text,
+      isOwner: flag,
+      offsetMin: number,
+      offsetMax: number,
+      lastStoreTimestamp: number,
+      subscribers: list(object({ group: text, clientId: text })),
+    }),
+  ),
+  gaps,
+});
+
 const member = object({
   clientId: text,
   address: text,
@@ -104,6 +120,22 @@ export const group = object({
       lagMs: figure,
       owners: list(text),
       inFlight: figure,
+    }),
+  ),
+  /** Only of a group that consumes lite topics: those with the most unread messages, and the oldest. */
+  lite: optional(
+    object({
+      parentTopic: text,
+      lag: number,
+      liteTopics: list(
+        object({
+          liteTopic: text,
+          brokerName: text,
+          consumerOffset: number,
+          lag: number,
+          oldestTimestamp: number,
+        }),
+      ),
     }),
   ),
   gaps,

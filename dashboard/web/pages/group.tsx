@@ -12,6 +12,7 @@ import { sentencesOf, showCount, showDuration, showRate, UNKNOWN } from '../text
 import { t } from '../texts/language.ts';
 import { DeadLetters } from './dead-letters.tsx';
 import { ManagedBadge, Trend } from './groups.tsx';
+import { LiteLags } from './lite-topics.tsx';
 import { Members } from './members.tsx';
 import { Delayed } from './waiting.tsx';
 
@@ -25,6 +26,7 @@ export function GroupPage({ name }: { readonly name: string }) {
   const badges = data && (
     <>
       {data.messageModel === 'BROADCASTING' && <Badge>{t('Broadcast')}</Badge>}
+      {data.lite && <Badge>{t('Lite topics')}</Badge>}
       {data.row && <Trend row={data.row} />}
       <ManagedBadge managedBy={data.managedBy} />
     </>
@@ -36,7 +38,7 @@ export function GroupPage({ name }: { readonly name: string }) {
           <>
             <ActionButton form={deleteGroup(name)} label={t('Delete')} kind="danger" />
             <ActionButton form={updateGroup(name, data)} label={t('Change')} />
-            {data.messageModel !== 'BROADCASTING' && (
+            {data.messageModel !== 'BROADCASTING' && !hasOnlyLiteTopics(data) && (
               <ActionButton form={resetOffsets(name, topics)} kind="primary" />
             )}
           </>
@@ -45,6 +47,10 @@ export function GroupPage({ name }: { readonly name: string }) {
       <Loaded reading={reading}>{(group) => <Contents name={name} group={group} />}</Loaded>
     </>
   );
+}
+
+function hasOnlyLiteTopics({ lite, queues }: Group): boolean {
+  return lite !== undefined && queues.every(({ topic }) => topic.startsWith('%RETRY%'));
 }
 
 function Contents({ name, group }: { readonly name: string; readonly group: Group }) {
@@ -175,35 +181,38 @@ function Queues({ name, group }: { readonly name: string; readonly group: Group 
   );
   return (
     <>
-      <Card>
-        <Table
-          label={t('Queues')}
-          rows={group.queues.toSorted(
-            (left, right) => Number(blamed.has(keyOf(right))) - Number(blamed.has(keyOf(left))),
-          )}
-          rowsAtFirst={16}
-          keyOf={keyOf}
-          isMarked={(queue) => blamed.has(keyOf(queue)) && blamed.size < group.queues.length}
-          empty={[t('The group has consumed nothing yet')]}
-          columns={[
-            { title: t('Topic'), cell: ({ topic }) => <Link to="topics" name={topic} /> },
-            { title: t('Queue'), cell: ({ brokerName, queueId }) => `${brokerName}:${queueId}` },
-            { title: t('Member'), cell: ({ owners }) => owners.join(', ') || UNKNOWN },
-            {
-              title: t('Offset'),
-              kind: 'number',
-              cell: (queue) => showCount(queue.consumerOffset),
-            },
-            { title: t('In flight'), kind: 'number', cell: (queue) => showCount(queue.inFlight) },
-            { title: t('Lag'), kind: 'number', cell: lagOf },
-            {
-              title: t('Oldest waits for'),
-              kind: 'number',
-              cell: ({ lag, lagMs }) => showDuration(lag ? lagMs : null),
-            },
-          ]}
-        />
-      </Card>
+      <LiteLags group={group} />
+      {!hasOnlyLiteTopics(group) && (
+        <Card>
+          <Table
+            label={t('Queues')}
+            rows={group.queues.toSorted(
+              (left, right) => Number(blamed.has(keyOf(right))) - Number(blamed.has(keyOf(left))),
+            )}
+            rowsAtFirst={16}
+            keyOf={keyOf}
+            isMarked={(queue) => blamed.has(keyOf(queue)) && blamed.size < group.queues.length}
+            empty={[t('The group has consumed nothing yet')]}
+            columns={[
+              { title: t('Topic'), cell: ({ topic }) => <Link to="topics" name={topic} /> },
+              { title: t('Queue'), cell: ({ brokerName, queueId }) => `${brokerName}:${queueId}` },
+              { title: t('Member'), cell: ({ owners }) => owners.join(', ') || UNKNOWN },
+              {
+                title: t('Offset'),
+                kind: 'number',
+                cell: (queue) => showCount(queue.consumerOffset),
+              },
+              { title: t('In flight'), kind: 'number', cell: (queue) => showCount(queue.inFlight) },
+              { title: t('Lag'), kind: 'number', cell: lagOf },
+              {
+                title: t('Oldest waits for'),
+                kind: 'number',
+                cell: ({ lag, lagMs }) => showDuration(lag ? lagMs : null),
+              },
+            ]}
+          />
+        </Card>
+      )}
       <Charts subject={{ group: name }} hasLag />
     </>
   );

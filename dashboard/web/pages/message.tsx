@@ -8,6 +8,7 @@ import { Badge, Card, Code, Definitions, Link, PageHeader, Time } from '../parts
 import { Empty, Loaded, Notice } from '../parts/states.tsx';
 import { showBytes, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
+import { LiteTopicLink } from './lite-topics.tsx';
 import { MessageLife } from './message-life.tsx';
 
 const FORMATS = {
@@ -70,7 +71,14 @@ function Details({ message }: { readonly message: Message }) {
       <Definitions
         pairs={[
           [t('Topic'), <Link key="topic" to="topics" name={topic} />],
-          ...(liteTopic === null ? [] : [[t('Lite topic'), liteTopic] as const]),
+          ...(liteTopic === null
+            ? []
+            : [
+                [
+                  t('Lite topic'),
+                  <LiteTopicLink key="lite" topic={topic} name={liteTopic} />,
+                ] as const,
+              ]),
           ...(priority === null ? [] : [[t('Priority'), priority] as const]),
           [t('Queue and offset'), `${brokerName}:${queueId} · ${queueOffset}`],
           [t('Stored'), <Time key="time" timestamp={message.storeTimestamp} isExact />],

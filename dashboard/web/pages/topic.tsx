@@ -12,6 +12,7 @@ import { Table } from '../parts/table.tsx';
 import { showCount, showDuration, showRate } from '../texts/format.ts';
 import { type Text, t } from '../texts/language.ts';
 import { groupColumns, ManagedBadge } from './groups.tsx';
+import { LiteTopicLookUp } from './lite-topics.tsx';
 import { MessageBrowser } from './message-browser.tsx';
 import { ProducerTables } from './producers.tsx';
 import { showStored, TypeBadges } from './topics.tsx';
@@ -54,6 +55,7 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
   const [settings] = topic.settings;
   const stored = queues.reduce((sum, { offsetMax, offsetMin }) => sum + offsetMax - offsetMin, 0);
   const { name: group, members, lag, lagMs, trend } = groupColumns();
+  const liteTab = ['lite', t('Lite topics'), () => <LiteTopicLookUp topic={name} />] as const;
   const drawGroups = () => (
     <Card>
       <Table
@@ -88,6 +90,7 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
       <Tabs
         tabs={[
           ['messages', t('Messages'), () => <MessageBrowser topic={name} queues={queues} />],
+          ...(settings?.messageType === 'LITE' ? [liteTab] : []),
           ['queues', t('Queues and traffic'), () => <Queues name={name} topic={topic} />],
           ['groups', t('Consumer groups'), drawGroups],
           ['producers', t('Producers'), () => <ProducerTables topic={name} />],
@@ -125,9 +128,10 @@ function Notices({ topic: { row, settings } }: { readonly topic: Topic }) {
 }
 
 function specialFigures(settings: Topic['settings'][number]): [string, string][] {
-  const { messageType, retentionHours, writeQueues } = settings;
+  const { liteExpirationMinutes: minutes, messageType, retentionHours, writeQueues } = settings;
   const figures: [string, string][] = [];
   if (messageType === 'PRIORITY') figures.push([t('Priority levels'), `0–${writeQueues - 1}`]);
+  if (minutes > 0) figures.push([t('Lite topic expiry'), showDuration(minutes * 60_000)]);
   if (retentionHours) {
     figures.push([t('Keeps messages for'), showDuration(retentionHours * HOUR_MS)]);
   }

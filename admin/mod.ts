@@ -85,7 +85,7 @@ export {
   readGroupSettings,
   type TopicLag,
 } from './groups/description.ts';
-export { type GroupLag, type QueueLag, readGroupLag } from './groups/lag.ts';
+export type { GroupLag, QueueLag } from './groups/lag.ts';
 export { type GroupLiteLag, readLiteLag, readProgress } from './groups/lite-lag.ts';
 export {
   describeMembers,

@@ -75,6 +75,7 @@ const BUILT = fileURLToPath(new URL('./out/programs', import.meta.url));
 const generators = {
   'remoting-load': { pattern: 'load.c', flags: [] },
   'grpc-load': { pattern: 'grpc/*.c', flags: [] },
+  'lite-load': { pattern: 'lite/load.c', flags: [] },
   'closed-load': { pattern: 'load.c', flags: ['-DWITH_OPENSSL', '-lssl', '-lcrypto'] },
 } as const;
 type Generator = keyof typeof generators;
@@ -205,7 +206,7 @@ export function grpcLoad(
   return runGenerator('grpc-load', proxy, shape, options);
 }
 
-async function runGenerator(
+export async function runGenerator(
   name: Generator,
   { address }: Target,
   shape: Shape,

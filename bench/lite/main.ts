@@ -6,7 +6,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BrokerPlace, BrokerProcess } from '../../test/processes/broker-process.ts';
-import { startBroker } from '../../test/processes/gantry.ts';
+import { startBroker, startNameServer } from '../../test/processes/gantry.ts';
 import { startJavaBroker } from '../../test/processes/java.ts';
 import { Wire } from '../../test/processes/wire.ts';
 import { buildLoad, type Load, runGenerator, type Shape } from '../load.ts';
@@ -31,6 +31,7 @@ const JAVA = {
   maxLiteSubscriptionCount: 2_000_000,
   // It would refuse sends that wait for 200 ms.
   brokerFastFailureEnable: false,
+  serverChannelMaxIdleTimeSeconds: 3600,
 };
 const sides: Readonly<Record<string, (place: BrokerPlace) => Promise<BrokerProcess>>> = {
   gantry: startBroker,
@@ -133,7 +134,9 @@ for (const name of sideNames.split(',')) {
   const folder = mkdtempSync(join(tmpdir(), 'gantry-lite-'));
   // Real clients repeat their subscriptions; these send them once.
   const options = { liteSubscriptionCheckTimeoutMills: 3_600_000 };
-  const side = new Side(() => start({ address: '127.0.98.2:10911', folder, options }));
+  const nameServer = '127.0.98.2:9876';
+  await using _names = await startNameServer(nameServer, folder);
+  const side = new Side(() => start({ address: '127.0.98.2:10911', folder, nameServer, options }));
   console.log(name);
   try {
     await side.measure();

@@ -258,7 +258,7 @@ test('a compacted topic has the keys that had left the log, and no value from la
   for (const body of ['a1', 'b1', 'a2']) await put(body.slice(0, 1), body);
   await put('c', 'c1', 'idle');
   await expire();
-  const [{ start = 0, timeMs = 0 } = {}] = (await world.backups()).slice(-1);
+  const { start, timeMs } = (await world.backups()).at(-1) ?? { start: 0, timeMs: 0 };
   expect(start).toBeGreaterThan(0);
   await world.simulation.run(1000);
   await put('b', 'b2');

@@ -82,7 +82,7 @@ test('a list is deleted on all replicas, and only if all its names may be', () =
       await cluster.sleep(1000);
       const asked = ['a', 'b'].map((host) => cluster.call(ADMIN, { code }, `${host}:10911`));
       return (await Promise.all(asked)).map(
-        ({ body }) => `${body}`.match(/"old\d+":/g)?.length ?? 0,
+        ({ body }) => body.toString().match(/"old\d+":/g)?.length ?? 0,
       );
     };
     const [TOPICS, GROUPS] = [21, 201];

@@ -94,8 +94,9 @@ function requirePlainNames({ topics }: RoutingParts, properties: PropertyLookup)
       : undefined;
     const problem = seen.has(name) ? 'it is named twice' : (lite ?? findLightNameProblem(name));
     if (problem !== undefined) throw illegalName('light queue', name, problem);
-    if (topics.find(name) !== undefined)
+    if (topics.find(name) !== undefined) {
       throw illegalName('light queue', name, 'a topic has this name');
+    }
     seen.add(name);
   }
   return names;

@@ -47,21 +47,25 @@ export class Revive {
   }
 
   #revive(checkpoint: Checkpoint, offset: number): boolean {
-    const { clock, store, topics } = this.#parts;
+    const { store, topics } = this.#parts;
     const queue = topics.find(checkpoint.queue.topic)?.stored.queue(checkpoint.queue.queueId);
     if (queue === undefined) return true;
     const kept = store.findCompacted(queue, offset);
     if (kept instanceof Buffer) return this.#copy(checkpoint, offset, this.#reader.read(kept));
+    if (kept === 'damaged') return this.#postpone(checkpoint, offset);
     // A newer message of its key has replaced it.
-    if (kept === undefined && offset < (queue.topic.cleanup?.keptEnd?.(queue) ?? 0)) return true;
-    if (kept === undefined && (offset < queue.minOffset || offset >= queue.maxOffset)) {
+    if (offset < (queue.topic.cleanup?.keptEnd?.(queue) ?? 0)) return true;
+    if (offset < queue.minOffset || offset >= queue.maxOffset) {
       return this.#copy(checkpoint, offset, undefined);
     }
-    if (kept === undefined && store.isIntact(queue, offset)) {
-      return this.#copy(checkpoint, offset, this.#reader.find(queue.logOffsetOf(offset)));
-    }
-    // Its queue is being repaired. It waits in a new checkpoint, so that other messages need not wait.
-    const popMs = unusedPopMs([{ queue: checkpoint.queue, startOffset: offset }], clock.wallMs());
+    if (!store.isIntact(queue, offset)) return this.#postpone(checkpoint, offset);
+    return this.#copy(checkpoint, offset, this.#reader.find(queue.logOffsetOf(offset)));
+  }
+
+  /** Its queue is being repaired. It waits in a new checkpoint, so that other messages need not wait. */
+  #postpone(checkpoint: Checkpoint, offset: number): true {
+    const nowMs = this.#parts.clock.wallMs();
+    const popMs = unusedPopMs([{ queue: checkpoint.queue, startOffset: offset }], nowMs);
     this.#state.add(checkpoint.queue, {
       ...checkpoint,
       startOffset: offset,

@@ -93,8 +93,9 @@ function queryOf({ config, store }: SearchParts, header: Header): KeyQuery {
   if (!header.lastKey) return query;
   const { hourMs, logOffset, messageId } = decodeLastKey(header.lastKey);
   const last = decodeAny(store.findRecord(logOffset));
-  if (last?.topic === header.topic && hasId(last, messageId))
+  if (last?.topic === header.topic && hasId(last, messageId)) {
     return { ...query, before: logOffset };
+  }
   // Clients send the key to all brokers. The others know only its hour, and repeat rather than skip.
   return { ...query, endMs: Math.min(query.endMs, hourMs + HOUR_MS) };
 }

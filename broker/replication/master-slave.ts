@@ -300,7 +300,7 @@ export abstract class MasterSlaveReplication implements Replication {
 
   /** Resolves with whether this log can follow the master's. */
   async #prepare(isWanted: () => boolean): Promise<boolean> {
-    const { journal, runtime, store } = this.parts;
+    const { journal, store } = this.parts;
     const master = this.#master;
     this.#offer = {};
     if (master === undefined) return true;
@@ -312,7 +312,13 @@ export abstract class MasterSlaveReplication implements Replication {
     this.#metadataCopy.follow(prepared === undefined ? master : undefined);
     if (!(await this.#fitLog(master, prepared ?? {}, isWanted))) return false;
     this.onFollowing();
-    if (prepared === undefined) return true;
+    if (prepared !== undefined) await this.#catchUp(master, prepared, isWanted);
+    return true;
+  }
+
+  /** Gets from the master what its log no longer has. */
+  async #catchUp(master: Address, prepared: Prepared, isWanted: () => boolean): Promise<void> {
+    const { journal, runtime, store } = this.parts;
     this.#checkForGap(prepared);
     if (prepared.hasCompacted === true) {
       await copyCompacted({ log: runtime.log, client: this.client, store }, master, isWanted);
@@ -320,7 +326,6 @@ export abstract class MasterSlaveReplication implements Replication {
     const mustAsk = journal().needsSnapshot && prepared.snapshotEnd === undefined;
     const answer = mustAsk ? await this.#askMaster(master, true) : prepared;
     if (isWanted()) await this.#expectSnapshot(answer);
-    return true;
   }
 
   #checkForGap({ minOffset = 0 }: Prepared): void {

@@ -9,6 +9,9 @@ import { isInSync } from './replicas.ts';
 import type { Replication } from './replication.ts';
 import { requireSameOptions, type SharedOptions } from './shared-options.ts';
 
+type Copies = 'COPY_COMPACTED' | 'COPY_LOG_RECORD';
+type Names = 'GET_BROKER_HA_STATUS' | 'PREPARE_REPLICA' | 'RESET_MASTER_FLUSH_OFFSET';
+
 export interface StatusParts {
   readonly store: MessageStore;
   readonly config: SharedOptions;
@@ -28,14 +31,7 @@ export function replicationStatusHandlers({
   role,
   store,
   wallMs,
-}: StatusParts): Pick<
-  Handlers<typeof brokerRequests>,
-  | 'COPY_COMPACTED'
-  | 'COPY_LOG_RECORD'
-  | 'GET_BROKER_HA_STATUS'
-  | 'PREPARE_REPLICA'
-  | 'RESET_MASTER_FLUSH_OFFSET'
-> {
+}: StatusParts): Pick<Handlers<typeof brokerRequests>, Copies | Names> {
   let masterFlushOffset = 0;
   // A master's answer has these fields too, with empty values.
   const ofSlave = () => {
@@ -68,22 +64,7 @@ export function replicationStatusHandlers({
       return { header: { ...facts, ...snapshot, ...replication.offer(isFromBroker(command)) } };
     },
 
-    COPY_COMPACTED: async ({ header: { topic, queueId = 0, offset = 0 } }) => {
-      const { compactedTransfer: transfer, minOffset } = store;
-      if (topic === undefined) return { body: compactedOffer.encode(transfer.offer(minOffset)) };
-      const body = await transfer.read(topic, queueId, offset);
-      if (body !== undefined) return { body };
-      throw new Failure(
-        'ServiceNotAvailable',
-        `Cannot copy queue ${queueId} of ${topic}: it is not compacted, or is being repaired`,
-      );
-    },
-
-    COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {
-      const own = replication.epochAt(offset);
-      const isSame = own?.epoch === epoch && own.start === epochStart;
-      return { body: (isSame ? store.rawLog.copyForRepair(offset) : undefined) ?? Buffer.alloc(0) };
-    },
+    ...copyHandlers(store, replication),
 
     // Only shown: before a slave follows a master, it compares its whole log with the master's.
     RESET_MASTER_FLUSH_OFFSET: ({ header }) => {
@@ -109,6 +90,30 @@ export function replicationStatusHandlers({
           haClientRuntimeInfo: ofSlave(),
         }),
       };
+    },
+  };
+}
+
+function copyHandlers(
+  store: MessageStore,
+  replication: Replication,
+): Pick<Handlers<typeof brokerRequests>, Copies> {
+  return {
+    COPY_COMPACTED: async ({ header: { topic, queueId = 0, offset = 0 } }) => {
+      const { compactedTransfer: transfer, minOffset } = store;
+      if (topic === undefined) return { body: compactedOffer.encode(transfer.offer(minOffset)) };
+      const body = await transfer.read(topic, queueId, offset);
+      if (body !== undefined) return { body };
+      throw new Failure(
+        'ServiceNotAvailable',
+        `Cannot copy queue ${queueId} of ${topic}: it is not compacted, or is being repaired`,
+      );
+    },
+
+    COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {
+      const own = replication.epochAt(offset);
+      const isSame = own?.epoch === epoch && own.start === epochStart;
+      return { body: (isSame ? store.rawLog.copyForRepair(offset) : undefined) ?? Buffer.alloc(0) };
     },
   };
 }

@@ -187,7 +187,7 @@ describe('a message that is taken back', () => {
       );
       expect(recalled.slice(2)).toEqual([fields['msgId'], `orders+${fields['msgId']}`]);
       await sleep(world.runtime.clock, 1000);
-      expect(`${(await world.ask('GET_TIMER_METRICS', {})).body}`).toContain(
+      expect((await world.ask('GET_TIMER_METRICS', {})).body.toString()).toContain(
         '"orders":{"count":1,',
       );
     });

@@ -135,7 +135,10 @@ test('POP gets the kept messages, and again those that it does not acknowledge',
       const times = { invisibleTime: 5000, pollTime: 0, bornTime: runtime.clock.wallMs() };
       const header = { ...QUEUE, ...times, queueId: -1, maxMsgNums: 32, initMode: 0 };
       const answer = await ask('POP_MESSAGE', { ...header, consumerGroup: 'poppers' });
-      return { ...answer, bodies: Array.from(decodeRecords(answer.body), ({ body }) => `${body}`) };
+      return {
+        ...answer,
+        bodies: Array.from(decodeRecords(answer.body), ({ body }) => body.toString()),
+      };
     };
     await setTopic(world);
     await put(world, HISTORY);

@@ -1,6 +1,7 @@
 /** Encodes an application's message for a send request. */
 import {
   Failure,
+  findLiteTopicProblem,
   formatProperties,
   formatProperty,
   isReservedProperty,
@@ -50,6 +51,7 @@ export function encodeMessage(
   if (tags !== undefined) properties += formatProperty(PROPERTY.TAGS, tags);
   properties += delayProperty(message);
   if (message.priority !== undefined) properties += priorityProperty(message, message.priority);
+  if (message.liteTopic !== undefined) properties += liteProperty(message, message.liteTopic);
   properties += formatProperty(PROPERTY.UNIQUE_KEY, messageId);
   properties += waitForStore ? WAITS : DOES_NOT_WAIT;
   if (isIdempotent) properties += IS_IDEMPOTENT;
@@ -111,6 +113,18 @@ function priorityProperty(message: OutgoingMessage, priority: number): string {
     throw refusal('a message with a priority cannot have a delay or a message group');
   }
   return formatProperty(PROPERTY.PRIORITY, String(priority));
+}
+
+function liteProperty(message: OutgoingMessage, liteTopic: string): string {
+  const isMixed = hasDelay(message) || (message.messageGroup ?? message.priority) !== undefined;
+  const problem = isMixed
+    ? 'its message has a delay, a priority or a message group'
+    : findLiteTopicProblem(liteTopic);
+  if (problem === undefined) return formatProperty(PROPERTY.LITE_TOPIC, liteTopic);
+  throw new Failure(
+    'IllegalMessage',
+    `Cannot send to a lite topic of "${message.topic}": ${problem}`,
+  );
 }
 
 function requireMessageId(topic: string, id: string): void {

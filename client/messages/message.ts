@@ -24,6 +24,11 @@ export interface OutgoingMessage {
    * priorities first. The broker chooses the queue by it. Not with a message group or a delay.
    */
   readonly priority?: number | undefined;
+  /**
+   * The lite topic, if `topic` has the type LITE. For their order, send all its messages to the same
+   * broker group. Not with a message group, a priority or a delay.
+   */
+  readonly liteTopic?: string | undefined;
   /** Properties of the application. Names with a meaning in RocketMQ are refused. */
   readonly properties?: Readonly<Record<string, string>>;
   /** 32 bits for the application's use. */

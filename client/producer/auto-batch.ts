@@ -105,7 +105,7 @@ function isPlain(message: OutgoingMessage, payload: SendPayload): boolean {
   if (sysFlag !== 0 || flag !== (flag | 0) || givenId !== undefined) return false;
   if (properties.length > PROPERTIES_LENGTH_MAX || isDerivedTopic(topic)) return false;
   if (message.properties?.[PROPERTY.POP_CHECK_POINT] !== undefined) return false;
-  if (message.priority !== undefined) return false;
+  if (message.priority !== undefined || message.liteTopic !== undefined) return false;
   return message.waitForStore !== false && message.messageGroup === undefined && !hasDelay(message);
 }
 

@@ -98,6 +98,7 @@ function batchProblem(first: OutgoingMessage, message: OutgoingMessage): string 
   if (message.topic !== first.topic) return `one message is for "${message.topic}"`;
   if (message.waitForStore !== first.waitForStore) return 'waitForStore differs';
   if (hasDelay(message)) return 'messages with a delay cannot be in a batch';
+  if (message.liteTopic !== undefined) return 'messages of lite topics cannot be in a batch';
   if (message.priority !== undefined) return 'messages with a priority cannot be in a batch';
   if (isRetryTopic(message.topic)) return 'retry topics take no batches';
   return undefined;

@@ -18,6 +18,7 @@ const refusedFields = {
   deliverAt: NO_DELAY,
   delayLevel: NO_DELAY,
   priority: 'a transaction cannot have a priority',
+  liteTopic: 'a transaction cannot have a lite topic',
   messageId: 'transactions with the same id would end together, so put your own id into keys',
   waitForStore: 'the message must be safe before the local transaction runs',
 } as const satisfies Partial<Record<keyof OutgoingMessage, string>>;

@@ -70,6 +70,17 @@ test('lite topics are spread over the brokers, and each arrives in order', () =>
     expect(received).toHaveLength(18);
   }));
 
+test('our producer reaches a lite consumer, and checks the name', () =>
+  withLite({}, async (cluster) => {
+    const consumer = await startConsumer(cluster, 'consumer');
+    await consumer.subscribe('a');
+    await using producer = cluster.producer();
+    await producer.send({ topic: topic.name, liteTopic: 'a', body: 'm' });
+    const wrong = producer.send({ topic: topic.name, liteTopic: 'a b', body: 'm' });
+    await expect(wrong).rejects.toThrow('it contains " "');
+    expect(await consumer.drain()).toEqual(['m']);
+  }));
+
 test('a restarted broker gets the subscription from the proxy', () =>
   withLite({}, async (cluster, producer) => {
     const consumer = await startConsumer(cluster, 'consumer');

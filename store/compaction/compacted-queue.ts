@@ -182,7 +182,7 @@ export class CompactedQueue {
     const { queue, state } = this;
     const { records: folder } = this.#folders.live;
     const knownEnd = this.#pairs.end;
-    let isLoss = false;
+    let isLoss = false as boolean;
     const isExpired = (record: Buffer): boolean => offsetOf(record) < logStart;
     yield* this.#replace(function* (write) {
       let foundEnd = 0;

@@ -34,18 +34,19 @@ export function readCompacted(
   { limits, properties }: ReadParts,
 ): boolean {
   const end = filesEndOf(compacted);
-  if (query.offset < 0 || query.offset >= end) return false;
+  if (!isBelow(query.offset, end)) return false;
   const messagesMax = Math.max(1, Math.min(query.messagesMax, limits.messagesOnDisk));
   const bytesMax = Math.min(query.bytesMax, limits.bytesOnDisk);
   const isFiltered = query.matches !== undefined || query.accepts !== undefined;
   const found = compacted.read(query.offset, isFiltered ? undefined : messagesMax);
-  const examined = found?.filter((record) => offsetOf(record) < end) ?? [];
+  const examined = found?.filter((record) => offsetOf(record) < end);
   const taken: Buffer[] = [];
-  let next = found === undefined || examined.length > 0 ? query.offset : end;
+  let next = examined?.length === 0 ? end : query.offset;
   result.clear();
-  for (const record of examined) {
-    const isFull = taken.length >= messagesMax || result.bytes + record.length > bytesMax;
-    if (taken.length > 0 && isFull) break;
+  const fits = ({ length }: Buffer): boolean =>
+    taken.length === 0 || (taken.length < messagesMax && result.bytes + length <= bytesMax);
+  for (const record of examined ?? []) {
+    if (!fits(record)) break;
     next = offsetOf(record) + 1;
     if (isFiltered && !isWanted(record, query, properties)) continue;
     taken.push(withLogOffset(compacted, record));
@@ -69,6 +70,10 @@ export function findCompacted(
   if (found === undefined) return 'damaged';
   const [record] = found;
   return record && offsetOf(record) === offset ? withLogOffset(compacted, record) : undefined;
+}
+
+function isBelow(offset: number, end: number): boolean {
+  return offset >= 0 && offset < end;
 }
 
 function statusOf(found: Buffer[] | undefined, taken: Buffer[]): QueueRead['status'] {

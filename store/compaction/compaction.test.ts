@@ -1,7 +1,7 @@
 /** The files of compacted queues under crashes, damage, cuts of the log and a full disk. */
 import { expect, test, vi } from 'vitest';
 import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
-import { readBytes } from '../../runtime/mod.ts';
+import { assert, readBytes } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { byForm } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
@@ -57,7 +57,7 @@ class Keys {
       const bytes = Buffer.alloc(read.bytes);
       store.copy(read, bytes, 0);
       for (const { body, properties, queueOffset } of decodeRecords(bytes)) {
-        expect(body.toString()).toBe(`value ${queueOffset}`);
+        assert(body.toString() === `value ${queueOffset}`, 'the body of its offset');
         found.set(parseProperties(properties).get('KEYS') ?? '', queueOffset);
       }
       query.offset = read.nextOffset;
@@ -184,8 +184,9 @@ test.each([
   await keys.expire();
   const found = await keys.read();
   expect(keys.incompleteQueues).toBe(incomplete);
-  if (incomplete === 0) expect(found).toEqual(before);
-  else expect(Math.max(...found.values())).toBe(63);
+  expect(incomplete === 0 ? found : Math.max(...found.values())).toEqual(
+    incomplete === 0 ? before : 63,
+  );
 });
 
 test('the log stays while its messages cannot be copied', async () => {

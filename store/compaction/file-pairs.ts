@@ -66,14 +66,8 @@ export class FilePairs {
 
   /** `mayBeTorn`: a write was interrupted, so the last pair may have an incomplete end. */
   load(mayBeTorn: boolean): void {
-    const { disk } = this.#parts.files;
-    const [records = [], units = []] = [this.folders.records, this.folders.units].map((folder) =>
-      disk.list(folder).map(({ name }) => name),
-    );
     this.all.length = 0;
-    if (records.join() !== units.join() || !records.every((name) => FILE_NAME.test(name))) {
-      throw this.#damaged('files are missing or left over');
-    }
+    const records = this.#listNames();
     for (const name of records) {
       const isLast = name === records.at(-1);
       const pair = this.#measure(Number(name), isLast && mayBeTorn);
@@ -82,6 +76,14 @@ export class FilePairs {
     }
     const last = this.all.at(-1);
     if (last !== undefined && (mayBeTorn || last.count === 0)) this.#trimLast(last.count);
+  }
+
+  #listNames(): string[] {
+    const namesIn = (folder: string) => this.#parts.files.disk.list(folder).map(({ name }) => name);
+    const names = namesIn(this.folders.records);
+    const isPaired = names.join() === namesIn(this.folders.units).join();
+    if (isPaired && names.every((name) => FILE_NAME.test(name))) return names;
+    throw this.#damaged('files are missing or left over');
   }
 
   /** The first records from queue offset `from` on; none at the end. */

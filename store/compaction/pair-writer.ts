@@ -38,7 +38,7 @@ export class PairWriter {
   readonly #record = new KeptRecord();
   /** It is in `#pairs` from its first commit on. */
   #pair: Pair | undefined;
-  #units: Unit[] = [];
+  readonly #units: Unit[] = [];
   #unwritten: Buffer[] = [];
   #usedBytes: number;
   #writtenBytes: number;

@@ -32,7 +32,7 @@ export function* salvage(
   let run: Buffer[] = [];
   let [end, runBytes] = [0, 0];
   while (open.length + waiting.length > 0) {
-    const isDue = (waiting[0]?.offset ?? Infinity) <= (open[0]?.offset ?? Infinity);
+    const isDue = firstOffsetOf(waiting) <= firstOffsetOf(open);
     if (isDue) open.unshift(waiting.shift() as FileScan);
     const scan = open[0] as FileScan;
     if (scan.hasSkipped) lostFrom = Math.min(lostFrom, end);
@@ -50,6 +50,10 @@ export function* salvage(
   }
   yield* write(run);
   return lostFrom;
+}
+
+function firstOffsetOf([scan]: readonly FileScan[]): number {
+  return scan?.offset ?? Infinity;
 }
 
 function byOffset(one: FileScan, other: FileScan): number {

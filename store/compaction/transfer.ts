@@ -123,7 +123,7 @@ export class CompactedTransfer {
   /** Rejects with `DiskError`, `StoreError`, or an error of `source`. */
   async #take(compacted: CompactedQueue, offer: OfferedQueue, source: OfferSource, end: number) {
     const fetch = (from: number): Promise<Buffer> => source.fetch(offer, from);
-    let isTaken = false;
+    let isTaken = false as boolean;
     function* take(): Work {
       yield* compacted.receive(
         (write) => fill(write, fetch, offer, end),

@@ -233,10 +233,10 @@ export class IndexFile {
    * read.
    */
   collect(query: IndexQuery, hits: number[], readsMax: number): number {
-    const { before = Number.POSITIVE_INFINITY, hash, beginMs, endMs, hitsMax } = query;
+    const { hash, beginMs, hitsMax } = query;
     const begin = this.beginTime;
     const slot = hash % this.#size.slots;
-    let number = this.#findEntry(hash, before) ?? this.#newestIn(slot);
+    let number = this.#firstEntry(query, slot);
     let reads = 0;
     this.isDamaged ||= !this.#mayBe(number);
     chainBlock.count = 0;
@@ -246,13 +246,22 @@ export class IndexFile {
       this.isDamaged ||= !this.#isInChain(slot, number);
       const time = begin + this.#entryView.getInt32(ENTRY.seconds) * 1000;
       if (time < beginMs) break;
-      const isInRange = time <= endMs && this.#entryOffset < before;
-      if (isInRange && this.#entryView.getInt32(ENTRY.hash) === hash) hits.push(this.#entryOffset);
+      if (this.#isHit(query, time)) hits.push(this.#entryOffset);
       const previous = this.#entryView.getInt32(ENTRY.previous);
       if (previous >= number) break;
       number = previous;
     }
     return reads;
+  }
+
+  #firstEntry({ before = Number.POSITIVE_INFINITY, hash }: IndexQuery, slot: number): number {
+    return this.#findEntry(hash, before) ?? this.#newestIn(slot);
+  }
+
+  /** About the entry that was read last. */
+  #isHit({ before = Number.POSITIVE_INFINITY, endMs, hash }: IndexQuery, timeMs: number): boolean {
+    const isInRange = timeMs <= endMs && this.#entryOffset < before;
+    return isInRange && this.#entryView.getInt32(ENTRY.hash) === hash;
   }
 
   /** The number of a message's entry, so that a later page need not walk the chain from its head. */

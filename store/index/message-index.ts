@@ -249,12 +249,12 @@ export class MessageIndex {
     for (let place = this.#files.length - 1; place >= 0; place--) {
       const file = this.#files[place] as IndexFile;
       if (hits.length >= hitsMax || readsMax <= 0) break;
-      if (file.beginOffset >= before) continue;
-      if (!file.isEmpty && file.beginTime <= endMs && file.endTime >= beginMs) {
+      if (file.isEmpty || file.beginOffset >= before) continue;
+      if (file.beginTime <= endMs && file.endTime >= beginMs) {
         readsMax -= file.collect(query, hits, readsMax);
         if (file.isDamaged) this.#logDamage(file);
       }
-      if (!file.isEmpty && file.beginTime < beginMs) break;
+      if (file.beginTime < beginMs) break;
     }
     return hits.length === 0 ? hits : [...new Set(hits)].sort((a, b) => a - b);
   }

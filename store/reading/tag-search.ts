@@ -70,8 +70,9 @@ export class TagSearch {
       if (this.#isStopped || clock.monotonicMs() > untilMs) return { offsets, isCut: true };
       const next = walk.candidates.pop();
       if (next === undefined) await this.#step(walk, query);
-      else if (this.#tagOf(next.logOffset, next.size) === query.key)
+      else if (this.#tagOf(next.logOffset, next.size) === query.key) {
         offsets.unshift(next.logOffset);
+      }
       await endOfTurn(clock);
     }
     return { offsets, isCut: false };
@@ -115,8 +116,7 @@ export class TagSearch {
   #readPart(walk: Walk, hash: number): Walk {
     const { queue } = walk;
     const run = this.#run;
-    const { end = 0, first: wanted = 0 } = walk.range ?? {};
-    const first = queue.isRemoved ? end : Math.max(wanted, queue.minOffset);
+    const { end, first } = remainingRange(walk);
     const start = Math.max(first, end - STEP_ENTRIES);
     const candidates: Walk['candidates'] = [];
     let { readFrom } = walk;
@@ -134,6 +134,12 @@ export class TagSearch {
     }
     return { queue, range: { first, end: start }, readFrom, candidates };
   }
+}
+
+/** Without what the queue has lost meanwhile. */
+function remainingRange({ queue, range }: Walk): { first: number; end: number } {
+  const { end = 0, first = 0 } = range ?? {};
+  return { first: queue.isRemoved ? end : Math.max(first, queue.minOffset), end };
 }
 
 /** The walk that may have the newest message; undefined if all have ended. */

@@ -38,6 +38,7 @@ export const sendCommand = command({
     ),
     queue: option('--queue <queue>', 'this one, such as broker-a:3', queueArgument),
     messageGroup: word('--message-group <group>', 'for a FIFO topic; give its queue with --queue'),
+    liteTopic: word('--lite-topic <name>', 'for a LITE topic'),
     priority: option(
       '--priority <level>',
       'for a PRIORITY topic; higher ones are delivered first',
@@ -62,6 +63,7 @@ export const sendCommand = command({
       ...(options.property !== undefined && { properties: options.property }),
       messageGroup: options.messageGroup,
       priority: options.priority,
+      liteTopic: options.liteTopic,
       delayMs: options.delay,
       deliverAt: options.at,
     };

@@ -63,11 +63,11 @@ test.each(isLong ? tours : tours.slice(0, 1))(
       const hasCheckpoint = () => isJava || existsSync(`${broker.storeFolder}/gantry-extents`);
       await expect.poll(hasCheckpoint, { timeout: 60_000 }).toBe(true);
       checks = await Promise.all(
-        rows.map(({ leave }, row) => leave(stayOf(row)).catch(blame(row))),
+        rows.map((feature, row) => feature.leave(stayOf(row)).catch(blame(row))),
       );
       await broker.process.stop(isJava ? 'SIGTERM' : 'SIGKILL');
       const hasSnapshot = readdirSync(broker.storeFolder).some((name) => /wheel\.\d+$/.test(name));
-      if (!isJava) expect(hasSnapshot).toBe(false);
+      expect(hasSnapshot && !isJava).toBe(false);
     }
   },
 );

@@ -33,16 +33,18 @@ test('each broker has all keys of those before it, without their log', async () 
     await expectKeys(wire, newest);
     await sendKeys(wire, `first${turn}`, newest);
     await expectCompacted(wire, newest);
-    if (isLong && turn === 1) {
-      await createTopic(wire, 'Filler');
-      for (let n = 0; n < 80; n++) await send(wire, 'Filler', { padding: 'x'.repeat(30_000) });
-      const hasFirstFile = async (): Promise<boolean> => {
-        await wire.success({ code: DELETE_EXPIRED_COMMITLOG, fields: {} });
-        return existsSync(`${broker.storeFolder}/commitlog/${'0'.repeat(20)}`);
-      };
-      await expect.poll(hasFirstFile, { timeout: 60_000, interval: 1000 }).toBe(false);
-    }
+    if (isLong && turn === 1) await expireFirstFile(wire, broker.storeFolder);
     await sendKeys(wire, `last${turn}`, newest);
     await broker.process.stop(signal);
   }
 });
+
+async function expireFirstFile(wire: Wire, storeFolder: string): Promise<void> {
+  await createTopic(wire, 'Filler');
+  for (let n = 0; n < 80; n++) await send(wire, 'Filler', { padding: 'x'.repeat(30_000) });
+  const hasFirstFile = async (): Promise<boolean> => {
+    await wire.success({ code: DELETE_EXPIRED_COMMITLOG, fields: {} });
+    return existsSync(`${storeFolder}/commitlog/${'0'.repeat(20)}`);
+  };
+  await expect.poll(hasFirstFile, { timeout: 60_000, interval: 1000 }).toBe(false);
+}

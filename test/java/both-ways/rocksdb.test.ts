@@ -50,8 +50,9 @@ test('a store with all parts in RocksDB opens when the refusals are followed', a
 
   for (const [part, folders] of steps) {
     await expect(startBroker(place)).rejects.toThrow(`it has ${part}`);
-    for (const name of folders)
+    for (const name of folders) {
       rmSync(`${java.storeFolder}/${name}`, { recursive: true, force: true });
+    }
   }
   await using ours = await startBroker(place);
   using after = await Wire.connect(ours.address);

@@ -16,13 +16,13 @@ import {
 import type { Handlers } from '../../remoting/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { BrokerConfig } from '../config.ts';
-import { requireNoLightName } from '../light/routing.ts';
 import { type LargeBodies, snapshotOf } from '../metadata/large-bodies.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import { pageOf } from '../metadata/pages.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
 import { type Attributes, changeAttributes, parseAttributes } from '../topics/attributes.ts';
+import { requireNoLightName } from '../topics/light-name.ts';
 import { ownTopics, predefinedTopics } from '../topics/predefined.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -163,7 +163,7 @@ export function configFor(
   requireNumbers(request);
   topics.requireRoom([sizeOf(request)], 'administrator');
   const current = topics.find(topicName)?.config.attributes;
-  if (current === undefined) requireNoLightName({ config }, topicName);
+  if (current === undefined) requireNoLightName(config, topicName);
   const changed = changeAttributes(current ?? new Map(), wanted, current === undefined);
   if ('attributes' in changed) return { ...rest, attributes: changed.attributes };
   throw new Failure('InternalError', `Cannot set topic ${topicName}: ${changed.problem}`);

@@ -4,7 +4,6 @@ import {
   feedsLightQueues,
   findLightNameProblem,
   findLiteTopicProblem,
-  isLightName,
   isLiteQueue,
   liteQueueOf,
   PROPERTIES_BYTES_MAX,
@@ -54,15 +53,6 @@ export function asksForLightQueues(
 ): boolean {
   const isNamed = config.enableLmq && properties.has(PROPERTY.INNER_MULTI_DISPATCH);
   return isNamed || properties.has(PROPERTY.LITE_TOPIC);
-}
-
-/** For a new topic. It would hide the light queue, and RocketMQ's files of both have one folder. */
-export function requireNoLightName({ config }: Pick<RoutingParts, 'config'>, topic: string): void {
-  if (!config.enableLmq || !isLightName(topic)) return;
-  throw new Failure(
-    'InvalidParameter',
-    `Cannot create topic ${topic}: with enableLmq, such names are those of light queues. Send to another topic, and name the queue in ${PROPERTY.INNER_MULTI_DISPATCH}`,
-  );
 }
 
 export function lightQueuesMax({

@@ -25,7 +25,6 @@ import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
 import type { Destination, Target } from '../delays/delay-topic.ts';
 import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
-import { requireNoLightName } from '../light/routing.ts';
 import {
   countDeadLetter,
   deadLettersOf,
@@ -35,6 +34,7 @@ import {
 import { FAQ, requirePutOk } from '../storing/append-failures.ts';
 import type { TimedDestination } from '../timers/timer-topic.ts';
 import { createForGroup, createForSend } from '../topics/auto-create.ts';
+import { requireNoLightName } from '../topics/light-name.ts';
 import type { Topic } from '../topics/topic.ts';
 import { destinationOf, recallHandleOf } from './destination.ts';
 import { requireKey } from './required-key.ts';
@@ -262,7 +262,7 @@ function createTopic(
   { config, topics }: SlowSendParts,
   header: SendRequest['header'],
 ): Topic | undefined {
-  requireNoLightName({ config }, header.topic);
+  requireNoLightName(config, header.topic);
   const isRetry = isRetryTopic(header.topic);
   const unitFlag = isRetry ? UNIT_SUBSCRIPTION : UNIT;
   const topicSysFlag = header.unitMode === true ? unitFlag : 0;

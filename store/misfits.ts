@@ -4,7 +4,7 @@ import { isCheckpointOurs } from './checkpoint/checkpoint.ts';
 import { DledgerFolder, findDledgerMisfit, findUsedFolders } from './files/dledger-folder.ts';
 import { describeDuplicateFile } from './files/log-folders.ts';
 import { foldersIn, hasOwnAbort, storeFolders } from './files/store-files.ts';
-import { indexFileBytes } from './index/index-file.ts';
+import { indexFileBytes } from './index/index-layout.ts';
 import type { StoreOptions } from './store-options.ts';
 
 export function findMisfits(disk: Disk, options: StoreOptions): string[] {

@@ -89,7 +89,7 @@ class Side {
 
   async #prepare(): Promise<void> {
     using wire = await Wire.connect(this.#running.address);
-    const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false };
+    const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: 'false' };
     const fields = { topic: 'sessions', defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG' };
     await wire.success({
       code: UPDATE_AND_CREATE_TOPIC,

@@ -32,6 +32,8 @@ export class LightJournal {
   #turn: PromiseWithResolvers<StoreResult> | undefined;
   readonly #waiting = new Set<PromiseWithResolvers<StoreResult>>();
 
+  #mustMark = false;
+
   constructor(parts: LightParts) {
     this.#parts = parts;
     this.#topic = new Topic(newTopic(LIGHT_JOURNAL_TOPIC, 1), parts.store);
@@ -76,6 +78,15 @@ export class LightJournal {
     schedule();
   }
 
+  /**
+   * Appends an empty record at the end of the turn. A replica of a version without light queues then
+   * has the journal's queue, which tells a later version to search the log for them.
+   */
+  mark(): void {
+    this.#mustMark = true;
+    this.#parts.schedule();
+  }
+
   /** Appends `changes` at once, so that no message comes in between. False if the store refuses. */
   append(changes: readonly JournalChange[]): boolean {
     if (!this.#parts.role.isMaster) return false;
@@ -108,8 +119,9 @@ export class LightJournal {
   /** Called at the end of each turn, before the log is written. */
   endTurn(): void {
     const turn = this.#turn;
-    if (turn === undefined && this.#unsaved.size === 0) return;
+    if (turn === undefined && this.#unsaved.size === 0 && !this.#mustMark) return;
     this.#turn = undefined;
+    this.#mustMark = false;
     const isStored = this.#unsaved.size > 0 ? this.#appendCommits() : this.#appendRecord([]);
     if (turn === undefined) return;
     const onResult = (result: StoreResult): void => {
@@ -124,6 +136,7 @@ export class LightJournal {
   giveUp(): void {
     this.#unsaved.clear();
     this.#turn = undefined;
+    this.#mustMark = false;
     for (const { resolve } of this.#waiting) resolve('lost');
     this.#waiting.clear();
   }

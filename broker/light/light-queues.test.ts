@@ -124,6 +124,19 @@ test('a message that is sent again is a duplicate only for the same queues', () 
     expect(pulled).toEqual(['1>1', '1>1', '2>1', '2>1']);
   }));
 
+test('a store that an earlier version has copied gets its light queues from the log', () =>
+  withLight(async ({ broker, pull, restart, runtime, send }) => {
+    await send('%LMQ%a', '1');
+    await sleep(runtime.clock, 100);
+    await broker.close();
+    // That version has none of these.
+    for (const path of ['gantry-light', 'consumequeue/%LMQ%a', 'config/lmqConsumerOffset.json']) {
+      await runtime.disk.remove(`${STORE}/${path}`);
+    }
+    await restart();
+    expect(await pull()).toBe('1>1');
+  }));
+
 test('no client can write to the journal', () =>
   withLight(async ({ ask, pull, runtime, send }) => {
     await send('%LMQ%a', '1');

@@ -15,13 +15,19 @@ export class Upkeep {
   readonly #parts: LightParts;
   /** Returns false if the store refuses. */
   readonly #append: (changes: readonly JournalChange[]) => boolean;
+  readonly #mark: () => void;
   readonly #job: SlicedJob;
   #startMs = 0;
   /** When the last pass began, and the start of the log then. */
   #last: { readonly ms: number; readonly logStart: number } | undefined;
 
-  constructor(parts: LightParts, append: (changes: readonly JournalChange[]) => boolean) {
+  constructor(
+    parts: LightParts,
+    append: (changes: readonly JournalChange[]) => boolean,
+    mark: () => void,
+  ) {
     this.#parts = parts;
+    this.#mark = mark;
     this.#append = append;
     this.#job = new SlicedJob(parts.clock);
   }
@@ -48,6 +54,7 @@ export class Upkeep {
       return;
     }
     this.#last = { ms, logStart: store.minOffset };
+    if (store.light.count > 0) this.#mark();
     this.#job.start(this.#pass());
   }
 

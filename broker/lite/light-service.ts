@@ -28,7 +28,11 @@ export class LightService {
     this.journal = new LightJournal(parts);
     this.pulls = new LightPulls(parts, this.journal, pulling);
     this.lite = new LiteConsumers(parts, this.journal);
-    this.#upkeep = new Upkeep(parts, (changes) => this.remove(changes));
+    this.#upkeep = new Upkeep(
+      parts,
+      (changes) => this.remove(changes),
+      () => this.journal.mark(),
+    );
   }
 
   /** This broker has become the master. */
@@ -52,6 +56,7 @@ export class LightService {
   onArrival(name: string): void {
     this.pulls.onArrival(name);
     if (!this.#isMaster) return;
+    if (this.#tick === undefined) this.journal.mark();
     this.#startTicks();
     this.lite.onArrival(name);
   }

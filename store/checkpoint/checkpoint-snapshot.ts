@@ -25,7 +25,7 @@ export interface SnapshotParts {
   readonly queues: Queues;
   readonly index: MessageIndex | undefined;
   readonly extents: Extents;
-  readonly light: Pick<LightQueues, 'files'>;
+  readonly light: Pick<LightQueues, 'feed' | 'files'>;
   readonly log: Pick<CommitLog, 'minOffset'>;
 }
 
@@ -38,7 +38,7 @@ export function takeSnapshot({
   light,
   log,
 }: SnapshotParts): CheckpointSnapshot {
-  light.files.prepare();
+  light.files.prepare(light.feed.hasJournal);
   // First, because it may add a file.
   const mark = index?.mark();
   extents.take({

@@ -4,7 +4,8 @@ import { javaHash } from '../../protocol/mod.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
 import { usedBufferBytes } from '../../test/used-memory.ts';
 import { OpenFiles } from '../files/open-files.ts';
-import { IndexFile, type IndexSize } from './index-file.ts';
+import { IndexFile } from './index-file.ts';
+import type { IndexSize } from './index-layout.ts';
 import { keyHash } from './message-index.ts';
 
 const PATH = '/index/20231114221320123';

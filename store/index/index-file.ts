@@ -2,11 +2,6 @@
  * One file of the message index: RocketMQ's hash table on disk. It leads from the hash of
  * `topic#key` to log offsets, newest first.
  *
- *     header 40 | slots × i32, the number of the newest entry | entries × 20, entry 0 is not used
- *     header: i64 begin time | i64 end time | i64 begin offset | i64 end offset
- *             i32 slots used | i32 number of the next entry
- *     entry:  i32 key hash | i64 log offset | i32 seconds since begin time | i32 number before
- *
  * Entries are appended to a buffer and written many at once. Slots are changed in memory and
  * written later, page by page; until then the file's slots are out of date.
  */
@@ -22,24 +17,18 @@ import {
 import type { FileRange, OpenFile } from '../../runtime/mod.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
+import {
+  AT,
+  ENTRY,
+  ENTRY_BYTES,
+  HEADER_BYTES,
+  type IndexSize,
+  indexFileBytes,
+} from './index-layout.ts';
 import { IndexSlots, SLOT_BYTES } from './index-slots.ts';
 
-const HEADER_BYTES = 40;
-const ENTRY_BYTES = 20;
 /** A multiple of both the entry size and the slot size. */
 const BLOCK_BYTES = 65_520;
-
-const AT = { beginTime: 0, endTime: 8, beginOffset: 16, endOffset: 24, slots: 32, next: 36 };
-const ENTRY = { hash: 0, logOffset: 4, seconds: 12, previous: 16 };
-
-export interface IndexSize {
-  readonly slots: number;
-  readonly entries: number;
-}
-
-export function indexFileBytes({ slots, entries }: IndexSize): number {
-  return HEADER_BYTES + slots * SLOT_BYTES + entries * ENTRY_BYTES;
-}
 
 const NO_VIEW = new DataView(new ArrayBuffer(0));
 

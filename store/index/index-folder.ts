@@ -9,7 +9,8 @@ import { folderRange } from '../files/cold-files.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { SegmentsDeps } from '../files/segments.ts';
 import { requireDiskError, StoreError } from '../files/store-error.ts';
-import { IndexFile, type IndexSize, indexFileBytes } from './index-file.ts';
+import { IndexFile } from './index-file.ts';
+import { type IndexSize, indexFileBytes } from './index-layout.ts';
 
 const NAME = /^\d{17}$/;
 

@@ -6,8 +6,9 @@
 import { javaHash, readLong } from '../../protocol/mod.ts';
 import { assert, DiskError, type FileRange, type Log } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
-import type { IndexFile, IndexQuery, IndexSize } from './index-file.ts';
+import type { IndexFile, IndexQuery } from './index-file.ts';
 import { IndexFolder, type IndexFolderDeps } from './index-folder.ts';
+import type { IndexSize } from './index-layout.ts';
 import { BUFFERED_KEYS_MAX, KeyBuffer } from './key-buffer.ts';
 
 /** A query reads at most this many entries: a popular key could have millions. */

@@ -50,6 +50,8 @@ export interface FeedingTopic {
 }
 
 export class LightFeed {
+  /** Whether this process has seen a record of the light journal. */
+  hasJournal = false;
   readonly #parts: LightFeedParts;
   readonly #properties = new PropertyList();
 
@@ -119,6 +121,7 @@ export class LightFeed {
     sysFlag,
   }: FedRecord): void {
     const start = propertiesEnd - size;
+    this.hasJournal = true;
     // A delayed message can name any topic, but it keeps the address of its sender.
     const isFromClient =
       (sysFlag & SYS_FLAG.bornHostIpv6) !== 0 || buffer.readInt32BE(start + BORN_PORT_AT) !== 0;

@@ -136,13 +136,13 @@ export class LightFiles {
   }
 
   /**
-   * Creates the folder if there is a first light queue. Call it before the store's checkpoint moves,
+   * Creates the folder if there is a first light queue, or a record of their journal. Call it before the store's checkpoint moves,
    * because a start without the folder scans only the log after that. Throws `DiskError`.
    */
-  prepare(): void {
+  prepare(hasJournal: boolean): void {
     const { checkpoint, runtime } = this.#parts;
     if (this.isUsed) return;
-    if (this.state.table.names.size === 0) {
+    if (this.state.table.names.size === 0 && !hasJournal) {
       // No queue was created, or all are gone again.
       if (this.neededFrom < Number.POSITIVE_INFINITY) this.#clearState(this.state.end);
       return;
@@ -189,9 +189,11 @@ export class LightFiles {
   }
 
   #load(): void {
-    const { checkpoint, runtime, segments } = this.#parts;
+    const { checkpoint, options, runtime, segments } = this.#parts;
     const isOurs = checkpoint.point !== undefined;
-    this.isUsed = runtime.disk.exists(this.#folder) || this.#rocketmq.hasGuard;
+    // A broker that does not know light queues, and has copied them, has only the journal's queue.
+    const signs = [this.#folder, `${options.folder}/consumequeue/${LIGHT_JOURNAL_TOPIC}`];
+    this.isUsed = signs.some((path) => runtime.disk.exists(path)) || this.#rocketmq.hasGuard;
     this.state.entries.segments.load('derived');
     if (this.isUsed && isOurs && this.#loadTable()) return;
     const isForeign = this.#foreignQueues.length > 0 || (!isOurs && this.#rocketmq.hasOffsets);

@@ -53,7 +53,24 @@ const group = fc.record({
   whichBrokerWhenConsumeSlowly: seldom(values([0, 1])),
   groupSysFlag: seldom(values([0, 1])),
   consumeTimeoutMinute: seldom(values([1])),
-  attributes: seldom(values([{}, { a: 'b' }], [{ '+a': 'b' }])),
+  attributes: seldom(
+    values(
+      [
+        {},
+        { a: 'b' },
+        { '+priority.factor': '100', '+lite.sub.client.quota': '5' },
+        { '+lite.bind.topic': '~t1', '+lite.sub.model': 'Exclusive' },
+        { '-lite.bind.topic': '' },
+      ],
+      [
+        { '+a': 'b' },
+        { '+priority.factor': '101' },
+        { '+lite.sub.model': 'x' },
+        { '+lite.sub.reset.offset.exclusive': 'x' },
+        { '+lite.sub.client.max.event.cnt': '9' },
+      ],
+    ),
+  ),
   groupRetryPolicy: seldom(
     values(
       [
@@ -112,6 +129,20 @@ const heartbeat = fc.record({
   withoutSub: flag,
 });
 
+const liteSubscription = fc.record({
+  action: mostly(values(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD', 'COMPLETE_REMOVE'], ['x'])),
+  clientId: mostly(clients),
+  group: mostly(groups),
+  topic: mostly(topics),
+  liteTopicSet: mostly(values([['~l1'], ['~l2'], ['~l1', '~l2'], []], [['~l 1']])),
+  offsetOption: seldom(
+    values(
+      [1, 2].flatMap((value) => ['POLICY', 'OFFSET'].map((type) => ({ type, value }))),
+      [{ type: 'x', value: 0 }],
+    ),
+  ),
+});
+
 const version = fc.record({
   counter: numbers(1, 2),
   stateVersion: numbers(0),
@@ -155,6 +186,7 @@ export const bodies: Readonly<Record<string, Body>> = {
   }),
   DELETE_TOPIC_IN_BROKER_LIST: fc.record({ topicList: list(mostly(topics)) }),
   HEART_BEAT: heartbeat,
+  LITE_SUBSCRIPTION_CTL: fc.record({ subscriptionSet: list(liteSubscription) }),
   LOCK_BATCH_MQ: locks,
   QUERY_ASSIGNMENT: fc.record({
     topic: mostly(topics),

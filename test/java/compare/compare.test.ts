@@ -72,7 +72,7 @@ test.each(pairs)(
 );
 
 async function compareServer(server: Server, release: Release) {
-  const sequences = sequencesOf(server, await servedBy(server, release));
+  const sequences = sequencesOf(server, release, await servedBy(server, release));
   const wanted = answers * (server === 'broker' ? BROKER_SHARE : 1 - BROKER_SHARE);
   const sum = { compared: 0, crashes: 0, needed: new Set<string>(), unknown: [] as string[] };
   const shown = new Set<string>();

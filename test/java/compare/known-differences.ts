@@ -5,6 +5,7 @@
 
 import type { Release } from '../releases.ts';
 import { covers, type Difference, type KnownDifference } from './difference.ts';
+import { lightDifferences } from './light-differences.ts';
 import { popDifferences } from './pop-differences.ts';
 import { rareDifferences } from './rare-differences.ts';
 import { releaseDifferences } from './release-differences.ts';
@@ -226,7 +227,7 @@ const rows: readonly KnownDifference[] = [
     place: /^fields\.queueId$/,
   },
   {
-    reason: 'For Java a group comes into being when a client leaves it or is to consume a message',
+    reason: 'For Java a group comes into being when a client leaves it, or at a question about it',
     isRare: true,
     requests: [
       'GET_BROKER_CONSUME_STATS',
@@ -236,7 +237,7 @@ const rows: readonly KnownDifference[] = [
     ],
     place: ANY_PLACE,
     after: (steps) =>
-      steps.some(({ request }) => /^(?:UNREGISTER_CLIENT|CONSUME_MESSAGE_DIRECTLY)$/.test(request)),
+      steps.some(({ request }) => /^(?:UNREGISTER_CLIENT|CONSUME_MESSAGE_DIRECTLY)$|_LITE_/.test(request)),
   },
   {
     reason: 'Java says nothing about a client that is not there; Gantry says so',
@@ -248,6 +249,12 @@ const rows: readonly KnownDifference[] = [
     reason: 'Spaces around attributes do not matter',
     requests: ['UPDATE_AND_CREATE_TOPIC'],
     java: /attribute format is wrong: /,
+    gantry: 0,
+  },
+  {
+    reason: 'A removal of a group attribute can be repeated',
+    requests: ['UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST'],
+    java: /attempt to delete a nonexistent key|only add attribute is supported/,
     gantry: 0,
   },
   {
@@ -315,6 +322,7 @@ const rows: readonly KnownDifference[] = [
   ...routeDifferences,
   ...staticDifferences,
   ...popDifferences,
+  ...lightDifferences,
   ...releaseDifferences,
   ...rareDifferences,
 ];

@@ -36,6 +36,13 @@ const shared: ReadonlySet<string> = new Set([
   'masterCommitLogMaxOffset',
   'totalDiff',
   'totalInflightDiff',
+  'cqTableSize',
+  'currentLmqNum',
+  'eventMapSize',
+  'liteSubscriptionCount',
+  'lmqNum',
+  'offsetTableSize',
+  'orderInfoCount',
   // Rates and averages of the last seconds.
   'avgpt',
   'consumeTps',

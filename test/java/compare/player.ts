@@ -52,7 +52,7 @@ export class Player implements Disposable {
   /** Deletes what the sequence may have created, because Java saves everything at each change. */
   async forget(steps: readonly Step[], hasLists: boolean): Promise<void> {
     const text = steps.map(describeStep).join();
-    const names = Array.from(text.match(/~[^"\\]+/g) ?? [], (name) =>
+    const names = Array.from(text.match(/~[^",\\]+/g) ?? [], (name) =>
       name.replace('~', this.#prefix),
     );
     // One turn deletes the names of all sequences that have ended meanwhile.
@@ -68,7 +68,9 @@ export class Player implements Disposable {
 
   async #delete(groupNameList: readonly string[], hasLists: boolean): Promise<void> {
     if (groupNameList.length === 0) return;
-    const topicList = groupNameList.flatMap((name) => [name, `%RETRY%${name}`, `%DLQ%${name}`]);
+    const topicList = groupNameList.flatMap((name) =>
+      /_q\d$/.test(name) ? [`%LMQ%${name}`] : [name, `%RETRY%${name}`, `%DLQ%${name}`],
+    );
     const deletions = hasLists
       ? [
           plainStep('broker', 'DELETE_TOPIC_IN_BROKER_LIST', { body: { topicList } }),

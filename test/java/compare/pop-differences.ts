@@ -9,7 +9,7 @@ const somePop = (steps: readonly Step[]): boolean =>
 export const popDifferences: readonly KnownDifference[] = [
   {
     reason: 'The refusal of a POP request has no header; Java sends one of zeros',
-    requests: [...readingPops, 'CHANGE_MESSAGE_INVISIBLETIME'],
+    requests: [...readingPops, 'POP_LITE_MESSAGE', 'CHANGE_MESSAGE_INVISIBLETIME'],
     place: /^fields\./,
     gantry: /^(?!NO_MESSAGE_IN_QUEUE)./,
   },

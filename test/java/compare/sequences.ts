@@ -1,24 +1,16 @@
 /** Generates sequences of requests from the request tables. */
 import fc from 'fast-check';
+import type { Release } from '../releases.ts';
 import { bodies } from './bodies.ts';
 import { isQuestion, plainStep, readable, requireRow, type Server, type Step } from './steps.ts';
+import { createGroup, createTopic, sendMessage, themes } from './themes.ts';
 import { fieldsOf } from './values.ts';
 
 /** Requests that create what most others need. They come first, and each may be left out. */
 const beginnings: Readonly<Record<Server, readonly Step[]>> = {
   broker: [
-    plainStep('broker', 'UPDATE_AND_CREATE_TOPIC', {
-      fields: {
-        topic: '~t1',
-        defaultTopic: 'TBW102',
-        readQueueNums: '2',
-        writeQueueNums: '2',
-        perm: '6',
-        topicFilterType: 'SINGLE_TAG',
-        order: 'false',
-      },
-    }),
-    plainStep('broker', 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', { body: { groupName: '~g1' } }),
+    createTopic(),
+    createGroup(),
     plainStep('broker', 'HEART_BEAT', {
       body: {
         clientID: '~c1',
@@ -34,20 +26,7 @@ const beginnings: Readonly<Record<Server, readonly Step[]>> = {
         ],
       },
     }),
-    plainStep('broker', 'SEND_MESSAGE', {
-      fields: {
-        producerGroup: '~g1',
-        topic: '~t1',
-        defaultTopic: 'TBW102',
-        defaultTopicQueueNums: '2',
-        queueId: '0',
-        sysFlag: '0',
-        bornTimestamp: '0',
-        flag: '0',
-        properties: 'KEYS\u0001~key\u0002TAGS\u0001red\u0002',
-      },
-      body: 'hello',
-    }),
+    sendMessage(),
   ],
   nameserver: [
     plainStep('nameserver', 'REGISTER_BROKER', {
@@ -111,20 +90,30 @@ function withoutRaces(steps: readonly Step[]): readonly Step[] {
 
 export function sequencesOf(
   server: Server,
+  release: Release,
   requests: readonly string[],
 ): fc.Arbitrary<readonly Step[]> {
   const beginning = fc
     .tuple(...beginnings[server].map(() => fc.nat(9)))
     .map((chosen) => beginnings[server].filter((_step, index) => chosen[index] !== 0));
+  const general = fc.tuple(beginning, stepsOf(server, requests)).map((parts) => parts.flat());
+  const themed = themes
+    .filter((theme) => server === 'broker' && (theme.release ?? release) === release)
+    .map((theme) =>
+      stepsOf(server, theme.requests).map((steps) => [
+        ...theme.beginning,
+        ...steps.map(theme.adapt),
+      ]),
+    );
+  return fc.oneof({ weight: 9, arbitrary: general }, ...themed).map(withoutRaces);
+}
+
+function stepsOf(server: Server, requests: readonly string[]): fc.Arbitrary<Step[]> {
   // For this one, Java needs as long as for a hundred others.
   const weightOf = (request: string): number => (request === 'GET_BROKER_RUNTIME_INFO' ? 1 : 20);
   const choices = requests.map((request) => ({
     weight: weightOf(request),
     arbitrary: stepOf(server, request),
   }));
-  const steps = fc.array(fc.oneof(...choices), {
-    minLength: 1,
-    maxLength: 10,
-  });
-  return fc.tuple(beginning, steps).map((parts) => withoutRaces(parts.flat()));
+  return fc.array(fc.oneof(...choices), { minLength: 1, maxLength: 10 });
 }

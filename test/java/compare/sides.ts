@@ -30,8 +30,10 @@ export interface RunningSides extends Sides, AsyncDisposable {
 export class PeerCrash extends Error {}
 
 const HEAP = '-Xmx512m -XX:+UseSerialGC';
+const lightQueues = { enableLmq: true, enableMultiDispatch: true };
 /** On a busy machine Java would refuse waiting requests and constantly write its timer wheel. */
 const options = {
+  ...lightQueues,
   batchDeleteSubscriptionGroupMaxRate: 0,
   batchDeleteTopicMaxRate: 0,
   brokerFastFailureEnable: false,
@@ -50,7 +52,7 @@ export async function startSides(server: Server, release: Release): Promise<Runn
     server === 'broker'
       ? [
           startJavaBroker({ address: java, folder: `${path}/java`, options }, HEAP, JARS[release]),
-          startBroker({ address: gantry, folder: `${path}/gantry` }),
+          startBroker({ address: gantry, folder: `${path}/gantry`, options: lightQueues }),
         ]
       : [
           startJavaNameServer(java, `${path}/java`, JARS[release]),

@@ -105,6 +105,10 @@ const brokerNames: Values = { usual: ['~b1', '~b2'], odd: ['', '~b 1'] };
 const clusters: Values = { usual: ['~k1', '~k2'], odd: ['', '~k 1'] };
 
 const byName: Readonly<Record<string, Values>> = {
+  attributes: {
+    usual: ['+message.type=PRIORITY', '+message.type=LITE,+lite.topic.expiration=60', '~text'],
+    odd: ['', ' ', 'a,b', '+lite.topic.expiration=-2', '+lite.topic.expiration=43201'],
+  },
   beginTimestamp: times,
   bornTimestamp: times,
   // The Java broker refuses a request from the past, and takes 0 for now only in a pop.
@@ -132,6 +136,8 @@ const byName: Readonly<Record<string, Values>> = {
   // A broker is removed if it is silent for longer than this.
   heartbeatTimeoutMillis: { usual: ['3600000'], odd: ['', 'x'] },
   heartbeatTimeoutMills: { usual: ['3600000'], odd: ['', 'x'] },
+  // Only Gantry reads it.
+  hasSubscribed: { usual: ['false'], odd: [] },
   // Java would delete the offsets of existing groups.
   filterGroups: { usual: ['~nobody'], odd: [''] },
   E_T: { usual: ['F', 'R'], odd: ['', 'f'], isAlwaysThere: true },
@@ -139,6 +145,9 @@ const byName: Readonly<Record<string, Values>> = {
   // Java reads it only with an index in RocksDB.
   lastKey: { usual: [''], odd: ['x'] },
   key: { usual: ['~t1', '~key'], odd: ['', '~ '] },
+  liteTopic: { usual: ['~l1', '~l1', '~l2'], odd: ['', '~l 1'] },
+  maxCount: { usual: ['1000', '1'], odd: oddInts },
+  maxMsgNum: { usual: ['32', '1'], odd: oddInts },
   maxMsgNums: { usual: ['32', '1'], odd: oddInts },
   maxNum: { usual: ['32', '1'], odd: oddInts },
   msgId: { usual: [LAST_MESSAGE_ID], odd: ['', '~text', 'x'] },
@@ -158,6 +167,7 @@ const byName: Readonly<Record<string, Values>> = {
   // Java only answers a waiting pull at its next check, after five seconds.
   suspendTimeoutMillis: { usual: ['0', '1'], odd: ['', 'x', '-1', '1000'] },
   timestamp: times,
+  topK: { usual: ['10', '1'], odd: ['', 'x', '0', '-1'], isAlwaysThere: true },
   topicFilterType: { usual: ['SINGLE_TAG', 'MULTI_TAG'], odd: ['', 'single_tag', 'NO_TAG', '0'] },
   writeQueueNums: queueCounts,
 };

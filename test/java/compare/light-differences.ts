@@ -1,0 +1,49 @@
+/** Intended differences in light queues and lite topics. */
+import type { KnownDifference } from './difference.ts';
+
+const questions = ['GET_LITE_CLIENT_INFO', 'GET_LITE_GROUP_INFO', 'TRIGGER_LITE_DISPATCH'];
+
+const lite: readonly KnownDifference[] = [
+  {
+    reason: 'A lite consumer that cannot pop is told so when it waits, not only when it pops',
+    requests: ['NOTIFICATION'],
+    gantry: /^Cannot pop lite topics: /,
+  },
+  {
+    reason: 'Only a group that is bound to the parent topic has anything to settle in a lite topic',
+    requests: ['ACK_MESSAGE', 'CHANGE_MESSAGE_INVISIBLETIME'],
+    gantry: /does not have lite\.bind\.topic=/,
+  },
+  {
+    reason: 'A question about a group does not create it',
+    requests: questions,
+    java: 29,
+    gantry: 26,
+  },
+  {
+    reason: 'The limit of light queues is the one in force; Java shows one that it does not apply',
+    requests: ['GET_BROKER_LITE_INFO'],
+    place: /^body\.maxLmqNum$/,
+  },
+  {
+    reason: 'A list may be asked for with a length of 0; Java fails over that',
+    requests: questions,
+    java: /\[maxCount\] field invalid|^java.lang.IllegalArgumentException/,
+    gantry: 0,
+  },
+  {
+    reason: 'The last access of a client is its last pop; Java also counts the first message for it',
+    requests: ['GET_LITE_CLIENT_INFO'],
+    place: /^body\.last(?:Access|Consume)Time$/,
+  },
+  {
+    reason: 'What a subscriber has not read is lag, also before the group has an offset there',
+    requests: ['GET_LITE_GROUP_INFO'],
+    place: /^body\.(?:lag\w+TopK|totalLagCount|liteTopicOffsetWrapper)/,
+  },
+];
+
+export const lightDifferences: readonly KnownDifference[] = lite.map((row) => ({
+  ...row,
+  release: '5.5.1',
+}));

@@ -180,6 +180,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   queues.openMissing();
   found.dledger?.forgetCommitted();
   const compaction = new Compaction(runtime, options, { ...found, ...derived, log, repair });
+  checkpoint.completeForRocketmq(recovered.start);
   writeAbort(disk, folder);
   const { minOffset, writtenEnd: maxOffset } = log;
   const { scannedBytes } = recovered;

@@ -48,6 +48,22 @@ test('our part is ignored after another broker has written the file', () => {
   expect(new Checkpoint(at, PATH, NOW_MS).point).toBeUndefined();
 });
 
+test.each([
+  { durableEnd: 4000, logMs: times.logMs },
+  { durableEnd: 0, logMs: 0 },
+])('RocketMQ finds no log time without an offset: $durableEnd', ({ durableEnd, logMs }) => {
+  const at = disk();
+  const bytes = Buffer.alloc(4096);
+  for (const position of [0, 8]) bytes.writeBigInt64BE(BigInt(times.logMs), position);
+  const file = at.open(PATH, 'create');
+  file.write(bytes, 0);
+  new Checkpoint(at, PATH, NOW_MS).completeForRocketmq(durableEnd);
+  file.read(bytes, 0);
+  const numbers = [0, 8, 40].map((position) => Number(bytes.readBigInt64BE(position)));
+  expect(numbers).toEqual([logMs, times.logMs, durableEnd]);
+  expect(new Checkpoint(at, PATH, NOW_MS)).toMatchObject({ point: undefined, isWhole: true });
+});
+
 test('a missing or truncated file is read as all zeros', () => {
   const at = disk();
   at.open(PATH, 'create').write(Buffer.alloc(20, 1), 0);

@@ -128,10 +128,23 @@ export class Checkpoint {
     this.setPoint(point);
   }
 
-  /** Leaves the times as they are. */
+  /**
+   * Call it before `abort` is written. RocketMQ leaves its sixth number at 0 after a short run, and
+   * earlier releases always do. Everything below `durableEnd` is durable.
+   */
+  completeForRocketmq(durableEnd: number): void {
+    if (this.#long(JAVA_OFFSET_AT) > 0 || this.#long(0) === 0) return;
+    const { point } = this;
+    if (point === undefined) {
+      this.#setJavaOffset(durableEnd);
+      this.#file.write(this.#bytes.subarray(0, OURS), 0);
+    } else this.setPoint(point);
+    this.syncNow();
+  }
+
   setPoint(point: DurablePoint): void {
     const bytes = this.#bytes;
-    writeLong(bytes, point.logOffset, JAVA_OFFSET_AT);
+    this.#setJavaOffset(point.logOffset);
     bytes.fill(0, OURS, OURS_END);
     bytes.writeInt32BE(MAGIC, OURS);
     writeLong(bytes, point.logOffset, OFFSET_AT);
@@ -161,6 +174,15 @@ export class Checkpoint {
 
   close(): void {
     this.#file.close();
+  }
+
+  /**
+   * With `enableAcceleratedRecovery`, RocketMQ does not start after a crash if it finds a log time
+   * beside offset 0. Without the time it scans the log from its beginning, which is what 0 means.
+   */
+  #setJavaOffset(logOffset: number): void {
+    writeLong(this.#bytes, logOffset, JAVA_OFFSET_AT);
+    if (logOffset === 0) writeLong(this.#bytes, 0, 0);
   }
 
   #crc(): number {

@@ -39,6 +39,7 @@ export interface Delivery {
   readonly id: string;
   readonly attempt: number;
   readonly tag: string;
+  /** The message group, or the lite topic. */
   readonly group: string;
   readonly keys: string;
   readonly colour: string;

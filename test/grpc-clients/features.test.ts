@@ -1,10 +1,11 @@
 /**
  * Every feature with every official gRPC client, all at the same time against one cluster.
- * GANTRY_SERVERS=java runs the same tests against RocketMQ's own broker and proxy.
+ * GANTRY_SERVERS=java runs the same tests against the broker and proxy of RocketMQ 5.5.1, and
+ * GANTRY_SERVERS=java-proxy against its proxy in front of our broker.
  */
 import { afterAll, beforeAll, test, vi } from 'vitest';
 import { startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
-import { peer, startJavaBroker } from '../processes/java.ts';
+import { peer, startNewerBroker } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
 import { LANGUAGES, type Language } from './driver.ts';
@@ -18,6 +19,12 @@ const GET_ROUTE = 105;
 
 /** What a library cannot do with any server, and why. */
 const lacking: Partial<Record<`${Language}: ${keyof typeof features}`, string>> = {
+  'go: lite simple': 'the module has no lite simple consumer',
+  'node: lite simple': 'the package has no lite simple consumer',
+  'python: suspend': 'the package has no such result',
+  'rust: lite simple': 'the crate has no lite topics',
+  'rust: lite push': 'the crate has no lite topics',
+  'rust: suspend': 'the crate has no lite topics',
   'rust: recall': 'the crate has no such call',
   'rust: invisible time': 'the crate has no such call',
   'rust: priority': 'the crate has no priorities',
@@ -38,18 +45,23 @@ beforeAll(async () => {
   open.use(await startNameServer(nameServer, `${folder}/names`));
   const options = { recallMessageEnable: true, transactionCheckInterval: 3000 };
   const place = { address: SERVERS.broker, folder: `${folder}/broker`, nameServer, options };
-  if (process.env['GANTRY_SERVERS'] === 'java') {
-    open.use(await startJavaBroker(place));
+  const servers = process.env['GANTRY_SERVERS'];
+  const javaOptions = { ...options, enableLmq: true, enableMultiDispatch: true };
+  open.use(
+    await (servers === 'java'
+      ? startNewerBroker({ ...place, options: javaOptions })
+      : startBroker(place)),
+  );
+  if (servers === 'java' || servers === 'java-proxy') {
     using names = await Wire.connect(nameServer);
     await vi.waitFor(
       () => names.success({ code: GET_ROUTE, fields: { topic: 'DefaultCluster' } }),
       POLLING,
     );
     await open
-      .use(peer(['proxy', '--listen', PROXY], { folder, nameServer }))
+      .use(peer(['proxy', '--listen', PROXY], { folder, nameServer, env: { PEER_JARS: 'newer' } }))
       .seen(/successfully/, POLLING.timeout);
   } else {
-    open.use(await startBroker(place));
     open.use(
       await startProxy({ address: PROXY, folder: `${folder}/proxy`, nameServers: nameServer }),
     );

@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 import { INVISIBLE_SECONDS, type Topic, type TopicPlan } from './topic.ts';
 
 export interface Feature extends TopicPlan {
-  readonly consumer: 'simple' | 'push';
+  readonly consumer: 'simple' | 'push' | 'lite-simple' | 'lite-push';
   /** The filter of the consumer. */
   readonly tags?: string;
   readonly run: (topic: Topic) => Promise<void>;
@@ -16,6 +16,8 @@ export interface Feature extends TopicPlan {
 const tags = 'red||green';
 /** Timers of a broker have a precision of one second. */
 const PRECISION_MS = 1000;
+/** For so long, the drivers suspend a message. */
+const SUSPEND_MS = 2000;
 const MESSAGE_GROUPS = ['a', 'b', 'c'];
 /**
  * The digit is the priority. A topic has four queues, so 3 and 9 are the same. The library for Node
@@ -48,6 +50,9 @@ export const features = {
     run: pushOrderDeadLetters,
     group: oneRetry,
   },
+  'lite simple': { type: 'LITE', consumer: 'lite-simple', run: liteSimple },
+  'lite push': { type: 'LITE', consumer: 'lite-push', run: litePush, group: oneRetry },
+  suspend: { type: 'LITE', consumer: 'lite-push', run: suspend },
 } as const satisfies Record<string, Feature>;
 
 async function send(topic: Topic): Promise<void> {
@@ -233,6 +238,62 @@ async function pushOrderDeadLetters(topic: Topic): Promise<void> {
   await topic.until(() => topic.has('next'));
   expect(topic.attempts('fail')).toHaveLength(2);
   expect(await topic.deadLetters()).toEqual(['fail']);
+}
+
+async function liteSimple(topic: Topic): Promise<void> {
+  const sent = await sendToLiteTopics(topic);
+  await topic.consume(...sent);
+  expectOrder(topic, sent);
+  // A message that is not acknowledged holds back its own lite topic, and no other.
+  await topic.run('send-lite', 'held', 'a');
+  await topic.until(
+    () => topic.has('held'),
+    () => topic.receive(3600),
+  );
+  await topic.run('send-lite', 'next', 'a');
+  await topic.run('send-lite', 'beside', 'b');
+  await topic.consume('beside');
+  await topic.run('ack', 'held');
+  await topic.consume('next');
+  expect(topic.got.slice(sent.length).map(({ body }) => body)).toEqual(['held', 'beside', 'next']);
+}
+
+async function litePush(topic: Topic): Promise<void> {
+  const sent = await sendToLiteTopics(topic);
+  await topic.until(() => topic.has(...sent));
+  expectOrder(topic, sent);
+  await topic.run('unsubscribe', 'b');
+  await topic.run('send-lite', 'unsubscribed', 'b');
+  await topic.run('send-lite', 'fail', 'a');
+  await topic.run('send-lite', 'next', 'a');
+  await topic.until(async () => topic.has('next') && (await hasDeadLetter(topic)));
+  expect(topic.got.slice(sent.length).map(({ body }) => body)).toEqual(['fail', 'fail', 'next']);
+}
+
+/** The pause costs no attempt, and holds back the messages after it. */
+async function suspend(topic: Topic): Promise<void> {
+  await topic.run('send-lite', 'suspend-once', 'a');
+  await topic.run('send-lite', 'next', 'a');
+  await topic.run('subscribe', 'a');
+  await topic.until(() => topic.has('next'));
+  const bodies = ['suspend-once', 'suspend-once', 'next'];
+  expect(topic.got).toMatchObject(bodies.map((body) => ({ body, attempt: 1 })));
+  const [first, second] = topic.got.map(({ atMs }) => atMs);
+  expect(Number(second) - Number(first)).toBeGreaterThan(SUSPEND_MS / 2);
+}
+
+/** Returns the bodies for the lite topics that the consumer subscribes to. */
+async function sendToLiteTopics(topic: Topic): Promise<string[]> {
+  for (const name of MESSAGE_GROUPS) await topic.run('subscribe', name);
+  await topic.run('send-lite', 'unwanted', 'other');
+  const sent = [];
+  for (let number = 0; number < 10; number++) {
+    for (const name of MESSAGE_GROUPS) {
+      await topic.run('send-lite', `${name}${number}`, name);
+      sent.push(`${name}${number}`);
+    }
+  }
+  return sent;
 }
 
 /** Returns the bodies that pass the filter. */

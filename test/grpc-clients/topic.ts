@@ -13,7 +13,7 @@ export const INVISIBLE_SECONDS = 10;
 export const POLLING = { timeout: isLong ? 400_000 : 150_000, interval: 100 };
 
 export interface TopicPlan {
-  readonly type: 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION' | 'PRIORITY';
+  readonly type: 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION' | 'PRIORITY' | 'LITE';
   /** Settings of the consumer group, by RocketMQ's names. */
   readonly group?: object;
 }
@@ -56,7 +56,12 @@ export class Topic {
     using broker = await Wire.connect(servers.broker);
     using names = await Wire.connect(servers.nameServer);
     await createTopic(broker, name, `+message.type=${type}`, 4);
-    const settings = { groupName: name, consumeMessageOrderly: type === 'FIFO', ...group };
+    const settings = {
+      groupName: name,
+      consumeMessageOrderly: type === 'FIFO' || type === 'LITE',
+      ...(type === 'LITE' && { attributes: { '+lite.bind.topic': name } }),
+      ...group,
+    };
     await broker.success({
       code: UPDATE_GROUP,
       fields: {},

@@ -20,12 +20,16 @@ import (
 type clients struct {
 	producer    mq.Producer
 	consumer    mq.SimpleConsumer
+	lite        mq.LitePushConsumer
 	transaction mq.Transaction
 	received    sync.Map
 }
 
 // The library has no default for the wait of a consumer. Its examples use this one.
 const await = 5 * time.Second
+
+// The topics in which a message was suspended.
+var suspended sync.Map
 
 func main() {
 	topics := map[string]*clients{}
@@ -75,6 +79,10 @@ func (c *clients) run(command, topic string, args []string) (result string, err 
 		if err = message.SetPriority(int32(priority)); err == nil {
 			_, err = c.producer.Send(ctx, message)
 		}
+	case "send-lite":
+		message := newMessage(topic, args[0])
+		message.SetLiteTopic(args[1])
+		_, err = c.producer.Send(ctx, message)
 	case "recall":
 		_, err = c.producer.Recall(ctx, topic, args[0])
 	case "begin":
@@ -92,6 +100,14 @@ func (c *clients) run(command, topic string, args []string) (result string, err 
 		c.consumer, err = start(mq.NewSimpleConsumer(config, mq.WithSimpleAwaitDuration(await),
 			mq.WithClientFuncForSimpleConsumer(newClient),
 			mq.WithSimpleSubscriptionExpressions(subscribe(topic, args[0]))))
+	case "lite-push":
+		c.lite, err = start(mq.NewLitePushConsumer(config, mq.NewLitePushConsumerConfig(topic, 30*time.Second),
+			mq.WithPushAwaitDuration(await),
+			mq.WithPushMessageListener(&mq.FuncMessageListener{Consume: consume})))
+	case "subscribe":
+		err = c.lite.SubscribeLite(args[0])
+	case "unsubscribe":
+		err = c.lite.UnSubscribeLite(args[0])
 	case "receive":
 		var views []*mq.MessageView
 		views, err = c.consumer.Receive(ctx, 32, seconds(args[0]))
@@ -156,6 +172,11 @@ func check(view *mq.MessageView) mq.TransactionResolution {
 
 func consume(view *mq.MessageView) mq.ConsumerResult {
 	report("got", view)
+	if string(view.GetBody()) == "suspend-once" {
+		if _, wasSuspended := suspended.LoadOrStore(view.GetTopic(), true); !wasSuspended {
+			return mq.NewConsumerResultSuspend(2 * time.Second)
+		}
+	}
 	if body := string(view.GetBody()); body == "fail" || body == "fail-once" && view.GetDeliveryAttempt() == 1 {
 		return mq.FAILURE
 	}
@@ -164,7 +185,7 @@ func consume(view *mq.MessageView) mq.ConsumerResult {
 
 func report(event string, view *mq.MessageView) {
 	fmt.Println(">", event, view.GetTopic(), string(view.GetBody()), view.GetMessageId(),
-		view.GetDeliveryAttempt(), orEmpty(view.GetTag()), orEmpty(view.GetMessageGroup()),
+		view.GetDeliveryAttempt(), orEmpty(view.GetTag()), orEmpty(view.GetMessageGroup())+view.GetLiteTopic(),
 		strings.Join(view.GetKeys(), ","), view.GetProperties()["colour"])
 }
 

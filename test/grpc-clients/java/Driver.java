@@ -6,6 +6,7 @@ import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -14,7 +15,10 @@ import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
+import org.apache.rocketmq.client.apis.consumer.ConsumeResultSuspend;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
+import org.apache.rocketmq.client.apis.consumer.LitePushConsumer;
+import org.apache.rocketmq.client.apis.consumer.LiteSimpleConsumer;
 import org.apache.rocketmq.client.apis.consumer.PushConsumerBuilder;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageBuilder;
@@ -30,6 +34,7 @@ public final class Driver {
   static final Map<String, Closeable> consumers = new ConcurrentHashMap<>();
   static final Map<String, Transaction> transactions = new ConcurrentHashMap<>();
   static final Map<String, MessageView> received = new ConcurrentHashMap<>();
+  static final Set<String> suspended = ConcurrentHashMap.newKeySet();
   static final CompletableFuture<Void> resumed = new CompletableFuture<>();
   static ClientConfiguration config;
 
@@ -72,6 +77,7 @@ public final class Driver {
       }
       case "prioritise" ->
           producer.send(message(topic, args[0]).setPriority(Integer.parseInt(args[1])).build());
+      case "send-lite" -> producer.send(message(topic, args[0]).setLiteTopic(args[1]).build());
       case "recall" -> producer.recallMessage(topic, args[0]);
       case "begin" -> {
         Transaction transaction = producer.beginTransaction();
@@ -101,15 +107,55 @@ public final class Driver {
                   // This setting has no default.
                   .setAwaitDuration(Duration.ofSeconds(5))
                   .build());
+      case "lite-push" ->
+          consumers.put(
+              topic,
+              PROVIDER
+                  .newLitePushConsumerBuilder()
+                  .setClientConfiguration(config)
+                  .setConsumerGroup(topic)
+                  .bindTopic(topic)
+                  .setMessageListener(Driver::consume)
+                  .build());
+      case "lite-simple" ->
+          consumers.put(
+              topic,
+              PROVIDER
+                  .newLiteSimpleConsumerBuilder()
+                  .setClientConfiguration(config)
+                  .setConsumerGroup(topic)
+                  .bindTopic(topic)
+                  .setAwaitDuration(Duration.ofSeconds(5))
+                  .build());
+      case "subscribe" -> {
+        if (consumers.get(topic) instanceof LiteSimpleConsumer lite) lite.subscribeLite(args[0]);
+        else ((LitePushConsumer) consumers.get(topic)).subscribeLite(args[0]);
+      }
+      case "unsubscribe" -> {
+        if (consumers.get(topic) instanceof LiteSimpleConsumer lite) lite.unsubscribeLite(args[0]);
+        else ((LitePushConsumer) consumers.get(topic)).unsubscribeLite(args[0]);
+      }
       case "receive" -> {
-        for (MessageView view : simple(topic).receive(32, seconds(args[0]))) {
+        var views =
+            consumers.get(topic) instanceof LiteSimpleConsumer lite
+                ? lite.receive(32, seconds(args[0]))
+                : simple(topic).receive(32, seconds(args[0]));
+        for (MessageView view : views) {
           received.put(topic + body(view), view);
           report("got", view);
         }
       }
-      case "ack" -> simple(topic).ack(received.get(topic + args[0]));
-      case "change" ->
-          simple(topic).changeInvisibleDuration(received.get(topic + args[0]), seconds(args[1]));
+      case "ack" -> {
+        MessageView view = received.get(topic + args[0]);
+        if (consumers.get(topic) instanceof LiteSimpleConsumer lite) lite.ack(view);
+        else simple(topic).ack(view);
+      }
+      case "change" -> {
+        MessageView view = received.get(topic + args[0]);
+        if (consumers.get(topic) instanceof LiteSimpleConsumer lite)
+          lite.changeInvisibleDuration(view, seconds(args[1]));
+        else simple(topic).changeInvisibleDuration(view, seconds(args[1]));
+      }
       case "close" -> {
         producers.remove(topic).close();
         consumers.remove(topic).close();
@@ -152,6 +198,8 @@ public final class Driver {
   static ConsumeResult consume(MessageView view) {
     report("got", view);
     String body = body(view);
+    if (body.equals("suspend-once") && suspended.add(view.getTopic()))
+      return ConsumeResultSuspend.of(Duration.ofSeconds(2));
     boolean fails = body.equals("fail") || body.equals("fail-once") && view.getDeliveryAttempt() == 1;
     return fails ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
   }
@@ -174,7 +222,7 @@ public final class Driver {
             view.getMessageId().toString(),
             String.valueOf(view.getDeliveryAttempt()),
             view.getTag().orElse(""),
-            view.getMessageGroup().orElse(""),
+            view.getMessageGroup().or(view::getLiteTopic).orElse(""),
             String.join(",", view.getKeys()),
             view.getProperties().get("colour")));
   }

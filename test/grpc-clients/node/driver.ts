@@ -2,6 +2,9 @@
 import { createInterface } from 'node:readline';
 import {
   ConsumeResult,
+  ConsumeResultSuspend,
+  type LitePushConsumer,
+  LitePushConsumerBuilder,
   type MessageView,
   Producer,
   PushConsumer,
@@ -24,6 +27,8 @@ const config = {
 };
 const producers = new Map<string, Producer>();
 const consumers = new Map<string, SimpleConsumer>();
+const liteConsumers = new Map<string, LitePushConsumer>();
+const suspended = new Set<string>();
 const transactions = new Map<string, ReturnType<Producer['beginTransaction']>>();
 const received = new Map<string, MessageView>();
 
@@ -43,6 +48,8 @@ const commands: Readonly<Record<string, Command>> = {
   },
   prioritise: (topic, body, priority) =>
     pick(producers, topic).send({ ...newMessage(topic, body), priority: Number(priority) }),
+  'send-lite': (topic, body, liteTopic) =>
+    pick(producers, topic).send({ ...newMessage(topic, body), liteTopic }),
   recall: (topic, handle) => pick(producers, topic).recallMessage(topic, handle),
   begin(topic, body) {
     transactions.set(topic, pick(producers, topic).beginTransaction());
@@ -56,6 +63,13 @@ const commands: Readonly<Record<string, Command>> = {
     consumers.set(topic, new SimpleConsumer(subscribe(topic, tags)));
     return pick(consumers, topic).startup();
   },
+  async 'lite-push'(topic) {
+    const builder = new LitePushConsumerBuilder().setClientConfiguration(config);
+    builder.setConsumerGroup(topic).bindTopic(topic).setMessageListener({ consume });
+    liteConsumers.set(topic, await builder.build());
+  },
+  subscribe: (topic, liteTopic) => pick(liteConsumers, topic).subscribeLite(liteTopic),
+  unsubscribe: (topic, liteTopic) => pick(liteConsumers, topic).unsubscribeLite(liteTopic),
   async receive(topic, seconds) {
     for (const view of await pick(consumers, topic).receive(32, Number(seconds) * 1000)) {
       received.set(topic + view.body.toString(), view);
@@ -99,13 +113,18 @@ function check(view: MessageView): Promise<number> {
 function consume(view: MessageView): ConsumeResult {
   report('got', view);
   const body = view.body.toString();
+  if (body === 'suspend-once' && !suspended.has(view.topic)) {
+    suspended.add(view.topic);
+    return ConsumeResultSuspend.of(2000);
+  }
   const fails = body === 'fail' || (body === 'fail-once' && view.deliveryAttempt === 1);
   return fails ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
 }
 
 function report(event: string, view: MessageView): void {
   const { topic, body, messageId, deliveryAttempt, tag, messageGroup, keys, properties } = view;
-  const facts = [messageId, deliveryAttempt, tag, messageGroup, keys, properties.get('colour')];
+  const group = messageGroup || view.liteTopic;
+  const facts = [messageId, deliveryAttempt, tag, group, keys, properties.get('colour')];
   console.log(['>', event, topic, body, ...facts].join(' '));
 }
 

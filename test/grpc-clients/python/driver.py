@@ -23,7 +23,8 @@ def say(*words):
 
 def report(event, view):
     say(event, view.topic, view.body.decode(), view.message_id, view.delivery_attempt,
-        view.tag or "", view.message_group or "", ",".join(view.keys), view.properties.get("colour"))
+        view.tag or "", view.message_group or view.lite_topic or "", ",".join(view.keys),
+        view.properties.get("colour"))
 
 
 class Checker(mq.TransactionChecker):
@@ -49,10 +50,10 @@ def new_message(topic, body):
     return message
 
 
-def start(kind, *args):
+def start(kind, *args, first=()):
     keys = mq.Credentials(os.getenv("ACCESS_KEY", ""), os.getenv("SECRET_KEY", ""))
     config = mq.ClientConfiguration(sys.argv[1], keys, request_timeout=int(sys.argv[2]))
-    client = kind(config, *args, tls_enable="ACCESS_KEY" in os.environ)
+    client = kind(*first, config, *args, tls_enable="ACCESS_KEY" in os.environ)
     client.startup()
     return client
 
@@ -74,6 +75,10 @@ def run(command, topic, *args):
             message = new_message(topic, body)
             message.priority = int(priority)
             producers[topic].send(message)
+        case "send-lite", body, lite_topic:
+            message = new_message(topic, body)
+            message.lite_topic = lite_topic
+            producers[topic].send(message)
         case "recall", handle:
             producers[topic].recall_message(topic, handle)
         case "begin", body:
@@ -88,6 +93,16 @@ def run(command, topic, *args):
             consumers[topic] = start(mq.PushConsumer, topic, Listener(), subscription)
         case "simple", tags:
             consumers[topic] = start(mq.SimpleConsumer, topic, {topic: mq.FilterExpression(tags)})
+        case "lite-push", _:
+            consumers[topic] = start(mq.LitePushConsumer, topic, topic, Listener())
+        case "lite-simple", _:
+            consumers[topic] = start(mq.LiteSimpleConsumer, topic, first=(topic,))
+            # Its start does not wait for the settings, and without them it refuses to subscribe.
+            consumers[topic]._init_settings_event.wait()
+        case "subscribe", lite_topic:
+            consumers[topic].subscribe_lite(lite_topic)
+        case "unsubscribe", lite_topic:
+            consumers[topic].unsubscribe_lite(lite_topic)
         case "receive", seconds:
             for view in consumers[topic].receive(32, int(seconds)) or []:
                 received[topic, view.body.decode()] = view

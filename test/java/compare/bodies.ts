@@ -130,7 +130,9 @@ const heartbeat = fc.record({
 });
 
 const liteSubscription = fc.record({
-  action: mostly(values(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD', 'COMPLETE_REMOVE'], ['x'])),
+  action: mostly(
+    values(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD', 'COMPLETE_REMOVE'], ['x']),
+  ),
   clientId: mostly(clients),
   group: mostly(groups),
   topic: mostly(topics),

@@ -237,7 +237,9 @@ const rows: readonly KnownDifference[] = [
     ],
     place: ANY_PLACE,
     after: (steps) =>
-      steps.some(({ request }) => /^(?:UNREGISTER_CLIENT|CONSUME_MESSAGE_DIRECTLY)$|_LITE_/.test(request)),
+      steps.some(({ request }) =>
+        /^(?:UNREGISTER_CLIENT|CONSUME_MESSAGE_DIRECTLY)$|_LITE_/.test(request),
+      ),
   },
   {
     reason: 'Java says nothing about a client that is not there; Gantry says so',

@@ -32,7 +32,8 @@ const lite: readonly KnownDifference[] = [
     gantry: 0,
   },
   {
-    reason: 'The last access of a client is its last pop; Java also counts the first message for it',
+    reason:
+      'The last access of a client is its last pop; Java also counts the first message for it',
     requests: ['GET_LITE_CLIENT_INFO'],
     place: /^body\.last(?:Access|Consume)Time$/,
   },

@@ -38,6 +38,13 @@ export const popDifferences: readonly KnownDifference[] = [
     gantry: 0,
   },
   {
+    reason: 'A pop that wants no answer takes nothing, so its group gets no offset',
+    isRare: true,
+    requests: ['QUERY_TOPICS_BY_CONSUMER', 'QUERY_TOPIC_CONSUME_BY_WHO'],
+    place: /^body\./,
+    after: (steps) => somePop(steps.filter(({ isOneway }) => isOneway)),
+  },
+  {
     reason: 'Gantry keeps pops in a journal, and writes revive notes only for those that stay open',
     isRare: true,
     place: /rmq_sys_(?:REVIVE_LOG|pop_journal)/,

@@ -33,6 +33,17 @@ const older: readonly KnownDifference[] = [
       return indexType !== undefined || lastKey !== undefined;
     },
   },
+  {
+    reason: 'Reads the fields for lite topics, as later releases do',
+    place: /./,
+    after: (steps) =>
+      steps.some(({ fields }) => 'liteTopic' in fields || 'isLiteConsumer' in fields),
+  },
+  {
+    reason: 'Knows the attributes and the types of messages that later releases have',
+    java: /unsupported key: (?:lite|priority)\.|^value is not in set: /,
+    gantry: 0,
+  },
 ];
 
 const newer: readonly KnownDifference[] = [

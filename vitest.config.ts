@@ -29,11 +29,11 @@ const leftOut = byForm({
     'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',
     'test/integration/{dashboard-*,s3-backups}.test.ts',
-    'test/java/{moving/*,both-ways/rocksdb}.test.ts',
+    'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard}.test.ts',
     'test/integration/{compose,container,local-dashboard,topologies}.test.ts',
   ],
   gate: [
-    'test/java/{moving/*,both-ways/rocksdb}.test.ts',
+    'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard}.test.ts',
     'test/kubernetes/campaigns/fifty-clusters.test.ts',
     'test/kubernetes/with-api-server/{api-server,kubelet,prometheus}.test.ts',
     'test/kubernetes/with-nodes/{backup,closing,moving-in}.test.ts',

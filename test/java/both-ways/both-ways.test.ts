@@ -1,5 +1,5 @@
 /** A store goes from RocketMQ to Gantry and back, with all that `features.ts` leaves in it. */
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { isLong } from '../../form.ts';
 import { startBroker } from '../../processes/gantry.ts';
@@ -8,12 +8,19 @@ import { Scratch } from '../../processes/scratch.ts';
 import { Wire } from '../../processes/wire.ts';
 import { JARS, type Release } from '../releases.ts';
 import { settingsOf } from '../stores.ts';
-import type { Stay } from './feature.ts';
+import type { Feature, Stay } from './feature.ts';
 import { features } from './features.ts';
 
 interface Tour {
   readonly release: Release;
   readonly options: Readonly<Record<string, boolean | number>>;
+}
+
+interface Turn {
+  readonly isJava: boolean;
+  /** Whether the feature puts something into the store for the next broker. */
+  readonly leaves: (row: Feature) => boolean;
+  readonly end: 'SIGTERM' | 'SIGKILL';
 }
 
 /** With these, RocketMQ trusts the offset in the checkpoint, and its own copies of the wheel. */
@@ -28,44 +35,48 @@ const tours: readonly Tour[] = [
   { release: '5.3.3', options: {} },
 ];
 
+const turns: readonly Turn[] = [
+  { isJava: true, leaves: (row) => row.needsStop !== true, end: 'SIGTERM' },
+  { isJava: false, leaves: (row) => row.needsStop !== true, end: 'SIGKILL' },
+  { isJava: true, leaves: () => true, end: 'SIGTERM' },
+  { isJava: false, leaves: (row) => row.needsStop === true, end: 'SIGTERM' },
+  { isJava: true, leaves: () => false, end: 'SIGKILL' },
+];
+
 test.each(isLong ? tours : tours.slice(0, 1))(
   'each broker serves what the one before has left: RocketMQ $release with $options',
   async ({ release, options }) => {
     using scratch = new Scratch();
     const rows = features.filter(({ isNewer }) => release === '5.5.1' || isNewer !== true);
-    const common = {
-      ...settingsOf('pending'),
-      brokerName: 'broker-a',
-      brokerFastFailureEnable: false,
-    };
     const place = {
       address: '127.0.56.1:10911',
       folder: scratch.path,
-      options: Object.assign(common, options, ...rows.map((row) => row.options)),
+      options: {
+        ...settingsOf('pending'),
+        brokerName: 'broker-a',
+        brokerFastFailureEnable: false,
+        ...options,
+      },
     };
-    let checks: ((next: Stay) => Promise<void>)[] = [];
-    for (const [turn, isJava] of [true, false, true, false].entries()) {
+    let checks = new Map<Feature, (next: Stay) => Promise<void>>();
+    for (const [turn, { end, isJava, leaves }] of turns.entries()) {
+      const leaving = rows.filter(leaves);
+      Object.assign(place.options, ...leaving.map((row) => row.options));
       const start = () => startJavaBroker(place, undefined, JARS[release]);
       await using broker = await (isJava ? start() : startBroker(place));
       using wire = await Wire.connect(broker.address);
-      const stayOf = (row: number) => ({
-        wire,
-        isJava,
-        address: place.address,
-        name: `Stay${turn}of${row}`,
-      });
-      const blame = (row: number) => (cause: unknown) => {
-        throw new Error(`Feature "${rows[row]?.name}" has failed in stay ${turn}`, { cause });
+      const during = <T>(row: Feature, work: (stay: Stay) => Promise<T>): Promise<T> => {
+        const name = `Stay${turn}of${rows.indexOf(row)}`;
+        return work({ wire, isJava, address: place.address, name }).catch((cause: unknown) => {
+          throw new Error(`Feature "${row.name}" has failed in stay ${turn}`, { cause });
+        });
       };
-      await Promise.all(checks.map((check, row) => check(stayOf(row)).catch(blame(row))));
-      if (turn === 3) break;
-      // After a short run, RocketMQ's checkpoint lacks the offset that it needs after a kill.
-      const hasCheckpoint = () => isJava || existsSync(`${broker.storeFolder}/gantry-extents`);
-      await expect.poll(hasCheckpoint, { timeout: 60_000 }).toBe(true);
-      checks = await Promise.all(
-        rows.map((feature, row) => feature.leave(stayOf(row)).catch(blame(row))),
+      await Promise.all(Array.from(checks, ([row, check]) => during(row, check)));
+      const left = leaving.map(
+        async (row) => [row, await during(row, (stay) => row.leave(stay))] as const,
       );
-      await broker.process.stop(isJava ? 'SIGTERM' : 'SIGKILL');
+      checks = new Map(await Promise.all(left));
+      await broker.process.stop(end);
       const hasSnapshot = readdirSync(broker.storeFolder).some((name) => /wheel\.\d+$/.test(name));
       expect(hasSnapshot && !isJava).toBe(false);
     }

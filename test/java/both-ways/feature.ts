@@ -15,11 +15,13 @@ export interface Feature {
   readonly name: string;
   /** RocketMQ 5.3.3 lacks it. */
   readonly isNewer?: true;
-  /** For all brokers. */
+  /** RocketMQ can take it over only after Gantry has stopped, not after a kill. */
+  readonly needsStop?: true;
+  /** For all brokers from the first that leaves it. */
   readonly options?: BrokerPlace['options'];
   /**
-   * Fills the store, and returns the check that the next broker must pass. Gantry is then killed at
-   * once, and RocketMQ is stopped. All features work at the same time.
+   * Fills the store, and returns the check that the next broker must pass. The broker is then stopped
+   * or killed at once. All features work at the same time.
    */
   leave(stay: Stay): Promise<(next: Stay) => Promise<void>>;
 }

@@ -7,6 +7,7 @@ import { createTopic, pull, send } from '../pending.ts';
 import { servedOf } from '../stores.ts';
 import { compaction } from './compaction.ts';
 import type { Feature } from './feature.ts';
+import { lightQueues, liteTopics } from './light-queues.ts';
 
 const QUERY_MESSAGE = 12;
 const UPDATE_BROKER_CONFIG = 25;
@@ -63,9 +64,18 @@ const recalls: Feature = {
       const delivered = async () => (await pull(next.wire, topic)).map(keyOf);
       await expect.poll(delivered, POLLING).toContain(transactionId);
       await sleep(500);
-      expect(await delivered()).toEqual([transactionId]);
+      // After a kill, a timed message may be delivered twice.
+      const keys = await delivered();
+      expect(isJava ? keys : [...new Set(keys)]).toEqual([transactionId]);
     };
   },
 };
 
-export const features: readonly Feature[] = [messages, settings, recalls, compaction];
+export const features: readonly Feature[] = [
+  messages,
+  settings,
+  recalls,
+  compaction,
+  lightQueues,
+  liteTopics,
+];

@@ -12,6 +12,7 @@ import { JARS } from '../releases.ts';
 import { type Cluster, isJava, startCluster } from './cluster.ts';
 import { controllerCommands } from './controllers.ts';
 import { groupCommands } from './groups.ts';
+import { fillLiteTopics, liteCommands } from './lite.ts';
 import { messageCommands } from './messages.ts';
 import { pattern, type Row, release } from './row.ts';
 import { serverCommands } from './servers.ts';
@@ -24,22 +25,11 @@ const endless = ['clusterRT', 'startMonitoring'];
 const ofContainers = ['addBroker', 'removeBroker'];
 /** They read RocketMQ's files and ask no server. */
 const local = ['exportMetadataInRocksDB', 'dumpCompactionLog'];
-/** They ask about lite topics. */
-const ofLiteTopics =
-  release === '5.3.3'
-    ? []
-    : [
-        'getBrokerLiteInfo',
-        'getParentTopicInfo',
-        'getLiteTopicInfo',
-        'getLiteClientInfo',
-        'getLiteGroupInfo',
-        'triggerLiteDispatch',
-      ];
 
 const GET_CONSUMER_LIST_BY_GROUP = 38;
 
 const accepted: readonly Row[] = [
+  ...liteCommands,
   ...messageCommands,
   ...serverCommands,
   ...topicCommands,
@@ -56,6 +46,7 @@ let cluster: Cluster;
 beforeAll(async () => {
   cluster = await startCluster(scratch.path);
   for (const [name, value] of cluster.facts) facts.set(name, value);
+  if (release === '5.5.1') await fillLiteTopics(named('master'));
   writeFileSync(`${scratch.path}/topics.json`, '[{"topicName":"FromList","writeQueueNums":5}]');
   writeFileSync(`${scratch.path}/groups.json`, '[{"groupName":"listed","retryMaxTimes":3}]');
   const file = `${scratch.path}/commands`;
@@ -123,9 +114,7 @@ test('every command of mqadmin has a row', async () => {
   const listed = [...(await tool.done()).matchAll(/^ {3}(\w+) /gm)].map(([, name]) => name);
   const tables = [...accepted, ...userCommands, ...controllerCommands];
   const tried = tables.map(({ command }) => command.split(' ')[0]);
-  expect(new Set([...tried, ...endless, ...local, ...ofContainers, ...ofLiteTopics])).toEqual(
-    new Set(listed),
-  );
+  expect(new Set([...tried, ...endless, ...local, ...ofContainers])).toEqual(new Set(listed));
 });
 
 test("the README's command is one of mqadmin's", async () => {

@@ -58,8 +58,10 @@ beforeAll(async () => {
       () => names.success({ code: GET_ROUTE, fields: { topic: 'DefaultCluster' } }),
       POLLING,
     );
+    // A quick start has no TLS, which Java and Go use.
+    const env = { PEER_JARS: 'newer', PEER_QUICK_START: '' };
     await open
-      .use(peer(['proxy', '--listen', PROXY], { folder, nameServer, env: { PEER_JARS: 'newer' } }))
+      .use(peer(['proxy', '--listen', PROXY], { folder, nameServer, env }))
       .seen(/successfully/, POLLING.timeout);
   } else {
     open.use(

@@ -237,8 +237,10 @@ const rows: readonly KnownDifference[] = [
     ],
     place: ANY_PLACE,
     after: (steps) =>
-      steps.some(({ request }) =>
-        /^(?:UNREGISTER_CLIENT|CONSUME_MESSAGE_DIRECTLY)$|_LITE_/.test(request),
+      steps.some(
+        ({ fields, request }) =>
+          'liteTopic' in fields ||
+          /^(?:UNREGISTER_CLIENT|CONSUME_MESSAGE_DIRECTLY)$|_LITE_/.test(request),
       ),
   },
   {

@@ -1,7 +1,13 @@
 /** Intended differences in light queues and lite topics. */
 import type { KnownDifference } from './difference.ts';
+import type { Step } from './steps.ts';
 
 const questions = ['GET_LITE_CLIENT_INFO', 'GET_LITE_GROUP_INFO', 'TRIGGER_LITE_DISPATCH'];
+
+/** The sequences bind only `~g1` to `~t1`. */
+const subscribesElsewhere = ({ request, body }: Step): boolean =>
+  request === 'LITE_SUBSCRIPTION_CTL' &&
+  /"group":"(?!~g1")|"topic":"(?!~t1")/.test(JSON.stringify(body ?? ''));
 
 const lite: readonly KnownDifference[] = [
   {
@@ -41,6 +47,24 @@ const lite: readonly KnownDifference[] = [
     reason: 'What a subscriber has not read is lag, also before the group has an offset there',
     requests: ['GET_LITE_GROUP_INFO'],
     place: /^body\.(?:lag\w+TopK|totalLagCount|liteTopicOffsetWrapper)/,
+  },
+  {
+    reason: 'A name that no message can have is refused in a subscription too',
+    requests: ['LITE_SUBSCRIPTION_CTL'],
+    gantry: /^Cannot subscribe to "/,
+  },
+  {
+    reason: 'A lite pop is refused if it could take no message',
+    isRare: true,
+    requests: ['POP_LITE_MESSAGE'],
+    gantry: /^maxMsgNum is /,
+  },
+  {
+    reason: 'A subscription is one of a bound group; Java has one for each client, in any group',
+    isRare: true,
+    requests: ['POP_LITE_MESSAGE', 'GET_LITE_CLIENT_INFO', 'GET_LITE_TOPIC_INFO'],
+    place: /./,
+    after: (steps) => steps.some(subscribesElsewhere),
   },
 ];
 

@@ -38,6 +38,41 @@ const rows: readonly KnownDifference[] = [
     java: /^queueId\[\d+\] is illegal/,
     gantry: /^offset is /,
   },
+  {
+    reason: 'A wrong group name closes the connection, also if the notice wants no answer',
+    place: /^$/,
+    after: (steps) =>
+      steps.some(
+        ({ fields, request }) => request === 'NOTIFY_BROKER_ROLE_CHANGED' && 'brokerName' in fields,
+      ),
+    gantry: /^connection closed$/,
+  },
+  {
+    reason: 'A filter type that nobody knows is the ordinary one',
+    place: /\.topicFilterType$/,
+    after: (steps) =>
+      steps.some(({ body }) => /"topicFilterType":"x"/.test(JSON.stringify(body ?? ''))),
+  },
+  {
+    reason: 'An empty type of expression is an absent one; with it, no tag matches in Java',
+    requests: ['POP_MESSAGE', 'NOTIFICATION'],
+    place: /^(?:code|fields\.hasMsg)$/,
+    after: (steps) => steps.at(-1)?.fields['expType'] === '',
+  },
+  {
+    reason:
+      'A queue of a static topic that is elsewhere is refused before the permission is checked',
+    requests: ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'],
+    java: 16,
+    gantry: /of static topic \S+ is not served by /,
+  },
+  {
+    reason: 'Java finds messages of other sequences whose keys have the same hash',
+    requests: ['QUERY_MESSAGE'],
+    after: (steps) => !steps.some(({ request }) => request.startsWith('SEND_')),
+    java: 0,
+    gantry: 22,
+  },
 ];
 
 export const rareDifferences: readonly KnownDifference[] = rows.map((row) => ({

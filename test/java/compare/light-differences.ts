@@ -16,9 +16,10 @@ const lite: readonly KnownDifference[] = [
     gantry: /^Cannot pop lite topics: /,
   },
   {
-    reason: 'Only a group that is bound to the parent topic has anything to settle in a lite topic',
+    reason: 'A group that is not bound has popped from the parent, also if it names the lite topic',
     requests: ['ACK_MESSAGE', 'CHANGE_MESSAGE_INVISIBLETIME'],
-    gantry: /does not have lite\.bind\.topic=/,
+    place: /./,
+    after: (steps) => Boolean(steps.at(-1)?.fields['liteTopic']),
   },
   {
     reason: 'A question about a group does not create it',

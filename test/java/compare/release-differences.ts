@@ -85,6 +85,12 @@ const newer: readonly KnownDifference[] = [
     place: /^body\[\d+\]\./,
     after: (steps) => steps.at(-1)?.fields['indexType'] !== undefined,
   },
+  {
+    reason: 'The messages of a batch get the properties that a broker adds to a single one',
+    isRare: true,
+    place: /\.properties\.(?:MSG_REGION|TRACE_ON|CLUSTER)$/,
+    after: (steps) => steps.some(({ request }) => request === 'SEND_BATCH_MESSAGE'),
+  },
 ];
 
 export const releaseDifferences: readonly KnownDifference[] = [

@@ -1,8 +1,9 @@
 /** New brokers begin with the backups in a bucket. */
 import { describe, expect, test } from 'vitest';
 import { decodeRecords, responseCodes } from '../protocol/mod.ts';
+import { RemotingClient } from '../remoting/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
-import type { Host } from '../simulation/mod.ts';
+import { type Host, LiteClient } from '../simulation/mod.ts';
 import { seeds } from '../simulation/seeds.ts';
 import { brokerConfig } from '../test/fakes/broker-world.ts';
 import { BACKED_UP, BackupWorld } from '../test/s3/backup-world.ts';
@@ -273,9 +274,33 @@ test('a compacted topic has the keys that had left the log, and no value from la
   const countIn = (kind: string) =>
     [...world.bucket.objects.keys()].filter((key) => key.includes(`/${kind}/`)).length;
   const before = countIn('compacted');
+  await world.configure([host], ['backupSchedule=0 0 * * *']);
   for (let round = 0; round < 2; round++) {
     host.wallClock.offsetMs += 40 * 86_400_000;
     await world.simulation.run(30_000);
   }
   expect([before, countIn('compacted')]).toEqual([4, 2]);
+});
+
+test('lite topics and their offsets are as they were at that time', async () => {
+  const { world, host } = await backedUp();
+  const client = new RemotingClient(world.simulation.host('gateway').boot());
+  const liteOn = ({ name }: Host) =>
+    new LiteClient((request) => world.simulation.settle(client.call(`${name}:10911`, request)));
+  const lite = liteOn(host);
+  await lite.putTopic();
+  await lite.putGroup();
+  await lite.change('PARTIAL_ADD', ['a']);
+  await lite.send('a', '1');
+  await lite.drain();
+  await lite.send('a', '2');
+  const untilMs = world.nowMs;
+  await world.simulation.run(1000);
+  await lite.drain();
+  await lite.send('a', '3');
+  await world.backUp(host);
+  const restored = liteOn(await world.startAlone(world.restoring(untilMs)));
+  await restored.change('PARTIAL_ADD', ['a']);
+  await restored.send('a', 'n');
+  expect(await restored.drain()).toBe('2n');
 });

@@ -431,7 +431,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.parts.background.close();
     files.closeAll();
     checkpoint.close();
-    for (const remover of removers) await remover.settled();
+    for (const remover of [...removers, this.parts.compaction.remover]) await remover.settled();
     lock.release();
   }
 

@@ -1,7 +1,7 @@
 /** The files of compacted queues under crashes, damage, cuts of the log and a full disk. */
 import { expect, test, vi } from 'vitest';
 import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
-import { assert, readBytes } from '../../runtime/mod.ts';
+import { assert, readBytes, sleep } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { byForm } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
@@ -205,4 +205,17 @@ test('the log stays while its messages cannot be copied', async () => {
   await keys.expire();
   expect(driven.store.minOffset).toBeGreaterThan(8000);
   expect(await keys.read()).toEqual(keys.newest);
+});
+
+test('a closed store removes no more files, so that a restore can move its folder', async () => {
+  const { driven } = await withExpiredKeys();
+  const { clock, disk } = driven.runtime;
+  const remove = disk.remove.bind(disk);
+  vi.spyOn(disk, 'remove').mockImplementation(async (path) => {
+    if (path.includes('/compaction/')) await sleep(clock, 5000);
+    return remove(path);
+  });
+  driven.store.removeTopic('orders');
+  await driven.close();
+  expect(disk.list(`${FOLDER}/compaction/gantry-removed`)).toEqual([]);
 });

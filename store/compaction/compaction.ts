@@ -120,6 +120,10 @@ export class Compaction {
     }
   }
 
+  get remover(): FileRemover {
+    return this.#parts.remover;
+  }
+
   has(name: string): boolean {
     return this.#topics.has(name);
   }

@@ -11,7 +11,9 @@ import type { CallContext, Handlers, Request } from '../api/calls.ts';
 import { groupName, liteTopicName, topicName } from '../api/checks.ts';
 import { ignoreFailure, OK, StatusError } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { isUnavailable } from '../cluster/masters.ts';
 import { isReadable } from '../cluster/route-handlers.ts';
+import type { Topic } from '../cluster/topic.ts';
 import type { ProxyConfig } from '../config.ts';
 import type { Client } from './client.ts';
 import type { Clients } from './clients.ts';
@@ -149,10 +151,26 @@ async function forward(
   change: Change,
   context: CallContext,
 ): Promise<void> {
-  const { brokers } = await cluster.topics.require(change.topic);
+  const { masters, topics } = cluster;
+  const topic = await topics.require(change.topic);
+  const needed = findNeededBrokers(topic, change);
   const send = (address: string) =>
     sendSubscription(sender.remoting, address, change, context.clientFields);
-  await Promise.all(
-    brokers.filter(isReadable).map(({ brokerName }) => cluster.masters.call(brokerName, send)),
-  );
+  const tell = async (brokerName: string): Promise<unknown> => {
+    if (needed?.has(brokerName) !== false) return masters.call(brokerName, send);
+    // One that misses the change learns it from the proxy's copy, or from the client's next repeat.
+    const hasFailed = masters.hasFailed(brokerName);
+    const told = masters.callOnce(brokerName, send).catch((error: unknown) => {
+      if (!isUnavailable(error)) throw error;
+    });
+    return hasFailed ? void told.catch(ignoreFailure) : told;
+  };
+  await Promise.all(topic.brokers.filter(isReadable).map(({ brokerName }) => tell(brokerName)));
+}
+
+/** For a plain new subscription, the groups that get its new messages. Undefined: all are needed. */
+function findNeededBrokers(topic: Topic, change: Change): Set<string | undefined> | undefined {
+  if (change.action !== 'PARTIAL_ADD' || change.offsetOption !== undefined) return undefined;
+  const names = new Set(change.liteTopicSet.map((name) => topic.queueOf(name)?.brokerName));
+  return names.has(undefined) ? undefined : names;
 }

@@ -11,10 +11,13 @@ import {
   receive,
   send,
 } from '../../simulation/clusters/proxied-cluster.ts';
+import { brokerProgram, SMALL_FILES } from '../../simulation/clusters/servers.ts';
 
 const topic = { name: 'sessions' };
 const [PARTIAL_ADD, LITE_SIMPLE_CONSUMER] = [0, 6];
 const FROM = { messageQueue: { topic } };
+/** With two broker groups, the last two are on the second. */
+const NAMES = ['a', 'b', 'c', 'd', 'g', 'k'];
 
 function withLite(
   options: ProxiedOptions & { readonly attributes?: Record<string, string> },
@@ -43,12 +46,12 @@ async function startConsumer(cluster: ProxiedCluster, id: string) {
         liteTopicSet,
       }),
     );
-  const drain = async (): Promise<string[]> => {
-    const messages = await receive(client, FROM);
+  const drain = async (name = 'broker-0'): Promise<string[]> => {
+    const messages = await receive(client, { messageQueue: { topic, broker: { name } } });
     if (messages.length === 0) return [];
     const entries = messages.map(({ systemProperties }) => systemProperties);
     await client.call('AckMessage', { group: GROUP, topic, entries });
-    return [...messages.map(({ body }) => body.toString()), ...(await drain())];
+    return [...messages.map(({ body }) => body.toString()), ...(await drain(name))];
   };
   return { client, telemetry, subscribe, drain };
 }
@@ -59,14 +62,13 @@ const sendTo = async (client: GrpcClient, liteTopic: string, id: string) =>
 test('lite topics are spread over the brokers, and each arrives in order', () =>
   withLite({ brokers: 2 }, async (cluster, producer) => {
     const consumer = await startConsumer(cluster, 'consumer');
-    const names = ['a', 'b', 'c', 'd', 'e', 'f'];
-    expect(await consumer.subscribe(...names)).toBe('OK');
+    expect(await consumer.subscribe(...NAMES)).toBe('OK');
     for (const number of '123') {
-      for (const name of [...names, 'z']) await sendTo(producer, name, name + number);
+      for (const name of [...NAMES, 'z']) await sendTo(producer, name, name + number);
     }
-    const received = [...(await consumer.drain()), ...(await consumer.drain())];
-    const byName = names.map((name) => received.filter((id) => id.startsWith(name)).join(''));
-    expect(byName).toEqual(names.map((name) => `${name}1${name}2${name}3`));
+    const received = [...(await consumer.drain('broker-0')), ...(await consumer.drain('broker-1'))];
+    const byName = NAMES.map((name) => received.filter((id) => id.startsWith(name)).join(''));
+    expect(byName).toEqual(NAMES.map((name) => `${name}1${name}2${name}3`));
     expect(received).toHaveLength(18);
   }));
 
@@ -91,6 +93,21 @@ test('a restarted broker gets the subscription from the proxy', () =>
     cluster.brokers[0]?.restart();
     await cluster.sleep(3000);
     expect(await consumer.drain()).toEqual(['first']);
+  }));
+
+test('a broker group without a master hinders only the subscriptions to its own lite topics', () =>
+  withLite({ brokers: 2 }, async (cluster, producer) => {
+    const slave = cluster.simulation.host('slave');
+    const role = ['brokerName=broker-1', 'brokerId=1', 'brokerRole=SLAVE'];
+    slave.start(brokerProgram(slave, ['namesrvAddr=names:9876', ...SMALL_FILES, ...role]));
+    await cluster.sleep(15_000);
+    const consumer = await startConsumer(cluster, 'consumer');
+    cluster.brokers[1]?.kill();
+    await cluster.sleep(40_000);
+    expect(await consumer.subscribe('a')).toBe('OK');
+    expect(await consumer.subscribe('g')).not.toBe('OK');
+    await sendTo(producer, 'a', 'm');
+    expect(await consumer.drain()).toEqual(['m']);
   }));
 
 test('a suspended message comes again as the same attempt, and its handle serves no other topic', () =>

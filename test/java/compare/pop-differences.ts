@@ -20,6 +20,12 @@ export const popDifferences: readonly KnownDifference[] = [
     gantry: /^maxMsgNums is |^Cannot pop: (?:the retry topic|.* can only be pulled)/,
   },
   {
+    reason: 'Java reserves memory for as many messages as a peek asks for',
+    isRare: true,
+    requests: ['PEEK_MESSAGE'],
+    java: /^java.lang.OutOfMemoryError/,
+  },
+  {
     reason: 'Java counts peeked messages among those that remain',
     requests: ['PEEK_MESSAGE'],
     place: /^fields\.restNum$/,

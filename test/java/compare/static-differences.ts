@@ -52,4 +52,17 @@ export const staticDifferences: readonly KnownDifference[] = [
     java: /^cannot find addr for broker /,
     gantry: 0,
   },
+  {
+    reason: 'A refused mapping changes nothing; Java has then changed the topic already',
+    isRare: true,
+    after: (steps) =>
+      steps.filter(({ request }) => request === 'UPDATE_AND_CREATE_STATIC_TOPIC').length > 1,
+    gantry: 16,
+  },
+  {
+    reason: 'A static topic has no lite topics, so a pull that names one is refused first',
+    isRare: true,
+    after: (steps) => someStatic(steps) && Boolean(steps.at(-1)?.fields['liteTopic']),
+    gantry: /are now logical ones$/,
+  },
 ];

@@ -182,8 +182,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   const compaction = new Compaction(runtime, options, { ...found, ...derived, log, repair });
   checkpoint.completeForRocketmq(recovered.start);
   writeAbort(disk, folder);
-  const { minOffset, writtenEnd: maxOffset } = log;
-  const { scannedBytes } = recovered;
+  const [{ minOffset, writtenEnd: maxOffset }, { scannedBytes }] = [log, recovered];
   const tookMs = Math.round(clock.monotonicMs() - startedMs);
   logger.info('Opened the store', { folder, wasCrash, minOffset, maxOffset, scannedBytes, tookMs });
   const [{ index }, gap] = [derived, found.indexGap];

@@ -14,6 +14,7 @@ import { LiteClient, type LiteGroup } from './lite-group.ts';
 
 const CLIENT_ID_LENGTH_MAX = 255;
 const CLIENTS_MAX = 100_000;
+const EVICTED_MAX = 2048;
 const POLICY = { beginning: 1, end: 2 } as const;
 
 interface Member {
@@ -123,7 +124,8 @@ function addOne(
   for (const other of isExclusive ? group.subscribersOf(liteTopic) : []) {
     if (other === client || !(other instanceof LiteClient)) continue;
     group.unsubscribe(other, liteTopic);
-    other.evicted.add(liteTopic);
+    // A client clears them every 30 seconds.
+    if (other.evicted.size < EVICTED_MAX) other.evicted.add(liteTopic);
     notifyEvicted({ group, client: other }, liteTopic);
     if (groupAttribute(settings, 'lite.sub.reset.offset.exclusive')) {
       setOffset(lite, group, liteTopic, () => 0);

@@ -16,13 +16,15 @@
 #define BODY_LENGTH_AT 84 // in a record whose hosts have IPv4 addresses
 #define STRIDE 7919       // a prime, so that one round reaches every lite topic
 #define POLL_MS 2000
+#define POP_TIMEOUT_MS 8000
 #define INVISIBLE_MS 60000
 #define END_SECONDS_MAX 300
 #define NO_MESSAGE 210
 #define NAMES "\"consumerGroup\":\"agents\",\"topic\":\"sessions\""
 
-// An answer repeats the opaque of its request, which is the request's code.
-enum { SEND = 310, ACK = 200051, POP = 200070, SUBSCRIBE = 200071 };
+// An answer repeats the opaque of its request, which is the request's code. A message of an earlier
+// run is acknowledged without an answer, and reported like a refusal with the code REPEATED.
+enum { REPEATED = 1, SEND = 310, ACK = 200051, POP = 200070, SUBSCRIBE = 200071 };
 
 static struct {
   long topics, consumers, window, earlier, messages_max;
@@ -30,8 +32,9 @@ static struct {
 } options;
 
 static struct connection *producers, *consumers;
+static nanos started_at, *popped_at; // of each consumer; 0 without an open pop
 static long sends, open_sends, open_pops, open_subscriptions;
-static int is_sending = 1, is_popping = 1;
+static int is_sending = 1, is_popping = 1, is_oneway;
 
 __attribute__((format(printf, 5, 6))) static void add_frame(struct connection *c, int code,
     const void *body, int body_bytes, const char *fields, ...) {
@@ -41,8 +44,8 @@ __attribute__((format(printf, 5, 6))) static void add_frame(struct connection *c
   int bytes = sprintf(header, "{\"code\":%d,\"extFields\":{", code);
   bytes += vsprintf(header + bytes, fields, values);
   bytes += sprintf(header + bytes,
-      "},\"flag\":0,\"language\":\"JAVA\",\"opaque\":%d,\"serializeTypeCurrentRPC\":\"JSON\","
-      "\"version\":479}", code);
+      "},\"flag\":%d,\"language\":\"JAVA\",\"opaque\":%d,\"serializeTypeCurrentRPC\":\"JSON\","
+      "\"version\":479}", is_oneway ? 2 : 0, code);
   va_end(values);
   uint32_t lengths[] = {htonl(4 + bytes + body_bytes), htonl(bytes)};
   append(&c->out, lengths, sizeof lengths);
@@ -77,11 +80,27 @@ static void send_next(void) {
 
 static void pop(struct connection *c) {
   static long attempts;
-  open_pops++;
+  open_pops += !popped_at[c - consumers];
+  popped_at[c - consumers] = now();
   add_frame(c, POP, 0, 0,
       NAMES ",\"clientId\":\"client-%ld\",\"maxMsgNum\":\"32\",\"invisibleTime\":\"%d\","
       "\"pollTime\":\"%d\",\"bornTime\":\"%ld\",\"attemptId\":\"%ld-%ld\"",
       c - consumers, INVISIBLE_MS, POLL_MS, wall_ms(), options.earlier, attempts++);
+}
+
+// RocketMQ leaves a few pops unanswered. A client then pops again after its timeout.
+static void repeat_lost_pops(nanos at) {
+  static nanos checked_at;
+  if (at < checked_at + SECOND / 4) return;
+  checked_at = at;
+  for (int i = 0; i < options.consumers; i++) {
+    if (!popped_at[i] || at < popped_at[i] + POP_TIMEOUT_MS * MILLISECOND) continue;
+    count_refusal(NO_MESSAGE);
+    popped_at[i] = 0;
+    open_pops--;
+    if (is_popping) pop(consumers + i);
+    write_out(consumers + i);
+  }
 }
 
 static void subscribe(struct connection *c) {
@@ -140,12 +159,16 @@ static void take_answer(struct connection *c, const unsigned char *answer, nanos
     c->answered += !options.window;
   }
   if (request != POP) return;
-  open_pops--;
+  open_pops -= popped_at[c - consumers] != 0;
+  popped_at[c - consumers] = 0;
   for (const unsigned char *record = header + bytes; record < end; record += int_at(record)) {
     nanos due;
     memcpy(&due, record + BODY_LENGTH_AT + 4, sizeof due);
-    measure(arrived - due);
+    is_oneway = due < started_at;
+    if (is_oneway) count_refusal(REPEATED);
+    else measure(arrived - due);
     acknowledge(c, record, atol(after(header, bytes, "\"popTime\":\"")));
+    is_oneway = 0;
   }
   if (is_popping) pop(c);
 }
@@ -161,6 +184,7 @@ int take_input(struct connection *c, nanos arrived) {
        at += 4 + int_at(c->in + at))
     take_answer(c, c->in + at, arrived);
   write_sends();
+  repeat_lost_pops(arrived);
   return at;
 }
 
@@ -178,6 +202,7 @@ void take_option(int letter, const char *value) {
 static void turn_before(nanos deadline, const char *missing) {
   if (now() > deadline) refuse(missing);
   turn(0);
+  repeat_lost_pops(now());
 }
 
 int main(int count, char **arguments) {
@@ -185,6 +210,8 @@ int main(int count, char **arguments) {
   if (!options.topics || !options.consumers) refuse("-t and -g are needed");
   producers = open_connections(plan.connections);
   consumers = open_connections(options.consumers);
+  started_at = now();
+  popped_at = calloc(options.consumers, sizeof *popped_at);
   nanos deadline = now() + END_SECONDS_MAX * SECOND;
   for (int i = 0; i < options.consumers; i++) {
     if (options.subscribes) subscribe(consumers + i);
@@ -202,7 +229,7 @@ int main(int count, char **arguments) {
   // No pop may stay behind: it would take messages of the next run.
   is_popping = 0;
   while (open_pops) turn_before(deadline, "pops got no answer");
-  if (messages > accepted) refuse("messages arrived twice");
+  for (uint64_t extra = accepted; extra < messages; extra++) count_refusal(REPEATED);
   report(1);
   return 0;
 }

@@ -37,6 +37,7 @@ test('each broker has all keys of those before it, without their log', async () 
     await sendKeys(wire, `last${turn}`, newest);
     await broker.process.stop(signal);
   }
+  expect(newest.size).toBeGreaterThan(0);
 });
 
 async function expireFirstFile(wire: Wire, storeFolder: string): Promise<void> {

@@ -26,8 +26,8 @@ const GROUPS_PER_QUEUE_MAX = 1024;
 export class LightJournal {
   readonly #parts: LightParts;
   readonly #topic: Topic;
-  /** Commits that are not in the log yet, by `name/group`. */
-  readonly #unsaved = new Map<string, JournalChange>();
+  /** Commits that are not in the log yet, by group and queue. */
+  #unsaved = new Map<string, Map<string, JournalChange>>();
   /** For the requests of this turn, and for those of all turns whose records are not safe yet. */
   #turn: PromiseWithResolvers<StoreResult> | undefined;
   readonly #waiting = new Set<PromiseWithResolvers<StoreResult>>();
@@ -54,9 +54,7 @@ export class LightJournal {
   }
 
   offsetOf(queue: LightQueue, group: string): number | undefined {
-    const unsaved =
-      this.#unsaved.size === 0 ? undefined : this.#unsaved.get(`${queue.name}/${group}`);
-    return unsaved?.[3] ?? queue.offsetOf(group);
+    return this.#unsaved.get(group)?.get(queue.name)?.[3] ?? queue.offsetOf(group);
   }
 
   /** Throws a `Failure` if too many groups have an offset in the queue, and this is none of them. */
@@ -71,11 +69,14 @@ export class LightJournal {
 
   /** Does nothing on a slave, whose log is a copy. */
   commit(name: string, group: string, offset: number): void {
-    const { role, schedule, store } = this.#parts;
+    const { role, store } = this.#parts;
     const end = store.light.nextOffset(name);
-    if (!role.isMaster || end === 0) return;
-    this.#unsaved.set(`${name}/${group}`, ['commit', name, group, Math.min(offset, end)]);
-    schedule();
+    if (role.isMaster && end > 0) this.#add(name, group, Math.min(offset, end));
+  }
+
+  /** For a master, and an offset within the queue. It needs no lookup. */
+  commitConfirmed(queue: LightQueue, group: string, offset: number): void {
+    this.#add(queue.name, group, Math.min(offset, queue.maxOffset));
   }
 
   /**
@@ -141,12 +142,19 @@ export class LightJournal {
     this.#waiting.clear();
   }
 
+  #add(name: string, group: string, offset: number): void {
+    const commits = this.#unsaved.get(group) ?? new Map<string, JournalChange>();
+    this.#unsaved.set(group, commits.set(name, ['commit', name, group, offset]));
+    this.#parts.schedule();
+  }
+
   /** What the store refuses stays unsaved. */
   #appendCommits(): boolean {
-    if (!this.#partsOf(this.#unsaved.values()).every((part) => this.#appendRecord(part))) {
+    const commits = [...this.#unsaved.values()].flatMap((ofGroup) => [...ofGroup.values()]);
+    if (!this.#partsOf(commits).every((part) => this.#appendRecord(part))) {
       return false;
     }
-    this.#unsaved.clear();
+    this.#unsaved = new Map();
     return true;
   }
 

@@ -36,7 +36,7 @@ export function routeToLightQueues(
       ? requirePlainNames(parts, properties)
       : [requireLiteName(topic, liteTopic)];
   requireRoom(parts, names);
-  if (liteTopic !== undefined) properties.set(PROPERTY.INNER_MULTI_DISPATCH, names[0] as string);
+  if (liteTopic !== undefined) nameLiteQueue(parts, names[0] as string, properties);
   // A message that waits gets its offsets later, when it cannot be refused any more.
   const bytes = properties.bytes().length + ADDED_BYTES_MAX + OFFSET_BYTES_MAX * names.length;
   if (bytes <= PROPERTIES_BYTES_MAX) return;
@@ -44,6 +44,18 @@ export function routeToLightQueues(
     'IllegalMessage',
     `Cannot store the message: with its light queues its properties may have ${bytes} bytes, limit is ${PROPERTIES_BYTES_MAX}`,
   );
+}
+
+/** The store checks the offset. If it is right, the store need not encode the message twice. */
+function nameLiteQueue(
+  { lightQueues }: RoutingParts,
+  name: string,
+  properties: PropertyList,
+): void {
+  properties.set(PROPERTY.INNER_MULTI_DISPATCH, name);
+  // RocketMQ would put a half message with an offset into the queue.
+  if (properties.has(PROPERTY.TRANSACTION)) return;
+  properties.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, String(lightQueues.nextOffset(name)));
 }
 
 /** Without `enableLmq`, the property that names light queues has no meaning. */

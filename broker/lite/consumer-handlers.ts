@@ -12,7 +12,13 @@ import {
   parsePopHandle,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
+import {
+  type Handlers,
+  NO_ANSWER,
+  type Request,
+  type Response,
+  type ServerConnection,
+} from '../../remoting/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
 import { POP_MESSAGES_MAX } from '../pop/message-bits.ts';
 import {
@@ -36,6 +42,7 @@ import { changeSubscriptions } from './subscriptions.ts';
 type Table = typeof brokerRequests;
 type Shared = 'ACK_MESSAGE' | 'CHANGE_MESSAGE_INVISIBLETIME' | 'NOTIFICATION';
 type Names = Shared | 'POP_LITE_MESSAGE' | 'LITE_SUBSCRIPTION_CTL';
+type PopResponse = Response<Table, 'POP_LITE_MESSAGE'>;
 type AckHeader = Request<Table, 'ACK_MESSAGE'>['header'];
 
 /** The popped message that a request is about. */
@@ -69,9 +76,11 @@ export function liteConsumerHandlers(
         hasSubscribed: false,
       };
       const waitMs = waitMsOf(parts, header);
-      return search(lite, { ...named, ...nothing, waitMs }).then(({ outcome }) => ({
-        header: { hasMsg: outcome === 'found', pollingFull: outcome === 'full' },
-      }));
+      return Promise.resolve(search(lite, { ...named, ...nothing, waitMs })).then(
+        ({ outcome }) => ({
+          header: { hasMsg: outcome === 'found', pollingFull: outcome === 'full' },
+        }),
+      );
     },
 
     ACK_MESSAGE: (request) => {
@@ -95,15 +104,12 @@ export function liteConsumerHandlers(
   };
 }
 
-async function pop(
-  lite: LiteConsumers,
-  { connection, header }: Request<Table, 'POP_LITE_MESSAGE'>,
-) {
+function pop(lite: LiteConsumers, { connection, header }: Request<Table, 'POP_LITE_MESSAGE'>) {
   const { clientId, consumerGroup, invisibleTime, maxMsgNum, topic } = header;
   requireInTime(lite.parts, header);
   requireWithin('maxMsgNum', maxMsgNum, 1, POP_MESSAGES_MAX);
   requireInvisibleTime(lite.parts, invisibleTime);
-  const { bytes, counts, outcome, popMs, records } = await search(lite, {
+  const popped = search(lite, {
     connection,
     userName: connection.userName,
     topic,
@@ -115,6 +121,16 @@ async function pop(
     waitMs: waitMsOf(lite.parts, header),
     hasSubscribed: header.hasSubscribed === true,
   });
+  if (!(popped instanceof Promise)) return answerOf(lite, connection, invisibleTime, popped);
+  return popped.then((later) => answerOf(lite, connection, invisibleTime, later));
+}
+
+function answerOf(
+  lite: LiteConsumers,
+  connection: ServerConnection,
+  invisibleTime: number,
+  { bytes, counts, outcome, popMs, records }: Popped,
+): PopResponse | Promise<PopResponse> {
   const fields = {
     popTime: popMs,
     invisibleTime,
@@ -132,11 +148,10 @@ async function pop(
   return answer instanceof Promise ? connection.countUntil(answer, bytes) : answer;
 }
 
-function search(lite: LiteConsumers, request: LitePopRequest): Promise<Popped> {
-  const started = new LitePop(lite, request);
-  started.attempt();
+function search(lite: LiteConsumers, request: LitePopRequest): Popped | Promise<Popped> {
+  const popped = new LitePop(lite, request).start();
   lite.wake();
-  return started.result;
+  return popped;
 }
 
 /** Other groups get such messages from the parent or as dead letters, and may name the lite topic too. */
@@ -198,7 +213,7 @@ function acknowledgeInLock(
   const info = lockAfterAck(former, (popped) => popped === offset);
   const [first] = unackedOf(info);
   const next = first ?? (offsets.at(-1) as number) + 1;
-  if (next > offset) journal.commit(queue.name, group, next);
+  if (next > offset) journal.commitConfirmed(queue, group, next);
   if (first !== undefined) {
     locks.set({ group, liteTopic, info, untilMs: lockedUntilMs(info) });
     return;

@@ -116,8 +116,9 @@ export class LiteConsumers {
     for (const subscriber of this.#woken) {
       this.#woken.delete(subscriber);
       // A pop that goes on waiting is added again, at the end.
-      for (const pop of subscriber.pops.values().take(subscriber.pops.size)) {
-        if (subscriber.ready.size === 0) break;
+      let count = subscriber.pops.size;
+      for (const pop of subscriber.pops) {
+        if (subscriber.ready.size === 0 || count-- === 0) break;
         pop.attempt();
       }
     }

@@ -19,6 +19,8 @@ import type { LiteClient, LiteGroup, Subscriber, WaitingPop } from './lite-group
 const HELD_BYTES = 2048;
 /** A lite topic that cannot be read now is tried again after this time. */
 const RETRY_MS = 200;
+const TIMER_STEP_MS = 100;
+const NONE: readonly string[] = [];
 
 export interface LitePopRequest {
   readonly connection: ServerConnection;
@@ -45,8 +47,7 @@ export interface Popped {
   readonly counts: readonly number[];
 }
 
-interface Taken {
-  readonly popMs: number;
+interface Taken extends Popped {
   readonly records: Buffer[];
   readonly counts: number[];
   readonly liteTopics: string[];
@@ -57,7 +58,9 @@ export class LitePop implements WaitingPop {
   client: LiteClient | undefined;
   readonly #lite: LiteConsumers;
   readonly #request: LitePopRequest;
-  readonly #result = Promise.withResolvers<Popped>();
+  /** Only if the first attempt has not ended it. */
+  #later: PromiseWithResolvers<Popped> | undefined;
+  #popped: Popped | undefined;
   readonly #deadlineMs: number;
   #group: LiteGroup | undefined;
   /** The subscriber among whose pops it waits. */
@@ -71,12 +74,14 @@ export class LitePop implements WaitingPop {
     this.#deadlineMs = lite.parts.clock.monotonicMs() + request.waitMs;
   }
 
-  get result(): Promise<Popped> {
-    return this.#result.promise;
+  /** Makes the first attempt. Throws a `Failure` if the pop is not permitted. */
+  start(): Popped | Promise<Popped> {
+    this.#search(this.#check(), NONE);
+    return this.#popped ?? (this.#later = Promise.withResolvers()).promise;
   }
 
   attempt(): void {
-    this.#run([]);
+    this.#run(NONE);
   }
 
   /** `loaded` are lite topics that it has taken before, and whose messages are in memory now. */
@@ -90,7 +95,7 @@ export class LitePop implements WaitingPop {
     } catch (error) {
       if (refusalOf(error) === undefined) throw error;
       this.#release();
-      this.#result.reject(error);
+      this.#later?.reject(error);
     }
     if (former === undefined) return;
     // For those that it has not locked.
@@ -111,13 +116,15 @@ export class LitePop implements WaitingPop {
         `Cannot pop lite topics: ${name} does not have message.type=LITE`,
       );
     }
-    if (groupAttribute(groups.peek(consumerGroup), 'lite.bind.topic') !== name) {
+    this.#group = lite.find(consumerGroup);
+    const parent =
+      this.#group?.parent ?? groupAttribute(groups.peek(consumerGroup), 'lite.bind.topic');
+    if (parent !== name) {
       throw new Failure(
         'InvalidParameter',
         `Cannot pop lite topics: group ${consumerGroup} does not have lite.bind.topic=${name}`,
       );
     }
-    this.#group = lite.find(consumerGroup);
     this.client = this.#group?.clients.get(clientId);
     if (this.#isNew) {
       quotas.requireCredit(topic, userName);
@@ -131,14 +138,14 @@ export class LitePop implements WaitingPop {
     const { client } = this;
     const group = this.#group;
     const { connection, hasSubscribed, messagesMax } = this.#request;
-    const again = this.#isNew ? this.#lastAnswer() : [];
+    const taken = this.#isNew ? this.#lastAnswer() : loaded;
     this.#isNew = false;
     if (connection.closed) return this.#end('nothing');
     if (hasSubscribed && client?.isComplete !== true) return this.#end('unknownClient');
     if (group === undefined || client === undefined) return this.#wait(undefined);
     const subscriber = group.wildcard ?? client;
     if (messagesMax === 0) return this.#notify(subscriber);
-    if (!this.#deliver(topic, group, [...again, ...loaded])) {
+    if (!this.#deliver(topic, group, taken)) {
       this.#takeReady(topic, group, subscriber);
     }
   }
@@ -161,7 +168,7 @@ export class LitePop implements WaitingPop {
     const attempt = this.client?.attempt;
     return attempt !== undefined && attempt.id === this.#request.attemptId
       ? attempt.liteTopics
-      : [];
+      : NONE;
   }
 
   /** Returns true if messages must first be read from disk; the pop then continues by itself. */
@@ -190,6 +197,7 @@ export class LitePop implements WaitingPop {
     const { attemptId, userName } = this.#request;
     const client = this.client as LiteClient;
     const taken: Taken = {
+      outcome: 'found',
       popMs: clock.wallMs(),
       records: [],
       counts: [],
@@ -204,7 +212,7 @@ export class LitePop implements WaitingPop {
       }
     } finally {
       // The disk has failed.
-      for (const liteTopic of liteTopics.slice(done)) this.#retryLater(group, liteTopic);
+      while (done < liteTopics.length) this.#retryLater(group, liteTopics[done++] as string);
     }
     const { bytes, records } = taken;
     if (records.length === 0) return false;
@@ -213,8 +221,7 @@ export class LitePop implements WaitingPop {
       attemptId === undefined ? undefined : { id: attemptId, liteTopics: taken.liteTopics };
     delivered.pulled(topic.name, group.name, { messages: records.length, bytes });
     quotas.count(topic, userName, records.length, bytes);
-    this.#release();
-    this.#result.resolve({ ...taken, outcome: 'found' });
+    this.#answer(taken);
     return true;
   }
 
@@ -277,7 +284,9 @@ export class LitePop implements WaitingPop {
         ? heldMemory.take(this.#request.connection.remote, HELD_BYTES)
         : undefined;
       if (share === undefined) return this.#end('full');
-      this.#held = { share, timer: clock.after(leftMs, () => this.#end('nothing')) };
+      // Timers of the same length share a list.
+      const roundedMs = leftMs > TIMER_STEP_MS ? leftMs - (leftMs % TIMER_STEP_MS) : leftMs;
+      this.#held = { share, timer: clock.after(roundedMs, () => this.#end('nothing')) };
     }
     this.#waitsAt = subscriber;
     subscriber?.pops.add(this);
@@ -285,15 +294,20 @@ export class LitePop implements WaitingPop {
   }
 
   #end(outcome: Popped['outcome']): void {
-    this.#release();
     const popMs = this.#lite.parts.clock.wallMs();
-    this.#result.resolve({ outcome, popMs, records: [], bytes: 0, counts: [] });
+    this.#answer({ outcome, popMs, records: [], bytes: 0, counts: [] });
+  }
+
+  #answer(popped: Popped): void {
+    this.#release();
+    this.#popped = popped;
+    this.#later?.resolve(popped);
   }
 
   #release(): void {
+    if (this.#held === undefined) return;
     this.#waitsAt?.pops.delete(this);
     this.#lite.waiting.delete(this);
-    if (this.#held === undefined) return;
     this.#held.timer.cancel();
     this.#lite.parts.heldMemory.giveBack(this.#held.share, HELD_BYTES);
     this.#held = undefined;

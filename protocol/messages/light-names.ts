@@ -14,6 +14,8 @@ export const LIGHT_NAME_BYTES_MAX = 255;
 /** With the longest name of a parent, the queue's name still fits. */
 export const LITE_TOPIC_BYTES_MAX = 120;
 
+const USUAL_NAME = /^[\w%$-]{1,255}$/;
+
 /** Also for groups: those with such a name need no settings. */
 export function isLightName(name: string): boolean {
   return name.startsWith(LIGHT_PREFIX);
@@ -43,6 +45,7 @@ export function feedsLightQueues(topic: string): boolean {
 /** What is wrong with the name of a light queue; undefined if nothing is. */
 export function findLightNameProblem(name: string): string | undefined {
   if (!isLightName(name)) return `it does not begin with ${LIGHT_PREFIX}`;
+  if (USUAL_NAME.test(name)) return undefined;
   // `@` separates it from the group in RocketMQ's file of offsets.
   const wrong = /[\p{Cc}/,@]/u.exec(name)?.[0];
   if (wrong !== undefined) return `it contains ${JSON.stringify(wrong)}`;

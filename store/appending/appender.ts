@@ -117,8 +117,9 @@ export class Appender {
     let chunk = this.#log.chunkFor(this.#writer.boundOf(input));
     let status = this.#writer.write(input, topic, chunk);
     const isLight = this.#writer.scan.namesLightQueues && topic.feedsLightQueues;
-    if (isLight && status === 'stored' && input !== this.#lightInput) {
-      this.#write(this.#withLightOffsets(input, topic, chunk), topic, output);
+    const changed = isLight && status === 'stored' && this.#withLightOffsets(input, topic, chunk);
+    if (changed) {
+      this.#write(changed, topic, output);
       return;
     }
     const bytes = this.#writer.headerBytes + this.#writer.size;
@@ -133,11 +134,14 @@ export class Appender {
     if (status === 'stored') this.#place(input, topic, chunk, output);
   }
 
-  /** The message that was just encoded in `chunk`, with one more property. */
-  #withLightOffsets(input: Append, { name }: StoredTopic, { buffer }: Chunk): Append {
+  /** The message that was just encoded in `chunk`, with its offsets; undefined if it has them. */
+  #withLightOffsets(input: Append, { name }: StoredTopic, { buffer }: Chunk): Append | undefined {
+    if (input === this.#lightInput) return undefined;
     const { propertiesStart, end } = this.#writer;
+    const properties = this.#light.assign(name, buffer, propertiesStart, end);
+    if (properties === undefined) return undefined;
     const changed = Object.assign(this.#lightInput, input);
-    changed.properties = this.#light.assign(name, buffer, propertiesStart, end);
+    changed.properties = properties;
     changed.propertiesStart = 0;
     changed.propertiesEnd = changed.properties.length;
     changed.arePropertiesEscaped = false;

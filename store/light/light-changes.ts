@@ -92,6 +92,8 @@ function isJournalChange(value: unknown): value is JournalChange {
 
 function isStorable(name: string): boolean {
   return (
-    isLightName(name) && !name.includes('/') && Buffer.byteLength(name) <= LIGHT_NAME_BYTES_MAX
+    isLightName(name) &&
+    !name.includes('/') &&
+    (3 * name.length <= LIGHT_NAME_BYTES_MAX || Buffer.byteLength(name) <= LIGHT_NAME_BYTES_MAX)
   );
 }

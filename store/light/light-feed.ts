@@ -71,18 +71,18 @@ export class LightFeed {
 
   /**
    * The properties to store for a new message of `topic` that names light queues; valid until the next
-   * call. Offsets that it has already never stay: they are from an earlier copy, or from a client.
+   * call. Undefined if it has the right offsets. Others are from an earlier copy, or from a client.
    */
-  assign(topic: string, buffer: Buffer, start: number, end: number): Buffer {
+  assign(topic: string, buffer: Buffer, start: number, end: number): Buffer | undefined {
     const properties = this.#properties.read(buffer, start, end);
     const names = properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? [];
-    properties.delete(PROPERTY.INNER_MULTI_QUEUE_OFFSET);
     const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
     const ownName = liteTopic && liteQueueOf(topic, liteTopic);
-    if (names.every((name) => this.#mayFeed(name, ownName))) {
-      const offsets = names.map((name) => this.nextOffset(name));
-      properties.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, offsets.join(','));
-    }
+    const mayFeed = names.every((name) => this.#mayFeed(name, ownName));
+    const offsets = mayFeed ? names.map((name) => this.nextOffset(name)).join(',') : undefined;
+    if (properties.get(PROPERTY.INNER_MULTI_QUEUE_OFFSET) === offsets) return undefined;
+    properties.delete(PROPERTY.INNER_MULTI_QUEUE_OFFSET);
+    if (offsets !== undefined) properties.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, offsets);
     return properties.bytes();
   }
 

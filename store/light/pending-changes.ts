@@ -19,6 +19,8 @@ export class PendingChanges {
   /** The changes before this index are taken. */
   #first = 0;
   #order = 0;
+  /** Changes from this order on are not in the maps yet. Many are taken before anybody asks. */
+  #indexedEnd = 0;
   /** The newest change of each kind, by `keyOf`. */
   readonly #ends = new Map<string, Pending>();
   readonly #commits = new Map<string, Pending>();
@@ -31,9 +33,7 @@ export class PendingChanges {
   }
 
   push(change: LightChange): void {
-    const pending = { change, order: this.#order++ };
-    this.#waiting.push(pending);
-    this.#newestOf(change).set(keyOf(change), pending);
+    this.#waiting.push({ change, order: this.#order++ });
   }
 
   /** Removes and returns the oldest change if its record ends at or before `logEnd`. */
@@ -44,6 +44,7 @@ export class PendingChanges {
       this.#waiting = this.#waiting.slice(this.#first);
       this.#first = 0;
     }
+    if (pending.order >= this.#indexedEnd) return pending.change;
     const newest = this.#newestOf(pending.change);
     const key = keyOf(pending.change);
     if (newest.get(key) === pending) newest.delete(key);
@@ -57,6 +58,7 @@ export class PendingChanges {
     const kept = this.#waiting.slice(this.#first).filter((pending) => endOf(pending) <= logEnd);
     this.#waiting = [];
     this.#first = 0;
+    this.#indexedEnd = this.#order;
     for (const newest of [
       this.#ends,
       this.#commits,
@@ -91,7 +93,19 @@ export class PendingChanges {
     return removal > NEVER ? undefined : confirmed;
   }
 
+  #index(): void {
+    const waiting = this.#waiting;
+    const first = Math.max(this.#first, waiting.length - (this.#order - this.#indexedEnd));
+    for (let at = first; at < waiting.length; at++) {
+      const pending = waiting[at] as Pending;
+      this.#newestOf(pending.change).set(keyOf(pending.change), pending);
+    }
+    this.#indexedEnd = this.#order;
+  }
+
+  /** Every question begins with this, which also brings the maps up to date. */
   #lastRemoval(name: string): number {
+    if (this.#indexedEnd < this.#order) this.#index();
     let last = this.#removals.size === 0 ? NEVER : (this.#removals.get(name)?.order ?? NEVER);
     if (this.#prefixes.size === 0) return last;
     for (const [prefix, { order }] of this.#prefixes) {

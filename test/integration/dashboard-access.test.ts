@@ -34,7 +34,7 @@ const BODY = 'a confidential body';
 /** The role of each route, written a second time: a change must be made in both places. */
 const NEEDS = {
   viewer:
-    'overview events history search settings* topics topics/:topic producers groups groups/:group topics/:topic/messages groups/:group/dead-letters messages messages/PLACE messages/PLACE/life delayed transactions',
+    'overview events history search settings* topics topics/:topic topics/:topic/lite-topics producers groups groups/:group topics/:topic/messages groups/:group/dead-letters messages messages/PLACE messages/PLACE/life delayed transactions',
   reader: 'groups/:group/stacks topics/:topic/export messages/PLACE/body',
   operator:
     'actions/create-topic actions/update-topic actions/delete-topic actions/create-group actions/update-group actions/delete-group actions/reset-offsets actions/restore-offsets actions/send-message actions/resend-dead-letters actions/redeliver-message actions/recall-message actions/check-transactions jobs/:id jobs/:id/stop',

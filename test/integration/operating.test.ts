@@ -38,7 +38,12 @@ async function populate(): Promise<void> {
   await using producer = Producer.start(runtime, { nameServers });
   const queue = { topic: TOPIC, brokerName: 'broker-a', queueId: 0 };
   for (const place of [15, 16, 17]) {
-    const sent = await producer.send({ topic: TOPIC, body: `${place}`, keys: `order-${place}` });
+    const sent = await producer.send({
+      topic: TOPIC,
+      body: `${place}`,
+      keys: `order-${place}`,
+      tags: 'paid',
+    });
     if (place === 17) failedId = sent.messageId;
   }
   const trace = [
@@ -92,6 +97,9 @@ beforeAll(async () => {
   while (!(await admin('cluster', 'list').done()).includes(BROKER));
   // One queue, so that the page can name a place in it.
   await admin('topic', 'create', TOPIC, '--queues', '1').done();
+  await admin('topic', 'create', 'Chats', '--type', 'LITE').done();
+  await admin('group', 'create', 'gateways', '--lite-parent', 'Chats').done();
+  await admin('send', '-t', 'Chats', '--lite-topic', 'chat-7', '--body', 'hello').done();
   await populate();
 });
 

@@ -96,12 +96,13 @@ async function observe(start: typeof startBroker) {
   const recalled = await send(wire, TOPIC, { TIMER_DELAY_SEC: 8 });
   const fields = { topic: TOPIC, recallHandle: recalled['recallHandle'] ?? '' };
   const answers = [
-    (await wire.success({ code: RECALL_MESSAGE, fields })).fields,
     await sendHalf(wire, TOPIC, ROLLBACK),
     await sendHalf(wire, TOPIC, COMMIT),
     await send(wire, TOPIC, { DELAY: 1, size: 1 }),
     await send(wire, TOPIC, { TIMER_DELAY_MS: 2000, size: 2 }),
     await send(wire, TOPIC, { TIMER_DELIVER_MS: Date.now() + 10_000, size: 3 }),
+    // Last, because Gantry stores it in two forms, which moves the offsets of later timers.
+    (await wire.success({ code: RECALL_MESSAGE, fields })).fields,
   ];
   await expect
     .poll(async () => (await pull(wire, TOPIC)).length, POLLING)

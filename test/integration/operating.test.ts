@@ -97,9 +97,9 @@ beforeAll(async () => {
   while (!(await admin('cluster', 'list').done()).includes(BROKER));
   // One queue, so that the page can name a place in it.
   await admin('topic', 'create', TOPIC, '--queues', '1').done();
-  await admin('topic', 'create', 'Chats', '--type', 'LITE').done();
-  await admin('group', 'create', 'gateways', '--lite-parent', 'Chats').done();
-  await admin('send', '-t', 'Chats', '--lite-topic', 'chat-7', '--body', 'hello').done();
+  await admin('topic', 'create', 'Sessions', '--type', 'LITE').done();
+  await admin('group', 'create', 'agents', '--lite-parent', 'Sessions').done();
+  await admin('send', '-t', 'Sessions', '--lite-topic', 'session-7', '--body', 'hello').done();
   await populate();
 });
 

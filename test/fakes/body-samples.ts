@@ -29,6 +29,11 @@ export const bodySamples = [
   ['dataVersion', bodies.dataVersion, version],
   ['messageQueue', bodies.messageQueue, queue],
   [
+    'lightBacklogs',
+    bodies.lightBacklogs,
+    '{"backlogs":[{"received":5,"topic":"T","unclaimed":1,"unread":{"g":2}}]}',
+  ],
+  [
     'compactedOffer',
     bodies.compactedOffer,
     '{"logOffset":9,"queues":[{"cleanEnd":3,"copiedEnd":4,"lacksKeys":false,"logStart":1,"queueId":0,"reliedEnd":2,"topic":"T"}]}',

@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest';
 import { lightOffsetsFile } from '../../protocol/bodies/mod.ts';
-import { decodeRecords, LIGHT_JOURNAL_TOPIC, PROPERTY, responseCodes } from '../../protocol/mod.ts';
+import {
+  decodeRecords,
+  LIGHT_JOURNAL_TOPIC,
+  PROPERTY,
+  responseCodes,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+} from '../../protocol/mod.ts';
 import { readBytes, sleep } from '../../runtime/mod.ts';
 import {
   type BrokerWorld,
@@ -112,6 +119,19 @@ test('a topic with such a name from before enableLmq stays a topic', () =>
     expect((await send('%LMQ%a', '2')).remark).toContain('a topic has this name');
     expect(await pull({ consumerGroup: 'g' })).toBe('1>1');
   }));
+
+test.each([
+  ['DELAY\u00011\u0002', SCHEDULE_TOPIC],
+  [`${PROPERTY.LITE_TOPIC}\u0001a\u0002DELAY\u00011\u0002`, SCHEDULE_TOPIC],
+  [`${PROPERTY.LITE_TOPIC}\u0001a\u0002TIMER_DELAY_SEC\u00019\u0002`, TIMER_TOPIC],
+])('a message that waits has no offset that an earlier version could deliver (%#)', (more, topic) =>
+  withLight(async ({ ask, send }) => {
+    await send('%LMQ%a', 'late', `${more}${PROPERTY.INNER_MULTI_QUEUE_OFFSET}\u00010\u0002`);
+    const { body } = await ask('PULL_MESSAGE', pullHeader({ topic }));
+    expect(body.toString()).toContain(PROPERTY.INNER_MULTI_DISPATCH);
+    expect(body.toString()).not.toContain(PROPERTY.INNER_MULTI_QUEUE_OFFSET);
+  }),
+);
 
 test('a message that is sent again is a duplicate only for the same queues', () =>
   withLight(async ({ pull, send }) => {

@@ -18,6 +18,14 @@ const QUEUES_PER_MESSAGE_MAX = 1024;
 const OFFSET_BYTES_MAX = 16;
 /** For the other properties that a broker adds. */
 const ADDED_BYTES_MAX = 1024;
+/** With one of these, a message may wait in another topic first. */
+const WAITING = [
+  PROPERTY.TRANSACTION,
+  PROPERTY.DELAY,
+  PROPERTY.TIMER_DELIVER_MS,
+  PROPERTY.TIMER_DELAY_SECONDS,
+  PROPERTY.TIMER_DELAY_MS,
+];
 
 export interface RoutingParts extends Pick<LightParts, 'config' | 'memoryBytes' | 'topics'> {
   readonly lightQueues: Pick<LightParts['store']['light'], 'count' | 'nextOffset'>;
@@ -36,7 +44,16 @@ export function routeToLightQueues(
       ? requirePlainNames(parts, properties)
       : [requireLiteName(topic, liteTopic)];
   requireRoom(parts, names);
-  if (liteTopic !== undefined) nameLiteQueue(parts, names[0] as string, properties);
+  if (liteTopic !== undefined) properties.set(PROPERTY.INNER_MULTI_DISPATCH, names[0] as string);
+  if (WAITING.some((name) => properties.has(name))) {
+    // RocketMQ would put a half message with an offset into the queue. A version without light queues
+    // would deliver a delayed one with that offset, and an offset that goes back empties the queue.
+    properties.delete(PROPERTY.INNER_MULTI_QUEUE_OFFSET);
+  } else if (liteTopic !== undefined) {
+    // The store checks the offset. If it is right, the store need not encode the message twice.
+    const offset = parts.lightQueues.nextOffset(names[0] as string);
+    properties.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, String(offset));
+  }
   // A message that waits gets its offsets later, when it cannot be refused any more.
   const bytes = properties.bytes().length + ADDED_BYTES_MAX + OFFSET_BYTES_MAX * names.length;
   if (bytes <= PROPERTIES_BYTES_MAX) return;
@@ -44,18 +61,6 @@ export function routeToLightQueues(
     'IllegalMessage',
     `Cannot store the message: with its light queues its properties may have ${bytes} bytes, limit is ${PROPERTIES_BYTES_MAX}`,
   );
-}
-
-/** The store checks the offset. If it is right, the store need not encode the message twice. */
-function nameLiteQueue(
-  { lightQueues }: RoutingParts,
-  name: string,
-  properties: PropertyList,
-): void {
-  properties.set(PROPERTY.INNER_MULTI_DISPATCH, name);
-  // RocketMQ would put a half message with an offset into the queue.
-  if (properties.has(PROPERTY.TRANSACTION)) return;
-  properties.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, String(lightQueues.nextOffset(name)));
 }
 
 /** Without `enableLmq`, the property that names light queues has no meaning. */

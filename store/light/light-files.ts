@@ -15,7 +15,7 @@ import {
 } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
 import { Segments, type SegmentsDeps } from '../files/segments.ts';
-import { LogScan } from '../log/log-scan.ts';
+import { LogScan, logDamage } from '../log/log-scan.ts';
 import { LightCheckpoint, TABLE_FILE } from './light-checkpoint.ts';
 import { ENTRIES_FILE_BYTES, LightEntries } from './light-entries.ts';
 import type { LightFeed } from './light-feed.ts';
@@ -100,8 +100,9 @@ export class LightFiles {
 
   /** During recovery: adds the records before `start`, where the store's own scan begins. */
   catchUp(feed: LightFeed, start: number): void {
-    const { segments } = this.#parts;
+    const { runtime, segments } = this.#parts;
     if (!this.isUsed && !this.#isRebuilding) return;
+    const onDamage = (from: number, end: number) => logDamage(runtime.log, segments, from, end);
     const scan = new PropertyScan();
     new LogScan(segments).run(
       Math.max(this.state.end, segments.start),
@@ -114,7 +115,7 @@ export class LightFiles {
         feed.add({ isLightJournal, feedsLightQueues: feedsLightQueues(topic) }, record);
         feed.advance(record.end);
       },
-      { until: start, validEnd: start },
+      { until: start, validEnd: start, onDamage },
     );
     feed.advance(start);
   }
@@ -228,7 +229,22 @@ export class LightFiles {
     if (first === undefined || last === undefined) return false;
     if (entries.start > 1 && first.logOffset >= segments.start) return false;
     if (last.logOffset < segments.start) return true;
-    return new LogScan(segments).find(last.logOffset)?.size === last.size;
+    const isInLog = new LogScan(segments).find(last.logOffset)?.size === last.size;
+    return isInLog || this.#isDamagedAt(last.logOffset);
+  }
+
+  /** Then the table must stay: it knows the message, which another broker may still have. */
+  #isDamagedAt(logOffset: number): boolean {
+    const { checkpoint, segments } = this.#parts;
+    const validEnd = checkpoint.point?.logOffset ?? 0;
+    if (logOffset >= validEnd) return false;
+    let isDamaged = false;
+    new LogScan(segments).run(segments.startFor(logOffset), () => undefined, {
+      until: logOffset + 1,
+      validEnd,
+      onDamage: (_, end) => (isDamaged = end > logOffset),
+    });
+    return isDamaged;
   }
 
   #finishRebuilding(): void {

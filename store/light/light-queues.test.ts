@@ -218,6 +218,18 @@ describe('damaged files are built again from the log', () => {
   });
 });
 
+test('a queue keeps the place of its last message if the log is damaged there', async () => {
+  const driven = new LightStore();
+  await driven.open();
+  driven.send('%LMQ%a');
+  driven.send('%LMQ%a');
+  driven.put();
+  await driven.close();
+  driven.write(`commitlog/${'0'.repeat(20)}`, Buffer.alloc(40), driven.logged[1]?.start ?? 0);
+  await driven.open();
+  expect(driven.store.light.nextOffset('%LMQ%a')).toBe(2);
+});
+
 describe("RocketMQ's files", () => {
   test('a stop writes them, and the next start removes them', async () => {
     const driven = await filled();

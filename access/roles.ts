@@ -16,6 +16,8 @@ const OF_PROXIES: ReadonlySet<string> = new Set([
   'BATCH_ACK_MESSAGE',
   'GET_SUBSCRIPTIONGROUP_CONFIG',
   'GET_TOPIC_CONFIG',
+  'LITE_SUBSCRIPTION_CTL',
+  'POP_LITE_MESSAGE',
 ] satisfies (keyof typeof brokerRequests)[]);
 
 /** Why this user may not make the request, whatever its rules say; undefined if these decide. */

@@ -101,9 +101,9 @@ type AccessCheck = (command: Command, connection: ServerConnection) => Failure |
 
 export interface ServerParts {
   readonly dispatcher: Dispatcher;
-  /** Asked once for each request, before any handler. Absent: everything is allowed. */
+  /** Asked at most once for each request, before its handler. Absent: everything is allowed. */
   readonly access?: AccessCheck | undefined;
-  /** Asked instead of `access` before a fast handler. False: `access` decides. */
+  /** Asked before a fast handler. `access` decides if this or that handler returns false. */
   readonly fastAccess?: FastHandler | undefined;
   readonly fast?: ReadonlyMap<number, FastHandler>;
   /** Runs once a turn, when all input has been handled and before anything is written. */
@@ -354,8 +354,8 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     if (fast !== undefined) {
       if (access !== undefined && !this.#fastAccess(scan, buffer, connection)) {
         refusal = access(decodeCommand(buffer.subarray(start, end)), connection);
+        isAsked = true;
       }
-      isAsked = true;
       if (refusal === undefined && fast(scan, buffer, connection)) {
         this.#turn.kindCosts.note(kindOf(scan.code, end - start), 0);
         return;

@@ -123,8 +123,9 @@ class Side {
     const options = ['-P', pid, '-t', topicsText, '-g', CONSUMERS, '-y', this.#sent, ...more];
     const load = await runGenerator('lite-load', { address, pid }, all, options);
     this.#sent += load.accepted;
-    if (Object.keys(load.refused).length > 0)
+    if (Object.keys(load.refused).length > 0) {
       console.log('  repeated messages (1), lost pops (210), other refusals:', load.refused);
+    }
     return load;
   }
 }

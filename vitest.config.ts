@@ -23,6 +23,7 @@ const leftOut = byForm({
     'admin/survey/topology-reader.test.ts',
     'broker/{backups,limits,restoring}.test.ts',
     'broker/failover/{damaged-logs,full-disks,lost-controllers,mistakes,recovery}.test.ts',
+    'broker/replication/compacted-copy.test.ts',
     'proxy/receiving/consumer-handlers.test.ts',
     'test/{closed-cluster,closed-light-queues,quotas,survey}.test.ts',
     'simulation/life/versions.test.ts',

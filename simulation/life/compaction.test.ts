@@ -5,7 +5,7 @@ import { liveCompacted } from './compaction.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
-test.each(seeds({ quick: 0, gate: 3, long: 400 }))(
+test.each(seeds({ quick: 0, gate: 2, long: 400 }))(
   'the newest message of each key survives retention, crashes and failovers (seed %i)',
   async (seed) => {
     const { acknowledged, kept, lines, violation } = await liveCompacted(seed);

@@ -31,7 +31,7 @@ const irreversible = /(?:^|\.)storage\.(?:size|volumeAttributesClassName)$/;
 /** Fields that a rule lets be set and never be taken back. */
 const permanent: Partial<Record<Plural, RegExp>> = {
   brokersets: /^controllers\./,
-  consumergroups: /^lite\./,
+  consumergroups: /^lite\.(?!resetOnTakeover)/,
 };
 
 /** For trying again what has failed: a pattern of fields, as in `brokersets pod.env`. */
@@ -47,7 +47,7 @@ const forbidden: Partial<Record<Plural, RegExp>> = {
     /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses|restore\..*)$/,
   topics:
     /^(?:clusterRef\..*|topicName|messageType|queues\.write|compacted|liteExpirationMinutes)$/,
-  consumergroups: /^(?:clusterRef\..*|groupName|lite\..*)$/,
+  consumergroups: /^(?:clusterRef\..*|groupName|lite\.resetOnTakeover)$/,
 };
 
 /** Minimum shares of allowed values: those that no rule refuses, and those that converge. */

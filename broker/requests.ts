@@ -152,6 +152,7 @@ function replicaGroupHandlers(parts: BrokerParts, registration: Registration): B
       store,
       replication,
       journal: parts.journal,
+      light: parts.light,
       role,
       wallMs,
       isFromBroker: (command) => hasRole(parts.tables.users.findSigner(command), 'broker'),

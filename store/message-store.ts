@@ -427,7 +427,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
         error: requireDiskError(error),
       });
     }
-    this.parts.light.files.stop();
+    this.parts.light.stop();
     this.parts.background.close();
     files.closeAll();
     checkpoint.close();

@@ -33,7 +33,9 @@ export class RawLog {
 
   /** From now on, damaged records are replaced with the copies that `source` finds. */
   repairFrom(source: RecordSource): void {
-    this.#parts.repair.log.source = source;
+    const { light, repair } = this.#parts;
+    repair.log.source = source;
+    light.repairWith((offset) => repair.log.request(offset));
   }
 
   /** Begins a repair if the record at `offset` is damaged. */

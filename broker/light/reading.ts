@@ -1,5 +1,12 @@
 /** Reads the messages of a light queue for a consumer. */
-import { splitLiteQueue } from '../../protocol/mod.ts';
+import {
+  decodeRecord,
+  encodeRecord,
+  PROPERTIES_BYTES_MAX,
+  PROPERTY,
+  PropertyList,
+  splitLiteQueue,
+} from '../../protocol/mod.ts';
 import type { LightEntry, LightQueue } from '../../store/mod.ts';
 import { cleanupOf } from '../topics/attributes.ts';
 import type { LightParts } from './parts.ts';
@@ -38,6 +45,9 @@ export function readMessages(
 ): LightMessages {
   const { log, store } = parts;
   const { matches } = query;
+  if (store.light.awaitsRepair) {
+    return { records: [], offsets: [], bytes: 0, nextOffset: query.offset };
+  }
   const offset = skipExpired(parts, queue, query.offset);
   const entries = queue.read(offset, examinedBy(query));
   const records: Buffer[] = [];
@@ -50,15 +60,26 @@ export function readMessages(
     if (matches?.(entry) !== false) {
       const record = store.findRecord(logOffset);
       if (record?.length === size) {
-        records.push(record);
+        const served = entry.isRenumbered ? withOffset(record, queue.name, queueOffset) : record;
+        records.push(served);
         offsets.push(queueOffset);
-        bytes += size;
+        bytes += served.length;
       } else if (store.awaitsRepair(logOffset)) break;
       else log.error('A message of a light queue is lost', { queue: queue.name, queueOffset });
     }
     nextOffset = queueOffset + 1;
   }
   return { records, offsets, bytes, nextOffset };
+}
+
+/** Consumers take the offset of a message from its properties. */
+function withOffset(record: Buffer, name: string, offset: number): Buffer {
+  const message = decodeRecord(record);
+  const list = new PropertyList().read(message.properties);
+  list.set(PROPERTY.INNER_MULTI_DISPATCH, name);
+  const properties = list.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, String(offset)).bytes();
+  if (properties.length > PROPERTIES_BYTES_MAX) return record;
+  return encodeRecord({ ...message, properties });
 }
 
 /** A lite topic has the retention time of its parent. */

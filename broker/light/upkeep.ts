@@ -3,7 +3,7 @@
  * message left, or no parent. Other light queues stay for ever, so when their messages have expired it
  * writes their next offset to the log again: an empty replica learns of them only from there.
  */
-import { splitLiteQueue } from '../../protocol/mod.ts';
+import { isLiteQueue, splitLiteQueue } from '../../protocol/mod.ts';
 import { DiskError, SlicedJob, type Slices } from '../../runtime/mod.ts';
 import type { JournalChange, LightQueue } from '../../store/mod.ts';
 import { liteExpirationOf } from '../topics/attributes.ts';
@@ -20,6 +20,8 @@ export class Upkeep {
   #startMs = 0;
   /** When the last pass began, and the start of the log then. */
   #last: { readonly ms: number; readonly logStart: number } | undefined;
+  /** While the log begins here, it has the next offset of each queue that is no lite topic. */
+  #completeFrom = 0;
 
   constructor(
     parts: LightParts,
@@ -36,6 +38,7 @@ export class Upkeep {
   start(): void {
     this.#startMs = this.#parts.clock.monotonicMs();
     this.#last = undefined;
+    this.#completeFrom = 0;
   }
 
   stop(): void {
@@ -49,13 +52,26 @@ export class Upkeep {
       ms - (this.#last?.ms ?? Number.NEGATIVE_INFINITY) < config.liteTtlCheckInterval;
     if (
       (isRecent && this.#last?.logStart === store.minOffset) ||
-      admission.whyUnsafe !== undefined
+      admission.whyUnsafe !== undefined ||
+      store.light.awaitsRepair
     ) {
       return;
     }
     this.#last = { ms, logStart: store.minOffset };
     if (store.light.count > 0) this.#mark();
     this.#job.start(this.#pass());
+  }
+
+  /** A replica is about to copy the log, and must not wait for the next pass to know all queues. */
+  logEndsNow(): void {
+    const { store } = this.#parts;
+    if (this.#completeFrom === store.minOffset) return;
+    for (const queues of store.light.list('')) {
+      const missing = queues.filter((queue) => !queue.isInLog && !isLiteQueue(queue.name));
+      const changes = missing.flatMap((queue) => this.#changeOf(queue));
+      if (changes.length > 0 && !this.#append(changes)) return;
+    }
+    this.#completeFrom = store.minOffset;
   }
 
   *#pass(): Slices {

@@ -61,6 +61,10 @@ export class LightService {
     this.lite.onArrival(name);
   }
 
+  prepareReplica(): void {
+    this.#upkeep.logEndsNow();
+  }
+
   /** Serves the consumers that wait for the messages that have arrived. */
   wake(): void {
     this.pulls.wake();

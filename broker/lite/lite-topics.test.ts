@@ -2,12 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { liteGroupInfo, liteTopicInfo, parentTopicInfo } from '../../protocol/bodies/mod.ts';
 import { type Command, clientRequests, PROPERTY, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
+import { readBytes, sleep } from '../../runtime/mod.ts';
 import { LiteClient, type LiteMessage } from '../../simulation/mod.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
   pullHeader,
+  STORE,
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
@@ -253,6 +254,26 @@ describe('the end of lite topics', () => {
       expect(await lite.drain()).toBe('c');
     }));
 });
+
+test.each([
+  ['the offset that its client gave', 'QUEUE_OFFSET\u00010'],
+  ['no queue', 'QUEUE_NOTHING\u0001'],
+])('a message that an earlier version has stored with %s is delivered in its place', (_, stored) =>
+  withLite({}, async ({ broker, lite, restart, runtime, send }) => {
+    await send('a', '123');
+    await broker.close();
+    const path = `${STORE}/commitlog/${'0'.repeat(20)}`;
+    const at = readBytes(runtime.disk, path).indexOf('QUEUE_OFFSET\u00011');
+    const file = runtime.disk.open(path, 'existing');
+    file.write(Buffer.from(stored), at);
+    file.close();
+    await runtime.disk.remove(`${STORE}/gantry-light`);
+    await restart();
+    await lite.change('PARTIAL_ADD', ['a']);
+    const messages = await lite.pop();
+    expect(messages.map(({ offset, text }) => `${offset}:${text}`)).toEqual(['0:1', '1:2', '2:3']);
+  }),
+);
 
 test('tools see offsets, subscribers and lag', () =>
   withLite({}, async ({ ask, lite, send }) => {

@@ -17,6 +17,8 @@ export interface StatusParts {
   readonly config: SharedOptions;
   readonly replication: Replication;
   readonly journal: Pick<MetadataJournal, 'isOn' | 'writeSnapshot'>;
+  /** Port to the light queues. */
+  readonly light: { prepareReplica(): void };
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly wallMs: () => number;
   /** A broker that only logs refusals also serves requests that no broker has signed. */
@@ -27,6 +29,7 @@ export function replicationStatusHandlers({
   config,
   isFromBroker,
   journal,
+  light,
   replication,
   role,
   store,
@@ -55,6 +58,7 @@ export function replicationStatusHandlers({
         );
       }
       requireSameOptions(config, options);
+      light.prepareReplica();
       const snapshot = needsSnapshot || !journal.isOn ? await journal.writeSnapshot() : undefined;
       const facts = {
         minOffset: store.minOffset,

@@ -33,6 +33,7 @@ const UNIQ_KEY = Buffer.from(PROPERTY.UNIQUE_KEY);
 const IDEMPOTENT = Buffer.from(PROPERTY.IDEMPOTENT);
 const SHARDING_KEY = Buffer.from(PROPERTY.SHARDING_KEY);
 const LIGHT_QUEUES = Buffer.from(PROPERTY.INNER_MULTI_DISPATCH);
+const LITE_TOPIC = Buffer.from(PROPERTY.LITE_TOPIC);
 const TRUE = Buffer.from('true');
 
 export class PropertyScan extends ScannedProperties {
@@ -161,7 +162,7 @@ export class PropertyScan extends ScannedProperties {
       case 12:
         if (hasBytesAt(IDEMPOTENT, buffer, start)) {
           this.isIdempotent = valueEnd - value === TRUE.length && hasBytesAt(TRUE, buffer, value);
-        }
+        } else this.namesLightQueues ||= hasBytesAt(LITE_TOPIC, buffer, start);
         break;
       default:
         this.#noteLongName(buffer, start, nameEnd - start);

@@ -38,7 +38,7 @@ export function takeSnapshot({
   light,
   log,
 }: SnapshotParts): CheckpointSnapshot {
-  light.files.prepare(light.feed.hasJournal);
+  light.files.prepare();
   // First, because it may add a file.
   const mark = index?.mark();
   extents.take({

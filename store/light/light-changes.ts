@@ -43,6 +43,8 @@ export interface LightChange {
   readonly name: string;
   readonly group: string;
   readonly offset: number;
+  /** False if the record has no offset, because its writer did not know lite topics. */
+  readonly isStated: boolean;
   readonly record: ChangeRecord;
 }
 
@@ -54,7 +56,7 @@ export function encodeJournal(changes: readonly JournalChange[]): Buffer {
 export function journalChanges(body: string, record: ChangeRecord): LightChange[] {
   return parseList(body)
     .filter(isJournalChange)
-    .map(([kind, name, group, offset]) => ({ kind, name, group, offset, record }));
+    .map(([kind, name, group, offset]) => ({ kind, name, group, offset, isStated: true, record }));
 }
 
 /** Skips the names that RocketMQ cannot store either. */
@@ -66,9 +68,18 @@ export function messageChanges(properties: PropertyLookup, record: ChangeRecord)
   for (const [index, name] of names.entries()) {
     const offset = offsets[index] as string;
     if (!isStorable(name) || !/^\d{1,15}$/.test(offset) || names.indexOf(name) < index) continue;
-    changes.push({ kind: 'message', name, group: '', offset: Number(offset), record });
+    changes.push(messageChange(name, Number(offset), true, record));
   }
   return changes;
+}
+
+export function messageChange(
+  name: string,
+  offset: number,
+  isStated: boolean,
+  record: ChangeRecord,
+): LightChange {
+  return { kind: 'message', name, group: '', offset, isStated, record };
 }
 
 function parseList(text: string): unknown[] {

@@ -5,6 +5,8 @@
  *     i64 log offset | i64 queue offset | i32 size | i32 hash of tags | i32 queue | i32 checksum
  *     4 × i64 links
  *
+ * The size is negative if the record does not state this queue offset.
+ *
  * Links lead back to entries of the same queue: to the one before, and to three anchors. These are
  * the last entries that began a block of 32, of 1,024 and of 32,768 offsets. So a search needs about
  * fifty reads in a long queue, and an append needs none.
@@ -29,6 +31,8 @@ export interface LightEntry {
   readonly logOffset: number;
   readonly queueOffset: number;
   readonly size: number;
+  /** Whether its record states another offset in the queue, or none. */
+  readonly isRenumbered: boolean;
   readonly tagsHash: number;
   /** Its number in the table. */
   readonly queue: number;
@@ -64,14 +68,14 @@ export class LightEntries {
   }
 
   /** Returns the entry's number. */
-  add({ links, logOffset, queue, queueOffset, size, tagsHash }: LightEntry): number {
+  add({ isRenumbered, links, logOffset, queue, queueOffset, size, tagsHash }: LightEntry): number {
     const number = this.end++;
     const index = this.#chunkIndexOf(number);
     const view = (this.#chunks[index] ??= viewOf(Buffer.alloc(CHUNK_ENTRIES * ENTRY_BYTES)));
     const at = (number % CHUNK_ENTRIES) * ENTRY_BYTES;
     writeViewLong(view, at, logOffset);
     writeViewLong(view, at + AT.queueOffset, queueOffset);
-    view.setInt32(at + AT.size, size);
+    view.setInt32(at + AT.size, isRenumbered ? -size : size);
     view.setInt32(at + AT.tagsHash, tagsHash);
     view.setInt32(at + AT.queue, queue);
     for (let level = 0; level <= ANCHORS; level++) {
@@ -152,10 +156,12 @@ export class LightEntries {
 
 function decode(view: DataView, at: number): LightEntry {
   const links = at + AT.links;
+  const size = view.getInt32(at + AT.size);
   return {
     logOffset: readViewLong(view, at),
     queueOffset: readViewLong(view, at + AT.queueOffset),
-    size: view.getInt32(at + AT.size),
+    size: Math.abs(size),
+    isRenumbered: size < 0,
     tagsHash: view.getInt32(at + AT.tagsHash),
     queue: view.getInt32(at + AT.queue),
     links: [

@@ -4,6 +4,7 @@
  */
 import {
   findLightNameProblem,
+  findLiteTopicProblem,
   isLiteQueue,
   javaHash,
   liteQueueOf,
@@ -15,7 +16,12 @@ import {
 import { DiskError } from '../../runtime/mod.ts';
 import type { ScannedRecord } from '../log/log-scan.ts';
 import { bodyAt, hasQueueOffset } from '../log/record-layout.ts';
-import { journalChanges, type LightChange, messageChanges } from './light-changes.ts';
+import {
+  journalChanges,
+  type LightChange,
+  messageChange,
+  messageChanges,
+} from './light-changes.ts';
 import type { LightState } from './light-state.ts';
 import { NO_NUMBER, SLOT_MASK } from './name-index.ts';
 import type { PendingChanges } from './pending-changes.ts';
@@ -45,13 +51,12 @@ export type FedRecord = Pick<
 >;
 
 export interface FeedingTopic {
+  readonly name: string;
   readonly isLightJournal: boolean;
   readonly feedsLightQueues: boolean;
 }
 
 export class LightFeed {
-  /** Whether this process has seen a record of the light journal. */
-  hasJournal = false;
   readonly #parts: LightFeedParts;
   readonly #properties = new PropertyList();
 
@@ -89,7 +94,7 @@ export class LightFeed {
   /** Registers a message that names light queues, or is in the light journal. */
   add(topic: FeedingTopic, record: FedRecord): void {
     if (topic.isLightJournal) this.#addJournal(record);
-    else if (topic.feedsLightQueues) this.#addMessage(record);
+    else if (topic.feedsLightQueues) this.#addMessage(topic.name, record);
   }
 
   /** Applies the changes of the records that end at or before `logEnd`. */
@@ -104,12 +109,21 @@ export class LightFeed {
     this.#parts.pending.rollBack(logEnd);
   }
 
-  #addMessage(record: FedRecord): void {
+  #addMessage(topic: string, record: FedRecord): void {
     const { buffer, logOffset, size, storeTimestamp } = record;
     if (logOffset < this.#parts.state.end || !hasQueueOffset(record.sysFlag)) return;
     const properties = this.#properties.read(buffer, record.propertiesStart, record.propertiesEnd);
     const tagsHash = javaHash(properties.get(PROPERTY.TAGS) ?? '');
-    this.#register(messageChanges(properties, { logOffset, size, storeTimestamp, tagsHash }));
+    const shared = { logOffset, size, storeTimestamp, tagsHash };
+    const changes = messageChanges(properties, shared);
+    this.#register(changes);
+    if (changes.length > 0 || logOffset < this.#parts.state.journalStart) return;
+    // A version without lite topics may have stored it, after a rollback or during an upgrade.
+    const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
+    if (liteTopic === undefined || findLiteTopicProblem(liteTopic) !== undefined) return;
+    const name = liteQueueOf(topic, liteTopic);
+    if (findLightNameProblem(name) !== undefined) return;
+    this.#register([messageChange(name, this.nextOffset(name), false, shared)]);
   }
 
   #addJournal({
@@ -121,11 +135,12 @@ export class LightFeed {
     sysFlag,
   }: FedRecord): void {
     const start = propertiesEnd - size;
-    this.hasJournal = true;
+    const { state } = this.#parts;
+    state.journalStart = Math.min(state.journalStart, logOffset);
     // A delayed message can name any topic, but it keeps the address of its sender.
     const isFromClient =
       (sysFlag & SYS_FLAG.bornHostIpv6) !== 0 || buffer.readInt32BE(start + BORN_PORT_AT) !== 0;
-    if (logOffset < this.#parts.state.end || isFromClient) return;
+    if (logOffset < state.end || isFromClient) return;
     const bodyStart = start + bodyAt(sysFlag);
     const body = buffer.toString('utf8', bodyStart, bodyStart + buffer.readInt32BE(bodyStart - 4));
     this.#register(journalChanges(body, { logOffset, size, storeTimestamp, tagsHash: 0 }));

@@ -19,6 +19,7 @@ import { LogScan, logDamage } from '../log/log-scan.ts';
 import { LightCheckpoint, TABLE_FILE } from './light-checkpoint.ts';
 import { ENTRIES_FILE_BYTES, LightEntries } from './light-entries.ts';
 import type { LightFeed } from './light-feed.ts';
+import { LightGaps } from './light-gaps.ts';
 import type { LightQueue } from './light-queue.ts';
 import { LightState } from './light-state.ts';
 import { LightTable } from './light-table.ts';
@@ -57,6 +58,7 @@ export class LightFiles {
   readonly state: LightState;
   /** Whether the store has the folder, or is about to get it. */
   isUsed = false;
+  readonly gaps: LightGaps;
   readonly #parts: LightFilesParts;
   readonly #folder: string;
   readonly #checkpoint: LightCheckpoint;
@@ -73,6 +75,7 @@ export class LightFiles {
     const entries = new LightEntries(new Segments(own, `${folder}/entries`, ENTRIES_FILE_BYTES));
     this.#parts = parts;
     this.#folder = folder;
+    this.gaps = new LightGaps(disk, folder);
     this.state = new LightState(
       { entries, cold, logStart: () => segments.start, onDamage: (entry) => this.#giveUp(entry) },
       new LightTable(clock.wallMs() | 0),
@@ -102,7 +105,10 @@ export class LightFiles {
   catchUp(feed: LightFeed, start: number): void {
     const { runtime, segments } = this.#parts;
     if (!this.isUsed && !this.#isRebuilding) return;
-    const onDamage = (from: number, end: number) => logDamage(runtime.log, segments, from, end);
+    const onDamage = (from: number, end: number): void => {
+      logDamage(runtime.log, segments, from, end);
+      this.noteDamage(from, end);
+    };
     const scan = new PropertyScan();
     new LogScan(segments).run(
       Math.max(this.state.end, segments.start),
@@ -110,9 +116,9 @@ export class LightFiles {
         const { buffer, topicEnd, topicStart } = record;
         scan.run(buffer, record.propertiesStart, record.propertiesEnd);
         if (!scan.namesLightQueues && topicEnd - topicStart !== LIGHT_JOURNAL_TOPIC.length) return;
-        const topic = buffer.toString('utf8', topicStart, topicEnd);
-        const isLightJournal = topic === LIGHT_JOURNAL_TOPIC;
-        feed.add({ isLightJournal, feedsLightQueues: feedsLightQueues(topic) }, record);
+        const name = buffer.toString('utf8', topicStart, topicEnd);
+        const isLightJournal = name === LIGHT_JOURNAL_TOPIC;
+        feed.add({ name, isLightJournal, feedsLightQueues: feedsLightQueues(name) }, record);
         feed.advance(record.end);
       },
       { until: start, validEnd: start, onDamage },
@@ -120,30 +126,59 @@ export class LightFiles {
     feed.advance(start);
   }
 
+  /** A scan of the log has skipped this part. */
+  noteDamage(from: number, end: number): void {
+    if (end > this.state.end) this.gaps.starts.add(from);
+  }
+
+  /**
+   * Call it when the repair of all gaps has ended. If it has brought any record back, this reads the
+   * whole log again and blocks meanwhile. `feed` must have no pending changes.
+   */
+  closeGaps(feed: LightFeed): void {
+    const { runtime, segments } = this.#parts;
+    const { starts } = this.gaps;
+    const scan = new LogScan(segments);
+    const isRepaired = [...starts].some((at) => scan.run(at, () => {}, { until: at + 1 }) > at);
+    starts.clear();
+    if (isRepaired) {
+      const { end } = this.state;
+      runtime.log.warn('The log is repaired: the light queues are built from it again');
+      this.#checkpoint.cancelRound();
+      this.#discardTable();
+      this.#clearState();
+      this.catchUp(feed, end);
+      this.state.unsavedFrom = 0;
+    }
+    this.#unlessFull(() => {
+      this.gaps.save();
+      if (isRepaired) this.#saveNow();
+    });
+  }
+
   /** After recovery. `removeFolder` removes a topic's folder among the consume queues. */
   start(log: OpenLog, removeFolder: (name: string) => void): void {
     this.#log = log;
-    try {
+    this.#unlessFull(() => {
+      if (this.isUsed && !this.#isRebuilding) this.gaps.save();
       this.cutTo(log.writtenEnd);
       if (this.#isRebuilding) this.#finishRebuilding();
       if (this.isUsed) this.#rocketmq.addGuard();
       for (const name of this.#foreignQueues) removeFolder(name);
-    } catch (error) {
-      // A store on a full disk must open, so that it can be read and cleaned.
-      if (!(error instanceof DiskError && error.code === 'NoSpace')) throw error;
-      this.#parts.onFailure(error);
-    }
+    });
     if (this.isUsed) this.#checkpoint.start();
+    else if (this.state.table.names.size === 0) this.gaps.starts.clear();
   }
 
   /**
-   * Creates the folder if there is a first light queue, or a record of their journal. Call it before the store's checkpoint moves,
-   * because a start without the folder scans only the log after that. Throws `DiskError`.
+   * Creates the folder if there is a first light queue, or a record of their journal. Call it before
+   * the store's checkpoint moves, because a start without the folder scans only the log after that.
+   * Throws `DiskError`.
    */
-  prepare(hasJournal: boolean): void {
+  prepare(): void {
     const { checkpoint, runtime } = this.#parts;
     if (this.isUsed) return;
-    if (this.state.table.names.size === 0 && !hasJournal) {
+    if (this.state.table.names.size === 0 && this.state.journalStart === Number.POSITIVE_INFINITY) {
       // No queue was created, or all are gone again.
       if (this.neededFrom < Number.POSITIVE_INFINITY) this.#clearState(this.state.end);
       return;
@@ -168,7 +203,10 @@ export class LightFiles {
   clear(): void {
     this.#checkpoint.cancelRound();
     this.#clearState();
-    if (this.isUsed) this.#checkpoint.saveEmpty(0);
+    this.gaps.starts.clear();
+    if (!this.isUsed) return;
+    this.#checkpoint.saveEmpty(0);
+    this.gaps.save();
   }
 
   stop(): void {
@@ -193,10 +231,14 @@ export class LightFiles {
     const { checkpoint, options, runtime, segments } = this.#parts;
     const isOurs = checkpoint.point !== undefined;
     // A broker that does not know light queues, and has copied them, has only the journal's queue.
-    const signs = [this.#folder, `${options.folder}/consumequeue/${LIGHT_JOURNAL_TOPIC}`];
-    this.isUsed = signs.some((path) => runtime.disk.exists(path)) || this.#rocketmq.hasGuard;
+    const hasJournal = runtime.disk.exists(`${options.folder}/consumequeue/${LIGHT_JOURNAL_TOPIC}`);
+    this.isUsed = hasJournal || runtime.disk.exists(this.#folder) || this.#rocketmq.hasGuard;
     this.state.entries.segments.load('derived');
-    if (this.isUsed && isOurs && this.#loadTable()) return;
+    if (this.isUsed && isOurs && this.#loadTable()) {
+      if (hasJournal) this.state.journalStart = 0;
+      return;
+    }
+    this.gaps.starts.clear();
     const isForeign = this.#foreignQueues.length > 0 || (!isOurs && this.#rocketmq.hasOffsets);
     if (!this.isUsed && !isForeign) return;
     const facts = { logBytes: segments.end - segments.start };
@@ -258,7 +300,18 @@ export class LightFiles {
     makeDurableFolder(this.#parts.runtime.disk, this.#folder);
     this.isUsed = true;
     state.unsavedFrom = 0;
+    this.gaps.save();
     this.#saveNow();
+  }
+
+  /** A store on a full disk must run, so that it can be read and cleaned. */
+  #unlessFull(write: () => void): void {
+    try {
+      write();
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'NoSpace')) throw error;
+      this.#parts.onFailure(error);
+    }
   }
 
   #saveNow(): void {
@@ -270,7 +323,7 @@ export class LightFiles {
     const { state } = this;
     state.entries.clear();
     state.restart(new LightTable(state.table.names.seed), logEnd);
-    state.unsavedFrom = Number.POSITIVE_INFINITY;
+    state.unsavedFrom = state.journalStart = Number.POSITIVE_INFINITY;
   }
 
   #discardTable(): void {

@@ -230,6 +230,27 @@ test('a queue keeps the place of its last message if the log is damaged there', 
   expect(driven.store.light.nextOffset('%LMQ%a')).toBe(2);
 });
 
+test.each([
+  ['a queue that RocketMQ has created again loses its old messages', false, '0..1 [0:m1]'],
+  [
+    'after a record of the journal, an offset that goes back removes nothing',
+    true,
+    '0..2 [0:m0 1:m1]',
+  ],
+])('%s', async (_, hasJournal, expected) => {
+  const driven = new LightStore();
+  await driven.open();
+  driven.send('%LMQ%a');
+  if (hasJournal) driven.journal();
+  driven.send('%LMQ%a');
+  await driven.close();
+  const log = driven.files('commitlog').values().next().value as Buffer;
+  driven.write(`commitlog/${'0'.repeat(20)}`, Buffer.from('0'), log.indexOf('OFFSET\u00011') + 7);
+  await driven.remove('gantry-light');
+  await driven.open();
+  expect(driven.actual()).toEqual([`%LMQ%a ${expected} `]);
+});
+
 describe("RocketMQ's files", () => {
   test('a stop writes them, and the next start removes them', async () => {
     const driven = await filled();

@@ -2,7 +2,7 @@
  * The light queues of a store, as the broker sees them. They exist to be many, so they share their
  * files and have no objects of their own (docs/adr/0035-light-queues-share-their-files.md).
  */
-import { DiskError, type FileRange } from '../../runtime/mod.ts';
+import { DiskError, type FileRange, type Timer } from '../../runtime/mod.ts';
 import type { LightEntry } from './light-entries.ts';
 import { LightFeed } from './light-feed.ts';
 import { LightFiles, type LightFilesParts } from './light-files.ts';
@@ -12,6 +12,7 @@ import { PendingChanges } from './pending-changes.ts';
 
 /** Writing this many entries for RocketMQ takes as long as creating one more queue. */
 const ENTRIES_PER_EXPORTED_QUEUE = 4096;
+const REPAIR_CHECK_MS = 200;
 
 export interface LightQueuesParts extends LightFilesParts {
   readonly observers: { lightArrival(name: string): void };
@@ -40,21 +41,21 @@ export class LightQueues {
   readonly #queueParts: LightQueueParts;
   /** The end of the log when it was opened. */
   #openedEnd = 0;
+  #repair: Timer | undefined;
 
   constructor(parts: LightQueuesParts) {
-    const { observers, onFailure, options, segments } = parts;
+    const { segments } = parts;
     this.#parts = parts;
     this.files = new LightFiles(parts);
     const { state } = this.files;
     const pending = new PendingChanges();
     this.#queueParts = { state, pending, logStart: () => segments.start };
-    this.feed = new LightFeed({
-      state,
-      pending,
-      hasPlainQueues: () => options.hasLightQueues,
-      onApplied: ({ kind, name }) => kind === 'message' && observers.lightArrival(name),
-      onFailure,
-    });
+    this.feed = this.#newFeed(pending);
+  }
+
+  /** Whether queues may lack messages that are being copied from another broker. Do not read them. */
+  get awaitsRepair(): boolean {
+    return this.#repair !== undefined;
   }
 
   get count(): number {
@@ -70,6 +71,24 @@ export class LightQueues {
   start(...args: Parameters<LightFiles['start']>): void {
     this.#openedEnd = args[0].writtenEnd;
     this.files.start(...args);
+  }
+
+  /** Fills the gaps. `isRepairing` begins the repair of a record, and returns true until it has ended. */
+  repairWith(isRepairing: (logOffset: number) => boolean): void {
+    const { starts } = this.files.gaps;
+    if (starts.size === 0) return;
+    this.#repair ??= this.#parts.runtime.clock.every(REPAIR_CHECK_MS, () => {
+      if (starts.values().some((start) => isRepairing(start))) return;
+      this.files.closeGaps(this.#newFeed(new PendingChanges()));
+      if (starts.size > 0) return;
+      this.#repair?.cancel();
+      this.#repair = undefined;
+    });
+  }
+
+  stop(): void {
+    this.#repair?.cancel();
+    this.files.stop();
   }
 
   /** Undefined if the queue has no confirmed message, or the log has its removal. */
@@ -114,7 +133,7 @@ export class LightQueues {
     const { files } = this;
     const { log } = this.#parts.runtime;
     try {
-      files.stop();
+      this.stop();
       files.save();
       if (this.export === undefined || !(files.isUsed || this.#parts.options.hasLightQueues)) {
         return;
@@ -139,6 +158,17 @@ export class LightQueues {
   get #coldEnd(): number {
     const { memoryBytes } = this.#parts.options.readLimits;
     return Math.max(this.#openedEnd, this.files.state.end - memoryBytes);
+  }
+
+  #newFeed(pending: PendingChanges): LightFeed {
+    const { observers, onFailure, options } = this.#parts;
+    return new LightFeed({
+      state: this.files.state,
+      pending,
+      hasPlainQueues: () => options.hasLightQueues,
+      onApplied: ({ kind, name }) => kind === 'message' && observers.lightArrival(name),
+      onFailure,
+    });
   }
 
   #loadsOne({ name, offset, count }: LightRead, done: () => void): boolean {

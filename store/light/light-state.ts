@@ -34,6 +34,8 @@ export class LightState {
   unsavedFrom = Number.POSITIVE_INFINITY;
   /** Entries before this one were written by an earlier process. */
   openedEnd = 0;
+  /** At or before the first record of the light journal; infinite if the log has none. */
+  journalStart = Number.POSITIVE_INFINITY;
   readonly #parts: LightStateParts;
   /** Valid while the log begins at `logStart`. */
   #live = { logStart: 0, firstEntry: 1 };
@@ -178,16 +180,24 @@ export class LightState {
     return undefined;
   }
 
-  #addMessage({ name, offset: queueOffset, record }: LightChange): void {
+  /**
+   * The offset in a record goes back if RocketMQ has deleted the queue, which its log does not show. It
+   * also does if the writer has lost a message, or did not know light queues; then the queue must stay.
+   * The journal tells the cases apart: only Gantry writes it, and Gantry logs each removal.
+   */
+  #addMessage({ isStated, name, offset, record }: LightChange): void {
     const { logOffset, size, storeTimestamp, tagsHash } = record;
     const queue = this.#require(name);
     const page = this.table.change(queue);
     const slot = queue & SLOT_MASK;
-    // RocketMQ has deleted the queue, which its log does not show.
-    if (queueOffset < (page.nextOffsets[slot] as number)) this.table.reset(queue);
+    const mayBeNew = offset === 0 && logOffset < this.journalStart;
+    if (mayBeNew && page.nextOffsets[slot] !== 0) this.table.reset(queue);
+    const queueOffset = Math.max(offset, page.nextOffsets[slot] as number);
+    const isRenumbered = queueOffset > offset || !isStated;
     const last = Math.max(0, (page.nextOffsets[slot] as number) - 1);
     const links = page.linksOf(slot);
-    const number = this.entries.add({ logOffset, queueOffset, size, tagsHash, queue, links });
+    const entry = { logOffset, queueOffset, size, isRenumbered, tagsHash, queue, links };
+    const number = this.entries.add(entry);
     links[0] = number;
     for (let level = 1; level < LINK_STEPS.length; level++) {
       const step = LINK_STEPS[level] as number;

@@ -284,6 +284,10 @@ function replay(
 ): Recovered {
   const { checkpoint, dispatch, light, log, segments } = parts;
   const records = new Replay(parts, start);
+  const onDamage = (from: number, to: number): void => {
+    logDamage(log, segments, from, to);
+    light.files.noteDamage(from, to);
+  };
   light.files.catchUp(light.feed, start);
   dispatch.end = start;
   dispatch.confirmedEnd = checkpoint.point === undefined ? start : Math.min(start, confirmOffset);
@@ -296,7 +300,7 @@ function replay(
       // Appends stop while too many messages wait. So if more follow, the oldest were confirmed.
       while (pending.hasConfirmed) dispatch.advance(pending.firstEnd);
     },
-    { ...options, onDamage: (from, to) => logDamage(log, segments, from, to) },
+    { ...options, onDamage },
   );
   return {
     start,

@@ -103,9 +103,10 @@ async function resumeWithEmptyVolumes(empty: readonly string[]): Promise<void> {
 const events = (): Promise<string> => world.server.kubectl(['get', 'events']);
 
 test('a cluster on one node runs, and says what the loss of that node would cost', async () => {
-  expect(await said('cluster', 'Redundant', 'AtRisk')).toContain(
-    'BrokerSet/it-main: losing node node1 would stop it-main-0: all 3 pods run there',
-  );
+  // The status may still be from before the last pod became ready.
+  await expect
+    .poll(() => said('cluster', 'Redundant', 'AtRisk'))
+    .toContain('BrokerSet/it-main: losing node node1 would stop it-main-0: all 3 pods run there');
 });
 
 test('while a ready replica does not copy, only that one may be evicted', async () => {

@@ -17,6 +17,7 @@ import {
   bufferBytesMaxOf,
   connectionsMaxOf,
   dispatcher,
+  type EndingTurn,
   type FastHandler,
   plainOf,
   RemotingServer,
@@ -35,11 +36,12 @@ import { GroupAddress } from './failover/group-address.ts';
 import type { OpenPort } from './failover/group-membership.ts';
 import { GroupPort } from './failover/group-port.ts';
 import { startServices } from './lifecycle.ts';
+import { fastLiteAck, fastLitePop } from './lite/fast-requests.ts';
 import { fastPull } from './pulling/fast-pull.ts';
 import { pullNames } from './pulling/pull-request.ts';
 import { Registration } from './registration/registration.ts';
 import type { Replication } from './replication/replication.ts';
-import { timeOthers } from './request-times.ts';
+import { timeLiteRequests, timeOthers } from './request-times.ts';
 import { type BrokerHandlers, handlersOf, takeOverSettings } from './requests.ts';
 import { restoreAtStart } from './restoring.ts';
 import type { BrokerRole } from './role.ts';
@@ -236,7 +238,10 @@ async function listen(
   const { intake } = parts.storing;
   const { transactions, pop } = parts.delivery;
   const { bindAddress: host, listenPort: port } = config;
+  const lite = { lite: parts.light.lite, onDone: timeLiteRequests(metrics) };
   const fast = new Map<number, FastHandler>([
+    [brokerRequests.POP_LITE_MESSAGE.code, fastLitePop(lite)],
+    [brokerRequests.ACK_MESSAGE.code, fastLiteAck(lite)],
     [brokerRequests.SEND_MESSAGE_V2.code, fastSend(sending)],
     [brokerRequests.SEND_BATCH_MESSAGE.code, fastBatch(sending)],
     [
@@ -265,7 +270,7 @@ async function listen(
       fast,
       hasBacklog: () => parts.storing.intake.hasBacklog,
       beforeAnswers: () => makeSafe(parts),
-      afterAnswers: () => confirm(parts),
+      afterAnswers: (turn) => confirm(parts, turn),
       onClosed: (connection) => {
         clients.memory.forget(connection);
         pop.polls.disconnect(connection);
@@ -334,9 +339,10 @@ function makeSafe({ store, tables, storing, group, delivery, journal, light }: B
 }
 
 /** Shows consumers what is safe, and lets requests go on that wait for their metadata. */
-function confirm({ store, group, journal }: BrokerParts): void {
+function confirm({ store, group, journal, light }: BrokerParts, turn: EndingTurn): void {
   store.commit();
   journal.release(group.replication.takeSafeEnd());
+  light.answer(turn);
 }
 
 /** Must be called before the first request, so that no loss of a message goes unnoticed. */

@@ -5,6 +5,7 @@
 import type { HistogramSeries } from '../metrics/mod.ts';
 import { isOneway, isSystemTopic, responseCodes } from '../protocol/mod.ts';
 import { type DispatchHooks, requestSeries, timeRequests } from '../remoting/mod.ts';
+import type { FastLiteParts } from './lite/fast-requests.ts';
 import type { BrokerMeter } from './metrics.ts';
 import type { PullTimes } from './pulling/active-pull.ts';
 import { pullNames } from './pulling/pull-request.ts';
@@ -31,6 +32,13 @@ export function timePulls(metrics: BrokerMeter): PullTimes {
   return (code, isLite, hasWaited, durationMs) => {
     (isLite ? lite : full)(code, hasWaited).observe(durationMs);
   };
+}
+
+export function timeLiteRequests(metrics: BrokerMeter): FastLiteParts['onDone'] {
+  const seriesOf = remembered((code, isPop) =>
+    requestSeries(metrics, isPop ? 'POP_LITE_MESSAGE' : 'ACK_MESSAGE', code),
+  );
+  return (name, code, durationMs) => seriesOf(code, name !== 'ACK_MESSAGE').observe(durationMs);
 }
 
 /** A dispatcher's hook for all other requests, and for refused sends and pulls. */

@@ -39,6 +39,7 @@ export {
   ANSWER_FLAG,
   type Command,
   decodeCommand,
+  EncodedCommand,
   encodeCommand,
   isOneway,
   isResponse,
@@ -140,7 +141,13 @@ export {
   PropertyList,
   type PropertyLookup,
 } from './properties/property-list.ts';
-export { isReservedProperty, PROPERTY, PropertyNames } from './properties/property-names.ts';
+export {
+  DELAY_PROPERTIES,
+  isReservedProperty,
+  PROPERTY,
+  PropertyNames,
+  TIME_PROPERTIES,
+} from './properties/property-names.ts';
 export { PropertyScan } from './properties/property-scan.ts';
 export {
   type AllocationRequest,

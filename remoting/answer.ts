@@ -1,6 +1,6 @@
 /** Turns the outcome of a request into its answer, which may be sent long after the dispatch. */
 import { ANSWER_FLAG, type Command, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
-import { DiskError, NetworkError } from '../runtime/mod.ts';
+import { DiskError, type Log, NetworkError } from '../runtime/mod.ts';
 import type { Channel } from './channel.ts';
 import { type Outgoing, toCommand } from './command-to-send.ts';
 
@@ -14,8 +14,7 @@ export function answer(
   connection: Pick<Channel, 'send'>,
 ): void {
   if (isOneway(command)) return;
-  const { serialization, opaque } = command;
-  connection.send(toCommand({ ...outcome, serialization }, opaque, ANSWER_FLAG));
+  connection.send(toCommand(outcome, command.opaque, ANSWER_FLAG, command.serialization));
 }
 
 /**
@@ -28,4 +27,12 @@ export function refusalOf(error: unknown): Outgoing | undefined {
   }
   if (!(error instanceof DiskError) && !(error instanceof NetworkError)) return undefined;
   return { code: responseCodes.SYSTEM_ERROR, remark: error.message };
+}
+
+/** Like `refusalOf`, and logs a failed disk or network. A bug is thrown on, and ends the process. */
+export function refusalFor(log: Log, request: string, error: unknown): Outgoing {
+  const refusal = refusalOf(error);
+  if (refusal === undefined) throw error;
+  if (!(error instanceof Failure)) log.error('A request failed', { request, error });
+  return refusal;
 }

@@ -8,7 +8,7 @@
  */
 import {
   type Command,
-  encodeCommand,
+  EncodedCommand,
   isResponse,
   MalformedFrame,
   ONEWAY_FLAG,
@@ -187,11 +187,11 @@ export abstract class Channel extends Outbox implements PausedInput {
     const frame = this.#encode(command);
     if (frame === undefined) return;
     if (frame.length >= LENT_FRAME_BYTES) {
-      this.lend([frame]);
+      this.lend([frame.toBuffer()]);
       return;
     }
     const position = this.reserve(frame.length);
-    frame.copy(this.output, position);
+    frame.write(this.output, position);
     this.outputEnd = position + frame.length;
   }
 
@@ -348,9 +348,9 @@ export abstract class Channel extends Outbox implements PausedInput {
   }
 
   /** A header that repeats what a peer has sent may not fit its format. */
-  #encode(command: Command): Buffer | undefined {
+  #encode(command: Command): EncodedCommand | undefined {
     try {
-      return encodeCommand(command);
+      return new EncodedCommand(command);
     } catch (error) {
       this.#closeIfMalformed(error);
       return undefined;

@@ -24,7 +24,12 @@ export interface Outgoing {
  * Builds the whole command. Its language is JAVA, like that of the servers that clients were tested
  * with: some decoders know a fixed list of languages and fail on any other.
  */
-export function toCommand(outgoing: Outgoing, opaque: number, flag: number): Command {
+export function toCommand(
+  outgoing: Outgoing,
+  opaque: number,
+  flag: number,
+  serialization: Serialization = outgoing.serialization ?? 'JSON',
+): Command {
   return {
     code: outgoing.code,
     language: outgoing.language ?? JAVA,
@@ -34,6 +39,6 @@ export function toCommand(outgoing: Outgoing, opaque: number, flag: number): Com
     remark: outgoing.remark,
     fields: outgoing.fields ?? NO_FIELDS,
     body: outgoing.body ?? NO_BODY,
-    serialization: outgoing.serialization ?? 'JSON',
+    serialization,
   };
 }

@@ -8,20 +8,20 @@
  */
 import {
   type Command,
-  Failure,
+  type Failure,
   type RequestName,
   type RequestRow,
   type RequestTable,
   responseCodes,
 } from '../protocol/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
-import { answer, refusalOf } from './answer.ts';
+import { answer, refusalFor, refusalOf } from './answer.ts';
 import type { Outgoing } from './command-to-send.ts';
 import { type Answer, type Handler, type Handlers, NO_ANSWER } from './handler.ts';
 import type { WaitingBodies } from './limits/waiting-bodies.ts';
 import type { ServerConnection } from './server-connection.ts';
 
-const OPEN_REQUESTS_MAX = 4096;
+export const OPEN_REQUESTS_MAX = 4096;
 
 export interface DispatchHooks {
   /** For a server whose requests have large bodies. */
@@ -133,24 +133,11 @@ class TableDispatcher implements Dispatcher {
       if (!(result instanceof Promise)) return encode(row, result);
       return result.then(
         (response) => encode(row, response),
-        (error: unknown) => this.#refusal(name, error),
+        (error: unknown) => refusalFor(this.#runtime.log, name, error),
       );
     } catch (error) {
-      return this.#refusal(name, error);
+      return refusalFor(this.#runtime.log, name, error);
     }
-  }
-
-  /**
-   * The answer for a refusal, or for a disk or network that failed. Any other error is a bug: it is
-   * thrown on and ends the process.
-   */
-  #refusal(name: string, error: unknown): Outgoing {
-    const refusal = refusalOf(error);
-    if (refusal === undefined) throw error;
-    if (!(error instanceof Failure)) {
-      this.#runtime.log.error('A request failed', { request: name, error });
-    }
-    return refusal;
   }
 }
 

@@ -1,4 +1,4 @@
-export { answer, refusalOf } from './answer.ts';
+export { answer, refusalFor, refusalOf } from './answer.ts';
 export type { ClientConnection } from './client-connection.ts';
 export type { Outgoing } from './command-to-send.ts';
 export { askAddressServer } from './discovery/address-server.ts';
@@ -7,7 +7,12 @@ export {
   type NameServerSource,
   NameServerWatch,
 } from './discovery/name-server-watch.ts';
-export { type Dispatcher, type DispatchHooks, dispatcher } from './dispatcher.ts';
+export {
+  type Dispatcher,
+  type DispatchHooks,
+  dispatcher,
+  OPEN_REQUESTS_MAX,
+} from './dispatcher.ts';
 export {
   type Answer,
   type Handler,
@@ -60,3 +65,4 @@ export type { ListenerOptions, ServerConnection } from './server-connection.ts';
 export { clientTls, type TlsOptions } from './tls-client.ts';
 export { type ServerTls, serveTls } from './tls-server.ts';
 export { clientTlsOf, serverTlsOf } from './tls-settings.ts';
+export type { EndingTurn } from './turn.ts';

@@ -54,7 +54,7 @@ import {
   ServerConnection,
 } from './server-connection.ts';
 import type { ServerTls } from './tls-server.ts';
-import { Turn } from './turn.ts';
+import { type EndingTurn, Turn } from './turn.ts';
 
 /** The number of sweeps per `idleMs`. A connection is closed up to one sweep late. */
 const SWEEPS = 8;
@@ -109,7 +109,7 @@ export interface ServerParts {
   /** Runs once a turn, when all input has been handled and before anything is written. */
   readonly beforeAnswers?: () => void;
   /** Runs once per turn, after the answers were sent. Its output is sent in the same turn. */
-  readonly afterAnswers?: () => void;
+  readonly afterAnswers?: (turn: EndingTurn) => void;
   /** While it returns true, requests above 4 KiB are held back. */
   readonly hasBacklog?: () => boolean;
   /** Gets the connections that speak HTTP/2. This server then no longer counts or closes them. */
@@ -349,12 +349,12 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     const { access } = this.#parts;
     const scan = this.#scans.for(buffer, start);
     let refusal: Failure | undefined;
-    let isAsked = false;
+    let asked: Command | undefined;
     const fast = scan.scan(buffer, start, end) ? this.#findFast(connection, scan) : undefined;
     if (fast !== undefined) {
       if (access !== undefined && !this.#fastAccess(scan, buffer, connection)) {
-        refusal = access(decodeCommand(buffer.subarray(start, end)), connection);
-        isAsked = true;
+        asked = decodeCommand(buffer.subarray(start, end));
+        refusal = access(asked, connection);
       }
       if (refusal === undefined && fast(scan, buffer, connection)) {
         this.#turn.kindCosts.note(kindOf(scan.code, end - start), 0);
@@ -362,13 +362,12 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       }
     }
     const startMs = this.#runtime.clock.monotonicMs();
-    // A copy: handlers may keep the body beyond this turn.
-    const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));
+    const command = ownCommand(buffer.subarray(start, end), asked);
     if (isResponse(command)) {
       connection.settle(command);
       return;
     }
-    if (!isAsked) refusal = access?.(command, connection);
+    if (asked === undefined) refusal = access?.(command, connection);
     this.#parts.dispatcher.dispatch(command, connection, refusal);
     connection.noteTime(
       kindOf(command.code, end - start),
@@ -420,4 +419,9 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       }
     }
   }
+}
+
+/** Handlers may keep the body beyond this turn, so it must be a copy. */
+function ownCommand(frame: Buffer, decoded: Command | undefined): Command {
+  return decoded?.body.length === 0 ? decoded : decodeCommand(Buffer.from(frame));
 }

@@ -31,12 +31,14 @@ export interface PausedInput {
   readOn(): void;
 }
 
+export type EndingTurn = Pick<Turn, 'elapsedMs'>;
+
 /** What else happens at the end of a turn. */
 export interface TurnHooks {
   /** All input has been handled, nothing is written yet. */
   readonly beforeAnswers?: (() => void) | undefined;
   /** The answers have been sent. Outboxes that this hook marks are written in the same turn. */
-  readonly afterAnswers?: (() => void) | undefined;
+  readonly afterAnswers?: ((turn: EndingTurn) => void) | undefined;
   /** All output of the turn has been sent. */
   readonly afterTurn?: (() => void) | undefined;
   /** While it returns true, every turn counts as long, and input that was put off waits further. */
@@ -61,6 +63,9 @@ export class Turn {
   #longFromMs = Number.POSITIVE_INFINITY;
   #tooLongFromMs = Number.POSITIVE_INFINITY;
   #scheduled = false;
+  /** Of the scheduled turn, and of the one that is ending. */
+  #startMs = 0;
+  #endingStartMs = 0;
   /**
    * A hook is running: outboxes that it marks are written in this turn, without scheduling another.
    */
@@ -94,6 +99,11 @@ export class Turn {
     this.schedule();
   }
 
+  /** For the hooks: how long this turn has taken so far. */
+  get elapsedMs(): number {
+    return this.#clock.monotonicMs() - this.#endingStartMs;
+  }
+
   isLongAt(nowMs: number): boolean {
     return nowMs > this.#longFromMs || this.#hooks.mustBeShort?.() === true;
   }
@@ -112,17 +122,19 @@ export class Turn {
   schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#restartTime();
+    this.#startMs = this.#clock.monotonicMs();
+    this.#countTimeFrom(this.#startMs);
     this.#clock.endOfTurn(this.#end);
   }
 
-  #restartTime(): void {
-    this.#longFromMs = this.#clock.monotonicMs() + this.#msMax;
+  #countTimeFrom(startMs: number): void {
+    this.#longFromMs = startMs + this.#msMax;
     this.#tooLongFromMs = this.#longFromMs + this.#msMax;
   }
 
   #finish(): void {
     this.#scheduled = false;
+    this.#endingStartMs = this.#startMs;
     if (this.#hasWaiting) this.#serveLines();
     this.#serveHeld();
     this.#runAndFlush(this.#hooks.beforeAnswers);
@@ -144,7 +156,7 @@ export class Turn {
     if (this.#hooks.mustBeShort?.() === true) return;
     const used = this.#lines.filter(({ size }) => size > 0);
     for (const line of used) this.#serve(line, this.#msMax / used.length);
-    this.#restartTime();
+    this.#countTimeFrom(this.#clock.monotonicMs());
     const last = this.#lines.findLastIndex(({ size }) => size > 0);
     this.#hasWaiting = last >= 0;
     this.#hasCostlyWaiting = last > 1;
@@ -170,10 +182,10 @@ export class Turn {
     }
   }
 
-  #runAndFlush(hook: (() => void) | undefined): void {
+  #runAndFlush(hook: ((turn: EndingTurn) => void) | undefined): void {
     if (hook !== undefined) {
       this.#isEnding = true;
-      hook();
+      hook(this);
       this.#isEnding = false;
     }
     const marked = this.#marked;

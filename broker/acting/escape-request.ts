@@ -7,10 +7,10 @@ import {
   PROPERTY,
   parseProperties,
   SYS_FLAG,
+  TIME_PROPERTIES,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 
-const TIMES = [PROPERTY.TIMER_DELIVER_MS, PROPERTY.TIMER_DELAY_SECONDS, PROPERTY.TIMER_DELAY_MS];
 const KEPT_FLAGS = SYS_FLAG.compressed | SYS_FLAG.multiTags | SYS_FLAG.compressionMask;
 /** The first broker has decided that a retry is no dead letter. */
 const RETRIES_MAX = 2 ** 31 - 1;
@@ -26,7 +26,7 @@ export function escapeHeaderOf(record: DecodedRecord, ownGroup: string) {
   const waits = [
     PROPERTY.DELAY,
     PROPERTY.TRANSACTION,
-    ...(record.topic === TIMER_TOPIC ? [] : TIMES),
+    ...(record.topic === TIMER_TOPIC ? [] : TIME_PROPERTIES),
   ];
   const removed = [PROPERTY.REAL_TOPIC, PROPERTY.REAL_QUEUE_ID, 'WAIT', ...(isHalf ? [] : waits)];
   for (const name of removed) properties.delete(name);

@@ -23,15 +23,24 @@ const CHANGES_PER_RECORD = 1024;
 /** Each commit searches the offsets of its queue. */
 const GROUPS_PER_QUEUE_MAX = 1024;
 
+export interface SafetyWaiter {
+  /** If it is not safe, refuse the request with `notSafe`. */
+  onSafety(isSafe: boolean): void;
+}
+
+export function notSafe(): Failure {
+  return new Failure('ServiceNotAvailable', 'Cannot store the change safely: ask the master again');
+}
+
 export class LightJournal {
   readonly #parts: LightParts;
   readonly #topic: Topic;
   /** Commits that are not in the log yet, by group and queue. */
   #unsaved = new Map<string, Map<string, JournalChange>>();
-  /** For the requests of this turn, and for those of all turns whose records are not safe yet. */
-  #turn: PromiseWithResolvers<StoreResult> | undefined;
-  readonly #waiting = new Set<PromiseWithResolvers<StoreResult>>();
-
+  /** The requests of this turn, and those of all turns whose records are not safe yet. */
+  #turn: SafetyWaiter[] | undefined;
+  readonly #waiting = new Set<SafetyWaiter[]>();
+  #decided: { readonly turn: SafetyWaiter[]; readonly isSafe: boolean }[] = [];
   #mustMark = false;
 
   constructor(parts: LightParts) {
@@ -96,24 +105,27 @@ export class LightJournal {
   }
 
   /**
-   * Resolves with `answer` when all commits so far are safe. With elections that needs a record even
-   * if there are none: only its replicas can show that this broker is still the master.
+   * Tells `waiter` when all commits so far are safe, perhaps at once. With elections that needs a record
+   * even if there are none: only its replicas can show that this broker is still the master.
    */
-  whenSafe<T>(answer: T): T | Promise<T> {
-    const { hasElections, schedule } = this.#parts;
-    if (this.#unsaved.size === 0 && !hasElections) return answer;
-    if (this.#turn === undefined) {
-      this.#turn = Promise.withResolvers();
-      this.#waiting.add(this.#turn);
-      schedule();
+  tellWhenSafe(waiter: SafetyWaiter): void {
+    if (this.#isSafe) {
+      waiter.onSafety(true);
+      return;
     }
-    return this.#turn.promise.then((result) => {
-      // If a configured slave or the disk is late, consumers go on.
-      if (result === 'stored' || (result !== 'lost' && !hasElections)) return answer;
-      throw new Failure(
-        'ServiceNotAvailable',
-        'Cannot store the change safely: ask the master again',
-      );
+    if (this.#turn === undefined) {
+      this.#turn = [];
+      this.#waiting.add(this.#turn);
+      this.#parts.schedule();
+    }
+    this.#turn.push(waiter);
+  }
+
+  /** Like `tellWhenSafe`, for a handler. */
+  whenSafe<T>(answer: T): T | Promise<T> {
+    if (this.#isSafe) return answer;
+    return new Promise((resolve, reject) => {
+      this.tellWhenSafe({ onSafety: (isSafe) => (isSafe ? resolve(answer) : reject(notSafe())) });
     });
   }
 
@@ -125,12 +137,16 @@ export class LightJournal {
     this.#mustMark = false;
     const isStored = this.#unsaved.size > 0 ? this.#appendCommits() : this.#appendRecord([]);
     if (turn === undefined) return;
-    const onResult = (result: StoreResult): void => {
-      this.#waiting.delete(turn);
-      turn.resolve(result);
-    };
-    if (isStored) this.#parts.intake.whenStored(onResult);
-    else onResult('lost');
+    if (isStored) this.#parts.intake.whenStored((result) => this.#decide(turn, result));
+    else this.#decide(turn, 'lost');
+  }
+
+  /** Call it where pops are woken, so that a client gets all its answers in one write. */
+  tellWaiters(): void {
+    const decided = this.#decided;
+    if (decided.length === 0) return;
+    this.#decided = [];
+    for (const { turn, isSafe } of decided) for (const waiter of turn) waiter.onSafety(isSafe);
   }
 
   /** This broker is no longer the master. */
@@ -138,13 +154,26 @@ export class LightJournal {
     this.#unsaved.clear();
     this.#turn = undefined;
     this.#mustMark = false;
-    for (const { resolve } of this.#waiting) resolve('lost');
-    this.#waiting.clear();
+    for (const turn of this.#waiting) this.#decide(turn, 'lost');
+    this.tellWaiters();
+  }
+
+  get #isSafe(): boolean {
+    return this.#unsaved.size === 0 && !this.#parts.hasElections;
+  }
+
+  #decide(turn: SafetyWaiter[], result: StoreResult): void {
+    if (!this.#waiting.delete(turn)) return;
+    // If a configured slave or the disk is late, consumers go on.
+    const isSafe = result === 'stored' || (result !== 'lost' && !this.#parts.hasElections);
+    this.#decided.push({ turn, isSafe });
+    this.#parts.schedule();
   }
 
   #add(name: string, group: string, offset: number): void {
-    const commits = this.#unsaved.get(group) ?? new Map<string, JournalChange>();
-    this.#unsaved.set(group, commits.set(name, ['commit', name, group, offset]));
+    let commits = this.#unsaved.get(group);
+    if (commits === undefined) this.#unsaved.set(group, (commits = new Map()));
+    commits.set(name, ['commit', name, group, offset]);
     this.#parts.schedule();
   }
 

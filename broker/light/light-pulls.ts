@@ -113,7 +113,7 @@ export class LightPulls {
       if (attempt(deadlineMs > 0) || this.#hold(request, name, deadlineMs, attempt)) return;
       attempt(false);
     };
-    const count = examinedBy(this.#queryOf(request, permit));
+    const count = examinedBy(this.#queryOf(request, permit, name));
     if (!store.light.loads([{ name, offset: header.queueOffset, count }], begin)) begin();
     return promise;
   }
@@ -177,8 +177,9 @@ export class LightPulls {
   #queryOf(
     { connection, header }: PullRequest,
     { expression, subscription }: PullPermit,
+    name: string,
   ): LightQuery {
-    const { config, store } = this.#parts;
+    const { config, store, topics } = this.#parts;
     const byTags = filterOf(subscription);
     const byProperties = expression && recordFilter(store.properties, expression);
     const matches = ({ logOffset, size, tagsHash }: LightEntry): boolean =>
@@ -191,6 +192,7 @@ export class LightPulls {
         Math.min(header.maxMsgNums, config.maxTransferCountOnMessageInMemory),
       ),
       bytesMax: Math.min(bytesMax, header.maxMsgBytes ?? bytesMax),
+      keptMs: topics.find(splitLiteQueue(name)?.[0] ?? '')?.keptMs,
       matches: (byTags ?? byProperties) && matches,
     };
   }
@@ -239,7 +241,7 @@ export class LightPulls {
     const read = readMessages(
       this.#parts,
       found?.queue as LightQueue,
-      this.#queryOf(request, permit),
+      this.#queryOf(request, permit, name),
     );
     if (read.records.length > 0) return ['FOUND', read];
     return [read.nextOffset > offset ? 'NO_MATCHED_MESSAGE' : 'OFFSET_FOUND_NULL', read];

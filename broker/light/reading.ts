@@ -5,10 +5,8 @@ import {
   PROPERTIES_BYTES_MAX,
   PROPERTY,
   PropertyList,
-  splitLiteQueue,
 } from '../../protocol/mod.ts';
 import type { LightEntry, LightQueue } from '../../store/mod.ts';
-import { cleanupOf } from '../topics/attributes.ts';
 import type { LightParts } from './parts.ts';
 
 /** A filter examines this many messages for one answer. */
@@ -20,6 +18,8 @@ export interface LightQuery {
   readonly bytesMax: number;
   /** If not, one message is read however large it is. */
   readonly mayBeEmpty?: boolean;
+  /** A lite topic has the retention time of its parent. */
+  readonly keptMs: number | undefined;
   readonly matches?: ((entry: LightEntry) => boolean) | undefined;
 }
 
@@ -48,7 +48,7 @@ export function readMessages(
   if (store.light.awaitsRepair) {
     return { records: [], offsets: [], bytes: 0, nextOffset: query.offset };
   }
-  const offset = skipExpired(parts, queue, query.offset);
+  const offset = skipExpired(parts, queue, query);
   const entries = queue.read(offset, examinedBy(query));
   const records: Buffer[] = [];
   const offsets: number[] = [];
@@ -82,14 +82,11 @@ function withOffset(record: Buffer, name: string, offset: number): Buffer {
   return encodeRecord({ ...message, properties });
 }
 
-/** A lite topic has the retention time of its parent. */
 function skipExpired(
-  { clock, store, topics }: LightParts,
+  { clock, store }: LightParts,
   queue: LightQueue,
-  offset: number,
+  { keptMs, offset }: LightQuery,
 ): number {
-  const parent = topics.find(splitLiteQueue(queue.name)?.[0] ?? '');
-  const keptMs = parent && cleanupOf(parent.config.attributes).keptMs;
   if (keptMs === undefined) return offset;
   const oldestMs = clock.wallMs() - keptMs;
   const hasExpired = (store.lightStoreTimeOf(queue, offset) ?? oldestMs) < oldestMs;

@@ -1,5 +1,6 @@
 /** Checks the light queues that a client's message names. The store gives it its offsets there. */
 import {
+  DELAY_PROPERTIES,
   Failure,
   feedsLightQueues,
   findLightNameProblem,
@@ -19,13 +20,7 @@ const OFFSET_BYTES_MAX = 16;
 /** For the other properties that a broker adds. */
 const ADDED_BYTES_MAX = 1024;
 /** With one of these, a message may wait in another topic first. */
-const WAITING = [
-  PROPERTY.TRANSACTION,
-  PROPERTY.DELAY,
-  PROPERTY.TIMER_DELIVER_MS,
-  PROPERTY.TIMER_DELAY_SECONDS,
-  PROPERTY.TIMER_DELAY_MS,
-];
+const WAITING = [PROPERTY.TRANSACTION, ...DELAY_PROPERTIES];
 
 export interface RoutingParts extends Pick<LightParts, 'config' | 'memoryBytes' | 'topics'> {
   readonly lightQueues: Pick<LightParts['store']['light'], 'count' | 'nextOffset'>;

@@ -8,6 +8,7 @@ import {
   Failure,
   isOneway,
   liteQueueOf,
+  NO_BODY,
   ORDERED_REVIVE_QUEUE,
   parsePopHandle,
   responseCodes,
@@ -16,7 +17,6 @@ import {
   type Handlers,
   NO_ANSWER,
   type Request,
-  type Response,
   type ServerConnection,
 } from '../../remoting/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
@@ -36,13 +36,13 @@ import {
   waitMsOf,
 } from '../pop/request-checks.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
-import { LitePop, type LitePopRequest, type Popped } from './lite-pop.ts';
+import { LitePop, type PopListener, type Popped } from './lite-pop.ts';
 import { changeSubscriptions } from './subscriptions.ts';
 
 type Table = typeof brokerRequests;
 type Shared = 'ACK_MESSAGE' | 'CHANGE_MESSAGE_INVISIBLETIME' | 'NOTIFICATION';
 type Names = Shared | 'POP_LITE_MESSAGE' | 'LITE_SUBSCRIPTION_CTL';
-type PopResponse = Response<Table, 'POP_LITE_MESSAGE'>;
+type PopHeader = Request<Table, 'POP_LITE_MESSAGE'>['header'];
 type AckHeader = Request<Table, 'ACK_MESSAGE'>['header'];
 
 /** The popped message that a request is about. */
@@ -76,18 +76,17 @@ export function liteConsumerHandlers(
         hasSubscribed: false,
       };
       const waitMs = waitMsOf(parts, header);
-      return Promise.resolve(search(lite, { ...named, ...nothing, waitMs })).then(
-        ({ outcome }) => ({
-          header: { hasMsg: outcome === 'found', pollingFull: outcome === 'full' },
-        }),
-      );
+      return new Promise<Popped>((onPopped, onRefused) => {
+        new LitePop(lite, { ...named, ...nothing, waitMs }, { onPopped, onRefused }).start();
+      }).then(({ outcome }) => ({
+        header: { hasMsg: outcome === 'found', pollingFull: outcome === 'full' },
+      }));
     },
 
     ACK_MESSAGE: (request) => {
       const { header } = request;
       if (!isLite(lite, header)) return ordinary.ACK_MESSAGE(request);
-      acknowledge(lite, requireTarget(lite, header));
-      lite.wake();
+      acknowledge(lite, header);
       return journal.whenSafe({});
     },
 
@@ -104,12 +103,18 @@ export function liteConsumerHandlers(
   };
 }
 
-function pop(lite: LiteConsumers, { connection, header }: Request<Table, 'POP_LITE_MESSAGE'>) {
+/** Throws a `Failure` if the pop is not permitted; otherwise `listener` is told, perhaps at once. */
+export function startPop(
+  lite: LiteConsumers,
+  connection: ServerConnection,
+  header: PopHeader,
+  listener: PopListener,
+): void {
   const { clientId, consumerGroup, invisibleTime, maxMsgNum, topic } = header;
   requireInTime(lite.parts, header);
   requireWithin('maxMsgNum', maxMsgNum, 1, POP_MESSAGES_MAX);
   requireInvisibleTime(lite.parts, invisibleTime);
-  const popped = search(lite, {
+  const request = {
     connection,
     userName: connection.userName,
     topic,
@@ -120,42 +125,44 @@ function pop(lite: LiteConsumers, { connection, header }: Request<Table, 'POP_LI
     attemptId: attemptOf(header),
     waitMs: waitMsOf(lite.parts, header),
     hasSubscribed: header.hasSubscribed === true,
-  });
-  if (!(popped instanceof Promise)) return answerOf(lite, connection, invisibleTime, popped);
-  return popped.then((later) => answerOf(lite, connection, invisibleTime, later));
+  };
+  new LitePop(lite, request, listener).start();
 }
 
-function answerOf(
-  lite: LiteConsumers,
-  connection: ServerConnection,
-  invisibleTime: number,
-  { bytes, counts, outcome, popMs, records }: Popped,
-): PopResponse | Promise<PopResponse> {
-  const fields = {
+/**
+ * One with messages must wait until the journal is safe: the acknowledgement of the messages before these
+ * must not be lost after these were seen.
+ */
+export function responseOf({ bytes, counts, invisibleMs, outcome, popMs, records }: Popped) {
+  const header = {
     popTime: popMs,
-    invisibleTime,
+    invisibleTime: invisibleMs,
     reviveQid: ORDERED_REVIVE_QUEUE,
     orderCountInfo: counts.join(';'),
     lacksSubscription: outcome === 'unknownClient' || undefined,
   };
   if (outcome !== 'found') {
     const code = outcome === 'full' ? responseCodes.POLLING_FULL : responseCodes.POLLING_TIMEOUT;
-    return { code, remark: 'NO_MESSAGE_IN_QUEUE', header: fields };
+    return { code, remark: 'NO_MESSAGE_IN_QUEUE', header, body: NO_BODY };
   }
   const body = records.length === 1 ? (records[0] as Buffer) : Buffer.concat(records, bytes);
-  // The acknowledgement of the messages before these must not be lost after these were seen.
-  const answer = lite.journal.whenSafe({ remark: 'FOUND', header: fields, body });
-  return answer instanceof Promise ? connection.countUntil(answer, bytes) : answer;
+  return { code: responseCodes.SUCCESS, remark: 'FOUND', header, body };
 }
 
-function search(lite: LiteConsumers, request: LitePopRequest): Popped | Promise<Popped> {
-  const popped = new LitePop(lite, request).start();
-  lite.wake();
-  return popped;
+async function pop(
+  lite: LiteConsumers,
+  { connection, header }: Request<Table, 'POP_LITE_MESSAGE'>,
+) {
+  const popped = await new Promise<Popped>((onPopped, onRefused) =>
+    startPop(lite, connection, header, { onPopped, onRefused }),
+  );
+  const response = responseOf(popped);
+  if (popped.outcome !== 'found') return response;
+  return connection.countUntil(Promise.resolve(lite.journal.whenSafe(response)), popped.bytes);
 }
 
 /** Other groups get such messages from the parent or as dead letters, and may name the lite topic too. */
-function isLite({ parts }: LiteConsumers, { consumerGroup, liteTopic }: AckHeader): boolean {
+export function isLite({ parts }: LiteConsumers, { consumerGroup, liteTopic }: AckHeader): boolean {
   if (!liteTopic) return false;
   return groupAttribute(parts.groups.peek(consumerGroup), 'lite.bind.topic') !== undefined;
 }
@@ -179,8 +186,10 @@ function requireTarget({ journal, parts }: LiteConsumers, header: AckHeader): Ta
   return { queue, group, liteTopic, offset, popMs };
 }
 
-function acknowledge(lite: LiteConsumers, target: Target): void {
+/** Throws a `Failure` if it is refused. The answer must wait until the journal is safe. */
+export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
   const { journal, locks, parts } = lite;
+  const target = requireTarget(lite, header);
   const { group, liteTopic, offset, popMs, queue } = target;
   const position = queue && (journal.offsetOf(queue, group) ?? 0);
   if (queue === undefined || position === undefined || offset < position) return;
@@ -203,6 +212,20 @@ function acknowledgeInLock(
 ): void {
   const { journal, locks } = lite;
   const { group, liteTopic, offset } = target;
+  const isOnly = former.o.length === 1 && former.o[0] === offset;
+  const next = isOnly ? offset + 1 : acknowledgeOneOfSeveral(lite, target, former);
+  if (next > offset) journal.commitConfirmed(queue, group, next);
+  if (isOnly) locks.remove(group, liteTopic);
+  const members = next < queue.maxOffset ? lite.find(group) : undefined;
+  if (members !== undefined) lite.offer(members, liteTopic);
+}
+
+/** Returns the offset before which all is acknowledged. */
+function acknowledgeOneOfSeveral(
+  { locks }: LiteConsumers,
+  { group, liteTopic, offset }: Target,
+  former: OrderInfo,
+): number {
   const offsets = offsetsOf(former);
   if (!offsets.includes(offset)) {
     throw new Failure(
@@ -212,15 +235,9 @@ function acknowledgeInLock(
   }
   const info = lockAfterAck(former, (popped) => popped === offset);
   const [first] = unackedOf(info);
-  const next = first ?? (offsets.at(-1) as number) + 1;
-  if (next > offset) journal.commitConfirmed(queue, group, next);
-  if (first !== undefined) {
-    locks.set({ group, liteTopic, info, untilMs: lockedUntilMs(info) });
-    return;
-  }
-  locks.remove(group, liteTopic);
-  const members = next < queue.maxOffset ? lite.find(group) : undefined;
-  if (members !== undefined) lite.offer(members, liteTopic);
+  if (first === undefined) locks.remove(group, liteTopic);
+  else locks.set({ group, liteTopic, info, untilMs: lockedUntilMs(info) });
+  return first ?? (offsets.at(-1) as number) + 1;
 }
 
 /** A suspension is for all popped messages of the lite topic: they come again together. */

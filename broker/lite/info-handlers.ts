@@ -147,7 +147,6 @@ function groupHandlers(lite: LiteConsumers): Pick<Handlers<Table>, GroupNames> {
       const group = lite.find(name);
       const client = clientId ? group?.clients.get(clientId) : undefined;
       if (group !== undefined && (client !== undefined || !clientId)) lite.offerAll(group, client);
-      lite.wake();
       return {};
     },
   };

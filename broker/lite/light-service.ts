@@ -3,6 +3,7 @@
  * for them, and writes nothing.
  */
 import { isLightName, liteQueueOf } from '../../protocol/mod.ts';
+import type { EndingTurn } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
 import type { JournalChange } from '../../store/mod.ts';
 import { LightJournal } from '../light/light-journal.ts';
@@ -68,7 +69,13 @@ export class LightService {
   /** Serves the consumers that wait for the messages that have arrived. */
   wake(): void {
     this.pulls.wake();
-    this.lite.wake();
+    this.lite.wakeSoon();
+  }
+
+  /** Called at the end of each turn, after its messages were confirmed. */
+  answer(turn: EndingTurn): void {
+    this.lite.wakeUnlessGathering(turn);
+    this.journal.tellWaiters();
   }
 
   /** Appends changes that may remove queues. Returns false if the store refuses. */

@@ -6,13 +6,14 @@
  */
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { splitLiteQueue } from '../../protocol/mod.ts';
-import type { ServerConnection } from '../../remoting/mod.ts';
+import type { EndingTurn, ServerConnection } from '../../remoting/mod.ts';
 import { continueSoon, SlicedJob, type Slices, type Timer } from '../../runtime/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
 import type { LightJournal } from '../light/light-journal.ts';
 import type { LightParts } from '../light/parts.ts';
 import { LiteClient, LiteGroup, type Subscriber, type WaitingPop } from './lite-group.ts';
 import { LiteLocks } from './lite-locks.ts';
+import { PopGathering } from './pop-gathering.ts';
 
 const SWEEP_MS = 5000;
 
@@ -27,21 +28,26 @@ export class LiteConsumers {
   readonly #woken = new Set<Subscriber>();
   /** The searches of wildcard groups for lite topics with unread messages. */
   readonly #searches = new Map<LiteGroup, SlicedJob>();
-  #isWakingSoon = false;
+  readonly #gathering: PopGathering;
   #sweep: Timer | undefined;
 
   constructor(parts: LightParts, journal: LightJournal) {
     this.parts = parts;
     this.journal = journal;
+    this.#gathering = new PopGathering(parts.clock);
     this.locks = new LiteLocks(parts.clock, ({ group: name, liteTopic }) => {
       const group = this.#groups.get(name);
       if (group !== undefined) this.offerIfUnread(group, liteTopic);
-      this.#wakeSoon();
+      this.wakeSoon();
     });
   }
 
   get groups(): Iterable<LiteGroup> {
     return this.#groups.values();
+  }
+
+  get hasGroups(): boolean {
+    return this.#groups.size > 0;
   }
 
   get subscriptions(): number {
@@ -57,6 +63,8 @@ export class LiteConsumers {
     const group = this.#groups.get(name);
     if (group === undefined) return undefined;
     const settings = this.parts.groups.peek(name);
+    if (settings === group.checkedSettings) return group;
+    group.checkedSettings = settings;
     const isWildcard = groupAttribute(settings, 'lite.sub.wildcard');
     const isBound = groupAttribute(settings, 'lite.bind.topic') === group.parent;
     if (isBound && isWildcard === (group.wildcard !== undefined)) return group;
@@ -88,7 +96,7 @@ export class LiteConsumers {
     for (const group of this.#byParent.get(parent) ?? []) this.offer(group, liteTopic);
   }
 
-  /** For a lite topic that has unread messages. Call `wake` afterwards. */
+  /** For a lite topic that has unread messages. Outside a request, call `wakeSoon` afterwards. */
   offer(group: LiteGroup, liteTopic: string): void {
     if (!this.locks.isHeld(group.name, liteTopic)) group.offer(liteTopic, this.#woken);
   }
@@ -110,9 +118,17 @@ export class LiteConsumers {
     return (this.journal.offsetOf(queue, group) ?? 0) < queue.maxOffset && queue.hasMessages;
   }
 
+  wakeSoon(): void {
+    if (this.#woken.size > 0) this.parts.schedule();
+  }
+
   /** Lets the pops search again whose subscribers got a ready lite topic. */
-  wake(): void {
+  wakeUnlessGathering(turn: EndingTurn): void {
     if (this.#woken.size === 0) return;
+    if (this.#gathering.goesOn(this.#woken.size, turn)) {
+      this.parts.schedule();
+      return;
+    }
     for (const subscriber of this.#woken) {
       this.#woken.delete(subscriber);
       // A pop that goes on waiting is added again, at the end.
@@ -137,7 +153,7 @@ export class LiteConsumers {
     this.locks.remove(groupName, liteTopic);
     const group = this.find(groupName);
     if (group !== undefined) this.offerIfUnread(group, liteTopic);
-    this.#wakeSoon();
+    this.wakeSoon();
     return true;
   }
 
@@ -152,7 +168,7 @@ export class LiteConsumers {
     if (this.#groups.size === 0) return;
     continueSoon(this.parts.clock, () => {
       for (const group of this.#groups.values()) this.offerAll(group);
-      this.wake();
+      this.wakeSoon();
     });
   }
 
@@ -201,7 +217,7 @@ export class LiteConsumers {
           this.offer(group, queue.name.slice(group.prefix.length));
         }
       }
-      this.#wakeSoon();
+      this.wakeSoon();
       yield 'pause';
     }
   }
@@ -220,15 +236,6 @@ export class LiteConsumers {
   /** A pop may come before the first subscription of its client. */
   #wakeStrangers(): void {
     attemptAll([...this.waiting].filter(({ client }) => client === undefined));
-  }
-
-  #wakeSoon(): void {
-    if (this.#woken.size === 0 || this.#isWakingSoon) return;
-    this.#isWakingSoon = true;
-    continueSoon(this.parts.clock, () => {
-      this.#isWakingSoon = false;
-      this.wake();
-    });
   }
 }
 

@@ -60,6 +60,8 @@ export class LiteGroup {
   readonly clients = new Map<string, LiteClient>();
   readonly wildcard: Subscriber | undefined;
   subscriptions = 0;
+  /** The settings that were last found to fit. A change makes a new object. */
+  checkedSettings: object | undefined = {};
   readonly #names: NameIndex;
   /** By the number of the lite topic. Most have one. */
   readonly #subscribers: (Subscriber | Set<Subscriber> | undefined)[] = [];

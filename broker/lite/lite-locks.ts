@@ -25,9 +25,9 @@ export class LiteLocks {
   readonly #clock: Clock;
   readonly #onOver: (lock: LiteLock) => void;
   readonly #byGroup = new Map<string, Map<string, LiteLock>>();
-  /** By the tick in which their time is up. */
-  readonly #byTick = new Map<number, Set<LiteLock>>();
   readonly #over = new Set<LiteLock>();
+  /** No lock ends before this. Most are removed long before their end, so they are not sorted. */
+  #dueMs = Number.POSITIVE_INFINITY;
   #timer: Timer | undefined;
 
   constructor(clock: Clock, onOver: (lock: LiteLock) => void) {
@@ -59,23 +59,21 @@ export class LiteLocks {
   }
 
   set(lock: LiteLock): void {
-    const { group, liteTopic } = lock;
-    this.remove(group, liteTopic);
-    const locks = this.#byGroup.get(group) ?? new Map<string, LiteLock>();
-    this.#byGroup.set(group, locks.set(liteTopic, lock));
-    this.#byTick.set(tickOf(lock), (this.#byTick.get(tickOf(lock)) ?? new Set()).add(lock));
-    this.size++;
+    const { group, liteTopic, untilMs } = lock;
+    let locks = this.#byGroup.get(group);
+    if (locks === undefined) this.#byGroup.set(group, (locks = new Map()));
+    this.#forgetOver(locks, liteTopic);
+    const before = locks.size;
+    this.size += locks.set(liteTopic, lock).size - before;
+    this.#dueMs = Math.min(this.#dueMs, untilMs);
     this.#timer ??= this.#clock.every(TICK_MS, () => this.#endDue());
   }
 
   remove(group: string, liteTopic: string): void {
-    const lock = this.find(group, liteTopic);
-    if (lock === undefined) return;
-    this.#byGroup.get(group)?.delete(liteTopic);
-    const others = this.#byTick.get(tickOf(lock));
-    if (others?.delete(lock) !== true) this.#over.delete(lock);
-    else if (others.size === 0) this.#byTick.delete(tickOf(lock));
-    this.size--;
+    const locks = this.#byGroup.get(group);
+    if (locks === undefined) return;
+    this.#forgetOver(locks, liteTopic);
+    if (locks.delete(liteTopic)) this.size--;
   }
 
   removeGroup(group: string): void {
@@ -84,23 +82,34 @@ export class LiteLocks {
     if (this.size === 0) this.#stopTimer();
   }
 
+  #forgetOver(locks: ReadonlyMap<string, LiteLock>, liteTopic: string): void {
+    const lock = this.#over.size === 0 ? undefined : locks.get(liteTopic);
+    if (lock !== undefined) this.#over.delete(lock);
+  }
+
   #endDue(): void {
-    const now = Math.floor(this.#clock.wallMs() / TICK_MS);
-    const due = [...this.#byTick].filter(([tick]) => tick <= now);
-    for (const [tick, locks] of due) {
-      this.#byTick.delete(tick);
-      for (const lock of locks) this.#over.add(lock);
+    const nowMs = this.#clock.wallMs();
+    const due = nowMs < this.#dueMs ? [] : this.#findDue(nowMs);
+    for (const lock of due) this.#over.add(lock);
+    if (this.size === this.#over.size) this.#stopTimer();
+    for (const lock of due) this.#onOver(lock);
+  }
+
+  #findDue(nowMs: number): LiteLock[] {
+    const due: LiteLock[] = [];
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const locks of this.#byGroup.values()) {
+      for (const lock of locks.values()) {
+        if (lock.untilMs > nowMs) nextMs = Math.min(nextMs, lock.untilMs);
+        else if (!this.#over.has(lock)) due.push(lock);
+      }
     }
-    if (this.#byTick.size === 0) this.#stopTimer();
-    for (const [, locks] of due) for (const lock of locks) this.#onOver(lock);
+    this.#dueMs = nextMs;
+    return due;
   }
 
   #stopTimer(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
   }
-}
-
-function tickOf({ untilMs }: LiteLock): number {
-  return Math.ceil(untilMs / TICK_MS);
 }

@@ -2,7 +2,7 @@
  * One pop of a lite consumer until its answer. It names no queue: it reads the lite topics that are
  * ready for its client, and locks each of them. A notification only waits until there is one.
  */
-import { groupAttribute } from '../../protocol/bodies/mod.ts';
+import { groupAttribute, type OrderInfo } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { refusalOf, type ServerConnection } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
@@ -10,7 +10,6 @@ import type { Share } from '../clients/held-memory.ts';
 import { readMessages } from '../light/reading.ts';
 import { isSameAttempt, lockAfterPop } from '../pop/order-lock.ts';
 import { requireReadable } from '../pop/request-checks.ts';
-import { liteExpirationOf } from '../topics/attributes.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import type { LiteClient, LiteGroup, Subscriber, WaitingPop } from './lite-group.ts';
@@ -41,10 +40,17 @@ export interface LitePopRequest {
 export interface Popped {
   readonly outcome: 'found' | 'nothing' | 'full' | 'unknownClient';
   readonly popMs: number;
+  readonly invisibleMs: number;
   readonly records: readonly Buffer[];
   readonly bytes: number;
   /** How often each was delivered before. */
   readonly counts: readonly number[];
+}
+
+/** Exactly one of these is called, once. */
+export interface PopListener {
+  onPopped(popped: Popped): void;
+  onRefused(error: unknown): void;
 }
 
 interface Taken extends Popped {
@@ -58,26 +64,25 @@ export class LitePop implements WaitingPop {
   client: LiteClient | undefined;
   readonly #lite: LiteConsumers;
   readonly #request: LitePopRequest;
-  /** Only if the first attempt has not ended it. */
-  #later: PromiseWithResolvers<Popped> | undefined;
-  #popped: Popped | undefined;
+  readonly #listener: PopListener;
   readonly #deadlineMs: number;
   #group: LiteGroup | undefined;
   /** The subscriber among whose pops it waits. */
   #waitsAt: Subscriber | undefined;
   #held: { readonly timer: Timer; readonly share: Share } | undefined;
   #isNew = true;
+  #keptMs: number | undefined;
 
-  constructor(lite: LiteConsumers, request: LitePopRequest) {
+  constructor(lite: LiteConsumers, request: LitePopRequest, listener: PopListener) {
+    this.#listener = listener;
     this.#lite = lite;
     this.#request = request;
     this.#deadlineMs = lite.parts.clock.monotonicMs() + request.waitMs;
   }
 
   /** Makes the first attempt. Throws a `Failure` if the pop is not permitted. */
-  start(): Popped | Promise<Popped> {
+  start(): void {
     this.#search(this.#check(), NONE);
-    return this.#popped ?? (this.#later = Promise.withResolvers()).promise;
   }
 
   attempt(): void {
@@ -95,7 +100,7 @@ export class LitePop implements WaitingPop {
     } catch (error) {
       if (refusalOf(error) === undefined) throw error;
       this.#release();
-      this.#later?.reject(error);
+      this.#listener.onRefused(error);
     }
     if (former === undefined) return;
     // For those that it has not locked.
@@ -110,12 +115,13 @@ export class LitePop implements WaitingPop {
     lite.journal.requireWritable();
     const place = { consumerGroup, topic: name, queueId: -1, isLite: true };
     const topic = requireReadable(lite.parts, place, this.#isNew ? 'new' : 'waiting');
-    if (liteExpirationOf(topic.config.attributes) === undefined) {
+    if (!topic.isLite) {
       throw new Failure(
         'InvalidParameter',
         `Cannot pop lite topics: ${name} does not have message.type=LITE`,
       );
     }
+    this.#keptMs = topic.keptMs;
     this.#group = lite.find(consumerGroup);
     const parent =
       this.#group?.parent ?? groupAttribute(groups.peek(consumerGroup), 'lite.bind.topic');
@@ -145,9 +151,8 @@ export class LitePop implements WaitingPop {
     if (group === undefined || client === undefined) return this.#wait(undefined);
     const subscriber = group.wildcard ?? client;
     if (messagesMax === 0) return this.#notify(subscriber);
-    if (!this.#deliver(topic, group, taken)) {
-      this.#takeReady(topic, group, subscriber);
-    }
+    const subscribed = taken.filter((liteTopic) => group.has(subscriber, liteTopic));
+    if (!this.#deliver(topic, group, subscribed)) this.#takeReady(topic, group, subscriber);
   }
 
   #notify(subscriber: Subscriber): void {
@@ -184,7 +189,7 @@ export class LitePop implements WaitingPop {
     });
     const isLoading = light.loads(reads, () => {
       this.#run(liteTopics);
-      this.#lite.wake();
+      this.#lite.wakeSoon();
     });
     if (isLoading) this.#release();
     return isLoading;
@@ -194,11 +199,12 @@ export class LitePop implements WaitingPop {
   #deliver(topic: Topic, group: LiteGroup, liteTopics: readonly string[]): boolean {
     if (liteTopics.length === 0) return false;
     const { clock, delivered, quotas } = this.#lite.parts;
-    const { attemptId, userName } = this.#request;
+    const { attemptId, invisibleMs, userName } = this.#request;
     const client = this.client as LiteClient;
     const taken: Taken = {
       outcome: 'found',
       popMs: clock.wallMs(),
+      invisibleMs,
       records: [],
       counts: [],
       liteTopics: [],
@@ -207,7 +213,7 @@ export class LitePop implements WaitingPop {
     let done = 0;
     try {
       for (const liteTopic of liteTopics) {
-        if (group.has(group.wildcard ?? client, liteTopic)) this.#take(group, liteTopic, taken);
+        this.#take(group, liteTopic, taken);
         done++;
       }
     } finally {
@@ -233,10 +239,10 @@ export class LitePop implements WaitingPop {
     if (isHeld && !isSameAttempt(former.info, this.#request.attemptId)) return;
     if (former === undefined && !locks.hasRoom()) this.#retryLater(group, liteTopic);
     else if (taken.records.length === this.#request.messagesMax) this.#lite.offer(group, liteTopic);
-    else this.#read(group, liteTopic, taken);
+    else this.#read(group, liteTopic, taken, former?.info);
   }
 
-  #read(group: LiteGroup, liteTopic: string, taken: Taken): void {
+  #read(group: LiteGroup, liteTopic: string, taken: Taken, former?: OrderInfo): void {
     const { journal, locks, parts } = this.#lite;
     const { attemptId, connection, invisibleMs } = this.#request;
     const queue = parts.store.light.find(group.prefix + liteTopic);
@@ -248,7 +254,13 @@ export class LitePop implements WaitingPop {
       connection.answerBytesMax,
     );
     const bytesMax = answerBytesMax - taken.bytes;
-    const query = { offset, messagesMax, bytesMax, mayBeEmpty: taken.bytes > 0 };
+    const query = {
+      offset,
+      messagesMax,
+      bytesMax,
+      mayBeEmpty: taken.bytes > 0,
+      keptMs: this.#keptMs,
+    };
     const { bytes, nextOffset, offsets, records } = readMessages(parts, queue, query);
     if (records.length === 0) {
       if (nextOffset > offset) journal.commit(queue.name, group.name, nextOffset);
@@ -257,10 +269,9 @@ export class LitePop implements WaitingPop {
       else this.#retryLater(group, liteTopic);
       return;
     }
-    const former = locks.find(group.name, liteTopic)?.info;
     const info = lockAfterPop(former, offsets, { attemptId, popMs: taken.popMs, invisibleMs });
     locks.set({ group: group.name, liteTopic, info, untilMs: taken.popMs + invisibleMs });
-    taken.records.push(...records);
+    for (const record of records) taken.records.push(record);
     for (const popped of offsets) taken.counts.push(info.oc?.get(popped) ?? 0);
     taken.liteTopics.push(liteTopic);
     taken.bytes += bytes;
@@ -295,13 +306,13 @@ export class LitePop implements WaitingPop {
 
   #end(outcome: Popped['outcome']): void {
     const popMs = this.#lite.parts.clock.wallMs();
-    this.#answer({ outcome, popMs, records: [], bytes: 0, counts: [] });
+    const { invisibleMs } = this.#request;
+    this.#answer({ outcome, popMs, invisibleMs, records: [], bytes: 0, counts: [] });
   }
 
   #answer(popped: Popped): void {
     this.#release();
-    this.#popped = popped;
-    this.#later?.resolve(popped);
+    this.#listener.onPopped(popped);
   }
 
   #release(): void {

@@ -275,6 +275,39 @@ test.each([
   }),
 );
 
+test('the fast paths answer like the others', async () => {
+  const answersWith = async (more: Command['fields']): Promise<Command[]> => {
+    const answers: Command[] = [];
+    await withLite({}, async ({ runtime, send }) => {
+      await using client = new RemotingClient(runtime);
+      const lite = new LiteClient(async (request) => {
+        const fields = { ...request.fields, ...more };
+        const answer = await client.call(BROKER_AT, { ...request, fields });
+        const body = Buffer.from(shown(LiteClient.messagesIn(answer)));
+        answers.push({ ...answer, fields: { ...answer.fields, popTime: '' }, body });
+        return answer;
+      });
+      await lite.pop({ hasSubscribed: true });
+      await lite.change('COMPLETE_ADD', ['a']);
+      await send('a', '12');
+      for (const wrong of [{ maxMsgNum: 0 }, { topic: 'none' }, { bornTime: 1 }]) {
+        await lite.pop(wrong);
+      }
+      const [first, second] = (await lite.pop({ attemptId: 'x' })) as [LiteMessage, LiteMessage];
+      await lite.pop({ attemptId: 'x', maxMsgNum: 1 });
+      await lite.ack({ ...second, offset: 9 });
+      await lite.ack({ ...first, extraInfo: 'none' });
+      await lite.ack(first);
+      await lite.pop({ pollTime: 500 });
+    });
+    return answers;
+  };
+  // A fast path takes no header with an unknown field.
+  const slow = await answersWith({ unknown: '1' });
+  expect(await answersWith({})).toEqual(slow);
+  expect(new Set(slow.map(({ code }) => code)).size).toBeGreaterThan(4);
+});
+
 test('tools see offsets, subscribers and lag', () =>
   withLite({}, async ({ ask, lite, send }) => {
     await lite.change('PARTIAL_ADD', ['a']);

@@ -33,15 +33,11 @@ export function changeSubscriptions(
     throw new Failure('IllegalOperation', 'Cannot change lite subscriptions: the list is empty');
   }
   if (!lite.parts.role.isMaster) lite.journal.requireWritable();
-  try {
-    for (const change of changes) {
-      const { action, clientId, group, topic } = change;
-      if ([clientId, group, topic].some((name) => name.trim() === '')) continue;
-      if (action.endsWith('ADD')) add(lite, change, connection);
-      else remove(lite, change);
-    }
-  } finally {
-    lite.wake();
+  for (const change of changes) {
+    const { action, clientId, group, topic } = change;
+    if ([clientId, group, topic].some((name) => name.trim() === '')) continue;
+    if (action.endsWith('ADD')) add(lite, change, connection);
+    else remove(lite, change);
   }
   return lite.journal.hasUnsaved ? lite.journal.whenSafe({}) : {};
 }

@@ -5,6 +5,8 @@
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import { bitsOf, offsetsIn } from './message-bits.ts';
 
+const NO_COUNTS: ReadonlyMap<number, number> = new Map();
+
 export interface OrderedPop {
   readonly attemptId: string | undefined;
   readonly popMs: number;
@@ -21,18 +23,21 @@ export function lockAfterPop(
   { attemptId, popMs, invisibleMs }: OrderedPop,
 ): OrderInfo {
   const [first = 0] = offsets;
-  const counts = new Map<number, number>();
-  if (former !== undefined) {
-    const delivered = isSameAttempt(former, attemptId)
-      ? []
-      : offsetsIn(offsetsOf(former), ~(former.sp ?? 0));
-    for (const offset of offsets) {
-      const count = (former.oc?.get(offset) ?? 0) + (delivered.includes(offset) ? 1 : 0);
-      if (count > 0) counts.set(offset, count);
-    }
-  }
+  const counts = former === undefined ? NO_COUNTS : countsAfter(former, offsets, attemptId);
   const o = offsets.map((offset, index) => (index === 0 ? offset : offset - first));
   return { a: attemptId, cm: 0, i: invisibleMs, l: popMs, o, oc: counts, popTime: popMs };
+}
+
+function countsAfter(former: OrderInfo, offsets: readonly number[], attemptId: string | undefined) {
+  const counts = new Map<number, number>();
+  const delivered = isSameAttempt(former, attemptId)
+    ? []
+    : offsetsIn(offsetsOf(former), ~(former.sp ?? 0));
+  for (const offset of offsets) {
+    const count = (former.oc?.get(offset) ?? 0) + (delivered.includes(offset) ? 1 : 0);
+    if (count > 0) counts.set(offset, count);
+  }
+  return counts;
 }
 
 export function lockAfterAck(lock: OrderInfo, isAcked: (offset: number) => boolean): OrderInfo {

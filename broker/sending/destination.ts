@@ -9,6 +9,7 @@ import {
   PROPERTY,
   type PropertyList,
   SYS_FLAG,
+  TIME_PROPERTIES,
 } from '../../protocol/mod.ts';
 import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { DelayTopic, Destination, Target } from '../delays/delay-topic.ts';
@@ -33,9 +34,6 @@ interface SendFlags {
   readonly reconsumeTimes?: number | undefined;
 }
 
-/** Properties that are ignored if the message has a delay level. */
-const TIMES = [PROPERTY.TIMER_DELIVER_MS, PROPERTY.TIMER_DELAY_SECONDS, PROPERTY.TIMER_DELAY_MS];
-
 /** Changes `properties` to those that are stored. Throws a `Failure` if the message is refused. */
 export function destinationOf(
   parts: DestinationParts,
@@ -55,7 +53,7 @@ export function destinationOf(
     parts.transactions.requireRoom(target.topic.name, properties);
     return routeHalf(parts, target, properties);
   }
-  if (hasLevel) for (const name of TIMES) properties.delete(name);
+  if (hasLevel) for (const name of TIME_PROPERTIES) properties.delete(name);
   return parts.timerTopic.route(target, properties) ?? parts.delayTopic.route(target, properties);
 }
 

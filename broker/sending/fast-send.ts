@@ -88,7 +88,7 @@ export function fastSend(parts: SendParts): FastHandler {
     input.scansExtraProperties = false;
     input.reserved = featureProperties;
     const isTransactional = (input.sysFlag & SYS_FLAG.transactionMask) !== 0;
-    const status = isTransactional ? 'reserved' : intake.append(topic);
+    const status = isTransactional || topic.isLite ? 'reserved' : intake.append(topic);
     if (status === 'reserved') {
       const destination = appendElsewhere(parts, topic, properties, connection);
       if (destination === undefined) return false;

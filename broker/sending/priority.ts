@@ -2,17 +2,11 @@
  * A priority is a queue number: a message goes to the queue of its priority, or to the last one,
  * whatever the type of its topic. `broker/pop/selection.ts` reads the queues in that order.
  */
-import { PROPERTY, type PropertyList, priorityOf } from '../../protocol/mod.ts';
+import { DELAY_PROPERTIES, PROPERTY, type PropertyList, priorityOf } from '../../protocol/mod.ts';
 import type { Target } from '../delays/delay-topic.ts';
 
 /** A message has one type, and these types come first. */
-const OTHER_TYPES = [
-  PROPERTY.DELAY,
-  PROPERTY.TIMER_DELIVER_MS,
-  PROPERTY.TIMER_DELAY_SECONDS,
-  PROPERTY.TIMER_DELAY_MS,
-  PROPERTY.SHARDING_KEY,
-];
+const OTHER_TYPES = [...DELAY_PROPERTIES, PROPERTY.SHARDING_KEY];
 
 /** Removes the priority from the `properties` of a message of another type. */
 export function routeByPriority(target: Target, properties: PropertyList): Target {

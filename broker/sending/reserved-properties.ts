@@ -2,7 +2,13 @@
  * Properties that ask the broker for more than storing the message. The store does not take such a
  * message before `destination.ts` has evaluated them.
  */
-import { Failure, PROPERTY, type PropertyLookup, PropertyNames } from '../../protocol/mod.ts';
+import {
+  DELAY_PROPERTIES,
+  Failure,
+  PROPERTY,
+  type PropertyLookup,
+  PropertyNames,
+} from '../../protocol/mod.ts';
 
 /**
  * Never stored: this property is a consumer's receipt handle, which would be mistaken for a new
@@ -12,10 +18,7 @@ export const STRIPPED = PROPERTY.POP_CHECK_POINT;
 
 export const FEATURE_NAMES: readonly string[] = [
   PROPERTY.INNER_NUM,
-  PROPERTY.DELAY,
-  PROPERTY.TIMER_DELAY_SECONDS,
-  PROPERTY.TIMER_DELAY_MS,
-  PROPERTY.TIMER_DELIVER_MS,
+  ...DELAY_PROPERTIES,
   PROPERTY.TRANSACTION,
   PROPERTY.PRIORITY,
   PROPERTY.LITE_TOPIC,

@@ -9,6 +9,7 @@
 import type { TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
+  DELAY_PROPERTIES,
   type DecodedRecord,
   Failure,
   formatProperties,
@@ -41,11 +42,8 @@ const GROUP = 'CID_RMQ_SYS_LATE_MESSAGES';
 const SCAN_MS = 1000;
 /** What made the message wait, and what each broker adds itself. */
 const DROPPED = [
-  PROPERTY.DELAY,
+  ...DELAY_PROPERTIES,
   PROPERTY.TRANSACTION,
-  PROPERTY.TIMER_DELAY_SECONDS,
-  PROPERTY.TIMER_DELAY_MS,
-  PROPERTY.TIMER_DELIVER_MS,
   PROPERTY.REGION,
   PROPERTY.TRACE_ON,
   PROPERTY.CLUSTER,

@@ -8,7 +8,7 @@ import type { HistogramSeries } from '../../metrics/mod.ts';
 import type { Quota, TopicConfig, TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import { isDerivedTopic, isOpenToProducers, unpooledBytes } from '../../protocol/mod.ts';
 import type { CleanupRule, StoredTopic } from '../../store/mod.ts';
-import { cleanupOf, findConflict, IDEMPOTENT, quotaOf } from './attributes.ts';
+import { cleanupOf, findConflict, IDEMPOTENT, liteExpirationOf, quotaOf } from './attributes.ts';
 
 /**
  * Messages of topics with longer names need version 2 of the record format and take the slow path.
@@ -44,6 +44,10 @@ export class Topic {
   /** Whether a message that is sent again is stored once, without its sender asking for it. */
   isIdempotent: boolean;
   quota: Quota | undefined;
+  /** Whether it is the parent of lite topics. */
+  isLite = false;
+  /** Its own retention time. */
+  keptMs: number | undefined = undefined;
 
   messagesIn = 0;
   bytesIn = 0;
@@ -130,11 +134,12 @@ export class Topic {
   }
 
   #chooseQueues(): void {
-    const type = this.config.attributes.get('queue.type');
-    if (type === 'BatchCQ') this.#store.useBatches(this.name);
-    if (this.unsupported === undefined) {
-      this.#store.setCleanup(this.name, cleanupOf(this.config.attributes));
-    }
+    const { attributes } = this.config;
+    const cleanup = cleanupOf(attributes);
+    this.isLite = liteExpirationOf(attributes) !== undefined;
+    this.keptMs = cleanup.keptMs;
+    if (attributes.get('queue.type') === 'BatchCQ') this.#store.useBatches(this.name);
+    if (this.unsupported === undefined) this.#store.setCleanup(this.name, cleanup);
   }
 
   #whyUnsupported(): string | undefined {

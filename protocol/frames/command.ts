@@ -76,19 +76,44 @@ export function decodeCommand(frame: Buffer): Command {
 
 /** Writes a complete frame. Throws `MalformedFrame` if the header does not fit its format. */
 export function encodeCommand(command: Command): Buffer {
-  const isBinary = command.serialization === 'ROCKETMQ';
-  const header = isBinary ? encodeBinaryHeader(command) : encodeJsonHeader(command);
-  if (header.length > HEADER_BYTES_MAX) {
-    throw new MalformedFrame(
-      `Cannot write a header of ${header.length} bytes: the limit is 16 MiB`,
-    );
+  return new EncodedCommand(command).toBuffer();
+}
+
+/** A frame that can be written directly into the output of a connection. */
+export class EncodedCommand {
+  readonly length: number;
+  readonly #header: Buffer | string;
+  readonly #headerBytes: number;
+  readonly #body: Buffer;
+
+  /** Throws `MalformedFrame` if the header does not fit its format. */
+  constructor(command: Command) {
+    const isBinary = command.serialization === 'ROCKETMQ';
+    this.#header = isBinary ? encodeBinaryHeader(command) : encodeJsonHeader(command);
+    this.#headerBytes = Buffer.byteLength(this.#header);
+    if (this.#headerBytes > HEADER_BYTES_MAX) {
+      throw new MalformedFrame(
+        `Cannot write a header of ${this.#headerBytes} bytes: the limit is 16 MiB`,
+      );
+    }
+    this.#body = command.body;
+    this.length = FRAME_PREFIX_BYTES + this.#headerBytes + this.#body.length;
   }
-  const { body } = command;
-  const frame = Buffer.allocUnsafe(FRAME_PREFIX_BYTES + header.length + body.length);
-  frame.writeInt32BE(frame.length - 4, 0);
-  frame[4] = isBinary ? BINARY_TYPE : JSON_TYPE;
-  frame.writeUIntBE(header.length, 5, 3);
-  header.copy(frame, FRAME_PREFIX_BYTES);
-  body.copy(frame, FRAME_PREFIX_BYTES + header.length);
-  return frame;
+
+  write(into: Buffer, at: number): void {
+    const header = this.#header;
+    const isText = typeof header === 'string';
+    into.writeInt32BE(this.length - 4, at);
+    into.writeInt32BE(((isText ? JSON_TYPE : BINARY_TYPE) << 24) | this.#headerBytes, at + 4);
+    const headerAt = at + FRAME_PREFIX_BYTES;
+    if (isText) into.write(header, headerAt, this.#headerBytes);
+    else into.set(header, headerAt);
+    if (this.#body.length > 0) into.set(this.#body, headerAt + this.#headerBytes);
+  }
+
+  toBuffer(): Buffer {
+    const frame = Buffer.allocUnsafe(this.length);
+    this.write(frame, 0);
+    return frame;
+  }
 }

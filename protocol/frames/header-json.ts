@@ -28,13 +28,13 @@ export function decodeJsonHeader(header: Buffer): CommandHeader {
   };
 }
 
-export function encodeJsonHeader(command: CommandHeader): Buffer {
+export function encodeJsonHeader(command: CommandHeader): string {
   const { code, fields, flag, language, opaque, remark, version } = command;
   const extFields = fields === NO_FIELDS ? '' : `,"extFields":${printFields(fields)}`;
   const remarkText = remark === undefined ? '' : `,"remark":${quoteJson(remark)}`;
-  return Buffer.from(
+  return (
     `{"code":${code}${extFields},"flag":${flag},"language":"${languageName(language)}"` +
-      `,"opaque":${opaque}${remarkText},"serializeTypeCurrentRPC":"JSON","version":${version}}`,
+    `,"opaque":${opaque}${remarkText},"serializeTypeCurrentRPC":"JSON","version":${version}}`
   );
 }
 

@@ -12,6 +12,7 @@ const shortEscapes: Readonly<Record<string, string>> = {
 
 // oxlint-disable-next-line eslint/no-control-regex -- control characters are what is escaped
 const special = /["\\\u0000-\u001f\u007f-\u009f\u2028\u2029]/g;
+const hasSpecial = new RegExp(special.source);
 // oxlint-disable-next-line eslint/no-control-regex -- control characters are what is escaped
 const specialInStrict = /["\\/\u0000-\u001f\u007f-\uffff]/g;
 
@@ -23,7 +24,7 @@ function escape(character: string): string {
 
 export function quoteJson(text: string): string {
   // Nearly all text needs no escapes, and a search is cheaper than a replacement.
-  return text.search(special) < 0 ? `"${text}"` : `"${text.replace(special, escape)}"`;
+  return hasSpecial.test(text) ? `"${text.replace(special, escape)}"` : `"${text}"`;
 }
 
 /** Like `quoteJson`, but also escapes everything outside ASCII, for strict route answers. */

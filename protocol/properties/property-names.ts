@@ -74,6 +74,16 @@ export const PROPERTY = {
   TRANSIENT_PREFIX: '__RMQ.TRANSIENT.',
 } as const;
 
+/** The ways in which a producer names the time of a delivery. */
+export const TIME_PROPERTIES: readonly string[] = [
+  PROPERTY.TIMER_DELIVER_MS,
+  PROPERTY.TIMER_DELAY_SECONDS,
+  PROPERTY.TIMER_DELAY_MS,
+];
+
+/** The same, and the delay level. */
+export const DELAY_PROPERTIES: readonly string[] = [PROPERTY.DELAY, ...TIME_PROPERTIES];
+
 /** Names that clients accept from users although RocketMQ gives them a meaning. */
 const notReserved: ReadonlySet<string> = new Set([
   PROPERTY.TRANSACTION_ID,

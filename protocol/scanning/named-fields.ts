@@ -57,10 +57,11 @@ export class NamedFields {
     return parseDecimal(buffer, scan.valueStart(index), scan.valueEnd(index));
   }
 
-  /** Like `number`, for a text; undefined if it is missing or has escapes. */
-  text(scan: ScannedFields, buffer: Buffer, place: number): string | undefined {
+  /** Like `number`, for a text; undefined if it has escapes. */
+  text(scan: ScannedFields, buffer: Buffer, place: number, missing?: string): string | undefined {
     const index = this.indexes[place] as number;
-    if (index < 0 || scan.escaped[index] === 1) return undefined;
+    if (index < 0) return missing;
+    if (scan.escaped[index] === 1) return undefined;
     return this.#texts.read(
       place,
       buffer,

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import {
   clampLong,
+  DELAY_PROPERTIES,
   type DecodedRecord,
   decompress,
   formatIp,
@@ -23,13 +24,6 @@ export type MessageType = keyof typeof MESSAGE_TYPE;
 export const INFLATED_BYTES_MAX = 64 * 1024 * 1024;
 const GZIP_FIRST_BYTE = 0x1f;
 
-const DELAYS = [
-  PROPERTY.TIMER_DELIVER_MS,
-  PROPERTY.DELAY,
-  PROPERTY.TIMER_DELAY_SECONDS,
-  PROPERTY.TIMER_DELAY_MS,
-];
-
 const ALSO_RESERVED: ReadonlySet<string> = new Set([
   PROPERTY.POP_CHECK_POINT,
   PROPERTY.POP_CHECK_POINT_OFFSET,
@@ -45,7 +39,7 @@ export function isUserProperty(name: string): boolean {
 
 export function messageTypeOf(properties: PropertyLookup): MessageType {
   if (properties.get(PROPERTY.TRANSACTION) === 'true') return 'TRANSACTION';
-  if (DELAYS.some((name) => properties.has(name))) return 'DELAY';
+  if (DELAY_PROPERTIES.some((name) => properties.has(name))) return 'DELAY';
   if (properties.has(PROPERTY.SHARDING_KEY)) return 'FIFO';
   if (properties.has(PROPERTY.PRIORITY)) return 'PRIORITY';
   return properties.has(PROPERTY.LITE_TOPIC) ? 'LITE' : 'NORMAL';

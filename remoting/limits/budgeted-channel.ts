@@ -63,11 +63,19 @@ export abstract class BudgetedChannel extends Channel implements Holder {
   /** Counts the memory of an answer that is not sent before `ready`. */
   countUntil<T>(ready: Promise<T>, bytes: number): Promise<T> {
     if (bytes <= COUNTED_BYTES_MIN) return ready;
+    this.promise(bytes);
+    return ready.finally(() => this.release(bytes));
+  }
+
+  /** Counts the memory of an answer that is sent later, until `release`. */
+  promise(bytes: number): void {
+    if (bytes <= COUNTED_BYTES_MIN) return;
     this.#promisedBytes += bytes;
     this.budget?.update(this, true);
-    return ready.finally(() => {
-      this.#promisedBytes -= bytes;
-    });
+  }
+
+  release(bytes: number): void {
+    if (bytes > COUNTED_BYTES_MIN) this.#promisedBytes -= bytes;
   }
 
   grant(): void {

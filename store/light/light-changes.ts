@@ -61,11 +61,12 @@ export function journalChanges(body: string, record: ChangeRecord): LightChange[
 
 /** Skips the names that RocketMQ cannot store either. */
 export function messageChanges(properties: PropertyLookup, record: ChangeRecord): LightChange[] {
-  const names = properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? [];
-  const offsets = properties.get(PROPERTY.INNER_MULTI_QUEUE_OFFSET)?.split(',') ?? [];
+  const names = splitList(properties.get(PROPERTY.INNER_MULTI_DISPATCH));
+  const offsets = splitList(properties.get(PROPERTY.INNER_MULTI_QUEUE_OFFSET));
   const changes: LightChange[] = [];
   if (names.length !== offsets.length) return changes;
-  for (const [index, name] of names.entries()) {
+  for (let index = 0; index < names.length; index++) {
+    const name = names[index] as string;
     const offset = offsets[index] as string;
     if (!isStorable(name) || !/^\d{1,15}$/.test(offset) || names.indexOf(name) < index) continue;
     changes.push(messageChange(name, Number(offset), true, record));
@@ -80,6 +81,12 @@ export function messageChange(
   record: ChangeRecord,
 ): LightChange {
   return { kind: 'message', name, group: '', offset, isStated, record };
+}
+
+/** Most lists have one item, and a search is cheaper than `split`. */
+export function splitList(text: string | undefined): string[] {
+  if (text === undefined) return [];
+  return text.includes(',') ? text.split(',') : [text];
 }
 
 function parseList(text: string): unknown[] {

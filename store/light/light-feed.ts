@@ -21,6 +21,7 @@ import {
   type LightChange,
   messageChange,
   messageChanges,
+  splitList,
 } from './light-changes.ts';
 import type { LightState } from './light-state.ts';
 import { NO_NUMBER, SLOT_MASK } from './name-index.ts';
@@ -80,7 +81,7 @@ export class LightFeed {
    */
   assign(topic: string, buffer: Buffer, start: number, end: number): Buffer | undefined {
     const properties = this.#properties.read(buffer, start, end);
-    const names = properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? [];
+    const names = splitList(properties.get(PROPERTY.INNER_MULTI_DISPATCH));
     const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
     const ownName = liteTopic && liteQueueOf(topic, liteTopic);
     const mayFeed = names.every((name) => this.#mayFeed(name, ownName));

@@ -121,7 +121,9 @@ export class LightState {
     const { firstLive } = this;
     const found: LightEntry[] = [];
     const head = this.table.pageOf(queue).heads[queue & SLOT_MASK] as number;
-    let entry = this.lowest(queue, { queueOffset: queueOffset + count - 1, entry: firstLive });
+    const last = queueOffset + count - 1;
+    const isToEnd = last >= (this.table.pageOf(queue).nextOffsets[queue & SLOT_MASK] as number);
+    let entry = isToEnd ? undefined : this.lowest(queue, { queueOffset: last, entry: firstLive });
     if (entry === undefined && head >= firstLive) entry = this.entry(head);
     while (entry !== undefined && entry.queueOffset >= queueOffset) {
       found.push(entry);

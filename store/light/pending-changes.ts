@@ -21,6 +21,8 @@ export class PendingChanges {
   #order = 0;
   /** Changes from this order on are not in the maps yet. Many are taken before anybody asks. */
   #indexedEnd = 0;
+  /** The order of the last change that is no message. */
+  #lastJournalOrder = NEVER;
   /** The newest change of each kind, by `keyOf`. */
   readonly #ends = new Map<string, Pending>();
   readonly #commits = new Map<string, Pending>();
@@ -33,6 +35,7 @@ export class PendingChanges {
   }
 
   push(change: LightChange): void {
+    if (change.kind !== 'message') this.#lastJournalOrder = this.#order;
     this.#waiting.push({ change, order: this.#order++ });
   }
 
@@ -72,7 +75,7 @@ export class PendingChanges {
   }
 
   isRemoved(name: string): boolean {
-    return this.#lastRemoval(name) > NEVER;
+    return !this.#hasOnlyMessages && this.#lastRemoval(name) > NEVER;
   }
 
   /** The queue's next offset; undefined if no pending change sets it. */
@@ -86,11 +89,15 @@ export class PendingChanges {
 
   /** The group's offset after the pending changes, if it is `confirmed` before them. */
   offsetAfter(name: string, group: string, confirmed: number | undefined): number | undefined {
-    if (this.length === 0) return confirmed;
+    if (this.#hasOnlyMessages) return confirmed;
     const removal = Math.max(this.#lastRemoval(name), this.#groups.get(group)?.order ?? NEVER);
     const commit = this.#commits.size === 0 ? undefined : this.#commits.get(`${name}/${group}`);
     if (commit !== undefined && commit.order > removal) return commit.change.offset;
     return removal > NEVER ? undefined : confirmed;
+  }
+
+  get #hasOnlyMessages(): boolean {
+    return this.#lastJournalOrder < this.#order - this.length;
   }
 
   #index(): void {

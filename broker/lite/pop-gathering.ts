@@ -1,0 +1,33 @@
+/**
+ * Decides when the waiting pops of a fully loaded broker are answered. Most of its work is for each pop
+ * and not for each message. So if very many pops would get a message or two, they wait for more while
+ * the broker has other requests to serve. A pop that finds messages when it arrives never waits.
+ */
+import type { EndingTurn } from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+
+/** After a turn of this length, the requests of the next one are already there. */
+const BUSY_TURN_MS = 10;
+/** Fewer pops are too small a part of such a turn. */
+const POPS_MIN = 64;
+const GATHERING_MS_MAX = 200;
+
+export class PopGathering {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  #startMs: number | undefined;
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  /** Whether these pops, which have messages, should wait for the end of the next turn. */
+  goesOn(pops: number, turn: EndingTurn): boolean {
+    if (pops >= POPS_MIN && turn.elapsedMs >= BUSY_TURN_MS) {
+      const nowMs = this.#clock.monotonicMs();
+      this.#startMs ??= nowMs;
+      if (nowMs - this.#startMs < GATHERING_MS_MAX) return true;
+    }
+    this.#startMs = undefined;
+    return false;
+  }
+}

@@ -25,8 +25,8 @@ export interface OutgoingMessage {
    */
   readonly priority?: number | undefined;
   /**
-   * The lite topic, if `topic` has the type LITE. For their order, send all its messages to the same
-   * broker group. Not with a message group, a priority or a delay.
+   * The lite topic, if `topic` has the type LITE. Its name chooses the broker group, as in a proxy.
+   * Not with a message group, a priority or a delay.
    */
   readonly liteTopic?: string | undefined;
   /** Properties of the application. Names with a meaning in RocketMQ are refused. */

@@ -1,27 +1,29 @@
 /**
  * Pins an idempotent message to one broker group. Only that group can recognize a message that it
- * has stored already, so a retry on another group might store it twice.
+ * has stored already, so a retry on another group might store it twice. The messages of a lite
+ * topic are pinned too, because their order holds only within one group.
  */
 import type { MessageQueue } from '../messages/message.ts';
-import { brokerForId, type TopicRoute } from '../session/route.ts';
+import { brokerForId, brokerForLiteTopic, type TopicRoute } from '../session/route.ts';
+import type { SendPayload } from './send-payload.ts';
 import { mayBeStored } from './send-retries.ts';
 
 export class BrokerPin {
-  /** Whether the message is idempotent. Other messages are never pinned. */
   readonly isIdempotent: boolean;
   /** The broker group; undefined while the message may go to any group. */
   brokerName: string | undefined;
-  readonly #givenId: string | undefined;
+  readonly #payload: SendPayload;
 
-  /** `givenId`: the id that the application chose. It may have sent the message before. */
-  constructor(isIdempotent: boolean, givenId: string | undefined) {
+  constructor(isIdempotent: boolean, payload: SendPayload) {
     this.isIdempotent = isIdempotent;
-    this.#givenId = givenId;
+    this.#payload = payload;
   }
 
   noteRoute(route: TopicRoute): void {
-    if (!this.isIdempotent || this.#givenId === undefined) return;
-    this.brokerName ??= brokerForId(route, this.#givenId);
+    const { givenId, liteTopic } = this.#payload;
+    if (liteTopic !== undefined) this.brokerName ??= brokerForLiteTopic(route, liteTopic);
+    // The application may have sent a message with this id before.
+    if (this.isIdempotent && givenId !== undefined) this.brokerName ??= brokerForId(route, givenId);
   }
 
   noteFailure(error: unknown, queue: MessageQueue | undefined): void {

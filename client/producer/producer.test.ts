@@ -4,6 +4,7 @@ import {
   decompress,
   type FailureName,
   parseProperties,
+  queueIndexOf,
   type StoredMessage,
 } from '../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
@@ -40,6 +41,27 @@ const propertiesOf = (message: StoredMessage | undefined) =>
   parseProperties(message?.properties ?? Buffer.alloc(0));
 
 describe('Producer', () => {
+  test('sends a lite topic to the broker group that a proxy chooses, and never to another', () =>
+    world(2, async ({ cluster, producer, runtime }) => {
+      const names = Array.from('abcdefgh');
+      const brokerOf = (name: string) => (queueIndexOf(name, 4) < 2 ? 'broker-a' : 'broker-b');
+      const send = (liteTopic: string) =>
+        producer.send({ topic: 'T', body: 'm', liteTopic }).then(
+          ({ queue }) => queue.brokerName,
+          () => 'refused',
+        );
+      for (const name of [...names, ...names]) expect(await send(name)).toBe(brokerOf(name));
+      for (const broker of cluster.brokers.slice(1)) broker.refusal = 'ServiceNotAvailable';
+      for (const liteTopic of names) {
+        expect(await send(liteTopic)).toBe(brokerOf(liteTopic).replace('broker-b', 'refused'));
+      }
+      const liteTopic = names.find((name) => brokerOf(name) === 'broker-b');
+      const stored = cluster.messages('T').length;
+      for (const body of 'wxyz') await producer.sendOneway({ topic: 'T', body, liteTopic });
+      await sleep(runtime.clock, 100);
+      expect(cluster.messages('T')).toHaveLength(stored);
+    }));
+
   test('sends a message as it was given, with an id of its own', () =>
     world(1, async ({ cluster, producer }) => {
       const result = await producer.send({

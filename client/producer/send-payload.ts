@@ -21,13 +21,24 @@ export interface SendPayload {
   readonly isBatch: boolean;
   /** The id that the application chose. It may use the id again, not knowing of this send. */
   readonly givenId: string | undefined;
+  readonly liteTopic?: string | undefined;
 }
 
 /** Throws a `Failure` if no broker would accept the message. */
 export function payloadOf(message: OutgoingMessage, options: EncodingOptions): SendPayload {
   const { body, messageId, properties } = encodeMessage(message, options);
-  const { topic, flag = 0, messageId: givenId } = message;
-  const payload = { topic, messageId, body, properties, sysFlag: 0, flag, isBatch: false, givenId };
+  const { topic, flag = 0, liteTopic, messageId: givenId } = message;
+  const payload = {
+    topic,
+    messageId,
+    body,
+    properties,
+    sysFlag: 0,
+    flag,
+    isBatch: false,
+    givenId,
+    liteTopic,
+  };
   return body.length < COMPRESS_BYTES_MIN ? payload : { ...payload, ...compress(body) };
 }
 

@@ -14,6 +14,7 @@ import type { Reply } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import type { MessageQueue, SendResult, SendStatus } from '../messages/message.ts';
 import {
+  brokerForLiteTopic,
   findGroupWithoutMaster,
   findMaster,
   MASTER_ID,
@@ -121,7 +122,8 @@ export class Sender {
 
   async sendOneway(payload: SendPayload, { queue }: SendOptions): Promise<void> {
     const route = await this.#route(payload.topic);
-    const chosen = queue ?? this.#requireQueue(route, NO_BROKERS);
+    const pin = payload.liteTopic && brokerForLiteTopic(route, payload.liteTopic);
+    const chosen = queue ?? this.#requireQueue(route, NO_BROKERS, pin);
     const address = this.#requireMaster(route, chosen);
     const sending = this.#session.remoting.notify(address, {
       code: SEND_MESSAGE_V2.code,
@@ -143,7 +145,7 @@ export class Sender {
   async #sendWithRetries(payload: SendPayload, options: SendOptions): Promise<SendResult> {
     const { clock } = this.#session.runtime;
     const { queue, signal, timeoutMs = this.timeoutMs } = options;
-    const pin = new BrokerPin(this.isIdempotent, payload.givenId);
+    const pin = new BrokerPin(this.isIdempotent, payload);
     const triesMax = queue === undefined || pin.isIdempotent ? this.#triesMax : 1;
     const retries = new SendRetries(clock, { triesMax, timeoutMs });
     const tried = new Set<string>();

@@ -5,7 +5,7 @@ import {
   type LogicalQueues,
   type TopicRouteData,
 } from '../../protocol/bodies/mod.ts';
-import { crc32, PERMISSION } from '../../protocol/mod.ts';
+import { crc32, PERMISSION, queueIndexOf } from '../../protocol/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 
 export const MASTER_ID = 0;
@@ -75,6 +75,18 @@ export function brokerForId({ queues }: TopicRoute, id: string): string | undefi
   const names = byBrokerName(queues.filter(isWritable)).map(({ brokerName }) => brokerName);
   const bytes = Buffer.from(id);
   return names[crc32(bytes, 0, bytes.length) % names.length];
+}
+
+/** The broker group that a proxy chooses for a lite topic. It may have no master now. */
+export function brokerForLiteTopic(route: TopicRoute, liteTopic: string): string | undefined {
+  const { topic, orderConfig } = route;
+  const queues =
+    orderConfig === undefined
+      ? byBrokerName(route.queues.filter(isWritable)).flatMap((data) =>
+          queuesOf(topic, data, data.writeQueues),
+        )
+      : orderedQueues(topic, orderConfig);
+  return queues[queueIndexOf(liteTopic, queues.length)]?.brokerName;
 }
 
 /** A broker group that would take messages if it had a master. */

@@ -49,7 +49,12 @@ export class LiteLocks {
 
   isHeld(group: string, liteTopic: string): boolean {
     const lock = this.find(group, liteTopic);
-    return lock !== undefined && lock.untilMs > this.#clock.wallMs();
+    return lock !== undefined && this.holds(lock, this.#clock.wallMs());
+  }
+
+  /** A lock ends only once, so it must not hold again if the clock is set back. */
+  holds(lock: LiteLock, nowMs: number): boolean {
+    return lock.untilMs > nowMs && !this.#over.has(lock);
   }
 
   hasHeld(group: string): boolean {

@@ -235,7 +235,7 @@ export class LitePop implements WaitingPop {
   #take(group: LiteGroup, liteTopic: string, taken: Taken): void {
     const { locks } = this.#lite;
     const former = locks.find(group.name, liteTopic);
-    const isHeld = former !== undefined && former.untilMs > taken.popMs;
+    const isHeld = former !== undefined && locks.holds(former, taken.popMs);
     if (isHeld && !isSameAttempt(former.info, this.#request.attemptId)) return;
     if (former === undefined && !locks.hasRoom()) this.#retryLater(group, liteTopic);
     else if (taken.records.length === this.#request.messagesMax) this.#lite.offer(group, liteTopic);

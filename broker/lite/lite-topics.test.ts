@@ -90,6 +90,16 @@ describe('delivery', () => {
       expect(shown(await lite.pop())).toBe('a1 b1 c0');
     }));
 
+  test('a message comes again although the clock is set back after its invisible time', () =>
+    withLite({}, async ({ lite, send, wait, wallClock }) => {
+      await lite.change('PARTIAL_ADD', ['a']);
+      await send('a', 'a');
+      await lite.pop({ invisibleTime: 1000 });
+      await wait(1500);
+      wallClock.offsetMs -= 2000;
+      expect(shown(await lite.pop({ pollTime: 10_000 }))).toBe('a1');
+    }));
+
   test('a suspension is no retry', () =>
     withLite({}, async ({ lite, send }) => {
       await lite.change('PARTIAL_ADD', ['a']);

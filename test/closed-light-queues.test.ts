@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, PROPERTY, responseCodes } from '../protocol/mod.ts';
 import { codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
-import { LiteClient } from '../simulation/mod.ts';
+import { LiteClient, type LiteMessage } from '../simulation/mod.ts';
 import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
 
 const { NO_PERMISSION, SUCCESS } = responseCodes;
@@ -24,6 +24,24 @@ test('a proxy with its own identity serves lite consumers', () =>
     expect(codeOf(await client.call('SyncLiteSubscription', change))).toBe('OK');
     const received = await receive(client, { group, messageQueue: { topic } });
     expect(received.map(({ body }) => body.toString())).toEqual(['hello']);
+  }));
+
+test('the fast paths of lite consumers need the parent and the group', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const lite = new LiteClient((request) => cluster.call(ADMIN, request));
+    await lite.putTopic();
+    await lite.putGroup();
+    await lite.change('COMPLETE_ADD', ['a']);
+    await lite.send('a', '1');
+    const [popped] = (await lite.pop()) as [LiteMessage];
+    const codesWith = async (name: string, ...resources: string[]) => {
+      const user = await cluster.addUser(name, ...resources.map((one) => `Allow Sub ${one}`));
+      const client = new LiteClient((request) => cluster.call(user, request));
+      return [(await client.askToPop()).code, (await client.ack(popped)).code];
+    };
+    expect(await codesWith('both', 'Topic:sessions', 'Group:agents')).not.toContain(NO_PERMISSION);
+    expect(await codesWith('topic', 'Topic:sessions')).toEqual([NO_PERMISSION, NO_PERMISSION]);
+    expect(await codesWith('group', 'Group:agents')).toEqual([NO_PERMISSION, NO_PERMISSION]);
   }));
 
 test('a sender needs the light queues that it names, also if its request looks plain', () =>

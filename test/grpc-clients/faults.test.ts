@@ -7,12 +7,14 @@ import { isLong } from '../form.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Cluster, ENDPOINT } from './cluster.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
-import { findOvertaken, Ledger } from './ledger.ts';
+import { findOvertaken, Ledger, LOW_LOAD } from './ledger.ts';
 import { POLLING, Topic } from './topic.ts';
 
 const TYPES = ['NORMAL', 'FIFO'] as const;
 const ROUNDS = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;
 const languages: readonly Language[] = isLong ? ['java', 'go', 'python', 'node'] : ['java'];
+/** Their failovers take a minute. */
+const liteLanguages: readonly Language[] = isLong ? ['java'] : [];
 /** By default, a message that was on its way during a fault returns after a minute. */
 const proxyOptions = isLong
   ? {}
@@ -52,6 +54,35 @@ test('nothing is lost and order is kept under faults', { timeout: 900_000 * ROUN
   }
 });
 
+for (const language of liteLanguages) {
+  test(`${language}: lite topics keep all and their order in failovers`, {
+    timeout: 300_000 * ROUNDS,
+  }, async () => {
+    await using open = new AsyncDisposableStack();
+    const folder = open.use(new Scratch()).path;
+    const driver = open.use(new Driver(language, ENDPOINT, folder));
+    const cluster = open.use(new Cluster(folder, proxyOptions));
+    await cluster.start();
+    const topic = await Topic.create(driver, await cluster.servers(), { type: 'LITE' });
+    await topic.start('producer');
+    const sequences = Array.from('abcdefghijklmnopqrstuvwxyz');
+    // Both members subscribe to all, so that one could overtake the other.
+    for (let member = 0; member < 2; member++) {
+      await topic.start('lite-push');
+      for (const sequence of sequences) await topic.start('subscribe', sequence);
+    }
+    const ledger = open.use(new Ledger(topic, 'LITE', { sequences, pauseMs: 10 }));
+    for (let round = 0; round < ROUNDS; round++) {
+      await ledger.advance(2000);
+      await cluster.killMaster();
+    }
+    await ledger.advance(2000);
+    const result = await ledger.settle();
+    console.table([result]);
+    expect(result.overtaken).toEqual([]);
+  });
+}
+
 // The libraries for Go, Python and Rust do not send their settings to the new proxy at once.
 test('the simple consumer of every library goes on with a new proxy', async () => {
   await using open = new AsyncDisposableStack();
@@ -87,5 +118,5 @@ async function startLedger(
   await topic.start('producer');
   // Two members, so that one could overtake the other.
   await Promise.all([topic.start('push', '*'), topic.start('push', '*')]);
-  return new Ledger(topic, type === 'FIFO');
+  return new Ledger(topic, type, LOW_LOAD);
 }

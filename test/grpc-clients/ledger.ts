@@ -1,18 +1,23 @@
 /**
  * Sends numbered messages in several sequences, and compares what the servers have
- * acknowledged with what a consumer has received. In a FIFO topic each sequence is a message group.
- * A failed send is not repeated: its message may arrive or not.
+ * acknowledged with what a consumer has received. Each sequence is a message group or a lite topic,
+ * if the topic has those. A failed send is not repeated: its message may arrive or not.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Topic } from './topic.ts';
+import type { Topic, TopicPlan } from './topic.ts';
 
-const SEQUENCES = ['a', 'b', 'c', 'd'];
-const PAUSE_MS = 50;
+export interface Load {
+  /** Single letters. */
+  readonly sequences: readonly string[];
+  readonly pauseMs: number;
+}
+
+export const LOW_LOAD: Load = { sequences: ['a', 'b', 'c', 'd'], pauseMs: 50 };
 const FAILURE_PAUSE_MS = 250;
 
 export class Ledger implements AsyncDisposable {
   readonly #topic: Topic;
-  readonly #isOrdered: boolean;
+  readonly #type: TopicPlan['type'];
   /** When each body was acknowledged. */
   readonly #acknowledged = new Map<string, number>();
   readonly #senders: Promise<unknown>;
@@ -21,15 +26,15 @@ export class Ledger implements AsyncDisposable {
   #isStopped = false;
 
   /** The producer and a push consumer of the topic must run. */
-  constructor(topic: Topic, isOrdered: boolean) {
+  constructor(topic: Topic, type: TopicPlan['type'], { sequences, pauseMs }: Load) {
     this.#topic = topic;
-    this.#isOrdered = isOrdered;
-    this.#senders = Promise.all(SEQUENCES.map((sequence) => this.#send(sequence)));
+    this.#type = type;
+    this.#senders = Promise.all(sequences.map((sequence) => this.#send(sequence, pauseMs)));
   }
 
   /** Resolves when more messages have been sent, and all sent until then have arrived. */
-  async advance(): Promise<void> {
-    const wanted = this.#acknowledged.size + 100;
+  async advance(count = 100): Promise<void> {
+    const wanted = this.#acknowledged.size + count;
     await this.#topic.until(() => this.#acknowledged.size >= wanted);
     await this.#awaitArrival();
   }
@@ -51,7 +56,7 @@ export class Ledger implements AsyncDisposable {
           Math.max(longest, atMs - (this.#acknowledged.get(body) ?? atMs)),
         0,
       ),
-      overtaken: this.#isOrdered ? findOvertaken(arrived) : [],
+      overtaken: this.#type === 'NORMAL' ? [] : findOvertaken(arrived),
     };
   }
 
@@ -76,14 +81,16 @@ export class Ledger implements AsyncDisposable {
       });
   }
 
-  async #send(sequence: string): Promise<void> {
+  async #send(sequence: string, pauseMs: number): Promise<void> {
     for (let number = 0, lastMs = performance.now(); !this.#isStopped; number++) {
       try {
-        await this.#topic.send(sequence + number, this.#isOrdered ? { group: sequence } : {});
-        this.#acknowledged.set(sequence + number, Date.now());
+        const body = sequence + number;
+        if (this.#type === 'LITE') await this.#topic.run('send-lite', body, sequence);
+        else await this.#topic.send(body, this.#type === 'FIFO' ? { group: sequence } : {});
+        this.#acknowledged.set(body, Date.now());
         this.#longestPauseMs = Math.max(this.#longestPauseMs, performance.now() - lastMs);
         lastMs = performance.now();
-        await sleep(PAUSE_MS);
+        await sleep(pauseMs);
       } catch {
         this.#failedSends++;
         await sleep(FAILURE_PAUSE_MS);

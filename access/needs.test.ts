@@ -50,3 +50,8 @@ test('a sender needs the light queues that it names, unless it hands a message b
   expect(send('orders')).toBe('Topic:%LMQ%one Topic:orders');
   expect(send('%RETRY%a')).toBe('Group:a');
 });
+
+test('a message that the log does not have is handed back under the topic that the request names', () => {
+  const fields = { group: 'a', offset: String(2 ** 52), originTopic: 'secrets' };
+  expect(needs('CONSUMER_SEND_MSG_BACK', { fields }, true)).toBe('Group:a Topic:secrets');
+});

@@ -107,7 +107,10 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
     groups: groupDeletions.decode(body).groupNameList,
   }),
   VIEW_MESSAGE_BY_ID: storedAt('offset'),
-  CONSUMER_SEND_MSG_BACK: storedAt('offset'),
+  // A compacted topic has messages that are not in the log.
+  CONSUMER_SEND_MSG_BACK: ({ fields }, { topicAt }) => ({
+    topics: [topicAt(Number(fields['offset'])) ?? fields['originTopic']],
+  }),
   END_TRANSACTION: storedAt('commitLogOffset'),
   CONSUME_MESSAGE_DIRECTLY: withId,
   RESUME_CHECK_HALF_MESSAGE: withId,

@@ -4,7 +4,7 @@
  */
 
 import type { DecodedRecord } from '../protocol/mod.ts';
-import { findCompacted, readCompacted } from './compaction/compacted-read.ts';
+import { filesEndOf, findCompacted, placeOf, readCompacted } from './compaction/compacted-read.ts';
 import { compactedOf } from './compaction/compacted-topic.ts';
 import type { Compaction } from './compaction/compaction.ts';
 import { CompactedTransfer } from './compaction/transfer.ts';
@@ -140,6 +140,19 @@ export class StoredMessages {
   findCompacted(queue: ConsumeQueue, offset: number): Buffer | 'damaged' | undefined {
     const compacted = compactedOf(queue);
     return compacted && findCompacted(compacted, offset);
+  }
+
+  /** The message of a compacted topic that has left the log, by the log offset that a read gave it. */
+  findKept(topic: string, logOffset: number): Buffer | 'replaced' | undefined {
+    const place = this.compaction.has(topic) ? placeOf(logOffset) : undefined;
+    if (place === undefined) return undefined;
+    const compacted = compactedOf(
+      this.queuesOf(topic).find((one) => one.queueId === place.queueId),
+    );
+    if (compacted === undefined || place.offset >= filesEndOf(compacted)) return undefined;
+    const found = findCompacted(compacted, place.offset);
+    if (found !== undefined) return found === 'damaged' ? undefined : found;
+    return compacted.state.lacksKeys ? undefined : 'replaced';
   }
 
   /** Whether the queue's entry matches the log. If not, starts its repair; ask again later. */

@@ -7,6 +7,7 @@ import type { SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
   type DecodedRecord,
+  decodeRecord,
   Failure,
   languageName,
   messagesIn,
@@ -44,7 +45,7 @@ type SendBack = Request<Table, Name>;
 export interface SendBackParts {
   readonly config: BrokerConfig;
   readonly random: Random;
-  readonly store: Pick<MessageStore, 'findRecord'>;
+  readonly store: Pick<MessageStore, 'findKept' | 'findRecord'>;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly metadata: SavedTables;
@@ -100,7 +101,7 @@ async function sendBack(parts: SendBackParts, request: SendBack): Promise<void> 
     await parts.metadata.saved();
     return request.connection.goOn(true, () => sendBack(parts, request));
   }
-  if (outcome === 'noRetries') return;
+  if (outcome === 'noCopy') return;
   const result = await new Promise<StoreResult>((onResult) => parts.intake.whenStored(onResult));
   if (result !== 'stored') throw new Failure('InternalError', `the message is ${result}`);
   const { group, originTopic = outcome.topic } = request.header;
@@ -112,7 +113,7 @@ async function sendBack(parts: SendBackParts, request: SendBack): Promise<void> 
 function appendCopy(
   parts: SendBackParts,
   { header, command }: SendBack,
-): Appended | 'noRetries' | 'unsavedTopic' {
+): Appended | 'noCopy' | 'unsavedTopic' {
   const { config, random, store, topics } = parts;
   const group = requireGroup(parts.groups, header.group);
   // A read-only broker takes dead letters: a POP group could not finish its messages otherwise.
@@ -121,9 +122,11 @@ function appendCopy(
     throw new Failure('NoPermission', remark);
   }
   // The group has retries switched off.
-  if (group.retryQueueNums <= 0) return 'noRetries';
+  if (group.retryQueueNums <= 0) return 'noCopy';
   const retries = requireRetryTopic(topics, header, group.retryQueueNums);
-  const record = findMessage(store, header.offset);
+  const record = findMessage(store, header.offset) ?? findKept(store, header);
+  // The consumer gets the newer message of its key.
+  if (record === 'replaced') return 'noCopy';
   const message = record && messageIn(record, header.originMsgId);
   if (message === undefined) {
     throw new Failure('InternalError', `look message by offset failed, ${header.offset}`);
@@ -138,6 +141,17 @@ function appendCopy(
     ? { delayLevel: 0 }
     : delayOf(config, group, header.delayLevel, message.reconsumeTimes);
   return { isDead, topic: message.topic, firstTopic: storeCopy(parts, message, target, delay) };
+}
+
+/** A message of a compacted topic that has left the log. Its log offset does not tell its topic. */
+function findKept(
+  store: SendBackParts['store'],
+  { group, offset, originTopic = '' }: SendBack['header'],
+): DecodedRecord | 'replaced' | undefined {
+  // The Java client names the topic without its namespace, and that may be the name of another one.
+  if (!originTopic.startsWith(group.slice(0, group.indexOf('%') + 1))) return undefined;
+  const found = store.findKept(originTopic, offset);
+  return typeof found === 'object' ? decodeRecord(found) : found;
 }
 
 /** The consumer's own level comes first, then the group's policy, then the usual levels. */

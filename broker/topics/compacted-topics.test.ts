@@ -45,7 +45,7 @@ test('the newest message of each key stays at its offset when the log is gone', 
   });
 });
 
-test('a message has its log offset while the log has it, and then one that finds nothing', async () => {
+test('a message has its log offset while the log has it, and then one beyond any log', async () => {
   await withBroker(COMPACTING, async (world) => {
     const logOffsets = async () => {
       const { body } = await world.ask('PULL_MESSAGE', pullHeader());
@@ -57,7 +57,35 @@ test('a message has its log offset while the log has it, and then one that finds
     await sleep(world.runtime.clock, 5000);
     expect(await logOffsets()).toEqual([second]);
     await rollLog(world);
-    expect(await logOffsets()).toEqual([Number.MAX_SAFE_INTEGER]);
+    expect(await logOffsets()).toEqual([2 ** 52 + 1]);
+  });
+});
+
+test('a message that has left the log can be sent back, and need not be once it is replaced', async () => {
+  await withBroker(COMPACTING, async (world) => {
+    const { ask } = world;
+    const { SUCCESS, SYSTEM_ERROR } = responseCodes;
+    await setTopic(world);
+    await put(world, ['a=1', 'b=1', 'c=1']);
+    await rollLog(world);
+    const { body } = await ask('PULL_MESSAGE', pullHeader());
+    const [a = 0, b = 0, c = 0] = Array.from(decodeRecords(body), ({ logOffset }) => logOffset);
+    await put(world, ['a=2', 'a=3', 'a=4']);
+    await rollLog(world);
+    const sendBack = async (offset: number, more = {}) => {
+      const header = { group: 'g', offset, delayLevel: -1, originTopic: 'orders', ...more };
+      return (await ask('CONSUMER_SEND_MSG_BACK', header)).code;
+    };
+    expect([await sendBack(a), await sendBack(b)]).toEqual([SUCCESS, SUCCESS]);
+    expect(await readKeys(world, { topic: '%DLQ%g' })).toEqual(['0 b=1']);
+    expect([
+      await sendBack(c + 100),
+      await sendBack(c + 2 ** 40),
+      await sendBack(c, { originTopic: 'others' }),
+      await sendBack(c, { originTopic: undefined }),
+      // The message is one of `space%orders`.
+      await sendBack(c, { group: 'space%g' }),
+    ]).toEqual(Array.from({ length: 5 }, () => SYSTEM_ERROR));
   });
 });
 

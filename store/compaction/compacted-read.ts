@@ -10,8 +10,14 @@ import type { CompactedQueue } from './compacted-queue.ts';
 import { KeptRecord } from './kept-record.ts';
 import { offsetOf } from './rewrite.ts';
 
-/** In place of the log offset of a message that has left the log. No request finds a record there. */
-const NOT_IN_LOG = Number.MAX_SAFE_INTEGER;
+/**
+ * A message that has left the log gets a log offset beyond any log. It is this number plus the
+ * message's place in its topic: 12 bits of queue id, and 40 bits of queue offset.
+ */
+const BEYOND_LOG = 2 ** 52;
+const OFFSETS_PER_QUEUE = 2 ** 40;
+/** For a place that does not fit. */
+const NOWHERE = Number.MAX_SAFE_INTEGER;
 
 const shown = new KeptRecord();
 
@@ -72,6 +78,18 @@ export function findCompacted(
   return record && offsetOf(record) === offset ? withLogOffset(compacted, record) : undefined;
 }
 
+/** Undefined unless `logOffset` is that of a message that has left the log. */
+export function placeOf(logOffset: number): { queueId: number; offset: number } | undefined {
+  if (logOffset < BEYOND_LOG || logOffset >= NOWHERE) return undefined;
+  const place = logOffset - BEYOND_LOG;
+  return { queueId: Math.floor(place / OFFSETS_PER_QUEUE), offset: place % OFFSETS_PER_QUEUE };
+}
+
+function beyondLog(queueId: number, offset: number): number {
+  if (offset >= OFFSETS_PER_QUEUE) return NOWHERE;
+  return Math.min(BEYOND_LOG + queueId * OFFSETS_PER_QUEUE + offset, NOWHERE);
+}
+
 function isBelow(offset: number, end: number): boolean {
   return offset >= 0 && offset < end;
 }
@@ -90,7 +108,8 @@ function isWanted(record: Buffer, { accepts, matches }: QueueQuery, reader: Prop
 /** Clients name a message by its log offset when they send it back, so it must not be a wrong one. */
 function withLogOffset({ logStart, queue }: CompactedQueue, record: Buffer): Buffer {
   const offset = offsetOf(record);
-  const logOffset = offset < logStart ? NOT_IN_LOG : queue.logOffsetOf(offset);
+  const logOffset =
+    offset < logStart ? beyondLog(queue.queueId, offset) : queue.logOffsetOf(offset);
   writeViewLong(viewOf(record), RECORD.logOffset, logOffset);
   return record;
 }

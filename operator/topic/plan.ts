@@ -5,10 +5,10 @@
 import type { StatedCondition, TopicStatus } from '../../manifest/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';
 import type { EntityPlan } from '../topics-and-groups/actions.ts';
-import type { Observed } from '../topics-and-groups/observe.ts';
+import type { BrokerView, Observed } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
 import type { LeavingPlan } from './leaving.ts';
-import { differences } from './settings.ts';
+import { differences, withFixedAttributes } from './settings.ts';
 import type { Shrink } from './shrink.ts';
 
 export interface TopicPlan extends EntityPlan<TopicSettings> {
@@ -61,7 +61,12 @@ function leavingState({ status }: LeavingPlan): Partial<TopicPlan> {
 }
 
 function planShrinking(observed: Observed<TopicSettings>, shrink: Shrink): WithShrink {
-  const plan = planEntity(observed, { settingsFor: shrink.settingsFor, differences });
+  const existing = observed.brokers.flatMap(({ found }) =>
+    typeof found === 'object' ? found : [],
+  );
+  const settingsFor = (broker: BrokerView<TopicSettings>): TopicSettings =>
+    withFixedAttributes(shrink.settingsFor(broker), broker.found === 'none' ? existing : []);
+  const plan = planEntity(observed, { settingsFor, differences });
   const hasAnswers = observed.brokers.some(({ found }) => found !== undefined);
   if (plan.phase === 'Failed' || plan.phase === 'Deleting' || !hasAnswers) {
     return { ...plan, extra: [], shrink: undefined };

@@ -51,6 +51,16 @@ describe('a topic', () => {
     );
   });
 
+  test('is compacted on a new broker if it is so on others, though its spec does not say it', async () => {
+    const attributes = { 'cleanup.policy': 'COMPACTION' };
+    const compacted = { ...settings, readQueues: 8, writeQueues: 8, attributes };
+    world.brokers[0]?.topics.set('orders', compacted);
+    world.put('Topic', { name: 'orders' });
+    await settle();
+    expect(onBrokers()).toMatchObject([compacted, compacted]);
+    expect(condition('Ready')).toMatchObject({ status: 'True' });
+  });
+
   test('is not sent to an address that now belongs to another broker', async () => {
     const [first] = world.brokers;
     Object.assign(first ?? {}, { name: 'somebody-else' });

@@ -33,6 +33,20 @@ export function settingsOf(topic: Topic): TopicSettings {
   };
 }
 
+/**
+ * Adds the attributes that brokers cannot change, where the spec is silent and a broker has them.
+ * Otherwise a new broker group would let the messages of an adopted compacted topic expire.
+ */
+export function withFixedAttributes(
+  wanted: TopicSettings,
+  existing: readonly TopicSettings[],
+): TopicSettings {
+  const fixed = existing
+    .flatMap(({ attributes }) => Object.entries(attributes))
+    .filter(([name, value]) => (FIXED_ATTRIBUTES.get(name) ?? value) !== value);
+  return { ...wanted, attributes: { ...Object.fromEntries(fixed), ...wanted.attributes } };
+}
+
 function attributesOf(spec: Topic['spec']): Record<string, string> {
   const policy = spec.compacted === true ? 'COMPACTION' : 'DELETE';
   const said = Object.entries(TOPIC_ATTRIBUTE_FIELDS).flatMap(([field, attribute]) => {

@@ -14,6 +14,7 @@ import {
   send,
   TOPIC,
 } from '../../simulation/clusters/proxied-cluster.ts';
+import { COMPACTING } from '../../test/stores/compacted-world.ts';
 import { CLIENT_TYPE, ENCODING, FILTER_TYPE, MESSAGE_TYPE } from '../api/messages.ts';
 
 const PUSH = { autoRenew: true, invisibleDuration: undefined };
@@ -137,6 +138,31 @@ test('a FIFO message blocks the next one until it is forwarded to the dead lette
       ...first?.systemProperties,
     });
     expect(deliveries(await receive(client))).toEqual(['b#1']);
+  }));
+
+test('a compacted message that has left the log becomes a dead letter too', () =>
+  ProxiedCluster.run({ brokerSettings: COMPACTING }, async (cluster, client) => {
+    const topic = { name: 'prices' };
+    const attributes = { 'cleanup.policy': 'COMPACTION', 'message.type': 'FIFO' };
+    await cluster.admin.putTopic({ topic: topic.name, attributes });
+    await cluster.putGroup({ consumeMessageOrderly: true });
+    await cluster.sleep(500);
+    for (const id of 'ab') {
+      await send(client, { ...message(id, { messageGroup: 'g', keys: [id] }), topic });
+    }
+    for (let count = 0; count < 40; count++) {
+      await send(client, { ...message('filler'), body: Buffer.alloc(20_000) });
+    }
+    await cluster.sleep(15_000);
+    const one = { messageQueue: { topic }, batchSize: 1 };
+    const [first] = await receive(client, one);
+    const [, logOffset] = / (\d+)$/.exec(first?.systemProperties.receiptHandle ?? '') ?? [];
+    expect(Number(logOffset)).toBeGreaterThan(2 ** 51);
+    const request = { group: GROUP, topic, ...first?.systemProperties };
+    expect(codeOf(await client.call('ForwardMessageToDeadLetterQueue', request))).toBe('OK');
+    expect(deliveries(await receive(client, one))).toEqual(['b#1']);
+    await cluster.sleep(1000);
+    expect(await receive(client, DEAD_LETTERS)).toMatchObject([{ body: Buffer.from('a') }]);
   }));
 
 test('tags with the same hash are told apart', () =>

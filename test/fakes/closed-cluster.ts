@@ -169,8 +169,8 @@ export class ClosedCluster {
     return Buffer.concat(received);
   }
 
-  async grpcClient(who: Credentials | undefined, port = 8081): Promise<GrpcClient> {
-    const client = await GrpcClient.connect(this.#runtime, { host: 'proxy', port }, 'client');
+  async grpcClient(who: Credentials | undefined, port = 8081, id = 'client'): Promise<GrpcClient> {
+    const client = await GrpcClient.connect(this.#runtime, { host: 'proxy', port }, id);
     if (who === undefined) return client;
     const time = '20240101T000000Z';
     const signature = createHmac('sha1', who.secretKey).update(time).digest('hex');

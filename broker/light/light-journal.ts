@@ -179,7 +179,10 @@ export class LightJournal {
 
   /** What the store refuses stays unsaved. */
   #appendCommits(): boolean {
-    const commits = [...this.#unsaved.values()].flatMap((ofGroup) => [...ofGroup.values()]);
+    const { light } = this.#parts.store;
+    const commits = [...this.#unsaved.values()].flatMap((ofGroup) =>
+      Array.from(ofGroup.values(), (commit) => light.withPosition(commit)),
+    );
     if (!this.#partsOf(commits).every((part) => this.#appendRecord(part))) {
       return false;
     }

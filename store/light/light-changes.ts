@@ -1,7 +1,7 @@
 /**
  * The changes of light queues, and the records of the log that contain them. A message names its
  * queues and its offsets there in two properties. All other changes are in the light journal: a topic
- * whose messages are JSON lists of `[kind, name, group, offset]`.
+ * whose messages are JSON lists of `JournalChange`.
  */
 import {
   isLightName,
@@ -28,6 +28,8 @@ export type JournalChange = readonly [
   name: string,
   group: string,
   offset: number,
+  /** Of a commit: the group has consumed what is before this log offset. It overrides `offset`. */
+  position?: number,
 ];
 
 /** What the changes of one record share. */
@@ -45,6 +47,7 @@ export interface LightChange {
   readonly offset: number;
   /** False if the record has no offset, because its writer did not know lite topics. */
   readonly isStated: boolean;
+  readonly position: number | undefined;
   readonly record: ChangeRecord;
 }
 
@@ -56,7 +59,15 @@ export function encodeJournal(changes: readonly JournalChange[]): Buffer {
 export function journalChanges(body: string, record: ChangeRecord): LightChange[] {
   return parseList(body)
     .filter(isJournalChange)
-    .map(([kind, name, group, offset]) => ({ kind, name, group, offset, isStated: true, record }));
+    .map(([kind, name, group, offset, position]) => ({
+      kind,
+      name,
+      group,
+      offset,
+      isStated: true,
+      position: typeof position === 'number' ? position : undefined,
+      record,
+    }));
 }
 
 /** Skips the names that RocketMQ cannot store either. */
@@ -80,7 +91,7 @@ export function messageChange(
   isStated: boolean,
   record: ChangeRecord,
 ): LightChange {
-  return { kind: 'message', name, group: '', offset, isStated, record };
+  return { kind: 'message', name, group: '', offset, isStated, position: undefined, record };
 }
 
 /** Most lists have one item, and a search is cheaper than `split`. */

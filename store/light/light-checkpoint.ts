@@ -239,9 +239,9 @@ export class LightCheckpoint {
   }
 
   #headerNow(): TableHeader {
-    const { end, entries, table } = this.#parts.state;
+    const { end, entries, renumberedEnd, table } = this.#parts.state;
     const { pageCount, names } = table;
-    return { logEnd: end, entriesEnd: entries.end, pageCount, seed: names.seed };
+    return { logEnd: end, entriesEnd: entries.end, pageCount, seed: names.seed, renumberedEnd };
   }
 
   /** After a failure, a later round tries again. */

@@ -258,6 +258,7 @@ export class LightFiles {
     this.state.entries.endAt(header.entriesEnd);
     if (!this.#hasAllEntries()) return false;
     this.state.restart(new LightTable(header.seed, pages), header.logEnd);
+    this.state.renumberedEnd = header.renumberedEnd;
     this.#checkpoint.saved = header;
     return true;
   }

@@ -251,6 +251,35 @@ test.each([
   expect(driven.actual()).toEqual([`%LMQ%a ${expected} `]);
 });
 
+test('a commit covers the same messages on a broker that has numbered them differently', async () => {
+  const driven = await filled();
+  for (let count = 0; count < 200; count++) driven.put();
+  driven.journal();
+  driven.send('%LMQ%a');
+  driven.send('%LMQ%a');
+  const rebuild = async (change?: () => void): Promise<void> => {
+    await driven.close();
+    change?.();
+    await driven.remove('gantry-light');
+    await driven.open();
+  };
+  await rebuild(() => {
+    const [name, log] = [...driven.files('commitlog')].at(-1) as [string, Buffer];
+    for (const stated of ['OFFSET\u000160', 'OFFSET\u000161']) {
+      driven.write(name, Buffer.from('00'), log.indexOf(stated) + 7);
+    }
+  });
+  await driven.reopen();
+  driven.journal(driven.store.light.withPosition(['commit', '%LMQ%a', 'g', 61]));
+  driven.store.commit();
+  await driven.pass(2000);
+  driven.store.clean(true);
+  await driven.pass(5000);
+  expect(driven.actual()).toContain('%LMQ%a 60..62 [60:m60 61:m61] g,61');
+  await rebuild();
+  expect(driven.actual()).toEqual(['%LMQ%a 0..2 [0:m60 1:m61] g,1']);
+});
+
 describe("RocketMQ's files", () => {
   test('a stop writes them, and the next start removes them', async () => {
     const driven = await filled();

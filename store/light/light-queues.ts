@@ -3,6 +3,7 @@
  * files and have no objects of their own (docs/adr/0035-light-queues-share-their-files.md).
  */
 import { DiskError, type FileRange, type Timer } from '../../runtime/mod.ts';
+import type { JournalChange } from './light-changes.ts';
 import type { LightEntry } from './light-entries.ts';
 import { LightFeed } from './light-feed.ts';
 import { LightFiles, type LightFilesParts } from './light-files.ts';
@@ -102,6 +103,19 @@ export class LightQueues {
   /** The offset of the queue's next message, confirmed or not. */
   nextOffset(name: string): number {
     return this.feed.nextOffset(name);
+  }
+
+  /**
+   * Adds its position in the log to a commit if brokers may disagree about offsets. They may while the
+   * log has a renumbered message, because its offset depends on messages that can have expired.
+   */
+  withPosition(commit: JournalChange): JournalChange {
+    const { state } = this.files;
+    if (state.renumberedEnd <= this.#parts.segments.start) return commit;
+    const [kind, name, group, offset] = commit;
+    const queue = this.find(name);
+    if (queue === undefined || offset > queue.maxOffset) return commit;
+    return [kind, name, group, offset, queue.read(offset, 1)[0]?.logOffset ?? state.end];
   }
 
   /** The queues whose names begin with `prefix`. Each step looks at a thousand names, and may find none. */

@@ -36,6 +36,8 @@ export class LightState {
   openedEnd = 0;
   /** At or before the first record of the light journal; infinite if the log has none. */
   journalStart = Number.POSITIVE_INFINITY;
+  /** The end of the last record whose message was renumbered; or 0. */
+  renumberedEnd = 0;
   readonly #parts: LightStateParts;
   /** Valid while the log begins at `logStart`. */
   #live = { logStart: 0, firstEntry: 1 };
@@ -61,7 +63,7 @@ export class LightState {
 
   apply(change: LightChange): void {
     const { table } = this;
-    const { kind, name, group, offset, record } = change;
+    const { kind, name, group, offset, position, record } = change;
     this.unsavedFrom = Math.min(this.unsavedFrom, record.logOffset);
     if (kind === 'message') this.#addMessage(change);
     else if (kind === 'end') this.setEnd(name, offset, record.logOffset);
@@ -74,7 +76,8 @@ export class LightState {
       else {
         const { nextOffsets, offsets } = table.change(queue);
         const slot = queue & SLOT_MASK;
-        offsets.set(slot, group, Math.min(offset, nextOffsets[slot] as number));
+        const wanted = position === undefined ? offset : this.#offsetAt(queue, position);
+        offsets.set(slot, group, Math.min(wanted, nextOffsets[slot] as number));
       }
     }
   }
@@ -112,6 +115,7 @@ export class LightState {
   restart(table: LightTable, end: number): void {
     this.table = table;
     this.end = end;
+    this.renumberedEnd = 0;
     this.openedEnd = this.entries.end;
     this.#live = { logStart: Number.NaN, firstEntry: 1 };
   }
@@ -169,6 +173,16 @@ export class LightState {
     return entries.find(number) ?? onDamage(number);
   }
 
+  /** The offset of the queue's first message from `position` in the log on; or infinite. */
+  #offsetAt(queue: number, position: number): number {
+    const { firstLive } = this;
+    const isLater = ({ logOffset }: LightEntry): boolean => logOffset >= position;
+    const head = this.table.pageOf(queue).heads[queue & SLOT_MASK] as number;
+    if (head < firstLive || !isLater(this.entry(head))) return Number.POSITIVE_INFINITY;
+    const entry = this.firstWhere(isLater, firstLive);
+    return (this.lowest(queue, { queueOffset: 0, entry }) as LightEntry).queueOffset;
+  }
+
   /** Follows the longest of the `links` that stays within the limits. They lead below `end`. */
   #stepBack(links: readonly number[], end: number, limits: Limits): LightEntry | undefined {
     for (let level = LINK_STEPS.length - 1; level >= 0; level--) {
@@ -196,6 +210,7 @@ export class LightState {
     if (mayBeNew && page.nextOffsets[slot] !== 0) this.table.reset(queue);
     const queueOffset = Math.max(offset, page.nextOffsets[slot] as number);
     const isRenumbered = queueOffset > offset || !isStated;
+    if (isRenumbered) this.renumberedEnd = logOffset + size;
     const last = Math.max(0, (page.nextOffsets[slot] as number) - 1);
     const links = page.linksOf(slot);
     const entry = { logOffset, queueOffset, size, isRenumbered, tagsHash, queue, links };

@@ -2,7 +2,8 @@
  * The file with the table of light queues. Its numbers are little endian, so that the arrays of the
  * table are written and read as they are.
  *
- *     header   u32 CRC of the rest | "GLQ1" | f64 log offset | f64 next entry | i32 pages | i32 seed
+ *     header   u32 CRC of the rest | "GLQ2" | f64 log offset | f64 next entry | i32 pages | i32 seed
+ *              | f64 end of the last renumbered message
  *     pages    in any order: u32 CRC of the rest | u32 bytes of the rest | i32 number of the page
  *              | for each array: u32 bytes, then its bytes
  */
@@ -11,8 +12,8 @@ import type { OpenFile } from '../../runtime/mod.ts';
 import { QueuePage, type TablePage } from './light-table.ts';
 import { NamePage } from './name-index.ts';
 
-export const HEADER_BYTES = 32;
-const MAGIC = 'GLQ1';
+export const HEADER_BYTES = 40;
+const MAGIC = 'GLQ2';
 const PAGE_HEAD_BYTES = 8;
 
 export interface TableHeader {
@@ -21,15 +22,23 @@ export interface TableHeader {
   readonly entriesEnd: number;
   readonly pageCount: number;
   readonly seed: number;
+  readonly renumberedEnd: number;
 }
 
-export function encodeHeader({ entriesEnd, logEnd, pageCount, seed }: TableHeader): Buffer {
+export function encodeHeader({
+  entriesEnd,
+  logEnd,
+  pageCount,
+  renumberedEnd,
+  seed,
+}: TableHeader): Buffer {
   const bytes = Buffer.alloc(HEADER_BYTES);
   bytes.write(MAGIC, 4, 'latin1');
   bytes.writeDoubleLE(logEnd, 8);
   bytes.writeDoubleLE(entriesEnd, 16);
   bytes.writeInt32LE(pageCount, 24);
   bytes.writeInt32LE(seed, 28);
+  bytes.writeDoubleLE(renumberedEnd, 32);
   return withChecksum(bytes);
 }
 
@@ -70,6 +79,7 @@ export function readTable(file: OpenFile): { header: TableHeader; pages: TablePa
     entriesEnd: head.readDoubleLE(16),
     pageCount: head.readInt32LE(24),
     seed: head.readInt32LE(28),
+    renumberedEnd: head.readDoubleLE(32),
   };
   const fileBytes = file.size();
   const pages = new Map<number, TablePage>();

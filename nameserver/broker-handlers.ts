@@ -66,6 +66,7 @@ function register(parts: NameServerParts, request: Request<Table, 'REGISTER_BROK
   const { brokerName, brokerAddr, clusterName, brokerId } = header;
   requireNames({ brokerName, brokerAddr, clusterName });
   const content = readRegistration(body, command.version, header.bodyCrc32 ?? 0);
+  parts.unregistrations.flush();
   const isNew = routes.live.find(clusterName, brokerAddr) === undefined;
   const outcome = routes.register(
     {

@@ -99,6 +99,20 @@ function register(
 const topicsOf = (body: Buffer) => [...topicList.decode(body).topicList];
 
 describe('a name server', () => {
+  // The masters of a group take over its address from each other.
+  test('keeps a registration that comes in the same turn as the end of the one before', () =>
+    world(1, [], async ({ client, at }) => {
+      for (let round = 0; round < 20; round++) {
+        await register(client, at);
+        await Promise.all([
+          client.request(at, N.UNREGISTER_BROKER, { header: identity('a') }),
+          register(client, at),
+        ]);
+        const { body } = await client.request(at, N.GET_BROKER_CLUSTER_INFO, { header: {} });
+        expect([...clusterInfo.decode(body).brokerAddrTable.keys()]).toEqual(['a']);
+      }
+    }));
+
   test('tells clients where the topics of registered brokers are', () =>
     world(1, [], async ({ client, at }) => {
       await register(client, at);

@@ -29,12 +29,14 @@ export class Unregistrations {
   /** Returns false if there is no room. */
   submit(broker: BrokerIdentity): boolean {
     if (this.#waiting.length >= this.#capacity) return false;
-    if (this.#waiting.push(broker) === 1) this.#clock.endOfTurn(() => this.#run());
+    if (this.#waiting.push(broker) === 1) this.#clock.endOfTurn(() => this.flush());
     return true;
   }
 
-  #run(): void {
+  /** Call it before a registration, which an earlier removal of its address must not undo. */
+  flush(): void {
     const brokers = this.#waiting;
+    if (brokers.length === 0) return;
     this.#waiting = [];
     for (const change of this.#routes.unregister(brokers)) this.#onChange(change);
   }

@@ -1,6 +1,12 @@
 /** Three brokers and a controller on simulated hosts. */
 import { expect, test } from 'vitest';
-import { brokerRequests, type Command, decodeRecords, responseCodes } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  type Command,
+  decodeRecords,
+  nameServerRequests,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readText } from '../../runtime/mod.ts';
 import {
@@ -321,6 +327,26 @@ test('clients reach the master by the port of the group on any broker', async ()
   await world.simulation.run(5);
   // A new connection waits at the other broker until there is a master again.
   expect((await world.send(other, 10_913)).code).toBe(responseCodes.SUCCESS);
+});
+
+// Otherwise message groups and lite topics move to other broker groups, and lose their order.
+test('a group stays in the routes while its last broker takes over its address', async () => {
+  const world = new World();
+  const balanced = ['groupListenPort=10913', 'groupAddress=balancer:10913'];
+  for (const name of ['a', 'b']) world.add(name, balanced);
+  await world.simulation.run(4000);
+  const first = await world.master();
+  world.brokers.get(first)?.kill();
+  const { code } = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
+  const answers: Promise<Command>[] = [];
+  for (let step = 0; step < 2000; step++) {
+    answers.push(world.client.call('names:9876', { code, fields: { topic: 'orders' } }));
+    await world.simulation.run(0.2);
+  }
+  await world.simulation.run(100);
+  const routes = await Promise.all(answers);
+  expect(routes.at(-1)?.body.toString()).toContain('balancer');
+  expect(routes.filter((route) => route.code !== responseCodes.SUCCESS)).toHaveLength(0);
 });
 
 test.each([

@@ -69,7 +69,7 @@ export class Registration {
   readonly #bodies: LargeBodies;
   /** The links by address of the name server. */
   readonly #links = new Map<string, NameServerLink>();
-  /** The identity that was last registered with each name server. */
+  /** For each name server that may know this broker by its own address: that identity. */
   readonly #knownAs = new Map<string, Identity>();
   #watch: Timer | undefined;
   #heartbeats: Timer | undefined;
@@ -251,14 +251,16 @@ export class Registration {
     version: DataVersion,
   ): Promise<void> {
     const { address, config } = this.#parts;
-    await this.#leaveFormerAddress(nameServer);
     // Attempts to reach an absent name server are frequent, so they encode no topics.
     await this.#client.connect(nameServer);
     const announced = this.#announced(topics, version);
     const body = await this.#bodies.join(registration.encodeInParts(announced));
+    const identity = this.#identity();
+    const isAsGroup = identity.brokerAddr === config.groupAddress;
+    if (!isAsGroup) this.#knownAs.set(formatAddress(nameServer), identity);
     const reply = await this.#client.request(nameServer, nameServerRequests.REGISTER_BROKER, {
       header: {
-        ...this.#identity(),
+        ...identity,
         haServerAddr: formatAddress({ host: address.host, port: config.haListenPort }),
         ...(config.enableSlaveActingMaster && {
           enableActingMaster: true,
@@ -274,6 +276,7 @@ export class Registration {
     if (reply.header.masterAddr) this.#hasHeardOfMaster = true;
     this.#parts.onMaster?.(reply.header);
     if (reply.body.length > 0) this.#markOrdered(kvTable.decode(reply.body).table.keys());
+    if (isAsGroup) await this.#leaveOwnAddress(nameServer);
   }
 
   async #unregister(nameServer: Address): Promise<void> {
@@ -284,21 +287,19 @@ export class Registration {
   }
 
   /**
-   * A slave that becomes the master may register under the address of the group. Its former address
-   * is then unregistered, or it would stay in routes. The address of the group is never
-   * unregistered here, because the next master uses it.
+   * A slave that becomes the master may register under the address of the group. Its own address is
+   * unregistered after that; if it went first, the group could vanish from routes for a moment. The
+   * address of the group is never unregistered here, because the next master uses it.
    */
-  async #leaveFormerAddress(nameServer: Address): Promise<void> {
+  async #leaveOwnAddress(nameServer: Address): Promise<void> {
     const key = formatAddress(nameServer);
-    const [before, now] = [this.#knownAs.get(key), this.#identity()];
-    this.#knownAs.set(key, now);
-    const { groupAddress } = this.#parts.config;
-    const isLeft = before !== undefined && before.brokerAddr !== now.brokerAddr;
-    if (!isLeft || before.brokerAddr === groupAddress) return;
+    const header = this.#knownAs.get(key);
+    if (header === undefined) return;
     await this.#client.request(nameServer, nameServerRequests.UNREGISTER_BROKER, {
-      header: before,
+      header,
       timeoutMs: UNREGISTER_TIMEOUT_MS,
     });
+    this.#knownAs.delete(key);
   }
 
   #identity(): Identity {

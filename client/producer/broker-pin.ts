@@ -4,7 +4,8 @@
  * topic are pinned too, because their order holds only within one group.
  */
 import type { MessageQueue } from '../messages/message.ts';
-import { brokerForId, brokerForLiteTopic, type TopicRoute } from '../session/route.ts';
+import { brokerForId, type TopicRoute } from '../session/route.ts';
+import type { LiteRoutes } from './lite-routes.ts';
 import type { SendPayload } from './send-payload.ts';
 import { mayBeStored } from './send-retries.ts';
 
@@ -19,9 +20,9 @@ export class BrokerPin {
     this.#payload = payload;
   }
 
-  noteRoute(route: TopicRoute): void {
+  noteRoute(route: TopicRoute, liteRoutes: LiteRoutes): void {
     const { givenId, liteTopic } = this.#payload;
-    if (liteTopic !== undefined) this.brokerName ??= brokerForLiteTopic(route, liteTopic);
+    if (liteTopic !== undefined) this.brokerName ??= liteRoutes.brokerFor(route, liteTopic);
     // The application may have sent a message with this id before.
     if (this.isIdempotent && givenId !== undefined) this.brokerName ??= brokerForId(route, givenId);
   }

@@ -14,7 +14,6 @@ import type { Reply } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import type { MessageQueue, SendResult, SendStatus } from '../messages/message.ts';
 import {
-  brokerForLiteTopic,
   findGroupWithoutMaster,
   findMaster,
   MASTER_ID,
@@ -25,6 +24,7 @@ import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { BrokerFaults } from './broker-faults.ts';
 import { BrokerPin } from './broker-pin.ts';
+import { LiteRoutes } from './lite-routes.ts';
 import { QueueChoice } from './queue-choice.ts';
 import type { SendPayload } from './send-payload.ts';
 import { SendRetries } from './send-retries.ts';
@@ -79,6 +79,7 @@ export class Sender {
   readonly #session: Session;
   readonly #choice: QueueChoice;
   readonly #faults: BrokerFaults;
+  readonly #liteRoutes: LiteRoutes;
   readonly #group: string;
   readonly #triesMax: number;
   readonly #queuesByRoute = new WeakMap<TopicRoute, readonly MessageQueue[]>();
@@ -94,6 +95,7 @@ export class Sender {
     this.#triesMax = triesMax;
     this.isIdempotent = isIdempotent;
     this.#choice = new QueueChoice(random);
+    this.#liteRoutes = new LiteRoutes(clock);
     this.#faults = new BrokerFaults(clock, {
       isWanted: (address) => session.isInUse(address),
       answers: (address) => this.#answers(address),
@@ -122,7 +124,7 @@ export class Sender {
 
   async sendOneway(payload: SendPayload, { queue }: SendOptions): Promise<void> {
     const route = await this.#route(payload.topic);
-    const pin = payload.liteTopic && brokerForLiteTopic(route, payload.liteTopic);
+    const pin = payload.liteTopic && this.#liteRoutes.brokerFor(route, payload.liteTopic);
     const chosen = queue ?? this.#requireQueue(route, NO_BROKERS, pin);
     const address = this.#requireMaster(route, chosen);
     const sending = this.#session.remoting.notify(address, {
@@ -174,7 +176,7 @@ export class Sender {
     const { payload, options, retries, tried, pin } = attempt;
     const route = await this.#route(payload.topic);
     attempt.route = route;
-    pin.noteRoute(route);
+    pin.noteRoute(route, this.#liteRoutes);
     const queue = options.queue ?? this.#requireQueue(route, tried, pin.brokerName);
     attempt.queue = queue;
     tried.add(queue.brokerName);

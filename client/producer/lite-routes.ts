@@ -1,0 +1,34 @@
+/**
+ * Chooses the broker group of a lite topic, as a proxy does. A group that vanishes from the route keeps
+ * its lite topics for a while: on another group, their new messages would overtake those that wait.
+ */
+import type { Clock } from '../../runtime/mod.ts';
+import { brokerForLiteTopic, type QueueRoute, type TopicRoute } from '../session/route.ts';
+
+/** From the last send whose route had the group. */
+const ABSENCE_MS_MAX = 600_000;
+
+interface Seen {
+  readonly queues: QueueRoute;
+  readonly ms: number;
+}
+
+export class LiteRoutes {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  /** By parent topic and broker group. */
+  readonly #seen = new Map<string, Map<string, Seen>>();
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  brokerFor(route: TopicRoute, liteTopic: string): string | undefined {
+    const ms = this.#clock.monotonicMs();
+    const groups = this.#seen.get(route.topic) ?? new Map<string, Seen>();
+    this.#seen.set(route.topic, groups);
+    for (const queues of route.queues) groups.set(queues.brokerName, { queues, ms });
+    for (const [name, seen] of groups) if (ms - seen.ms >= ABSENCE_MS_MAX) groups.delete(name);
+    const queues = Array.from(groups.values(), (seen) => seen.queues);
+    return brokerForLiteTopic({ ...route, queues }, liteTopic);
+  }
+}

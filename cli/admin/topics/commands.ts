@@ -27,7 +27,7 @@ function settings(queues: string) {
     perm: choice('--perm <perm>', 'what is allowed', ['r', 'w', 'rw']),
     order: flag(
       '--order',
-      'keep its queues in routes while a broker is down, to preserve order',
+      'mark it as ordered: a read-only broker then refuses its messages',
       'turn --order off',
     ),
     idempotent: flag(

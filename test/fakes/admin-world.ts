@@ -7,6 +7,7 @@ import {
   ANSWER_FLAG,
   brokerRequests,
   formatProperties,
+  nameServerRequests,
   PROPERTY,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
@@ -63,6 +64,13 @@ export class AdminWorld {
     await using inspector = BrokerInspector.start(this.runtime, LIMITS);
     const queue = { topic, brokerName: 'broker-a', queueId: 0 };
     return await inspector.readMessages(FIRST_BROKER, queue, { from: 0, to: 1000 });
+  }
+
+  /** Takes a master out of the routes until it registers again. */
+  async unregisterMaster(brokerName: string, brokerAddr: string): Promise<void> {
+    await this.#remoting.request(NAME_SERVER, nameServerRequests.UNREGISTER_BROKER, {
+      header: { brokerName, brokerAddr, brokerId: 0, clusterName: 'DefaultCluster' },
+    });
   }
 
   /** A POP consumer at the first broker. */

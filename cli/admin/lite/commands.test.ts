@@ -1,12 +1,14 @@
 /** What tools show of lite topics and their groups, on two real brokers. */
 import { expect, test } from 'vitest';
 import * as admin from '../../../admin/mod.ts';
+import { startBroker } from '../../../broker/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import {
   type AdminWorld,
   joinIdleMember,
   withAdminWorld,
 } from '../../../test/fakes/admin-world.ts';
+import { brokerConfig } from '../../../test/fakes/broker-world.ts';
 import { NAME_SERVER } from '../../../test/fakes/real-cluster.ts';
 import { createGroup } from '../groups/changes.ts';
 import { listGroups, showProgress } from '../groups/progress.ts';
@@ -58,6 +60,24 @@ test('a parent, a lite topic, a client and the lag of a group are shown', () =>
     });
     await expect(showLag(terminal, 'others', {})).rejects.toThrow('--lite-parent');
     await expect(showClient(terminal, 'agents', { clientId: 'x' })).rejects.toThrow('No broker');
+  }));
+
+test('a broker group without a master is named, and its lite topics do not count as expired', () =>
+  withLag(async (it) => {
+    const settings = ['brokerName=broker-b', 'brokerId=1', 'brokerRole=SLAVE', 'listenPort=11111'];
+    const slave = await startBroker(
+      it.runtime,
+      brokerConfig([...settings, 'storePathRootDir=/data/slave', `namesrvAddr=${NAME_SERVER}`]),
+    );
+    await sleep(it.runtime.clock, 1000);
+    await it.unregisterMaster('broker-b', SECOND);
+    const terminal = it.terminal();
+    await showParent(terminal, 'sessions');
+    await showLiteTopic(terminal, 'sessions', 'b');
+    await showLag(terminal, 'agents', {});
+    const note = 'broker-b has no master now: its lite topics are left out';
+    expect(terminal.noted).toEqual([note, note, note]);
+    await slave.close();
   }));
 
 test('a lite group has the lag of its lite topics everywhere, and not that of their parent', () =>

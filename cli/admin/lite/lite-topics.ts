@@ -7,8 +7,13 @@ import type { Invocation } from '../invocation.ts';
 import { DEFAULT_ROWS, jsonText, rowsText, showYesOrNo } from '../rows.ts';
 import { showTime } from '../times.ts';
 
+const MASTER_ID = 0;
+
 export async function showParent(invocation: Invocation, topic: string): Promise<void> {
-  const rows = await withConnection(invocation, (it) => it.admin.liteParent(topic));
+  const rows = await withConnection(invocation, async (it) => {
+    await noteGaps(invocation, it, topic);
+    return it.admin.liteParent(topic);
+  });
   const text = rowsText(invocation.form, rows, {
     BROKER: ({ brokerName }) => brokerName,
     'LITE TOPICS': ({ liteTopicCount }) => String(liteTopicCount),
@@ -24,8 +29,10 @@ export async function showLiteTopic(
   parent: string,
   liteTopic: string,
 ): Promise<void> {
-  const all = await withConnection(invocation, (it) => it.admin.liteTopic(parent, liteTopic));
-  if (all.every(({ offsetMax }) => offsetMax === 0)) {
+  const [all, hasGaps] = await withConnection(invocation, (it) =>
+    Promise.all([it.admin.liteTopic(parent, liteTopic), noteGaps(invocation, it, parent)]),
+  );
+  if (!hasGaps && all.every(({ offsetMax }) => offsetMax === 0)) {
     invocation.note(`Lite topic "${liteTopic}" has had no message, or has expired`);
   }
   const rows = all.filter(({ isOwner, offsetMax }) => isOwner || offsetMax > 0);
@@ -73,7 +80,11 @@ export async function showLag(
   group: string,
   query: LiteLagQuery,
 ): Promise<void> {
-  const lite = await withConnection(invocation, (it) => admin.readLiteLag(it, group, query));
+  const lite = await withConnection(invocation, async (it) => {
+    const found = await admin.readLiteLag(it, group, query);
+    if (found !== undefined) await noteGaps(invocation, it, found.parentTopic);
+    return found;
+  });
   if (lite === undefined) throw notLite(group);
   invocation.print(invocation.form === 'json' ? jsonText(lite) : liteLagText(lite));
 }
@@ -89,6 +100,20 @@ export function liteLagText({ lag, liteTopics, parentTopic }: admin.GroupLiteLag
     'WAITS SINCE': ({ oldestTimestamp }) => showTime(oldestTimestamp),
   });
   return `${rows}\n\n${sum}`;
+}
+
+/** Only masters are asked. Returns whether a broker group of the parent has none. */
+async function noteGaps(
+  invocation: Invocation,
+  connection: admin.Connection,
+  parent: string,
+): Promise<boolean> {
+  const route = await connection.admin.findRoute(parent);
+  const gaps = route?.brokers.filter(({ addresses }) => !addresses.has(MASTER_ID)) ?? [];
+  for (const { brokerName } of gaps) {
+    invocation.note(`${brokerName} has no master now: its lite topics are left out`);
+  }
+  return gaps.length > 0;
 }
 
 function notLite(group: string): CommandError {

@@ -61,6 +61,21 @@ const lite: readonly KnownDifference[] = [
     gantry: /^maxMsgNum is /,
   },
   {
+    reason: 'Java creates an empty subscription for an unknown client that unsubscribes',
+    isRare: true,
+    requests: ['GET_LITE_CLIENT_INFO'],
+    place: /^body\./,
+    after: (steps) =>
+      steps.some(({ body }) => JSON.stringify(body ?? '').includes('PARTIAL_REMOVE')),
+  },
+  {
+    reason: 'If both the group and the type of the topic are wrong, Java names the topic',
+    isRare: true,
+    requests: ['POP_LITE_MESSAGE'],
+    java: /message type not match$/,
+    gantry: 26,
+  },
+  {
     reason: 'A subscription is one of a bound group; Java has one for each client, in any group',
     isRare: true,
     requests: ['POP_LITE_MESSAGE', 'GET_LITE_CLIENT_INFO', 'GET_LITE_TOPIC_INFO'],

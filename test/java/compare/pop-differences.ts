@@ -20,6 +20,23 @@ export const popDifferences: readonly KnownDifference[] = [
     gantry: /^maxMsgNums is |^Cannot pop: (?:the retry topic|.* can only be pulled)/,
   },
   {
+    reason: 'A topic that is forbidden for a group cannot be popped; Java checks only pulls',
+    isRare: true,
+    requests: [...readingPops, 'POP_LITE_MESSAGE'],
+    after: (steps) => steps.some(({ request }) => request === 'UPDATE_AND_GET_GROUP_FORBIDDEN'),
+    gantry: /^Cannot pop: group .* may not consume /,
+  },
+  {
+    reason: 'An ordered pop of all queues ignores priorities, and both begin at a random queue',
+    isRare: true,
+    requests: ['POP_MESSAGE'],
+    place: /^fields\.(?:startOffset|msgOffset|orderCount)Info$|^body\[/,
+    after: (steps) => {
+      const { order, queueId } = steps.at(-1)?.fields ?? {};
+      return order?.toLowerCase() === 'true' && Number(queueId) < 0;
+    },
+  },
+  {
     reason: 'Java reserves memory for as many messages as a peek asks for',
     isRare: true,
     requests: ['PEEK_MESSAGE'],

@@ -86,6 +86,13 @@ const newer: readonly KnownDifference[] = [
     after: (steps) => steps.at(-1)?.fields['indexType'] !== undefined,
   },
   {
+    reason: 'Java still lists a group whose later heartbeat no longer names the topic',
+    isRare: true,
+    requests: ['QUERY_TOPIC_CONSUME_BY_WHO'],
+    place: /^body\.groupList/,
+    after: (steps) => steps.filter(({ request }) => request === 'HEART_BEAT').length > 1,
+  },
+  {
     reason: 'The messages of a batch get the properties that a broker adds to a single one',
     isRare: true,
     place: /\.properties\.(?:MSG_REGION|TRACE_ON|CLUSTER)$/,

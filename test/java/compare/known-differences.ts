@@ -204,6 +204,7 @@ const rows: readonly KnownDifference[] = [
   },
   {
     reason: 'What a subscription means follows from its expression, not from the codes beside it',
+    isRare: true,
     place: /[.](?:classFilterMode|codeSet|tagsSet)/,
   },
   {
@@ -219,10 +220,12 @@ const rows: readonly KnownDifference[] = [
   },
   {
     reason: 'Each message has a key of its own, also in a batch of a client that gives none',
+    isRare: true,
     place: /\.properties\.UNIQ_KEY$/,
   },
   {
     reason: 'A queue below 0 is any queue',
+    isRare: true,
     requests: ['SEND_MESSAGE', 'SEND_MESSAGE_V2', 'SEND_BATCH_MESSAGE', 'SEND_REPLY_MESSAGE'],
     place: /^fields\.queueId$/,
   },

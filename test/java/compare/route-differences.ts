@@ -46,6 +46,7 @@ export const routeDifferences: readonly KnownDifference[] = [
   },
   {
     reason: 'Of a topic whose brokers disagree Java takes any one, Gantry the first',
+    isRare: true,
     requests: [
       'GET_UNIT_TOPIC_LIST',
       'GET_HAS_UNIT_SUB_TOPIC_LIST',

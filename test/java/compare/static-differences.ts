@@ -14,6 +14,7 @@ export const staticDifferences: readonly KnownDifference[] = [
   {
     reason:
       'Java takes a search by time that ends at offset 0 of the broker for one without result',
+    isRare: true,
     requests: ['SEARCH_OFFSET_BY_TIMESTAMP'],
     place: /^fields\.offset$/,
     after: someStatic,

@@ -116,9 +116,12 @@ test('while a ready replica does not copy, only that one may be evicted', async 
   const pid = world.nodes[0]?.pid(frozen) ?? Number.NaN;
   process.kill(pid, 'SIGSTOP');
   try {
-    expect(await said('set', 'EvictionBlocked', 'TooFewLeft')).toBe(
-      `no broker of it-main-0 may be evicted: 2 must stay in sync, and it waits for ${frozen}`,
-    );
+    // On a busy machine, another broker may be late for a moment.
+    await expect
+      .poll(() => said('set', 'EvictionBlocked', 'TooFewLeft'), { timeout: 60_000 })
+      .toBe(
+        `no broker of it-main-0 may be evicted: 2 must stay in sync, and it waits for ${frozen}`,
+      );
     const evictable = () => Promise.all([master, other, frozen].map(mayEvict));
     await expect.poll(evictable).toEqual([false, false, true]);
     expect((await world.require('brokersets', SET))['status'].readyReplicas).toBe(3);

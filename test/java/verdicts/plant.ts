@@ -47,6 +47,8 @@ export async function plantGroups(place: Place): Promise<Planted> {
   await using stack = new AsyncDisposableStack();
   const nameServers = [place.nameServer];
   await using connection = connect(nodeRuntime(), { nameServers });
+  // The first registration of a Java broker may time out, and the next is ten seconds later.
+  while ((await connection.admin.clusterInfo()).brokers.size === 0) await sleep(100);
   const all = await plan(connection, place);
   await Promise.all(all.map((one) => createGroup(connection, one)));
   for (const { group } of all) {

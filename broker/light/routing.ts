@@ -42,7 +42,7 @@ export function routeToLightQueues(
   if (liteTopic !== undefined) properties.set(PROPERTY.INNER_MULTI_DISPATCH, names[0] as string);
   if (WAITING.some((name) => properties.has(name))) {
     // RocketMQ would put a half message with an offset into the queue. A version without light queues
-    // would deliver a delayed one with that offset, and an offset that goes back empties the queue.
+    // would deliver a delayed one with that offset, which is out of date by then.
     properties.delete(PROPERTY.INNER_MULTI_QUEUE_OFFSET);
   } else if (liteTopic !== undefined) {
     // The store checks the offset. If it is right, the store need not encode the message twice.

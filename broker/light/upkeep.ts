@@ -62,8 +62,8 @@ export class Upkeep {
     this.#job.start(this.#pass());
   }
 
-  /** A replica is about to copy the log, and must not wait for the next pass to know all queues. */
-  logEndsNow(): void {
+  /** Call it before a replica copies the log: it learns of an expired queue only from its end. */
+  appendMissingEnds(): void {
     const { store } = this.#parts;
     if (this.#completeFrom === store.minOffset) return;
     for (const queues of store.light.list('')) {

@@ -130,8 +130,8 @@ export function startPop(
 }
 
 /**
- * One with messages must wait until the journal is safe: the acknowledgement of the messages before these
- * must not be lost after these were seen.
+ * Send a response with messages only when the journal is safe. Otherwise a failover could lose an earlier
+ * acknowledgement, and the consumer would get an older message after these.
  */
 export function responseOf({ bytes, counts, invisibleMs, outcome, popMs, records }: Popped) {
   const header = {

@@ -159,12 +159,12 @@ class OpenRequest implements PopListener, SafetyWaiter {
 
   answerWhenSafe(outcome: Outgoing): void {
     this.#outcome = outcome;
-    this.#connection.promise(outcome.body?.length ?? 0);
+    this.#connection.addWaitingAnswer(outcome.body?.length ?? 0);
     this.#parts.lite.journal.tellWhenSafe(this);
   }
 
   onSafety(isSafe: boolean): void {
-    this.#connection.release(this.#outcome.body?.length ?? 0);
+    this.#connection.removeWaitingAnswer(this.#outcome.body?.length ?? 0);
     if (isSafe) this.#answer(this.#outcome);
     else this.onRefused(notSafe());
   }

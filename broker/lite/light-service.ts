@@ -63,7 +63,7 @@ export class LightService {
   }
 
   prepareReplica(): void {
-    this.#upkeep.logEndsNow();
+    this.#upkeep.appendMissingEnds();
   }
 
   /** Serves the consumers that wait for the messages that have arrived. */

@@ -71,7 +71,7 @@ export class Topic {
     this.queuesMax = Math.max(config.readQueueNums, config.writeQueueNums);
     this.isIdempotent = isIdempotent(config);
     this.quota = quotaOf(config.attributes);
-    this.#chooseQueues();
+    this.#applyAttributes();
   }
 
   update(config: TopicConfig): void {
@@ -81,7 +81,7 @@ export class Topic {
     this.queuesMax = Math.max(config.readQueueNums, config.writeQueueNums);
     this.isIdempotent = isIdempotent(config);
     this.quota = quotaOf(config.attributes);
-    this.#chooseQueues();
+    this.#applyAttributes();
   }
 
   /**
@@ -133,7 +133,7 @@ export class Topic {
     return (this.config.perm & permission) === permission;
   }
 
-  #chooseQueues(): void {
+  #applyAttributes(): void {
     const { attributes } = this.config;
     const cleanup = cleanupOf(attributes);
     this.isLite = liteExpirationOf(attributes) !== undefined;

@@ -63,18 +63,18 @@ export abstract class BudgetedChannel extends Channel implements Holder {
   /** Counts the memory of an answer that is not sent before `ready`. */
   countUntil<T>(ready: Promise<T>, bytes: number): Promise<T> {
     if (bytes <= COUNTED_BYTES_MIN) return ready;
-    this.promise(bytes);
-    return ready.finally(() => this.release(bytes));
+    this.addWaitingAnswer(bytes);
+    return ready.finally(() => this.removeWaitingAnswer(bytes));
   }
 
-  /** Counts the memory of an answer that is sent later, until `release`. */
-  promise(bytes: number): void {
+  /** Counts the memory of an answer that is sent later. */
+  addWaitingAnswer(bytes: number): void {
     if (bytes <= COUNTED_BYTES_MIN) return;
     this.#promisedBytes += bytes;
     this.budget?.update(this, true);
   }
 
-  release(bytes: number): void {
+  removeWaitingAnswer(bytes: number): void {
     if (bytes > COUNTED_BYTES_MIN) this.#promisedBytes -= bytes;
   }
 

@@ -106,8 +106,8 @@ export class LightQueues {
   }
 
   /**
-   * Adds its position in the log to a commit if brokers may disagree about offsets. They may while the
-   * log has a renumbered message, because its offset depends on messages that can have expired.
+   * Adds the log offset of the first unread message to a commit, while the log has a renumbered message.
+   * Brokers may give such a message different queue offsets, but its log offset is the same on all.
    */
   withPosition(commit: JournalChange): JournalChange {
     const { state } = this.files;

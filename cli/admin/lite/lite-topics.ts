@@ -11,7 +11,7 @@ const MASTER_ID = 0;
 
 export async function showParent(invocation: Invocation, topic: string): Promise<void> {
   const rows = await withConnection(invocation, async (it) => {
-    await noteGaps(invocation, it, topic);
+    await noteMissingMasters(invocation, it, topic);
     return it.admin.liteParent(topic);
   });
   const text = rowsText(invocation.form, rows, {
@@ -29,10 +29,13 @@ export async function showLiteTopic(
   parent: string,
   liteTopic: string,
 ): Promise<void> {
-  const [all, hasGaps] = await withConnection(invocation, (it) =>
-    Promise.all([it.admin.liteTopic(parent, liteTopic), noteGaps(invocation, it, parent)]),
+  const [all, lacksMaster] = await withConnection(invocation, (it) =>
+    Promise.all([
+      it.admin.liteTopic(parent, liteTopic),
+      noteMissingMasters(invocation, it, parent),
+    ]),
   );
-  if (!hasGaps && all.every(({ offsetMax }) => offsetMax === 0)) {
+  if (!lacksMaster && all.every(({ offsetMax }) => offsetMax === 0)) {
     invocation.note(`Lite topic "${liteTopic}" has had no message, or has expired`);
   }
   const rows = all.filter(({ isOwner, offsetMax }) => isOwner || offsetMax > 0);
@@ -82,7 +85,7 @@ export async function showLag(
 ): Promise<void> {
   const lite = await withConnection(invocation, async (it) => {
     const found = await admin.readLiteLag(it, group, query);
-    if (found !== undefined) await noteGaps(invocation, it, found.parentTopic);
+    if (found !== undefined) await noteMissingMasters(invocation, it, found.parentTopic);
     return found;
   });
   if (lite === undefined) throw notLite(group);
@@ -103,17 +106,17 @@ export function liteLagText({ lag, liteTopics, parentTopic }: admin.GroupLiteLag
 }
 
 /** Only masters are asked. Returns whether a broker group of the parent has none. */
-async function noteGaps(
+async function noteMissingMasters(
   invocation: Invocation,
   connection: admin.Connection,
   parent: string,
 ): Promise<boolean> {
   const route = await connection.admin.findRoute(parent);
-  const gaps = route?.brokers.filter(({ addresses }) => !addresses.has(MASTER_ID)) ?? [];
-  for (const { brokerName } of gaps) {
+  const masterless = route?.brokers.filter(({ addresses }) => !addresses.has(MASTER_ID)) ?? [];
+  for (const { brokerName } of masterless) {
     invocation.note(`${brokerName} has no master now: its lite topics are left out`);
   }
-  return gaps.length > 0;
+  return masterless.length > 0;
 }
 
 function notLite(group: string): CommandError {

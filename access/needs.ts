@@ -140,7 +140,7 @@ export function needsOf(
   // The answer to a check names the topic in which the message waits.
   const isNamed = (topic: string): boolean => name !== 'END_TRANSACTION' || topic !== HALF_TOPIC;
   const topics = namesOf(inHeader(row, command, 'topic').filter(isNamed), more?.topics);
-  if (topics.values().some(feedsLightQueues)) {
+  if ([...topics].some(feedsLightQueues)) {
     for (const queue of lightQueuesOf(name, command, context)) topics.add(queue);
   }
   if (more === undefined && groups.size + topics.size === 0) {

@@ -147,7 +147,7 @@ async function countRequests(viewers: number): Promise<void> {
   const count = async (): Promise<number> => {
     const metrics = await (await fetch(`http://${BROKER.replace(/\d+$/, '8090')}/metrics`)).text();
     const counts = metrics.matchAll(/^rocketmq_rpc_latency_milliseconds_count.* (\d+)$/gm);
-    return counts.reduce((sum, [, value]) => sum + Number(value), 0);
+    return [...counts].reduce((sum, [, value]) => sum + Number(value), 0);
   };
   const before = await count();
   const endMs = performance.now() + 2 * PERIOD_MS;

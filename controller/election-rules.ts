@@ -3,7 +3,9 @@
  * the group waits for more brokers or for a person. These are pure functions, which only the leading
  * controller calls.
  */
+
 import { UNKNOWN_EPOCHS } from '../protocol/mod.ts';
+import { hasAny } from '../runtime/mod.ts';
 import type { BrokerGroup, ElectMaster, Safety } from './commands.ts';
 import type { Heartbeat } from './live-brokers.ts';
 import { byProgress } from './master-choice.ts';
@@ -49,7 +51,7 @@ export function chooseBest(alive: readonly Heartbeat[]): Heartbeat | undefined {
 
 /** Whether brokers have logs from a time that the controllers know nothing of. */
 export function hasUnknownPast(group: BrokerGroup): boolean {
-  return safetyOf(group).isBlank && group.replicas.values().some(({ earlierLog }) => earlierLog);
+  return safetyOf(group).isBlank && hasAny(group.replicas.values(), ({ earlierLog }) => earlierLog);
 }
 
 function withHistory(situation: Situation): Heartbeat | string {

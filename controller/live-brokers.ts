@@ -57,7 +57,7 @@ export class LiveBrokers {
   }
 
   get size(): number {
-    return this.#processes.keys().reduce((sum, name) => sum + this.of(name).length, 0);
+    return [...this.#processes.keys()].reduce((sum, name) => sum + this.of(name).length, 0);
   }
 
   onHeartbeat(heartbeat: Heartbeat, connection: object, nowMs: number): void {
@@ -94,7 +94,7 @@ export class LiveBrokers {
   /** Returns the brokers that had no other connection. */
   onDisconnected(connection: object): readonly Heartbeat[] {
     const users = this.#all().filter(({ connections }) => connections.delete(connection));
-    const closed = users.filter(({ connections }) => connections.size === 0).toArray();
+    const closed = users.filter(({ connections }) => connections.size === 0);
     return this.#end('disconnected', (process) => closed.includes(process));
   }
 
@@ -164,8 +164,8 @@ export class LiveBrokers {
     if (timeoutMs > heartbeat.timeoutMs) this.onLongerTimeout(heartbeat.brokerName, timeoutMs);
   }
 
-  #all(): IteratorObject<Process> {
-    return this.#processes.values().flatMap((processes) => processes);
+  #all(): Process[] {
+    return [...this.#processes.values()].flat();
   }
 
   #registered(brokerName: string): Process[] {
@@ -213,9 +213,7 @@ export class LiveBrokers {
   }
 
   #end(state: Process['state'], hasEnded: (process: Process) => boolean): Heartbeat[] {
-    const ended = this.#all()
-      .filter((process) => process.state === 'alive' && hasEnded(process))
-      .toArray();
+    const ended = this.#all().filter((process) => process.state === 'alive' && hasEnded(process));
     for (const process of ended) process.state = state;
     return ended.map(({ heartbeat }) => heartbeat);
   }

@@ -1,5 +1,5 @@
 /** The memory for the queued responses of all connections, and the streams that hold it. */
-import type { Clock } from '../runtime/mod.ts';
+import { type Clock, findFirst } from '../runtime/mod.ts';
 import type { Budget } from './byte-queue.ts';
 import type { Stream } from './stream.ts';
 
@@ -40,8 +40,7 @@ export class OutputBudget implements Budget {
 
   /** Ends the stream that has stalled for the longest time. False if there is none but `needy`. */
   evictStalled(needy?: Stream): boolean {
-    const [stream, progressMs = 0] =
-      this.#progressMs.entries().find(([one]) => one !== needy) ?? [];
+    const [stream, progressMs = 0] = findFirst(this.#progressMs, ([one]) => one !== needy) ?? [];
     if (stream === undefined || this.#clock.monotonicMs() - progressMs < STALL_MS) return false;
     stream.evict();
     return true;

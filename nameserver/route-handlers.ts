@@ -1,7 +1,9 @@
 /** Handles requests for routes, and requests of tools that change routes. */
+
 import { STANDARD_JSON_VERSION, topicList, topicRouteData } from '../protocol/bodies/mod.ts';
 import { Failure, type nameServerRequests } from '../protocol/mod.ts';
 import { type Handlers, type Request, type ServerConnection, TurnQueue } from '../remoting/mod.ts';
+import { take } from '../runtime/mod.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
 import { findOuterAddresses, type Members, outerMembers } from './outer-port.ts';
 import type { NameServerParts } from './parts.ts';
@@ -72,7 +74,7 @@ export function routeHandlers(
     GET_ALL_TOPIC_LIST_FROM_NAMESERVER: ({ header: { topicSeq = 0, maxTopicNum = 0 } }) => {
       requireEnabled(config.enableAllTopicList);
       if (maxTopicNum <= 0) return shared('all', () => [...routes.topics.keys()]);
-      const page = [...routes.topics.keys().drop(Math.max(0, topicSeq)).take(maxTopicNum)];
+      const page = take(routes.topics.keys(), maxTopicNum, topicSeq);
       return { ...topicListAnswer(page), header: { totalTopicNum: routes.topics.size } };
     },
 

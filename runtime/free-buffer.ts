@@ -12,7 +12,7 @@ const BYTES_MIN = 2048;
  */
 export function freeBuffer({ buffer, length }: Buffer): void {
   const isWhole = length >= BYTES_MIN && length === buffer.byteLength;
-  if (isWhole && 'transfer' in buffer) buffer.transfer(0);
+  if (isWhole) (buffer as { transfer?(bytes: number): unknown }).transfer?.(0);
 }
 
 /**

@@ -22,6 +22,7 @@ export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';
 export { freeBuffer, prepareToFreeBuffers } from './free-buffer.ts';
+export { findFirst, flatMap, hasAny, take } from './iterables.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';
 export { Holders } from './limits/holders.ts';

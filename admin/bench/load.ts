@@ -57,14 +57,14 @@ export async function runLoad(
   const topic = `gantry-bench-${connection.runtime.random.bytes(4).toString('hex')}`;
   const masters = await requireMastersOfOneCluster(connection, load);
   const run = { connection, load, topic, signal };
-  await using stack = new AsyncDisposableStack();
-  stack.defer(async () => {
+  try {
+    await createTopic(connection, topic, { cluster: load.cluster, broker: load.broker });
+    await awaitRoute(run, masters.length);
+    return await sendAndRead(run);
+  } finally {
     const addresses = masters.map(({ address }) => address);
     await connection.admin.deleteTopic(topic, masters[0]?.cluster, addresses);
-  });
-  await createTopic(connection, topic, { cluster: load.cluster, broker: load.broker });
-  await awaitRoute(run, masters.length);
-  return await sendAndRead(run);
+  }
 }
 
 async function awaitRoute({ connection, signal, topic }: Run, brokers: number): Promise<void> {

@@ -126,7 +126,7 @@ export class SubscriptionGroups {
   /** Takes over the master's forbidden bits of a group, by topic. The version stays the master's. */
   copyForbidden(group: string, topics: ReadonlyMap<string, number> = new Map()): void {
     const own = this.#forbidden.get(group);
-    const isSame = topics.entries().every(([topic, bits]) => own?.get(topic) === bits);
+    const isSame = [...topics].every(([topic, bits]) => own?.get(topic) === bits);
     if (isSame && topics.size === (own?.size ?? 0)) return;
     if (topics.size === 0) this.#forbidden.delete(group);
     else this.#forbidden.set(group, new Map(topics));

@@ -6,7 +6,7 @@
 import { consumerRunningInfo } from '../../protocol/bodies/mod.ts';
 import { clientRequests, Failure, responseCodes } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
-import { type Address, type Clock, NetworkError } from '../../runtime/mod.ts';
+import { type Address, type Clock, findFirst, NetworkError } from '../../runtime/mod.ts';
 import type { Consumers, Member } from './consumers.ts';
 import { subscriptionsOf } from './heartbeat.ts';
 
@@ -26,7 +26,7 @@ export class SubscriptionRefresh {
   /** Does nothing unless a member of the group has this address. */
   ask(group: string, client: Address): void {
     const members = this.#consumers.find(group)?.members.values();
-    const member = members?.find(({ connection }) => connection.remote === client);
+    const member = findFirst(members ?? [], ({ connection }) => connection.remote === client);
     const nowMs = this.#clock.monotonicMs();
     if (member === undefined || nowMs < (this.#askedMs.get(member) ?? -ASK_MS) + ASK_MS) return;
     this.#askedMs.set(member, nowMs);

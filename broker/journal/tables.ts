@@ -63,7 +63,7 @@ export function tablesOf(parts: TableParts): Tables {
     locks: locksTable(parts),
     delays: {
       watch: (onChange) => void (delays.onChange = onChange),
-      keys: () => delays.appendedLevels().values().map(String),
+      keys: () => Array.from(delays.appendedLevels().values(), String),
       get: (level) => delays.appended(Number(level)),
       set: (level, offset = 0) => delays.adopt(Number(level), offset),
     },

@@ -8,7 +8,7 @@
  */
 import type { JournalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { inParts, type Log } from '../../runtime/mod.ts';
+import { flatMap, inParts, type Log, take } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { QueueChanges } from './queue-changes.ts';
 import type { Place, Records } from './records.ts';
@@ -98,7 +98,7 @@ export class Writer {
     const { queueChanges, records, store } = this.#parts;
     const { appendedEnd } = store;
     if (this.#deleted.size > 0) {
-      const deletedTopics = this.#deleted.values().take(ENTRIES_PER_TURN).toArray();
+      const deletedTopics = take(this.#deleted, ENTRIES_PER_TURN);
       const place = records.append({ deletedTopics });
       if (typeof place === 'string') return false;
       for (const topic of deletedTopics) {
@@ -109,7 +109,7 @@ export class Writer {
       if (this.#deleted.size > 0) return true;
     }
     const changed = entriesOf(withBatched ? [this.#urgent, this.#batched] : [this.#urgent]);
-    const entries = changed.take(ENTRIES_PER_TURN).toArray();
+    const entries = take(changed, ENTRIES_PER_TURN);
     if (!this.#appendEntries(entries)) return false;
     if (this.#urgent.get('locks')?.size !== 0) this.#locksEnd = store.appendedEnd;
     for (const [table, key] of entries) this.forget(table, key);
@@ -165,7 +165,7 @@ export class Writer {
 
   *#appendTables(isSpare: boolean): Generator<void, boolean> {
     const { tables } = this.#parts;
-    const all = tableNames.values().flatMap((name) => keysOf(name, tables[name].keys()));
+    const all = flatMap(tableNames, (name) => keysOf(name, tables[name].keys()));
     for (const entries of inParts(all, ENTRIES_PER_TURN)) {
       if (!this.#appendEntries(entries, isSpare)) return false;
       if (entries.length === ENTRIES_PER_TURN) yield;

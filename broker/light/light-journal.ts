@@ -101,7 +101,7 @@ export class LightJournal {
   append(changes: readonly JournalChange[]): boolean {
     if (!this.#parts.role.isMaster) return false;
     if (this.#unsaved.size > 0 && !this.#appendCommits()) return false;
-    return this.#partsOf(changes).every((part) => this.#appendRecord(part));
+    return this.#appendInParts(changes);
   }
 
   /**
@@ -183,9 +183,7 @@ export class LightJournal {
     const commits = [...this.#unsaved.values()].flatMap((ofGroup) =>
       Array.from(ofGroup.values(), (commit) => light.withPosition(commit)),
     );
-    if (!this.#partsOf(commits).every((part) => this.#appendRecord(part))) {
-      return false;
-    }
+    if (!this.#appendInParts(commits)) return false;
     this.#unsaved = new Map();
     return true;
   }
@@ -193,6 +191,11 @@ export class LightJournal {
   #partsOf(changes: Iterable<JournalChange>): Generator<JournalChange[]> {
     const fitting = Math.floor(this.#parts.config.mappedFileSizeCommitLog / 2 / CHANGE_BYTES_MAX);
     return inParts(changes, Math.max(1, Math.min(CHANGES_PER_RECORD, fitting)));
+  }
+
+  #appendInParts(changes: readonly JournalChange[]): boolean {
+    for (const part of this.#partsOf(changes)) if (!this.#appendRecord(part)) return false;
+    return true;
   }
 
   #appendRecord(changes: readonly JournalChange[]): boolean {

@@ -17,7 +17,7 @@ import {
   queueIndexOf,
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import { continueSoon } from '../../runtime/mod.ts';
+import { continueSoon, take } from '../../runtime/mod.ts';
 import { describeQueue } from '../light/queue-handlers.ts';
 import { lightQueuesMax } from '../light/routing.ts';
 import type { OtherBrokers } from '../other-brokers.ts';
@@ -153,7 +153,7 @@ function groupHandlers(lite: LiteConsumers): Pick<Handlers<Table>, GroupNames> {
 }
 
 function describeClient(group: LiteGroup, client: LiteClient, listedMax: number) {
-  const listed = client.topics.values().take(Math.max(0, Math.min(listedMax, LISTED_MAX)));
+  const listed = take(client.topics.values(), Math.min(listedMax, LISTED_MAX));
   return {
     lastAccessTime: client.lastPopMs,
     lastConsumeTime: client.lastConsumeMs,

@@ -51,11 +51,11 @@ export class LiteConsumers {
   }
 
   get subscriptions(): number {
-    return this.#groups.values().reduce((sum, { subscriptions }) => sum + subscriptions, 0);
+    return [...this.#groups.values()].reduce((sum, { subscriptions }) => sum + subscriptions, 0);
   }
 
   get clients(): number {
-    return this.#groups.values().reduce((sum, { clients }) => sum + clients.size, 0);
+    return [...this.#groups.values()].reduce((sum, { clients }) => sum + clients.size, 0);
   }
 
   /** Undefined if the group has no clients since its settings last changed. */

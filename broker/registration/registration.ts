@@ -15,7 +15,13 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { crc32, nameServerRequests, PERMISSION } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { type Address, formatAddress, type Runtime, type Timer } from '../../runtime/mod.ts';
+import {
+  type Address,
+  formatAddress,
+  hasAny,
+  type Runtime,
+  type Timer,
+} from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { noVersion } from '../metadata/data-version.ts';
 import { LargeBodies } from '../metadata/large-bodies.ts';
@@ -96,7 +102,7 @@ export class Registration {
 
   /** Whether the last registration with any name server has succeeded. */
   get isListed(): boolean {
-    return this.#links.values().some((link) => link.isRegistered);
+    return hasAny(this.#links.values(), (link) => link.isRegistered);
   }
 
   start(): void {

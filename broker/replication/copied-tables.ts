@@ -16,7 +16,7 @@ import {
   POP_JOURNAL_TOPIC,
   REVIVE_GROUP,
 } from '../../protocol/mod.ts';
-import { inParts, type Log, type Slices, visitInSlices } from '../../runtime/mod.ts';
+import { flatMap, inParts, type Log, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { RequestModes } from '../clients/request-modes.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -96,7 +96,7 @@ export class TableCopy {
       }
     }
     mappings.copy(pages);
-    const names = pages.values().flatMap((page) => page.topicConfigTable.keys());
+    const names = flatMap(pages, (page) => page.topicConfigTable.keys());
     yield* this.#keys.noteList('topics', names);
   }
 
@@ -115,9 +115,9 @@ export class TableCopy {
       }
     }
     this.#copiedGroups = { version, changes: groups.changes.count };
-    const names = pages.values().flatMap((page) => page.subscriptionGroupTable.keys());
+    const names = flatMap(pages, (page) => page.subscriptionGroupTable.keys());
     yield* this.#keys.noteList('groups', names);
-    const forbidden = pages.values().flatMap((page) => page.forbiddenTable.keys());
+    const forbidden = flatMap(pages, (page) => page.forbiddenTable.keys());
     yield* this.#keys.noteList('forbidden', forbidden);
   }
 
@@ -138,9 +138,9 @@ export class TableCopy {
 
   *copyModes({ messageRequestModeMap }: RequestModeTable): Slices {
     const { modes } = this.#parts.tables;
-    const settings = () => messageRequestModeMap.values().flatMap((groups) => groups.values());
+    const settings = () => flatMap(messageRequestModeMap.values(), (groups) => groups.values());
     yield* visitInSlices(settings(), (setting) => modes.put(setting));
-    const keys = settings().map(({ topic, consumerGroup }) => `${topic}@${consumerGroup}`);
+    const keys = flatMap(settings(), ({ topic, consumerGroup }) => [`${topic}@${consumerGroup}`]);
     yield* this.#keys.noteList('modes', keys);
   }
 

@@ -62,12 +62,12 @@ export class DeletedTopics {
       names.map((name) => [name, former.get(name) ?? { logEnd: masterEnd, doubts: 0, retryMs: 0 }]),
     );
     const nowMs = master.clock.monotonicMs();
-    const due = this.#missing.entries().filter(([, missing]) => {
+    const due = [...this.#missing].filter(([, missing]) => {
       missing.logEnd = Math.min(missing.logEnd, masterEnd);
       return missing.retryMs <= nowMs && missing.logEnd <= this.#parts.store.confirmOffset;
     });
     const removed: string[] = [];
-    for (const [name, missing] of due.take(TOPICS_PER_LIST)) {
+    for (const [name, missing] of due.slice(0, TOPICS_PER_LIST)) {
       const isDeleted = await this.#isDeleted(master, name);
       requireFollowed(master);
       if (!isDeleted) this.#doubt(name, missing, nowMs);

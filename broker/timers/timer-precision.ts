@@ -2,7 +2,7 @@
  * `gantry-timers`: the `timerPrecisionMs` that the timer files were made with. Slots and progress
  * mean something else with another one, so it may change only while no message waits.
  */
-import { type Disk, readText, replaceFile } from '../../runtime/mod.ts';
+import { type Disk, hasAny, readText, replaceFile } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import type { SavedTimers } from './timer-check.ts';
 import type { TimerLog } from './timer-log.ts';
@@ -35,9 +35,9 @@ export class TimerPrecision {
     // Without its checksum, the wheel is filled again from the timer log.
     const ours = saved.ours && { ...saved.ours, sum: undefined };
     if (!this.hasChanged) return { ...saved, ours };
-    const isWaiting = timerLog
-      .parts(Number.POSITIVE_INFINITY)
-      .some((part) => part.some(([, { slotMs }]) => slotMs >= saved.readMs));
+    const isWaiting = hasAny(timerLog.parts(Number.POSITIVE_INFINITY), (part) =>
+      part.some(([, { slotMs }]) => slotMs >= saved.readMs),
+    );
     if (isWaiting || saved.queueOffset < queueEnd) {
       const former = savedMs === undefined || savedMs === wantedMs ? 'another value' : savedMs;
       throw new StoreError(

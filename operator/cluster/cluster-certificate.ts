@@ -126,9 +126,8 @@ async function askCertManager(securing: Securing): Promise<Offer> {
     return { problem: { reason: 'InvalidSpec', message } };
   }
   const { issuedSecret: secretName } = securityNames(metadata);
-  const { ipAddresses, dnsNames } = Object.groupBy(namesOf(securing), (name) =>
-    /^[\d.]+$/.test(name) ? 'ipAddresses' : 'dnsNames',
-  );
+  const names = Map.groupBy(namesOf(securing), (name) => (/^[\d.]+$/.test(name) ? 'ip' : 'dns'));
+  const [ipAddresses, dnsNames] = [names.get('ip'), names.get('dns')];
   const certificate = {
     apiVersion,
     kind,

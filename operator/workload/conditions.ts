@@ -73,7 +73,7 @@ export function workloadConditions(facts: WorkloadFacts, own: OwnConditions): St
         ...refusals.volumes,
         ...foreignClaims(wanted),
         ...plan.volumes.problems,
-        ...plan.replacements.units.values().map(({ problem }) => problem),
+        ...Array.from(plan.replacements.units.values(), ({ problem }) => problem),
         ...beingDeleted(wanted, plan),
       ],
       missing: namesOf(wanted.filter(({ claims }) => claims.length === 0)),

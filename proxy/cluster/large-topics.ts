@@ -5,7 +5,7 @@
 
 import { Failure } from '../../protocol/mod.ts';
 import type { SharedLimits } from '../../remoting/mod.ts';
-import { type Clock, sleep } from '../../runtime/mod.ts';
+import { type Clock, hasAny, sleep } from '../../runtime/mod.ts';
 
 const LARGE_BYTES = 1_048_576;
 /** RocketMQ's default limit for a message. */
@@ -33,7 +33,7 @@ export class LargeTopics {
   mayFetch(bytes: number, topics: Iterable<string>): boolean {
     if (this.#waitingSizes.subarray(Math.clz32(bytes)).every((count) => count === 0)) return true;
     if (this.#waitingBytes > WAITING_BYTES_MAX) return false;
-    return !Iterator.from(topics).some((topic) => this.#waitingTopics.has(topic));
+    return !hasAny(topics, (topic) => this.#waitingTopics.has(topic));
   }
 
   /** A short wait of fetched messages, after which the caller looks for memory again. */

@@ -2,6 +2,7 @@
  * PullMessage: reads one queue from an offset on, and commits nothing. An answer may end after any
  * message, because its last element says where the next pull begins. So a pull never waits for memory.
  */
+
 import {
   brokerRequests,
   type DecodedRecord,
@@ -14,6 +15,7 @@ import {
   responseCodes,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
+import { flatMap } from '../../runtime/mod.ts';
 import { type CallContext, calls, type Request, type Response, respond } from '../api/calls.ts';
 import { type Filter, filterOf, groupName } from '../api/checks.ts';
 import type { Status } from '../api/messages.ts';
@@ -142,7 +144,7 @@ async function read(
     return { status: { code: CODE.ILLEGAL_OFFSET, message }, messages: [], nextOffset };
   }
   const messages: Pulled[] = [];
-  for (const stored of Iterator.from(decodeRecords(body)).flatMap(messagesIn)) {
+  for (const stored of flatMap(decodeRecords(body), messagesIn)) {
     const queueOffset = stored.queueOffset + offsetDelta;
     // A batch arrives as a whole, even if the offset is in the middle of it.
     if (queueOffset < offset) continue;

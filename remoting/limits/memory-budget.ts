@@ -6,7 +6,7 @@
  * Above three quarters, large answers are put off, and above seven eighths all but small ones. Above
  * the whole bound, those that have held the most for the longest time are dropped.
  */
-import { assert, type Clock, type Timer } from '../../runtime/mod.ts';
+import { assert, type Clock, hasAny, type Timer } from '../../runtime/mod.ts';
 
 /** Smaller buffers are not counted: the limit of connections bounds them. */
 export const COUNTED_BYTES_MIN = 8192;
@@ -64,7 +64,7 @@ export class MemoryBudget {
 
   /** Whether large frames wait for memory. */
   get hasQueue(): boolean {
-    return this.#waiting.keys().some(({ mayRead }) => mayRead);
+    return hasAny(this.#waiting.keys(), ({ mayRead }) => mayRead);
   }
 
   /** Whether large answers should be put off. */

@@ -1,5 +1,5 @@
 /** Limits for the connections that several clients in one process make, and for their buffers. */
-import { type Clock, NetworkError } from '../../runtime/mod.ts';
+import { type Clock, findFirst, NetworkError } from '../../runtime/mod.ts';
 import type { Channel } from '../channel.ts';
 import { MemoryBudget } from './memory-budget.ts';
 import type { NoteRefusal } from './refusals.ts';
@@ -40,7 +40,7 @@ export class SharedLimits {
   #makeRoom(address: string): void {
     const { connectionsMax, noteRefusal } = this.#parts;
     noteRefusal('brokerConnections', { address, allowed: connectionsMax });
-    const idle = this.#open.values().find(({ hasCalls }) => !hasCalls);
+    const idle = findFirst(this.#open.values(), ({ hasCalls }) => !hasCalls);
     if (idle === undefined) {
       const reason = `this process makes at most ${connectionsMax} connections; raise its limit of open files, or with TLS its memory`;
       throw new NetworkError('Other', `Cannot connect to ${address}: ${reason}`);

@@ -111,8 +111,6 @@ export class ConnectionLimit<C extends Counted> {
     let most = new Set<C>();
     for (const ofHost of this.#byHost.values()) if (ofHost.size > most.size) most = ofHost;
     if (most.size <= ownCount + 1) return undefined;
-    return most
-      .values()
-      .reduce((one, other) => (other.quietSweeps > one.quietSweeps ? other : one));
+    return [...most].reduce((one, other) => (other.quietSweeps > one.quietSweeps ? other : one));
   }
 }

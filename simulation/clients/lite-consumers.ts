@@ -23,9 +23,9 @@ export class LiteConsumers {
   #count = 0;
 
   get hasSeenAll(): boolean {
-    return this.sent
-      .entries()
-      .every(([name, texts]) => texts.every((text) => this.#seen.get(name)?.includes(text)));
+    return [...this.sent].every(([name, texts]) =>
+      texts.every((text) => this.#seen.get(name)?.includes(text)),
+    );
   }
 
   start(runtime: Runtime, broker: string): void {
@@ -47,7 +47,7 @@ export class LiteConsumers {
   }
 
   findBroken(): string[] {
-    const misordered = this.sent.entries().filter(([name, texts]) => {
+    const misordered = [...this.sent].filter(([name, texts]) => {
       const delivered = this.#seen.get(name)?.filter((text) => texts.includes(text));
       // Three producers write to the light queue.
       return name !== LIGHT.topic && String(delivered) !== String(texts);

@@ -68,7 +68,7 @@ test.each(SEEDS)(
     await createTopic(group, PRIORITY_TOPIC, PRIORITY_LEVELS, 'PRIORITY');
     await failOver(group);
     consumers.isSending = false;
-    const isMet = () => consumers.sent.keys().every((text) => consumers.finished.has(text));
+    const isMet = () => [...consumers.sent.keys()].every((text) => consumers.finished.has(text));
     const unmet = await unmetDemands(
       group.simulation,
       [{ what: 'all messages are consumed', isMet }],

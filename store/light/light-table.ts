@@ -5,6 +5,7 @@
  * A copy of the table is made page by page while it changes: a page that the copy still lacks is
  * handed over just before its first change.
  */
+import { take } from '../../runtime/mod.ts';
 import { ANCHORS } from './light-entries.ts';
 import { NameIndex, type NamePage, PAGE_BITS, PAGE_SLOTS, SLOT_MASK } from './name-index.ts';
 import { OffsetRows } from './offset-rows.ts';
@@ -113,7 +114,7 @@ export class LightTable {
 
   /** Returns true when the copy has all pages, or was cancelled. */
   copySome(pagesMax: number): boolean {
-    for (const pageNumber of this.#copy?.missing.values().take(pagesMax) ?? []) {
+    for (const pageNumber of take(this.#copy?.missing ?? [], pagesMax)) {
       this.#handOver(pageNumber);
     }
     if (this.#copy?.missing.size === 0) this.#copy = undefined;

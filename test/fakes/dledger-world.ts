@@ -23,7 +23,9 @@ export class DledgerWorld extends DledgerCluster {
 
   /** Whether any broker has logged a sentence with this text. */
   hasLogged(text: string): boolean {
-    return this.simulation.history.sentences.keys().some((sentence) => sentence.includes(text));
+    return [...this.simulation.history.sentences.keys()].some((sentence) =>
+      sentence.includes(text),
+    );
   }
 
   clientOf(host: Host): GroupClient {

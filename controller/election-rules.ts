@@ -51,7 +51,10 @@ export function chooseBest(alive: readonly Heartbeat[]): Heartbeat | undefined {
 
 /** Whether brokers have logs from a time that the controllers know nothing of. */
 export function hasUnknownPast(group: BrokerGroup): boolean {
-  return safetyOf(group).isBlank && hasAny(group.replicas.values(), ({ earlierLog }) => earlierLog);
+  return (
+    safetyOf(group).isBlank &&
+    hasAny(group.replicas.values(), ({ earlierLog }) => earlierLog !== undefined)
+  );
 }
 
 function withHistory(situation: Situation): Heartbeat | string {

@@ -158,7 +158,7 @@ function describeClient(group: LiteGroup, client: LiteClient, listedMax: number)
     lastAccessTime: client.lastPopMs,
     lastConsumeTime: client.lastConsumeMs,
     liteTopicCount: client.topics.size,
-    liteTopicSet: listed.map((number) => group.prefix + group.nameOf(number)).toArray(),
+    liteTopicSet: listed.map((number) => group.prefix + group.nameOf(number)),
   };
 }
 

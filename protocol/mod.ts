@@ -144,6 +144,7 @@ export {
 export {
   DELAY_PROPERTIES,
   isReservedProperty,
+  ORIGIN_PROPERTIES,
   PROPERTY,
   PropertyNames,
   TIME_PROPERTIES,

@@ -14,7 +14,7 @@ test('a resend that its caller leaves early can be applied again, and sends each
     for (const message of await it.stored('T')) await it.giveUp('g', message);
 
     const preview = await admin.previewResend(connection, 'g', {});
-    expect(preview.countMax).toBe(3);
+    expect(preview).toMatchObject({ countMax: 3, topics: ['T'] });
     expect(await it.stored('T')).toHaveLength(3);
     const stopped = admin.applyResend(connection, preview);
     expect((await stopped.next()).value).toMatchObject({ outcome: 'sent', topic: 'T' });

@@ -29,6 +29,7 @@ import type { Connection } from '../connection.ts';
 import { originOf, resendIdOf } from '../messages/origin.ts';
 import { offsetAt } from '../topics/queues.ts';
 import { isResent, requireByIds, requireDeadLetterQueues } from './dead-letter.ts';
+import { requireOriginal } from './original.ts';
 
 /** Message ids or offset ids, or a filter. An empty filter selects all dead letters of the group. */
 export type DeadLetterSelection = { readonly ids: readonly string[] } | DeadLetterFilter;
@@ -49,6 +50,8 @@ export interface ResendPreview {
   /** The letters that were selected by a filter. They are read during the resend. */
   readonly ranges: readonly QueueRange[];
   readonly topic: string | undefined;
+  /** The topics that the letters name, sorted. The resend writes to no other. */
+  readonly topics: readonly string[];
   readonly masters: readonly BrokerProcess[];
 }
 
@@ -105,6 +108,7 @@ export async function previewResend(
       letters,
       ranges: [],
       topic: undefined,
+      topics: [...new Set(letters.map(originOf))].sort(),
       masters: masters.all,
     };
   }
@@ -119,7 +123,9 @@ export async function previewResend(
   if (countMax === 0) {
     throw new AdminError('NotFound', `Group "${group}" has no dead letters of that time`);
   }
-  return { countMax, letters: [], ranges, topic: selection.topic, masters: masters.all };
+  const { topic } = selection;
+  const topics = topic === undefined ? await readOrigins(masters, ranges) : [topic];
+  return { countMax, letters: [], ranges, topic, topics, masters: masters.all };
 }
 
 /** Resends one letter after another and yields each result. `signal` stops it between two letters. */
@@ -143,7 +149,17 @@ export async function* applyResend(
   }
 }
 
-async function* readLetters(masters: Masters, { letters, ranges }: ResendPreview) {
+async function readOrigins(masters: Masters, ranges: readonly QueueRange[]): Promise<string[]> {
+  const topics = new Set<string>();
+  for await (const letter of readLetters(masters, { letters: [], ranges }))
+    topics.add(originOf(letter));
+  return [...topics].sort();
+}
+
+async function* readLetters(
+  masters: Masters,
+  { letters, ranges }: Pick<ResendPreview, 'letters' | 'ranges'>,
+) {
   for (const letter of letters) {
     const range = { from: letter.queueOffset, to: letter.queueOffset + 1 };
     yield* masters.inspector.messages(masters.addressOf(letter), letter, range);
@@ -190,19 +206,20 @@ async function sendCopy(
   if ((await masters.admin.findRoute(topic)) === undefined) {
     throw new Failure('TopicNotFound', `there is no topic "${topic}" any more`);
   }
+  const original = await requireOriginal(masters, letter);
   const all = await producer.queues(topic);
   const local = all.filter(({ brokerName }) => brokerName === letter.brokerName);
   const queues = local.length > 0 ? local : all;
   // The letters of one message group keep their order only in one queue.
-  const messageGroup = letter.properties.get(PROPERTY.SHARDING_KEY);
+  const messageGroup = original.properties.get(PROPERTY.SHARDING_KEY);
   const place = messageGroup === undefined ? sent : javaHash(messageGroup) >>> 0;
   const queue = queues[place % queues.length];
   if (queue === undefined) throw new Failure('NoPermission', `"${topic}" takes no messages now`);
-  return producer.send(copyOf(letter, topic), { queue });
+  return producer.send(copyOf(original, topic, resendIdOf(letter)), { queue });
 }
 
-function copyOf(letter: ReceivedMessage, topic: string): OutgoingMessage {
-  const { body, flag, keys, properties, tags } = letter;
+function copyOf(original: ReceivedMessage, topic: string, messageId: string): OutgoingMessage {
+  const { body, flag, keys, properties, tags } = original;
   const kept = [...properties].filter(([name]) => {
     return !isReservedProperty(name) && !DROPPED_PROPERTIES.has(name);
   });
@@ -210,7 +227,7 @@ function copyOf(letter: ReceivedMessage, topic: string): OutgoingMessage {
     topic,
     body,
     flag,
-    messageId: resendIdOf(letter),
+    messageId,
     properties: Object.fromEntries(kept),
     ...(keys.length > 0 && { keys }),
     ...(tags !== undefined && { tags }),

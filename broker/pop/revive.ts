@@ -2,7 +2,13 @@
  * Copies messages whose invisible time has passed to their group's retry topic. The copy is in the log
  * before the journal says that the message is done, so a crash can repeat it but not lose it.
  */
-import { PROPERTY, type RecordView, realTopicOf } from '../../protocol/mod.ts';
+import {
+  isDerivedTopic,
+  ORIGIN_PROPERTIES,
+  PROPERTY,
+  type RecordView,
+  realTopicOf,
+} from '../../protocol/mod.ts';
 import type { AppendStatus } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
@@ -137,10 +143,11 @@ export class Revive {
   #store(
     record: RecordView,
     target: { readonly topic: Topic; readonly queueId: number },
-    { isSuspended, popMs }: Checkpoint,
+    { isSuspended, popMs, queue }: Checkpoint,
   ): AppendStatus {
     const { intake } = this.#parts;
     const { properties } = this.#reader;
+    if (!isDerivedTopic(queue.topic)) for (const name of ORIGIN_PROPERTIES) properties.delete(name);
     if (record.reconsumeTimes === 0 || !properties.has(PROPERTY.FIRST_POP_TIME)) {
       properties.set(PROPERTY.FIRST_POP_TIME, String(popMs));
     }
@@ -151,6 +158,7 @@ export class Revive {
     const status = storeMessage(intake, copy);
     if (status === 'stored' || TEMPORARY.includes(status)) return status;
     // There may be no room for the added property, which is only for information.
-    return storeMessage(intake, { ...copy, properties: record.properties });
+    properties.delete(PROPERTY.FIRST_POP_TIME);
+    return storeMessage(intake, { ...copy, properties: properties.bytes() });
   }
 }

@@ -9,8 +9,10 @@ import {
   type DecodedRecord,
   decodeRecord,
   Failure,
+  isDerivedTopic,
   languageName,
   messagesIn,
+  ORIGIN_PROPERTIES,
   offsetMessageId,
   PERMISSION,
   PROPERTY,
@@ -212,6 +214,7 @@ function requireRetryTopic(
 /** The properties of the copy: those of the message, plus its original topic and message id. */
 function propertiesOf(message: DecodedRecord): Map<string, string> {
   const properties = parseProperties(message.properties).set(PROPERTY.WAIT, 'false');
+  if (!isDerivedTopic(message.topic)) for (const name of ORIGIN_PROPERTIES) properties.delete(name);
   const origin = properties.get(PROPERTY.ORIGIN_MESSAGE_ID) ?? '';
   if (origin.trim() === '') {
     const id = offsetMessageId(message.storeHost, message.logOffset);

@@ -9,6 +9,7 @@ import {
   PROPERTY,
   parseProperties,
   responseCodes,
+  WHOLE_BATCH,
 } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
 import { type Clock, DiskError, formatAddress, NetworkError } from '../../runtime/mod.ts';
@@ -114,7 +115,9 @@ async function store(parts: ReplyParts, request: ReplyRequest, topic: Topic) {
   if (body.length === 0 || !(await isSaved(topic, metadata))) return undefined;
   const properties = Buffer.from(header.properties ?? '');
   fillRequest(parts, request, { topic, queueId: Math.max(0, header.queueId), properties });
-  const { output } = intake;
+  const { input, output } = intake;
+  // Nothing has checked the body as a batch.
+  input.sysFlag &= ~WHOLE_BATCH;
   if (intake.append(topic) !== 'stored') return undefined;
   takeUniqueKey(parts);
   return { messageId: answer.messageId(output.logOffset), queueOffset: output.queueOffset };

@@ -9,6 +9,7 @@ import {
   Failure,
   formatProperties,
   hasAnyProperty,
+  isDeadLetterTopic,
   isOneway,
   isRetryTopic,
   PROPERTIES_BYTES_MAX,
@@ -33,6 +34,7 @@ import type { SendParts } from './fast-send.ts';
 import { requireKey } from './required-key.ts';
 import { featureProperties, requireNoBatch } from './reserved-properties.ts';
 import {
+  addedPropertiesOf,
   fillRequest,
   type SendRequest,
   type SlowSendParts,
@@ -58,7 +60,7 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
   const shared = closed(Buffer.from(uncounted(request.header.properties)));
   const sharedProperties = parseProperties(shared);
   requireBatchable(parts, sharedProperties);
-  const extra = Buffer.concat([shared, parts.addedProperties.bytes]);
+  const extra = Buffer.concat([shared, addedPropertiesOf(parts, topic.name)]);
   const bytes = requireStorable(parts, new BatchCursor(body), extra, topic);
   const key = sharedProperties.get(PROPERTY.UNIQUE_KEY);
   if (isStoredWhole(topic, key)) {
@@ -146,6 +148,10 @@ function answerIfDuplicate(
 function requireBatchTopic(topic: Topic): void {
   if (isRetryTopic(topic.name)) {
     throw new Failure('IllegalMessage', `batch request does not support retry group ${topic.name}`);
+  }
+  // Its messages would not get the properties that the broker adds.
+  if (isDeadLetterTopic(topic.name) && topic.stored.hasBatches) {
+    throw new Failure('IllegalMessage', 'Cannot store the batch: send dead letters one by one');
   }
   if (topic.bytes.length > TOPIC_BYTES_MAX) {
     throw new Failure('IllegalMessage', `message topic length too long ${topic.bytes.length}`);

@@ -2,7 +2,13 @@
  * Shared by all slow paths of sending: the parts that they need, and how they fill the store's
  * input.
  */
-import { type brokerRequests, SYS_FLAG } from '../../protocol/mod.ts';
+import {
+  type brokerRequests,
+  formatProperty,
+  isDerivedTopic,
+  PROPERTY,
+  SYS_FLAG,
+} from '../../protocol/mod.ts';
 import type { Request } from '../../remoting/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
 import type { QueueLocks } from '../clients/queue-locks.ts';
@@ -27,6 +33,8 @@ export interface SlowSendParts extends SendParts {
 /** The record format of old clients cannot contain longer topics. */
 export const TOPIC_BYTES_MAX = 127;
 
+const UNCHECKED = Buffer.from(formatProperty(PROPERTY.ORIGIN_UNCHECKED, 'true'));
+
 /** Fills the store's input from the request. For a batch, each message then sets its own fields. */
 export function fillRequest(
   parts: SlowSendParts,
@@ -49,8 +57,19 @@ export function fillRequest(
     preparedTransactionOffset: 0,
     body,
   });
-  input.extraProperties = parts.addedProperties.bytes;
+  input.extraProperties = addedPropertiesOf(parts, header.topic);
   offerUniqueKey(input, parts.uniqueKeys);
+}
+
+/**
+ * Consumers may send to their retry topic, and name any origin there. A mark keeps a resend of dead
+ * letters from believing that. The fast paths do not take such topics.
+ */
+export function addedPropertiesOf({ addedProperties, config }: SendParts, topic: string): Buffer {
+  const { bytes } = addedProperties;
+  return config.authorizationEnabled && isDerivedTopic(topic)
+    ? Buffer.concat([bytes, UNCHECKED])
+    : bytes;
 }
 
 export function takeUniqueKey({ intake: { output }, uniqueKeys }: SendParts): void {

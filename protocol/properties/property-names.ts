@@ -65,6 +65,8 @@ export const PROPERTY = {
   TIMER_DELAY_LEVEL: 'TIMER_DELAY_LEVEL',
   DEAD_LETTER_ORIGIN_TOPIC: 'DLQ_ORIGIN_TOPIC',
   DEAD_LETTER_ORIGIN_MESSAGE_ID: 'DLQ_ORIGIN_MESSAGE_ID',
+  /** Not RocketMQ's: a client, not a broker, has put the message into a retry or dead-letter topic. */
+  ORIGIN_UNCHECKED: 'GANTRY_ORIGIN_UNCHECKED',
   CRC32: '__CRC32#',
   /** Not RocketMQ's: with the value `true`, a message that is sent again is stored once. */
   IDEMPOTENT: '__IDEMPOTENT',
@@ -83,6 +85,18 @@ export const TIME_PROPERTIES: readonly string[] = [
 
 /** The same, and the delay level. */
 export const DELAY_PROPERTIES: readonly string[] = [PROPERTY.DELAY, ...TIME_PROPERTIES];
+
+/**
+ * They say where a retry or a dead letter came from. In any other topic they are a producer's text, so
+ * a broker drops them when it copies a message from there for a group.
+ */
+export const ORIGIN_PROPERTIES: readonly string[] = [
+  PROPERTY.RETRY_TOPIC,
+  PROPERTY.ORIGIN_MESSAGE_ID,
+  PROPERTY.DEAD_LETTER_ORIGIN_TOPIC,
+  PROPERTY.DEAD_LETTER_ORIGIN_MESSAGE_ID,
+  PROPERTY.ORIGIN_UNCHECKED,
+];
 
 /** Names that clients accept from users although RocketMQ gives them a meaning. */
 const notReserved: ReadonlySet<string> = new Set([

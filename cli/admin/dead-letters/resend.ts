@@ -32,10 +32,11 @@ export async function sendDeadLetters(
   await withConnection(invocation, async (connection) => {
     const preview = await admin.previewResend(connection, group, selection);
     invocation.stopWaiting();
+    const topics = preview.topics.map((topic) => showText(topic)).join(', ');
     await consent(
       preview.countMax === 1
-        ? `send a dead letter of ${group} again, to every group that consumes its topic`
-        : `send up to ${preview.countMax} dead letters of ${group} again, to every group that consumes their topics`,
+        ? `send a dead letter of ${group} again, to every group that consumes ${topics}`
+        : `send up to ${preview.countMax} dead letters of ${group} again, to every group that consumes ${topics}`,
     );
     const signal = invocation.interruption();
     await printResults(invocation, admin.applyResend(connection, preview, signal), signal);

@@ -1,0 +1,50 @@
+/**
+ * Checks that a dead letter came from the topic that it names. A resend writes there with the rights
+ * of an administrator, and the name may be from a client: a consumer can send anything to its retry
+ * topic, and RocketMQ and earlier versions keep what a producer has set.
+ */
+import type { ReceivedMessage } from '../../client/mod.ts';
+import { deadLetterTopic, Failure, isDerivedTopic, PROPERTY } from '../../protocol/mod.ts';
+import type { Masters } from '../brokers/masters.ts';
+import { originOf } from '../messages/origin.ts';
+
+/** Returns the message whose content may be sent again. Throws a `Failure` if there is none. */
+export async function requireOriginal(
+  masters: Masters,
+  letter: ReceivedMessage,
+): Promise<ReceivedMessage> {
+  const topic = originOf(letter);
+  const isFromClient = letter.properties.has(PROPERTY.ORIGIN_UNCHECKED);
+  const original = await findOriginal(masters, topic, letter);
+  if (original !== undefined) return isFromClient ? original : letter;
+  const doubt = isFromClient ? 'a client wrote the letter' : await findDoubt(masters, letter);
+  if (doubt === undefined) return letter;
+  throw new Failure('IllegalMessage', `"${topic}" does not have its original, and ${doubt}`);
+}
+
+async function findOriginal(
+  masters: Masters,
+  topic: string,
+  { body, messageId }: ReceivedMessage,
+): Promise<ReceivedMessage | undefined> {
+  const found = await masters.askAll((master) =>
+    masters.inspector.findCopies(master, topic, messageId),
+  );
+  return found.flat().find((message) => message.body.equals(body));
+}
+
+/** An original expires before its dead letter, so its absence alone proves nothing. */
+async function findDoubt(masters: Masters, letter: ReceivedMessage): Promise<string | undefined> {
+  const { inspector } = masters;
+  const group = letter.topic.slice(deadLetterTopic('').length);
+  const readers = await masters.askAll(({ address }) =>
+    inspector.groupsOf(address, originOf(letter)),
+  );
+  if (!readers.flat().includes(group)) return `group "${group}" does not consume that topic`;
+  const progress = await masters.askAll(({ address }) => inspector.groups.progress(address, group));
+  for (const other of new Set(progress.flatMap(({ queues }) => queues.map(({ topic }) => topic)))) {
+    if (isDerivedTopic(other)) continue;
+    if ((await findOriginal(masters, other, letter)) !== undefined) return `"${other}" has it`;
+  }
+  return undefined;
+}

@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-# One image for all roles: `docker build -t gantry:0.2.0 .`, then `docker run gantry:0.2.0 broker`.
+# One image for all roles: `docker build -t gantry:0.3.0 .`, then `docker run gantry:0.3.0 broker`.
 #
 # It runs as user 10001, needs no shell and writes nothing outside of the folders it is told to use,
 # so its root file system may be read-only. `make image` packs the same without an engine: both take
@@ -28,5 +28,5 @@ WORKDIR /home/gantry
 EXPOSE 9876 10911 8090
 ENTRYPOINT ["gantry"]
 LABEL org.opencontainers.image.title=gantry
-LABEL org.opencontainers.image.version=0.2.0
+LABEL org.opencontainers.image.version=0.3.0
 LABEL org.opencontainers.image.licenses=Apache-2.0

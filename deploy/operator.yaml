@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 991125098eb09118
-# text c0172b5d15f40098
+# chart 83cc15981b91f5d2
+# text 7d1f7147b8b89791
 ---
 apiVersion: v1
 kind: Namespace
@@ -20,7 +20,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
 automountServiceAccountToken: false
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -32,7 +32,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
 rules:
   - apiGroups:
       - gantrymq.io
@@ -231,7 +231,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -251,7 +251,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
 rules:
   - apiGroups:
       - coordination.k8s.io
@@ -272,7 +272,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -292,7 +292,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
 spec:
   replicas: 2
   selector:
@@ -306,7 +306,7 @@ spec:
         app.kubernetes.io/instance: gantry-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: gantry
-        app.kubernetes.io/version: 0.2.0
+        app.kubernetes.io/version: 0.3.0
     spec:
       serviceAccountName: gantry-operator
       automountServiceAccountToken: true
@@ -320,7 +320,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: gantry:0.2.0
+          image: gantry:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - gantry

@@ -1,14 +1,14 @@
 # A name server, a broker and a proxy, started with the same commands as in RocketMQ's image.
-# Build the image with `docker build -t gantry:0.2.0 .`, then run `docker compose -f examples/compose.yaml up`.
+# Build the image with `docker build -t gantry:0.3.0 .`, then run `docker compose -f examples/compose.yaml up`.
 # Clients on this machine use the proxy: 127.0.0.1:8081 for gRPC, 127.0.0.1:8080 for remoting.
 services:
   namesrv:
-    image: gantry:0.2.0
+    image: gantry:0.3.0
     command: sh mqnamesrv
     restart: on-failure
 
   broker:
-    image: gantry:0.2.0
+    image: gantry:0.3.0
     command: sh mqbroker -n namesrv:9876 -c ../conf/broker.conf
     restart: on-failure
     stop_grace_period: 1m
@@ -19,7 +19,7 @@ services:
       - store:/home/rocketmq/store
 
   proxy:
-    image: gantry:0.2.0
+    image: gantry:0.3.0
     command: sh mqproxy remotingAccessAddr=127.0.0.1
     restart: on-failure
     environment:

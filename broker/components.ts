@@ -4,7 +4,7 @@
  *
  * Where a lower part must call a higher one, it gets a function, and its interface calls that a port.
  */
-import { type MetricsRegistry, meter } from '../metrics/mod.ts';
+import { type MetricsRegistry, meter, showInternalErrors } from '../metrics/mod.ts';
 import { type Host, parseIp } from '../protocol/mod.ts';
 import { bufferBytesMaxOf, type NoteRefusal, refusalsOf } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
@@ -119,6 +119,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
   );
   try {
     const metrics: BrokerMeter = registry.add(meter(brokerMetrics));
+    showInternalErrors(runtime, metrics);
     const noteRefusal = refusalsOf(runtime, metrics);
     const heldMemory = new HeldMemory(bufferBytesMaxOf(runtime.disk), noteRefusal);
     const escaped = new TakenEscapes();

@@ -1,7 +1,7 @@
 /** The metrics of a broker, with RocketMQ's names and labels, so that its dashboards work. */
 
 import { accessMetrics } from '../access/mod.ts';
-import { counter, gauge, histogram, type Meter } from '../metrics/mod.ts';
+import { counter, gauge, histogram, internalErrorMetrics, type Meter } from '../metrics/mod.ts';
 import { limitMetrics, refusalMetrics, requestMetrics } from '../remoting/mod.ts';
 
 const message = ['topic', 'message_type', 'is_system'] as const;
@@ -210,6 +210,7 @@ export const brokerMetrics = {
   gantry_backup_written_bytes_total: counter('Bytes of the log that were copied to the bucket.'),
   ...limitMetrics,
   ...accessMetrics,
+  ...internalErrorMetrics,
   ...refusalMetrics,
   gantry_remoting_connections: gauge('Number of open connections.'),
   gantry_remoting_malformed_total: counter('Connections closed because of malformed input.'),

@@ -79,11 +79,11 @@ export async function runRole<T extends Options>(
     const mayMove = options.mayMoveManagement === true && !given.has('managementPort');
     if (!mayMove || exitNameOf(error) !== 'PortInUse') throw error;
     log.warn('The management port is in use: takes any free one', { port: common.managementPort });
-    return manage(role, { ...common, managementPort: 0 }, tls);
+    return manage(runtime, role, { ...common, managementPort: 0 }, tls);
   };
   const management = managesItself
     ? undefined
-    : await manage(role, common, tls)
+    : await manage(runtime, role, common, tls)
         .catch(moveManagement)
         .catch(async (error: unknown) => {
           await role.close();
@@ -110,15 +110,21 @@ export async function runRole<T extends Options>(
 
 const NOT_READY = 'it has started and does not serve yet';
 
-function manage(role: RunningRole, config: RoleConfig, tls: ManagementTls | undefined) {
+function manage(
+  { internalErrors }: Runtime,
+  role: RunningRole,
+  config: RoleConfig,
+  tls: ManagementTls | undefined,
+) {
   return serveManagement({
     tls,
+    internalErrors,
     address: { host: config.managementAddress, port: config.managementPort },
     exporterAddress:
       config.metricsExporterType === 'PROM'
         ? { host: config.metricsPromExporterHost, port: config.metricsPromExporterPort }
         : undefined,
-    // A process that answers is alive: a bug ends it, and a blocked event loop does not answer.
+    // A process that answers is alive: a fatal error ends it, and a blocked event loop does not answer.
     live: () => [],
     ready: () => (role.ready() ? [] : (role.whyNotReady?.() ?? [NOT_READY])),
     registry: role.registry,
@@ -142,7 +148,7 @@ function logWhenReady(
     // Node writes its compile cache at a normal exit, but most roles are ended by a signal.
     clock.after(CACHE_FLUSH_MS, () => {
       // Node 20 has no such cache.
-      (nodeModule as Partial<typeof nodeModule>).flushCompileCache?.();
+      (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
     });
   };
   poll();
@@ -160,7 +166,7 @@ function onSignals(stop: (signal: NodeJS.Signals) => Promise<void>, { log }: Run
   });
 }
 
-/** A bug ends the process. Kubernetes, the supervisor and the replicas can handle that. */
+/** A bug that is not contained ends the process. Kubernetes, the supervisor and the replicas can handle that. */
 function endOnBugs({ log }: Runtime): void {
   const end = (error: unknown): void => {
     log.error('Ended by an error that nobody expected', { error });

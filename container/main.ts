@@ -4,7 +4,7 @@
  * no message passes through the container (ADR 30).
  */
 import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
-import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
+import { MetricsRegistry, parseLabels, showInternalErrors } from '../metrics/mod.ts';
 import { containerRequests } from '../protocol/mod.ts';
 import {
   BUFFER_BYTES_MIN,
@@ -52,6 +52,7 @@ export async function startContainer(
   const labels = { node_type: 'container', ...parseLabels(config.metricsLabel) };
   const registry = new MetricsRegistry(labels);
   const meter = containerMeter(registry);
+  showInternalErrors(runtime, meter);
   const stated = new Set([...given, ...OWN_DEFAULTS]);
   const members = new Members({
     clock,

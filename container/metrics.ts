@@ -1,12 +1,19 @@
 /** The metrics of a broker container. Those of its brokers are on the same page. */
 import { accessMetrics } from '../access/mod.ts';
-import { counter, gauge, type MetricsRegistry, meter } from '../metrics/mod.ts';
+import {
+  counter,
+  gauge,
+  internalErrorMetrics,
+  type MetricsRegistry,
+  meter,
+} from '../metrics/mod.ts';
 import { limitMetrics, requestMetrics } from '../remoting/mod.ts';
 
 export const containerMetrics = {
   ...requestMetrics,
   ...limitMetrics,
   ...accessMetrics,
+  ...internalErrorMetrics,
   gantry_container_broker_ready: gauge(
     '1 if a broker of the container serves, 0 while it starts or after it has failed.',
     ['container_broker'],

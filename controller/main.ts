@@ -5,7 +5,7 @@
  * change roles.
  */
 import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
-import { MetricsRegistry } from '../metrics/mod.ts';
+import { MetricsRegistry, showInternalErrors } from '../metrics/mod.ts';
 import { controllerRequests } from '../protocol/mod.ts';
 import { RaftNode } from '../raft/mod.ts';
 import {
@@ -86,6 +86,7 @@ export async function startController(
     lock.release();
   };
   const meter = controllerMeter(registry);
+  showInternalErrors(runtime, meter);
   let closing: Promise<void> | undefined;
   const isStopping = (): boolean => closing !== undefined;
   const server = await listen(runtime, parts, meter, isStopping).catch(async (error: unknown) => {

@@ -1,6 +1,12 @@
 /** The metrics of a controller. */
 import { accessMetrics } from '../access/mod.ts';
-import { counter, gauge, type MetricsRegistry, meter } from '../metrics/mod.ts';
+import {
+  counter,
+  gauge,
+  internalErrorMetrics,
+  type MetricsRegistry,
+  meter,
+} from '../metrics/mod.ts';
 import { limitMetrics, requestMetrics } from '../remoting/mod.ts';
 import type { BrokerGroup } from './commands.ts';
 import type { ControllerParts } from './parts.ts';
@@ -9,6 +15,7 @@ export const controllerMetrics = {
   ...requestMetrics,
   ...limitMetrics,
   ...accessMetrics,
+  ...internalErrorMetrics,
   gantry_controller_leader: gauge('Whether this controller leads: 1 or 0.'),
   gantry_controller_term: gauge('The term of the leading controller. It grows with each election.'),
   gantry_controller_log_bytes: gauge('Size of the file with the state and its latest changes.'),

@@ -4,7 +4,7 @@
  */
 import { connect, Surveyor } from '../admin/mod.ts';
 import type { Credentials } from '../client/mod.ts';
-import { MetricsRegistry, meter, parseLabels } from '../metrics/mod.ts';
+import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../metrics/mod.ts';
 import { secured } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { Jobs } from './actions/jobs.ts';
@@ -54,6 +54,7 @@ export async function startDashboard(
     ...files,
     metrics: registry.add(meter(dashboardMetrics)),
   };
+  showInternalErrors(runtime, parts.metrics);
   const connection = connect(runtime, { nameServers: config.namesrvAddr.map(formatAddress) });
   const surveyor = new Surveyor(connection, {
     controllers: config.controllerAddr.map(formatAddress),

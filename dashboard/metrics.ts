@@ -1,7 +1,8 @@
 /** The metrics of the dashboard. */
-import { counter, type Meter } from '../metrics/mod.ts';
+import { counter, internalErrorMetrics, type Meter } from '../metrics/mod.ts';
 
 export const dashboardMetrics = {
+  ...internalErrorMetrics,
   gantry_dashboard_requests_total: counter('Finished HTTP requests.', ['route', 'status']),
 } as const;
 

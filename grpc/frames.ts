@@ -45,6 +45,7 @@ export const SETTING = {
 export const ERROR = {
   NONE: 0,
   PROTOCOL: 1,
+  INTERNAL: 2,
   FLOW_CONTROL: 3,
   STREAM_CLOSED: 5,
   FRAME_SIZE: 6,

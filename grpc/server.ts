@@ -62,12 +62,16 @@ export class GrpcServer {
   #isDraining = false;
   #isClosed = false;
 
-  constructor(runtime: Pick<Runtime, 'clock' | 'log'>, options: GrpcServerOptions) {
+  constructor(
+    runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>,
+    options: GrpcServerOptions,
+  ) {
     const { messageBytesMax, idleMs } = options;
     const freeBytes = options.budgetBytes ?? Math.max(BUDGET_BYTES, 2 * messageBytesMax);
     const warning = new SampledWarning(runtime, 'Clients broke the HTTP/2 protocol');
     this.#parts = {
       clock: runtime.clock,
+      internalErrors: runtime.internalErrors,
       methods: options.methods,
       names: new HeaderNames(options.metadataNames),
       receiver: new Receiver(runtime.clock, messageBytesMax, { freeBytes }, (remote) =>

@@ -177,9 +177,13 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
         this.#parts.turns.wait(this);
       }
     } catch (error) {
-      if (!(error instanceof ConnectionError)) throw error;
-      this.#parts.onProtocolError(this.#streams.remote, error.message);
-      this.#closeWith(error.code, error.message);
+      if (error instanceof ConnectionError) {
+        this.#parts.onProtocolError(this.#streams.remote, error.message);
+        this.#closeWith(error.code, error.message);
+      } else {
+        this.#parts.internalErrors.contain('reading HTTP/2 frames', error);
+        this.#closeWith(ERROR.INTERNAL, 'The server had an internal error');
+      }
     }
     this.#advance();
   }

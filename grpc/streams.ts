@@ -5,7 +5,7 @@
  * ignored, because the client may have sent them before it knew. Input is used up as it arrives,
  * so receive windows are refilled at once and a client cannot overrun them.
  */
-import type { Address, Clock } from '../runtime/mod.ts';
+import { type Address, type Clock, type InternalErrors } from '../runtime/mod.ts';
 import { GRPC_STATUS, type Method } from './call.ts';
 import type { CallTurns } from './call-turns.ts';
 import { Deadlines } from './deadlines.ts';
@@ -31,6 +31,7 @@ import { Stream, type StreamOwner } from './stream.ts';
 /** What all connections of a server share. */
 export interface SharedParts {
   readonly clock: Clock;
+  readonly internalErrors: InternalErrors;
   readonly methods: ReadonlyMap<string, Method>;
   readonly names: HeaderNames;
   readonly receiver: Receiver;

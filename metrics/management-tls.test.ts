@@ -4,7 +4,7 @@ import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure, type RequestOptions } from 'node:https';
 import { connect } from 'node:net';
 import { expect, test } from 'vitest';
-import { makeCertificate } from '../runtime/mod.ts';
+import { InternalErrors, makeCertificate } from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
 import * as pem from '../test/fakes/certificates.ts';
 import { Scratch } from '../test/processes/scratch.ts';
@@ -21,6 +21,7 @@ async function serve(managementTlsMode: ManagementTlsSettings['managementTlsMode
     return `${scratch.path}/${name}`;
   };
   const management = await serveManagement({
+    internalErrors: new InternalErrors(console),
     address: anyPort,
     exporterAddress: anyPort,
     live: () => [],

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
+import { InternalErrors } from '../runtime/mod.ts';
 import { exposition } from './exposition.ts';
 import { type Management, type ManagementOptions, serveManagement } from './management.ts';
 import { meter } from './meter.ts';
@@ -17,6 +18,7 @@ afterEach(async () => {
 async function serve(options: Partial<ManagementOptions> = {}): Promise<Management> {
   const registry = new MetricsRegistry({ cluster: 'DefaultCluster' });
   const management = await serveManagement({
+    internalErrors: new InternalErrors(console),
     address: anyPort,
     live: () => [],
     ready: () => [],

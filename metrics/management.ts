@@ -5,7 +5,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
-import { type Address, formatAddress, NetworkError } from '../runtime/mod.ts';
+import { type Address, formatAddress, type InternalErrors, NetworkError } from '../runtime/mod.ts';
 import type { Exposition } from './exposition.ts';
 import type { ManagementTls } from './management-tls.ts';
 import type { MetricsRegistry } from './registry.ts';
@@ -27,6 +27,7 @@ export interface ManagementOptions {
   /** The reasons why the process cannot serve yet; empty if it can. */
   readonly ready: () => readonly string[];
   readonly registry: MetricsRegistry;
+  readonly internalErrors: InternalErrors;
   readonly tls?: ManagementTls | undefined;
 }
 
@@ -52,7 +53,7 @@ export async function serveManagement(options: ManagementOptions): Promise<Manag
     if (reason === undefined) return page();
     return { status: 403, type: TEXT, body: `Cannot show the metrics: ${reason}\n` };
   };
-  const main = await listen(options.address, 'managementPort', tls, (path, socket) => {
+  const main = await listen(options.address, 'managementPort', options, (path, socket) => {
     if (path === '/metrics') return metrics(socket);
     if (path === '/livez') return health('live', options.live());
     if (path === '/readyz') return health('ready', options.ready());
@@ -63,7 +64,7 @@ export async function serveManagement(options: ManagementOptions): Promise<Manag
     const exporter = await listen(
       options.exporterAddress,
       'metricsPromExporterPort',
-      tls,
+      options,
       (path, socket) => (path === '/metrics' || path === '/' ? metrics(socket) : undefined),
     );
     return {
@@ -103,13 +104,19 @@ type Route = (path: string, socket: Socket) => Answer | Promise<Answer> | undefi
 function listen(
   address: Address,
   option: string,
-  tls: ManagementTls | undefined,
+  { internalErrors, tls }: ManagementOptions,
   route: Route,
 ): Promise<Management> {
   // `import` of node:http also loads its WebSocket and thereby fetch: 25 ms and 13 MiB more.
   const http = process.getBuiltinModule('node:http');
   const server = http.createServer({ requestTimeout: 5_000, maxHeaderSize: 8_192 });
-  server.on('request', (request, response) => void answer(route, request, response));
+  server.on('request', (request, response) => {
+    answer(route, request, response).catch((error: unknown) => {
+      internalErrors.contain('a request to the management port', error);
+      if (response.headersSent) response.destroy();
+      else response.writeHead(500).end();
+    });
+  });
   tls?.addTo(server);
   const endConnections = limitConnections(server, tls);
   const close = (): Promise<void> =>

@@ -1,3 +1,4 @@
+export { internalErrorMetrics, showInternalErrors } from './internal-errors.ts';
 export { type Management, type ManagementOptions, serveManagement } from './management.ts';
 export { ManagementTls, type ManagementTlsSettings } from './management-tls.ts';
 export { type Instrument, type Labels, type Meter, meter, type Observed } from './meter.ts';

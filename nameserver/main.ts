@@ -3,7 +3,7 @@
  * side by side without knowing each other; each gets all its data from the brokers.
  */
 import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
-import { MetricsRegistry } from '../metrics/mod.ts';
+import { MetricsRegistry, showInternalErrors } from '../metrics/mod.ts';
 import { nameServerRequests } from '../protocol/mod.ts';
 import {
   BUFFER_BYTES_MIN,
@@ -60,6 +60,7 @@ export async function startNameServer(
   });
   const parts = assemble(runtime, config, client, configFile);
   const meter = nameServerMeter(registry);
+  showInternalErrors(runtime, meter);
   const liveness = watchLiveness(parts, (count) => {
     meter.gantry_nameserver_brokers_expired_total.labelled().add(count);
   });

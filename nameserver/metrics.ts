@@ -1,6 +1,12 @@
 /** The metrics of a name server. */
 import { accessMetrics } from '../access/mod.ts';
-import { counter, gauge, type MetricsRegistry, meter } from '../metrics/mod.ts';
+import {
+  counter,
+  gauge,
+  internalErrorMetrics,
+  type MetricsRegistry,
+  meter,
+} from '../metrics/mod.ts';
 import { limitMetrics, type RemotingServer, requestMetrics } from '../remoting/mod.ts';
 import type { Routes } from './routes.ts';
 
@@ -8,6 +14,7 @@ export const nameServerMetrics = {
   ...requestMetrics,
   ...limitMetrics,
   ...accessMetrics,
+  ...internalErrorMetrics,
   gantry_nameserver_brokers: gauge('Brokers that are registered.'),
   gantry_nameserver_topics: gauge('Topics that have a route.'),
   gantry_nameserver_brokers_expired_total: counter('Brokers taken out because they went silent.'),

@@ -154,6 +154,7 @@ function serve(
     live: () => reconcilers.live(),
     ready: () => reconcilers.ready(),
     registry,
+    internalErrors: runtime.internalErrors,
     tls: ManagementTls.of(runtime, config),
   });
 }

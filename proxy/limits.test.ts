@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../protocol/mod.ts';
 import { SharedLimits } from '../remoting/mod.ts';
-import { type Clock, sleep } from '../runtime/mod.ts';
+import { type Clock, InternalErrors, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { CallLimit } from './api/call-limit.ts';
 import { Clients } from './clients/clients.ts';
@@ -197,7 +197,12 @@ test('neither one huge batch nor hundreds of small ones keep a single message ou
 test('a group that never acknowledges leaves room for the push consumers of others', () =>
   simulated(1, async ({ clock }) => {
     const config = { renewSchedulePeriodMillis: 1000, renewAheadTimeMillis: 0 };
-    const leases = new ReceiptHandleRenewal(clock, config as never, {} as never, () => undefined);
+    const leases = new ReceiptHandleRenewal(
+      { clock, internalErrors: new InternalErrors(console) },
+      config as never,
+      {} as never,
+      () => undefined,
+    );
     const handle = { brokerName: 'a', popMs: clock.wallMs(), invisibleMs: 500 };
     const take = (group: string, count: number) => {
       for (let logOffset = 0; logOffset < count; logOffset++) {

@@ -4,7 +4,7 @@
  */
 import { ownCredentialsOf, proxySendersOf, showAccessMetrics } from '../access/mod.ts';
 import { GrpcServer } from '../grpc/mod.ts';
-import { MetricsRegistry, meter, parseLabels } from '../metrics/mod.ts';
+import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../metrics/mod.ts';
 import {
   askAddressServer,
   bufferBytesMaxOf,
@@ -139,13 +139,13 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
       noteRefusal,
     ),
     popTurns: new DueSteps(clock, POP_MS),
-    leases: new ReceiptHandleRenewal(clock, config, settlement, noteRefusal),
+    leases: new ReceiptHandleRenewal(runtime, config, settlement, noteRefusal),
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
   const access = config.authenticationEnabled
     ? new ProxyAccess({ runtime, config, cluster, metrics, noteRefusal: parts.noteRefusal })
     : undefined;
-  const service = new Service(clock, handlersOf(parts), parts.callLog, access);
+  const service = new Service(runtime, handlersOf(parts), parts.callLog, access);
   const health = new Health();
   const grpc = new GrpcServer(runtime, {
     methods: new Map([...service.methods, ...health.methods, ...reflectionMethods()]),
@@ -278,6 +278,7 @@ function observe(parts: Parts, server: RemotingServer): void {
   ];
   observeLimits(metrics, server);
   showAccessMetrics(metrics);
+  showInternalErrors(parts.runtime, metrics);
   metrics.rocketmq_proxy_up.labelled({ proxy_mode: config.proxyMode.toLowerCase() }).set(1);
   metrics.gantry_proxy_connections.observe(() =>
     byProtocol(grpc.counts.connections, server.counts.connections),

@@ -1,6 +1,6 @@
 /** The metrics of a proxy. RocketMQ's proxy has only the first one. */
 import { accessMetrics } from '../access/mod.ts';
-import { counter, gauge, histogram, type Meter } from '../metrics/mod.ts';
+import { counter, gauge, histogram, internalErrorMetrics, type Meter } from '../metrics/mod.ts';
 import { limitMetrics, refusalMetrics } from '../remoting/mod.ts';
 
 const clientLabels = ['protocol', 'type', 'language', 'version'] as const;
@@ -9,6 +9,7 @@ export const proxyMetrics = {
   rocketmq_proxy_up: gauge('1 while the proxy runs.', ['proxy_mode']),
   ...limitMetrics,
   ...accessMetrics,
+  ...internalErrorMetrics,
   ...refusalMetrics,
   gantry_proxy_clients: gauge('Connected clients.', clientLabels),
   gantry_proxy_connections: gauge('Open connections of clients.', ['protocol']),

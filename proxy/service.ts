@@ -4,7 +4,7 @@
  */
 import { type Call, GRPC_STATUS, type Method } from '../grpc/mod.ts';
 import { MalformedFrame } from '../protocol/mod.ts';
-import type { Clock } from '../runtime/mod.ts';
+import { type Clock, type InternalErrors, type Runtime } from '../runtime/mod.ts';
 import type { ProxyAccess } from './access.ts';
 import {
   type CallContext,
@@ -16,7 +16,7 @@ import {
 } from './api/calls.ts';
 import type { Status } from './api/messages.ts';
 import type { MessageCodec } from './api/protobuf.ts';
-import { CODE, codeName, OK, StatusError, statusOf } from './api/status.ts';
+import { CODE, codeName, OK, StatusError, statusFor } from './api/status.ts';
 import type { CallLog } from './call-log.ts';
 
 export const METADATA_NAMES = ['x-mq-client-id'];
@@ -43,12 +43,19 @@ export class Service {
   /** Calls whose handlers have not finished. */
   openCalls = 0;
   readonly #clock: Clock;
+  readonly #internalErrors: InternalErrors;
   readonly #callLog: CallLog;
   readonly #access: ProxyAccess | undefined;
 
-  constructor(clock: Clock, handlers: Handlers, callLog: CallLog, access: ProxyAccess | undefined) {
+  constructor(
+    { clock, internalErrors }: Pick<Runtime, 'clock' | 'internalErrors'>,
+    handlers: Handlers,
+    callLog: CallLog,
+    access: ProxyAccess | undefined,
+  ) {
     this.#access = access;
     this.#clock = clock;
+    this.#internalErrors = internalErrors;
     this.#callLog = callLog;
     for (const name of Object.keys(calls) as CallName[]) {
       const row = { name, ...calls[name], handler: handlers[name] } as Row;
@@ -96,8 +103,10 @@ export class Service {
         clientId,
         deadlineMs: startMs + call.timeoutMs,
       });
+      if (reply !== undefined) respond(call, row.response, reply);
     } catch (error) {
-      reply = { status: statusOf(error) };
+      reply = { status: statusFor(this.#internalErrors, row.name, error) };
+      respond(call, row.response, reply);
     }
     this.openCalls--;
     const status = reply?.status ?? OK;
@@ -108,7 +117,6 @@ export class Service {
       remote: call.remote,
       client: clientId,
     });
-    if (reply !== undefined) respond(call, row.response, reply);
     if (row.name !== 'Telemetry') call.end();
     else if (status !== OK) endStream(call, status);
   }

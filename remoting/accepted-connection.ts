@@ -66,8 +66,8 @@ export class AcceptedConnection implements ConnectionEvents {
     try {
       this.#detectProtocol(all);
     } catch (error) {
-      if (!(error instanceof MalformedFrame)) throw error;
-      this.#fail(error.message);
+      if (!(error instanceof MalformedFrame)) this.#channel.onBug(error);
+      this.#fail(error instanceof MalformedFrame ? error.message : 'an internal error');
     }
   }
 

@@ -1,8 +1,21 @@
 /** Turns the outcome of a request into its answer, which may be sent long after the dispatch. */
-import { ANSWER_FLAG, type Command, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
-import { DiskError, type Log, NetworkError } from '../runtime/mod.ts';
+import {
+  ANSWER_FLAG,
+  type Command,
+  Failure,
+  isOneway,
+  MalformedFrame,
+  responseCodes,
+} from '../protocol/mod.ts';
+import { DiskError, NetworkError, type Runtime } from '../runtime/mod.ts';
 import type { Channel } from './channel.ts';
 import { type Outgoing, toCommand } from './command-to-send.ts';
+
+/** Has no details, because the text of an exception may quote the data of other clients. */
+export const INTERNAL_ERROR = {
+  code: responseCodes.SYSTEM_ERROR,
+  remark: 'Cannot serve the request: the server had an internal error, which its log describes',
+} as const;
 
 /**
  * Uses the serialization of the request: a client that sends JSON may not understand the binary
@@ -29,10 +42,17 @@ export function refusalOf(error: unknown): Outgoing | undefined {
   return { code: responseCodes.SYSTEM_ERROR, remark: error.message };
 }
 
-/** Like `refusalOf`, and logs a failed disk or network. A bug is thrown on, and ends the process. */
-export function refusalFor(log: Log, request: string, error: unknown): Outgoing {
+/** The answer for any error of a request. Logs a failed disk or network, and contains a bug. */
+export function refusalFor(
+  { internalErrors, log }: Pick<Runtime, 'internalErrors' | 'log'>,
+  request: string,
+  error: unknown,
+): Outgoing {
+  if (error instanceof MalformedFrame) {
+    return { code: responseCodes.SYSTEM_ERROR, remark: error.message };
+  }
   const refusal = refusalOf(error);
-  if (refusal === undefined) throw error;
-  if (!(error instanceof Failure)) log.error('A request failed', { request, error });
-  return refusal;
+  if (refusal === undefined) internalErrors.contain(request, error);
+  else if (!(error instanceof Failure)) log.error('A request failed', { request, error });
+  return refusal ?? INTERNAL_ERROR;
 }

@@ -329,6 +329,11 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.onEnd();
   }
 
+  /** Input could not be cut into frames, or an answer not encoded. The connection ends next. */
+  protected onBug(error: unknown): void {
+    throw error;
+  }
+
   /** Delivers frames. Without `bytes`, it delivers the frames that were held back. */
   #cut(bytes: Buffer | undefined): void {
     this.turn.schedule();
@@ -343,7 +348,7 @@ export abstract class Channel extends Outbox implements PausedInput {
       if (this.#shareFrames > 0) this.#endShare();
       this.onRead(bytes?.length ?? 0);
     } catch (error) {
-      this.#closeIfMalformed(error);
+      this.#closeAfter(error);
     }
   }
 
@@ -352,14 +357,14 @@ export abstract class Channel extends Outbox implements PausedInput {
     try {
       return new EncodedCommand(command);
     } catch (error) {
-      this.#closeIfMalformed(error);
+      this.#closeAfter(error);
       return undefined;
     }
   }
 
-  #closeIfMalformed(error: unknown): void {
-    if (!(error instanceof MalformedFrame)) throw error;
-    this.onMalformed(error.message);
+  #closeAfter(error: unknown): void {
+    if (error instanceof MalformedFrame) this.onMalformed(error.message);
+    else this.onBug(error);
     this.destroy();
   }
 

@@ -45,6 +45,8 @@ export interface Dispatcher {
   dispatch(command: Command, connection: ServerConnection, refusal?: Failure): void;
 }
 
+type DispatchRuntime = Pick<Runtime, 'clock' | 'internalErrors' | 'log'>;
+
 interface Entry {
   readonly name: string;
   readonly row: RequestRow;
@@ -53,7 +55,7 @@ interface Entry {
 
 /** Rows without a handler are answered like unknown codes. */
 export function dispatcher<T extends RequestTable>(
-  runtime: Pick<Runtime, 'clock' | 'log'>,
+  runtime: DispatchRuntime,
   table: T,
   handlers: Partial<Handlers<T>>,
   hooks: DispatchHooks = {},
@@ -67,15 +69,11 @@ export function dispatcher<T extends RequestTable>(
 }
 
 class TableDispatcher implements Dispatcher {
-  readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
+  readonly #runtime: DispatchRuntime;
   readonly #entries: ReadonlyMap<number, Entry>;
   readonly #hooks: DispatchHooks;
 
-  constructor(
-    runtime: Pick<Runtime, 'clock' | 'log'>,
-    entries: ReadonlyMap<number, Entry>,
-    hooks: DispatchHooks,
-  ) {
+  constructor(runtime: DispatchRuntime, entries: ReadonlyMap<number, Entry>, hooks: DispatchHooks) {
     this.#runtime = runtime;
     this.#entries = entries;
     this.#hooks = hooks;
@@ -119,7 +117,7 @@ class TableDispatcher implements Dispatcher {
     });
   }
 
-  /** Resolves with the outcome, refusals included. Rejects for a bug, which ends the process. */
+  /** Resolves with the outcome, refusals included. Only a `FatalError` passes. */
   #call(
     entry: Entry,
     command: Command,
@@ -132,11 +130,17 @@ class TableDispatcher implements Dispatcher {
       const result = handler({ name, header, body: command.body, command, connection });
       if (!(result instanceof Promise)) return encode(row, result);
       return result.then(
-        (response) => encode(row, response),
-        (error: unknown) => refusalFor(this.#runtime.log, name, error),
+        (response) => {
+          try {
+            return encode(row, response);
+          } catch (error) {
+            return refusalFor(this.#runtime, name, error);
+          }
+        },
+        (error: unknown) => refusalFor(this.#runtime, name, error),
       );
     } catch (error) {
-      return refusalFor(this.#runtime.log, name, error);
+      return refusalFor(this.#runtime, name, error);
     }
   }
 }

@@ -1,4 +1,4 @@
-export { answer, refusalFor, refusalOf } from './answer.ts';
+export { answer, INTERNAL_ERROR, refusalOf } from './answer.ts';
 export type { ClientConnection } from './client-connection.ts';
 export type { Outgoing } from './command-to-send.ts';
 export { askAddressServer } from './discovery/address-server.ts';

@@ -7,8 +7,9 @@ import {
   MalformedFrame,
   responseCodes,
 } from '../protocol/mod.ts';
-import type { Connection, ListenAddress } from '../runtime/mod.ts';
+import { type Connection, FatalError, type ListenAddress } from '../runtime/mod.ts';
 import { answer } from './answer.ts';
+import { type Outgoing } from './command-to-send.ts';
 import { ClientRequests } from './gathering.ts';
 import { BudgetedChannel, type BudgetedParts } from './limits/budgeted-channel.ts';
 import type { Turn } from './turn.ts';
@@ -20,6 +21,8 @@ const TIGHT_OUTPUT_BYTES = 65_536;
 export interface ConnectionOwner {
   onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void;
   onMalformed(connection: ServerConnection, reason: string): void;
+  /** The answer for an exception in `work`. */
+  refusalFor(work: string, error: unknown): Outgoing;
   /** The memory budget needs the buffers of the connection. */
   onEvicted(connection: ServerConnection, bytesMax: number): void;
   onEnd(connection: ServerConnection): void;
@@ -81,6 +84,11 @@ export class ServerConnection extends BudgetedChannel {
     return codes === undefined || codes.has(code);
   }
 
+  /** The answer for an exception in a request that the dispatcher does not watch. Contains a bug. */
+  refusalFor(work: string, error: unknown): Outgoing {
+    return this.#owner.refusalFor(work, error);
+  }
+
   override evict(bytesMax: number): void {
     this.#owner.onEvicted(this, bytesMax);
   }
@@ -105,7 +113,19 @@ export class ServerConnection extends BudgetedChannel {
 
   protected override onFrame(buffer: Buffer, start: number, end: number): void {
     this.noteFrame();
-    this.#owner.onFrame(this, buffer, start, end);
+    try {
+      this.#owner.onFrame(this, buffer, start, end);
+    } catch (error) {
+      if (error instanceof MalformedFrame || error instanceof FatalError) throw error;
+      // The scan, the access check or a fast handler has failed.
+      const request = findRequest(buffer.subarray(start, end));
+      if (request === undefined) throw error;
+      answer(request, this.refusalFor('a request before its dispatch', error), this);
+    }
+  }
+
+  override onBug(error: unknown): void {
+    this.refusalFor('serving a connection', error);
   }
 
   protected override onMalformed(reason: string): void {

@@ -33,6 +33,7 @@ import {
   type AcceptedParts,
   type Http2Acceptor,
 } from './accepted-connection.ts';
+import { refusalFor } from './answer.ts';
 import { CHANNEL_LIMITS, type ChannelLimits } from './channel.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import { Gathering } from './gathering.ts';
@@ -321,6 +322,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
   readonly #owner: ConnectionOwner = {
     onFrame: (connection, buffer, start, end) => this.#onFrame(connection, buffer, start, end),
     onMalformed: (connection, reason) => this.#refuse(connection, reason),
+    refusalFor: (work, error) => refusalFor(this.#runtime, work, error),
     onEvicted: (connection, bytesMax) => {
       const { heldBytes, isPutOff } = connection;
       const why = isPutOff

@@ -1,5 +1,6 @@
 /**
- * Assertions. A failed one is a bug, never an external failure: no code may catch it and continue.
+ * Assertions. A failed one is a bug, never an external failure: only `containment.ts` may catch it
+ * and continue.
  */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';

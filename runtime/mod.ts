@@ -9,6 +9,7 @@ export type {
 } from './background-disk.ts';
 export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.ts';
 export { ConnectionDuplex } from './connection-duplex.ts';
+export { CONTAINED, changeState, FatalError, failedChange, InternalErrors } from './containment.ts';
 export {
   type Disk,
   type DiskSpace,

@@ -7,7 +7,9 @@
  * writes are sent once per turn, files take positioned writes, and nothing on that path makes a
  * promise or an object per message. Bottom layer: imports nothing.
  */
+
 import type { Clock } from './clock.ts';
+import { type InternalErrors } from './containment.ts';
 import type { Disk } from './disk.ts';
 import type { Log } from './log.ts';
 import type { Network } from './network.ts';
@@ -19,4 +21,5 @@ export interface Runtime {
   readonly network: Network;
   readonly disk: Disk;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
 }

@@ -2,7 +2,7 @@
  * A machine of the simulated cluster: its disk, its wall clock, its place on the network, and one
  * process at a time that runs on it.
  */
-import { assert, type Runtime } from '../runtime/mod.ts';
+import { assert, InternalErrors, type Runtime } from '../runtime/mod.ts';
 import { SimulatedClock, type WallClock } from './core/clock.ts';
 import { type History, historyLog } from './core/history.ts';
 import type { Prng } from './core/prng.ts';
@@ -50,6 +50,8 @@ export class Host {
   readonly address: string;
   /** May be changed while the host runs. */
   readonly wallClock: WallClock;
+  /** A contained error is still a bug, so by default it fails the simulation. */
+  onContained = (error: unknown): void => this.#world.fail(error);
   readonly #world: World;
   readonly #mayDieOf: NonNullable<HostOptions['mayDieOf']>;
   readonly #prng: Prng;
@@ -168,6 +170,7 @@ export class Host {
     this.#process = process;
     const clock = new SimulatedClock(process, this.wallClock);
     const random = prng.stream('random');
+    const log = historyLog(history, () => `${this.#time()} ${this.name}.${life}`);
     const runtime: Runtime = {
       clock,
       random: {
@@ -176,7 +179,13 @@ export class Host {
       },
       network: new SimulatedNetwork(network, { machine, process }),
       disk: new SimulatedDisk(this.#disk, process),
-      log: historyLog(history, () => `${this.#time()} ${this.name}.${life}`),
+      log,
+      internalErrors: new InternalErrors({
+        error: (sentence, facts) => {
+          log.error(sentence, facts);
+          this.onContained(facts?.['error']);
+        },
+      }),
     };
     return { runtime, process };
   }

@@ -1,4 +1,5 @@
 /** Pulls of light queues. They have the checks and the answers of other pulls, but no fast path. */
+
 import { subscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -10,7 +11,8 @@ import {
   responseCodes,
   splitLiteQueue,
 } from '../../protocol/mod.ts';
-import { NO_ANSWER, type Request, type Response, refusalOf } from '../../remoting/mod.ts';
+import { NO_ANSWER, type Request, type Response } from '../../remoting/mod.ts';
+import { FatalError } from '../../runtime/mod.ts';
 import type { LightEntry, LightQueue } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { Share } from '../clients/held-memory.ts';
@@ -98,7 +100,7 @@ export class LightPulls {
         if (response === undefined) return false;
         resolve(response);
       } catch (error) {
-        if (refusalOf(error) === undefined) throw error;
+        if (error instanceof FatalError) throw error;
         reject(error);
       }
       return true;

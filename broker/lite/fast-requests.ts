@@ -16,7 +16,6 @@ import {
   type FastHandler,
   OPEN_REQUESTS_MAX,
   type Outgoing,
-  refusalFor,
   type ServerConnection,
 } from '../../remoting/mod.ts';
 import { notSafe, type SafetyWaiter } from '../light/light-journal.ts';
@@ -154,7 +153,7 @@ class OpenRequest implements PopListener, SafetyWaiter {
   }
 
   onRefused(error: unknown): void {
-    this.#answer(refusalFor(this.#parts.lite.parts.log, this.#name, error));
+    this.#answer(this.#connection.refusalFor(this.#name, error));
   }
 
   answerWhenSafe(outcome: Outgoing): void {

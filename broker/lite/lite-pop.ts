@@ -4,8 +4,8 @@
  */
 import { groupAttribute, type OrderInfo } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import { refusalOf, type ServerConnection } from '../../remoting/mod.ts';
-import type { Timer } from '../../runtime/mod.ts';
+import { type ServerConnection } from '../../remoting/mod.ts';
+import { FatalError, type Timer } from '../../runtime/mod.ts';
 import type { Share } from '../clients/held-memory.ts';
 import { readMessages } from '../light/reading.ts';
 import { isSameAttempt, lockAfterPop } from '../pop/order-lock.ts';
@@ -98,7 +98,7 @@ export class LitePop implements WaitingPop {
       const topic = this.#check();
       this.#search(topic, this.#group === former ? loaded : []);
     } catch (error) {
-      if (refusalOf(error) === undefined) throw error;
+      if (error instanceof FatalError) throw error;
       this.#release();
       this.#listener.onRefused(error);
     }

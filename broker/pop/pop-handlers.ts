@@ -1,12 +1,8 @@
 /** Requests that read messages or wait for them: pop, peek and notification. */
+
 import { type brokerRequests, isOneway, responseCodes } from '../../protocol/mod.ts';
-import {
-  type Handlers,
-  NO_ANSWER,
-  type Request,
-  type Response,
-  refusalOf,
-} from '../../remoting/mod.ts';
+import { type Handlers, NO_ANSWER, type Request, type Response } from '../../remoting/mod.ts';
+import { FatalError } from '../../runtime/mod.ts';
 import { POP_MESSAGES_MAX } from './message-bits.ts';
 import type { PopParts } from './parts.ts';
 import type { Poll } from './polls.ts';
@@ -179,7 +175,7 @@ function poll<T>(
       if (typeof found === 'number') return found;
       resolve(found);
     } catch (error) {
-      if (refusalOf(error) === undefined) throw error;
+      if (error instanceof FatalError) throw error;
       reject(error);
     }
     return 'ended';

@@ -284,9 +284,8 @@ export class ActivePull extends HeldPull {
    * request.
    */
   #refuse(error: unknown): void {
-    const refusal = refusalOf(error);
-    if (refusal === undefined) throw error;
     const { connection, isBinary, opaque } = this.#parameters;
+    const refusal = refusalOf(error) ?? connection.refusalFor('a waiting pull', error);
     const serialization = isBinary ? 'ROCKETMQ' : 'JSON';
     answer({ flag: 0, opaque, serialization }, refusal, connection);
     this.#time(refusal.code);

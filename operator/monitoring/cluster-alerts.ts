@@ -202,6 +202,16 @@ const trafficAlerts = (selector: string): AlertRule[] => [
       'The log of the pod names a refused client, topic or group. [Limits](../concepts/limits.md) says what each limit depends on.',
   },
   {
+    alert: 'GantryInternalErrors',
+    severity: 'warning',
+    expr: `sum by (namespace, gantry_cluster, pod) (increase(gantry_internal_errors_total{${selector}}[15m])) > 0`,
+    for: '0m',
+    summary: '{{ $labels.pod }} has met a bug in Gantry.',
+    description: 'A request has failed or a message was postponed. The server goes on.',
+    action:
+      'Search the log of the pod for `Contained an internal error`, and report that line with its stack. It is written only the first time. `work` in that line names the request or task.',
+  },
+  {
     alert: 'GantryDeadLetters',
     severity: 'warning',
     expr: newDeadLetters(selector),

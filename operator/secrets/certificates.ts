@@ -64,7 +64,7 @@ export function whyUnusable(data: Data, serverName: string, nowMs: number): stri
   }
   const path = pathOf(chain, certificatesIn(data['ca.crt']));
   if (path === undefined) return 'expected the root authority of the certificate in ca.crt';
-  const invalid = path.find((one) => nowMs < one.validFromDate.getTime() || nowMs >= endOf(one));
+  const invalid = path.find((one) => nowMs < Date.parse(one.validFrom) || nowMs >= endOf(one));
   return invalid && `a certificate is valid only from ${invalid.validFrom} to ${invalid.validTo}`;
 }
 
@@ -152,7 +152,7 @@ function isFresh({ cert, key }: KeyPair, names: readonly string[], nowMs: number
   const [certificate] = certificatesIn(cert);
   if (certificate === undefined || !isKeyOf(certificate, key)) return false;
   if (!names.every((name) => hasName(certificate, name))) return false;
-  const lifeMs = endOf(certificate) - certificate.validFromDate.getTime();
+  const lifeMs = endOf(certificate) - Date.parse(certificate.validFrom);
   return endOf(certificate) - nowMs > lifeMs * RENEWAL_SHARE;
 }
 
@@ -169,8 +169,8 @@ function isKeyOf(certificate: X509Certificate, key = ''): boolean {
   }
 }
 
-function endOf({ validToDate }: X509Certificate): number {
-  return validToDate.getTime();
+function endOf({ validTo }: X509Certificate): number {
+  return Date.parse(validTo);
 }
 
 /** Each certificate once, in the same spelling. */

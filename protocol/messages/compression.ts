@@ -28,7 +28,7 @@ export function decompress(body: Buffer, sysFlag: number, bytesMax = BODY_BYTES_
 
 /** Node has zstd since 22.15, but applications may run on an older version. */
 function decompressZstd(body: Buffer, bytesMax: number): Buffer {
-  const { zstdDecompressSync } = zlib as Partial<typeof zlib>;
+  const { zstdDecompressSync } = zlib as { zstdDecompressSync?: typeof zlib.inflateSync };
   if (zstdDecompressSync !== undefined) {
     return zstdDecompressSync(body, { maxOutputLength: bytesMax });
   }

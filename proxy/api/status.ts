@@ -6,8 +6,8 @@ import {
   responseCodeName,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { type Outgoing, RemoteRefusal, refusalOf } from '../../remoting/mod.ts';
-import { NetworkError } from '../../runtime/mod.ts';
+import { INTERNAL_ERROR, type Outgoing, RemoteRefusal, refusalOf } from '../../remoting/mod.ts';
+import { type InternalErrors, NetworkError } from '../../runtime/mod.ts';
 import type { Status } from './messages.ts';
 
 export const CODE = {
@@ -134,8 +134,19 @@ export function quoted(text: string): string {
   return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text);
 }
 
-/** `statusOf` for the remoting protocol. */
-export function outcomeOf(error: unknown): Outgoing {
+/** The status of a call that has failed for any reason. Contains a bug. */
+export function statusFor(internalErrors: InternalErrors, call: string, error: unknown): Status {
+  const status = internalErrors.attempt(call, () => statusOf(error));
+  return status ?? { code: CODE.INTERNAL_SERVER_ERROR, message: INTERNAL_ERROR.remark };
+}
+
+/** `statusFor` for the remoting protocol. */
+export function outcomeFor(
+  internalErrors: InternalErrors,
+  request: string,
+  error: unknown,
+): Outgoing {
   if (error instanceof RemoteRefusal) return error.answer;
-  return refusalOf(error) ?? { code: responseCodes.SYSTEM_ERROR, remark: statusOf(error).message };
+  const code = responseCodes.SYSTEM_ERROR;
+  return refusalOf(error) ?? { code, remark: statusFor(internalErrors, request, error).message };
 }

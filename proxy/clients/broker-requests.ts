@@ -14,11 +14,11 @@ import {
   responseCodes,
 } from '../../protocol/mod.ts';
 import { answer, type ClientConnection } from '../../remoting/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import { type Clock, type InternalErrors } from '../../runtime/mod.ts';
 import { calls, type Request, type Response, respond } from '../api/calls.ts';
 import type { Settings } from '../api/messages.ts';
 import { CLIENT_TYPE } from '../api/messages.ts';
-import { CODE, OK, outcomeOf } from '../api/status.ts';
+import { CODE, OK, outcomeFor } from '../api/status.ts';
 import { toApiMessage } from '../api/stored-message.ts';
 import { formatTransactionId } from '../api/transaction-id.ts';
 
@@ -60,9 +60,12 @@ export class BrokerRequests {
     this.#client = client;
   }
 
-  serve(command: Command, broker: ClientConnection): void {
+  serve(command: Command, broker: ClientConnection, internalErrors: InternalErrors): void {
     void this.#bodyFor(command, broker)
-      .then((body) => ({ code: responseCodes.SUCCESS, body }), outcomeOf)
+      .then(
+        (body) => ({ code: responseCodes.SUCCESS, body }),
+        (error: unknown) => outcomeFor(internalErrors, 'a request of a broker', error),
+      )
       .then((outcome) => answer(command, outcome, broker));
   }
 

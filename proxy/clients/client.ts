@@ -61,7 +61,8 @@ export class Client {
   get remoting(): RemotingClient {
     return (this.#remoting ??= this.#cluster.newRemotingOfClient({
       mayRead: (bytes) => this.#cluster.largeTopics.mayFetch(bytes, this.receives.values()),
-      onRequest: (command, connection) => this.commands.serve(command, connection),
+      onRequest: (command, connection) =>
+        this.commands.serve(command, connection, this.#cluster.internalErrors),
     }));
   }
 
@@ -126,7 +127,14 @@ export class Client {
   }
 
   /** Sends a heartbeat to the brokers of the client's topics. The next one repairs any failure. */
-  async register(): Promise<void> {
+  register(): Promise<void> {
+    return this.#register().catch((error: unknown) => {
+      this.#findingBrokers = undefined;
+      this.#cluster.internalErrors.contain('a heartbeat', error);
+    });
+  }
+
+  async #register(): Promise<void> {
     this.#findingBrokers ??= this.#findBrokers();
     const brokers = await this.#findingBrokers;
     this.#findingBrokers = undefined;

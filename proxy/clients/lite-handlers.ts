@@ -9,7 +9,7 @@ import {
 import type { Clock } from '../../runtime/mod.ts';
 import type { CallContext, Handlers, Request } from '../api/calls.ts';
 import { groupName, liteTopicName, topicName } from '../api/checks.ts';
-import { ignoreFailure, OK, StatusError } from '../api/status.ts';
+import { OK, StatusError } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isUnavailable } from '../cluster/masters.ts';
 import { isReadable } from '../cluster/route-handlers.ts';
@@ -63,7 +63,7 @@ export function endLiteSubscription(cluster: Cluster, client: Client, context: C
     topic,
     liteTopicSet: [],
   } as const;
-  forward(cluster, cluster, change, context).catch(ignoreFailure);
+  cluster.inBackground('a lite subscription', forward(cluster, cluster, change, context));
 }
 
 function changeOf(
@@ -163,7 +163,7 @@ async function forward(
     const told = masters.callOnce(brokerName, send).catch((error: unknown) => {
       if (!isUnavailable(error)) throw error;
     });
-    return hasFailed ? void told.catch(ignoreFailure) : told;
+    return hasFailed ? cluster.inBackground('a lite subscription', told) : told;
   };
   await Promise.all(topic.brokers.filter(isReadable).map(({ brokerName }) => tell(brokerName)));
 }

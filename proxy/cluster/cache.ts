@@ -40,7 +40,8 @@ export class Cache<T> {
     const ageMs = this.#clock.monotonicMs() - entry.loadedMs;
     if (ageMs > 2 * this.#refreshMs) return undefined;
     if (ageMs > this.#refreshMs && !this.#loading.has(name)) {
-      this.#reload(name).catch(ignoreFailure);
+      // After an error the entry is gone, so the next caller loads it and gets that error.
+      this.#reload(name).catch(() => undefined);
     }
     return entry.value;
   }

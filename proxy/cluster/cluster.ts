@@ -15,7 +15,7 @@ import {
   type TypedRequest,
   type TypedRow,
 } from '../../remoting/mod.ts';
-import { formatAddress, type Runtime } from '../../runtime/mod.ts';
+import { formatAddress, type InternalErrors, type Runtime } from '../../runtime/mod.ts';
 import { ignoreFailure, StatusError } from '../api/status.ts';
 import type { MessageType } from '../api/stored-message.ts';
 import type { ProxyConfig } from '../config.ts';
@@ -60,6 +60,15 @@ export class Cluster {
     this.topics = new Cache(clock, topicMs, (name, previous) => this.#loadTopic(name, previous));
     const groupMs = config.subscriptionGroupConfigCacheRefreshSeconds * 1000;
     this.#groups = new Cache(clock, groupMs, (key, previous) => this.#loadGroup(key, previous));
+  }
+
+  get internalErrors(): InternalErrors {
+    return this.#runtime.internalErrors;
+  }
+
+  /** For work that nobody awaits, and that a later attempt repairs. */
+  inBackground(work: string, running: Promise<unknown>): void {
+    this.internalErrors.watch(work, running.catch(ignoreFailure));
   }
 
   /** Separate connections to the brokers. The caller closes them. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Clock } from '../../runtime/mod.ts';
+import { type Clock, InternalErrors } from '../../runtime/mod.ts';
 import type { Client } from '../clients/client.ts';
 import type { ProxyConfig } from '../config.ts';
 import type { ReceiptHandle } from './receipt-handle.ts';
@@ -18,7 +18,12 @@ function setUp() {
   const settlement = {
     changeInvisibleTime: ({ group }: ReceiptHandle) => new Promise(() => asked.push(group)),
   } as unknown as Settlement;
-  const leases = new ReceiptHandleRenewal(clock, config, settlement, () => undefined);
+  const leases = new ReceiptHandleRenewal(
+    { clock, internalErrors: new InternalErrors(console) },
+    config,
+    settlement,
+    () => undefined,
+  );
   const hold = (group: string, count: number, popMs = 0): Client => {
     const client = { isAlive: true } as Client;
     const handle = { brokerName: 'a', popMs, invisibleMs: 60_000 };

@@ -9,8 +9,8 @@
 import type { Call } from '../../grpc/mod.ts';
 import { ORDERED_REVIVE_QUEUE } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
-import type { Clock, Timer } from '../../runtime/mod.ts';
-import { ignoreFailure, StatusError } from '../api/status.ts';
+import { type Clock, type Runtime, type Timer } from '../../runtime/mod.ts';
+import { ignoreFailure, StatusError, statusFor } from '../api/status.ts';
 import type { Client } from '../clients/client.ts';
 import type { ProxyConfig } from '../config.ts';
 import { type ReceiptHandle, visibleMs } from './receipt-handle.ts';
@@ -49,11 +49,18 @@ export class ReceiptHandleRenewal {
   readonly #released = new Map<string, Lease[]>();
   /** The rounds of renewals that have not ended: one for each broker and group, so they take turns. */
   readonly #renewing = new Set<string>();
+  readonly #onFailure: (error: unknown) => void;
   readonly #timer: Timer;
 
-  constructor(clock: Clock, config: ProxyConfig, settlement: Settlement, noteRefusal: NoteRefusal) {
+  constructor(
+    { clock, internalErrors }: Pick<Runtime, 'clock' | 'internalErrors'>,
+    config: ProxyConfig,
+    settlement: Settlement,
+    noteRefusal: NoteRefusal,
+  ) {
     this.#noteRefusal = noteRefusal;
     this.#clock = clock;
+    this.#onFailure = (error) => void statusFor(internalErrors, 'a receipt handle', error);
     this.#config = config;
     this.#settlement = settlement;
     this.#timer = clock.every(config.renewSchedulePeriodMillis, () => this.#renewDue());
@@ -206,7 +213,7 @@ export class ReceiptHandleRenewal {
       const free = leases
         .slice(start, end)
         .filter((lease) => this.#leases.get(keyOf(lease.current)) === lease);
-      await Promise.all(free.map((lease) => work(lease).catch(ignoreFailure)));
+      await Promise.all(free.map((lease) => work(lease).catch(this.#onFailure)));
     }
   }
 }

@@ -16,7 +16,7 @@ import type { Clock, DueSteps, Random } from '../../runtime/mod.ts';
 import type { CallLimit } from '../api/call-limit.ts';
 import { type CallContext, calls, type Request, type Response, respond } from '../api/calls.ts';
 import { type Filter, filterOf, groupName, topicName } from '../api/checks.ts';
-import { ignoreFailure, NO_MESSAGE, OK, StatusError } from '../api/status.ts';
+import { NO_MESSAGE, OK, StatusError } from '../api/status.ts';
 import { INFLATED_BYTES_MAX, toApiMessage } from '../api/stored-message.ts';
 import type { Client } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
@@ -92,7 +92,7 @@ export async function receive(
     const wanted = popped.filter((message) => {
       const settled = settleUnwanted(parts, asked, message, exhausted.includes(message));
       // If that fails, the message comes again after its invisible time.
-      settled?.catch(ignoreFailure);
+      if (settled !== undefined) parts.cluster.inBackground('an unwanted message', settled);
       return settled === undefined;
     });
     return wanted.length === 0 ? { status: NO_MESSAGE } : await deliver(parts, asked, wanted);

@@ -9,7 +9,7 @@ import {
 } from '../../remoting/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import type { ProxyAccess } from '../access.ts';
-import { outcomeOf } from '../api/status.ts';
+import { outcomeFor } from '../api/status.ts';
 import type { CallLog } from '../call-log.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ProxyConfig } from '../config.ts';
@@ -63,7 +63,8 @@ export class Relay implements Dispatcher {
   }
 
   dispatch(command: Command, connection: ServerConnection): void {
-    const { clock, callLog } = this.#parts;
+    const { clock, callLog, cluster } = this.#parts;
+    const name = relayedRequests.get(command.code)?.name ?? 'UNKNOWN';
     const startMs = clock.monotonicMs();
     const counted = pollingMsOf(command) === 0 ? 1 : 0;
     this.openRequests += counted;
@@ -75,7 +76,7 @@ export class Relay implements Dispatcher {
     // One turn may refuse hundreds, and these must not keep others out.
     if (!hasRoom) this.#count(command, connection, -bytes);
     void this.#serve(command, connection, hasRoom)
-      .catch(outcomeOf)
+      .catch((error: unknown) => outcomeFor(cluster.internalErrors, name, error))
       .then((outcome) => {
         this.openRequests -= counted;
         this.#openPolls -= 1 - counted;
@@ -83,7 +84,7 @@ export class Relay implements Dispatcher {
         if (hasRoom) this.#count(command, connection, -bytes);
         if (outcome !== undefined) answer(command, outcome, connection);
         const code = outcome?.code ? responseCodeName(outcome.code) : 'OK';
-        callLog.record(relayedRequests.get(command.code)?.name ?? 'UNKNOWN', startMs, {
+        callLog.record(name, startMs, {
           code: connection.closed ? 'CANCELLED' : code,
           reason: outcome?.remark,
           remote: connection.remote,

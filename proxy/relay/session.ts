@@ -2,6 +2,7 @@
  * The connections to brokers that belong to one connection of a remoting client. To a broker they
  * look like the client itself, so groups, locks and checks of transactions need no state here.
  */
+
 import { heartbeatData } from '../../protocol/bodies/mod.ts';
 import { type Command, Failure, isOneway, languageName, versionName } from '../../protocol/mod.ts';
 import {
@@ -10,7 +11,8 @@ import {
   type RemotingClient,
   type ServerConnection,
 } from '../../remoting/mod.ts';
-import { ignoreFailure, outcomeOf } from '../api/status.ts';
+import { type InternalErrors } from '../../runtime/mod.ts';
+import { outcomeFor } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ClientLabels } from '../metrics.ts';
 
@@ -36,11 +38,13 @@ export class Session {
   readonly #client: ServerConnection;
   readonly #remoting: RemotingClient;
   readonly #memory: HeartbeatMemory;
+  readonly #internalErrors: InternalErrors;
   #heartbeat: Command | undefined;
   #countedBytes = 0;
 
   constructor(cluster: Cluster, client: ServerConnection, memory: HeartbeatMemory) {
     this.#memory = memory;
+    this.#internalErrors = cluster.internalErrors;
     this.#client = client;
     this.#remoting = cluster.newRemotingOfClient({
       mayRead: () => client.waitingBytes <= UNSENT_BYTES_MAX,
@@ -48,7 +52,7 @@ export class Session {
       // The client does not notice a new master, which must know it before its first pull.
       onConnected: (address) => {
         if (this.#heartbeat !== undefined) {
-          this.#remoting.notify(address, this.#heartbeat).catch(ignoreFailure);
+          cluster.inBackground('a heartbeat', this.#remoting.notify(address, this.#heartbeat));
         }
       },
     });
@@ -105,7 +109,7 @@ export class Session {
     }
     void this.#client
       .call(command, ANSWER_MS_MAX)
-      .catch(outcomeOf)
+      .catch((error: unknown) => outcomeFor(this.#internalErrors, 'a request of a broker', error))
       .then((outcome) => answer(command, outcome, broker));
   }
 }

@@ -34,8 +34,8 @@ export function readBorrowed(accepted: Socket, onInput: OnInput): Socket {
   const handle: unknown = Reflect.get(accepted, '_handle');
   if (typeof handle !== 'object' || handle === null) return readByData(accepted, onInput);
 
-  const options: SocketConstructorOpts = { onread: borrowedInput(onInput) };
-  Reflect.set(options, 'handle', handle);
+  const options: SocketConstructorOpts = {};
+  Object.assign(options, { handle, onread: borrowedInput(onInput) });
   const socket = new Socket(options);
   Reflect.set(accepted, '_handle', null);
   // The handle has moved, so this only frees the old socket object: a kilobyte.

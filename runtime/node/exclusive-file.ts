@@ -8,7 +8,6 @@
  */
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import type * as Sqlite from 'node:sqlite';
 import { findLockHolder, isFlocked } from './lock-holder.ts';
 
 /** Releases the lock; may be called again. */
@@ -25,11 +24,19 @@ export function lockFile(path: string): Release | undefined {
   return undefined;
 }
 
+/** What is used of `node:sqlite`, which the types of Node 20 lack. */
+interface Sqlite {
+  readonly DatabaseSync: new (
+    path: string,
+    options: { timeout: number },
+  ) => { readonly isOpen: boolean; exec(sql: string): void; close(): void };
+}
+
 const SQLITE_BUSY = 5;
 
 /** Undefined where Node has no SQLite. */
 function lockWithSqlite(path: string): Release | 'taken' | undefined {
-  const sqlite = process.getBuiltinModule('node:sqlite') as typeof Sqlite | undefined;
+  const sqlite = process.getBuiltinModule('node:sqlite') as Sqlite | undefined;
   if (sqlite === undefined) return undefined;
   const database = new sqlite.DatabaseSync(path, { timeout: 0 });
   try {

@@ -1,5 +1,11 @@
 /** The real network: TCP on `node:net`. */
-import { createServer, type LookupFunction, type Server, Socket } from 'node:net';
+import {
+  createServer,
+  type LookupFunction,
+  type Server,
+  Socket,
+  type SocketConstructorOpts,
+} from 'node:net';
 import type { Log } from '../log.ts';
 import {
   type Address,
@@ -129,7 +135,7 @@ function dial(
         connection?.input(bytes);
         if (connection !== undefined) turns.noteInput(connection, bytes.length);
       }),
-    });
+    } as SocketConstructorOpts);
     let connection: StreamConnection | undefined;
     const fail = (error: Error): void => {
       clearTimeout(timer);

@@ -1,6 +1,8 @@
 /** The `Runtime` of production, put together from the adapters in this folder. */
+
 import { writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
+import { InternalErrors } from '../containment.ts';
 import type { Log } from '../log.ts';
 import type { Runtime } from '../runtime.ts';
 import { nodeClock } from './clock.ts';
@@ -26,6 +28,7 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
     network: nodeNetwork(log),
     disk: nodeDisk,
     log,
+    internalErrors: new InternalErrors(log),
   };
 }
 

@@ -3,12 +3,12 @@
  * and report the next sync as successful. So the process ends, and recovery checks what is really
  * on disk.
  */
-import { AssertionError, DiskError } from '../../runtime/mod.ts';
+import { DiskError, FatalError } from '../../runtime/mod.ts';
 
 export function orEnd(done: () => void): (error?: DiskError) => void {
   return (error) => {
     if (error !== undefined) {
-      throw new AssertionError(`Expected syncs to work. ${error.message}`);
+      throw new FatalError(`Expected syncs to work. ${error.message}`);
     }
     done();
   };
@@ -20,6 +20,6 @@ export function syncOrEnd<T>(sync: () => T): T {
     return sync();
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
-    throw new AssertionError(`Expected syncs to work. ${error.message}`);
+    throw new FatalError(`Expected syncs to work. ${error.message}`);
   }
 }

@@ -7,9 +7,9 @@
  */
 import { feedsLightQueues, LIGHT_JOURNAL_TOPIC, PropertyScan } from '../../protocol/mod.ts';
 import {
-  AssertionError,
   type BackgroundDisk,
   DiskError,
+  FatalError,
   makeDurableFolder,
   type Runtime,
 } from '../../runtime/mod.ts';
@@ -339,7 +339,7 @@ export class LightFiles {
   #giveUp(entry: number): never {
     this.#checkpoint.stop();
     this.#discardTable();
-    throw new AssertionError(
+    throw new FatalError(
       `Expected entry ${entry} in ${this.#folder}/entries to be intact. The next start builds the light queues from the log again`,
     );
   }

@@ -1,7 +1,10 @@
 /** Brings a simulated cluster into the situation of each alert. */
+
 import { heartbeatData } from '../../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../../protocol/mod.ts';
 import { DiskError } from '../../../runtime/mod.ts';
 import { pullHeader } from '../../fakes/broker-world.ts';
+import { plantBug } from '../../fakes/planted-bug.ts';
 import type { Recording } from './recording.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
@@ -126,6 +129,14 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
     const cluster = await started(['topicsMax=1']);
     await cluster.pass(20, () => cluster.send());
     return cluster.recording;
+  },
+  GantryInternalErrors: async () => {
+    const cluster = await started();
+    await cluster.pass(2);
+    cluster.broker.onContained = () => undefined;
+    using _bug = plantBug(brokerRequests.GET_MAX_OFFSET.request, 'decode');
+    await cluster.ask('GET_MAX_OFFSET', { topic: 'orders', queueId: 0 });
+    return pass(cluster, 3);
   },
   GantryDeadLetters: async () => {
     const cluster = await started();

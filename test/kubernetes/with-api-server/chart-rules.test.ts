@@ -167,6 +167,12 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     firesAt: '40m',
     labels: { ...cluster, pod: broker.pod, limit: 'memory' },
   },
+  GantryInternalErrors: {
+    series: { [series('gantry_internal_errors_total', broker)]: '0x19 1x60' },
+    quietAt: '8m',
+    firesAt: '22m',
+    labels: { ...cluster, pod: broker.pod },
+  },
   GantryBackupOverdue: {
     series: {
       [series('gantry_backup_overdue_seconds', { ...broker, node_id: 'main-0' })]: '0+60x60',

@@ -1,0 +1,24 @@
+/** Lets a method of the product throw, as a bug in it would. */
+
+export const PLANTED = 'a planted bug';
+
+export interface PlantedBug extends Disposable {
+  /** How often it was thrown. */
+  hits: number;
+}
+
+/** The method throws for the calls that `isHit` selects, until the result is disposed. */
+export function plantBug<K extends string, A extends unknown[]>(
+  owner: Readonly<Record<K, (...given: A) => unknown>>,
+  method: K,
+  isHit: (...given: A) => boolean = () => true,
+): PlantedBug {
+  const original = owner[method];
+  const bug = { hits: 0, [Symbol.dispose]: () => void Reflect.set(owner, method, original) };
+  Reflect.set(owner, method, function (this: unknown, ...given: A) {
+    if (!isHit(...given)) return original.apply(this, given);
+    bug.hits++;
+    throw new TypeError(PLANTED);
+  });
+  return bug;
+}

@@ -2,6 +2,8 @@
 import { type Evaluate, Failure, FilterSyntaxError, readExpression } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 
+const SHOWN_CHARACTERS_MAX = 500;
+
 interface Stated {
   readonly expression: string;
   readonly expressionType: string | undefined;
@@ -21,6 +23,14 @@ export function requireExpression(
     return readExpression(expression);
   } catch (error) {
     if (!(error instanceof FilterSyntaxError)) throw error;
-    throw new Failure(refusal, `cannot read the filter "${expression}": ${error.message}`);
+    throw new Failure(
+      refusal,
+      `cannot read the filter "${cut(expression)}": ${cut(error.message)}`,
+    );
   }
+}
+
+/** The refusal of a long filter must fit into a header. */
+function cut(text: string): string {
+  return text.length > SHOWN_CHARACTERS_MAX ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}…` : text;
 }

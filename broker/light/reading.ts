@@ -21,6 +21,8 @@ export interface LightQuery {
   /** A lite topic has the retention time of its parent. */
   readonly keptMs: number | undefined;
   readonly matches?: ((entry: LightEntry) => boolean) | undefined;
+  /** The limit of a slow filter. */
+  readonly examinedMax?: number | undefined;
 }
 
 export interface LightMessages {
@@ -33,8 +35,14 @@ export interface LightMessages {
 }
 
 /** How many entries a query looks at. */
-export function examinedBy({ matches, messagesMax }: LightQuery): number {
-  return matches === undefined ? messagesMax : Math.max(messagesMax, EXAMINED_MAX);
+export function examinedBy({
+  examinedMax = Number.POSITIVE_INFINITY,
+  matches,
+  messagesMax,
+}: LightQuery): number {
+  return matches === undefined
+    ? messagesMax
+    : Math.min(examinedMax, Math.max(messagesMax, EXAMINED_MAX));
 }
 
 /** Stops at a damaged message that another broker may repair. Throws `DiskError`. */

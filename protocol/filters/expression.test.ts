@@ -70,3 +70,36 @@ test.each([
 ])('"%.30s" is refused: %s', (expression, message) => {
   expect(() => readExpression(expression)).toThrow(new FilterSyntaxError(message));
 });
+
+test('a long list of conditions needs no stack', () => {
+  expect(evaluate(`${'count = 1 OR '.repeat(20_000)}count = 7`)).toBe(true);
+  expect(evaluate(`${'count = 7 AND '.repeat(20_000)}missing = 7`)).toBe(null);
+});
+
+test.each([
+  ['a OR ', 50_001, 'more than 50000 values'],
+  ['a = ', 2000, 'more than 1000 comparisons'],
+  [' ', 4_000_001, 'longer than 4000000 characters'],
+])('"%s" %i times is refused', (part, times, message) => {
+  expect(() => readExpression(part.repeat(times))).toThrow(message);
+});
+
+test('the longest filter may consist of quotes or comments', () => {
+  expect(evaluate(`city = '${"''".repeat(1_999_990)}'`)).toBe(false);
+  expect(evaluate(`/*${'*a'.repeat(1_999_990)}*/ TRUE`)).toBe(true);
+  expect(evaluate(`${' --\n'.repeat(999_990)} TRUE`)).toBe(true);
+});
+
+test('nested ranges read their property once', () => {
+  let reads = 0;
+  const nested = readExpression(`${'-('.repeat(10)}a${' BETWEEN 1 AND 2)'.repeat(10)} IS NULL`);
+  nested({ has: () => true, get: () => String(++reads) });
+  expect(reads).toBe(1);
+});
+
+test('a long property that is almost a number is compared without backtracking', () => {
+  const compare = (value: string, to: string) =>
+    readExpression(`a = ${to}`)(new Map([['a', value]]));
+  expect(compare(`${'1'.repeat(2_000_000)}x`, '1.5')).toBe(FAILED);
+  expect(compare(`${'0'.repeat(100)}7`, '7')).toBe(true);
+});

@@ -19,7 +19,11 @@ import {
 } from './values.ts';
 import { FilterSyntaxError, Words } from './words.ts';
 
-export type Evaluate = (properties: PropertyLookup) => Value;
+export interface Evaluate {
+  (properties: PropertyLookup): Value;
+  /** Of a whole expression: its names, constants, signs and parentheses. Its time grows with them. */
+  readonly valueCount?: number;
+}
 
 /** A part of an expression. */
 interface Part {
@@ -34,36 +38,44 @@ interface Part {
 
 /** Deeper parentheses and chains of NOT are refused, since each takes a place on the stack. */
 const DEPTH_MAX = 200;
+/** The same for comparisons that follow each other directly, as in `a = b = c`. */
+const CHAINED_MAX = 1000;
+/** Bounds the time for one message. The texts of a list do not count, because they form a set. */
+const VALUES_MAX = 50_000;
 
 /** Throws a `FilterSyntaxError`. Whoever evaluates it lets only messages pass for which it is true. */
 export function readExpression(text: string): Evaluate {
-  return conditionOf(new Reader(text).disjunction()).evaluate;
+  const reader = new Reader(text);
+  const { evaluate } = conditionOf(reader.disjunction());
+  return Object.assign(evaluate, { valueCount: reader.valueCount });
 }
 
 class Reader {
+  valueCount = 0;
   readonly #words: Words;
   #depth = 0;
+  #chained = 0;
 
   constructor(text: string) {
     this.#words = new Words(text);
   }
 
   disjunction(): Part {
-    let left = this.#conjunction();
-    while (this.#words.takeIf('OR')) left = joined(left, this.#conjunction(), true);
-    return left;
+    const parts = [this.#conjunction()];
+    while (this.#words.takeIf('OR')) parts.push(this.#conjunction());
+    return joined(parts, true);
   }
 
   #conjunction(): Part {
-    let left = this.#equality();
-    while (this.#words.takeIf('AND')) left = joined(left, this.#equality(), false);
-    return left;
+    const parts = [this.#equality()];
+    while (this.#words.takeIf('AND')) parts.push(this.#equality());
+    return joined(parts, false);
   }
 
   #equality(): Part {
     const words = this.#words;
     let left = this.#comparison();
-    for (;;) {
+    for (let length = 0; ; this.#noteChain(++length)) {
       if (words.takeIf('=')) left = equality(left, this.#comparison());
       else if (words.takeIf('<>')) left = opposite(equality(left, this.#comparison()));
       else if (words.takeIf('IS')) {
@@ -76,7 +88,7 @@ class Reader {
 
   #comparison(): Part {
     let left = this.#value();
-    for (;;) {
+    for (let length = 0; ; this.#noteChain(++length)) {
       const { kind, text } = this.#words.peek();
       const holds = kind === 'symbol' ? ORDERS[text] : undefined;
       if (holds !== undefined) {
@@ -86,6 +98,13 @@ class Reader {
         left = this.#test(left);
       } else return left;
     }
+  }
+
+  #noteChain(length: number): void {
+    if (length === 1 || ++this.#chained <= CHAINED_MAX) return;
+    throw new FilterSyntaxError(
+      `more than ${CHAINED_MAX} comparisons have no AND or OR between them`,
+    );
   }
 
   /** `BETWEEN`, `IN` and the tests of texts, each also with `NOT` before it. */
@@ -104,9 +123,17 @@ class Reader {
     const low = this.#value();
     this.#words.require('AND');
     const high = this.#value();
-    if (isNegated) return joined(order(left, low, isLess), order(left, high, isMore), true);
-    requireRange(low.constant, high.constant);
-    return joined(order(left, low, isNotLess), order(left, high, isNotMore), false);
+    if (!isNegated) requireRange(low.constant, high.constant);
+    // Evaluating `left` for each bound would double the work with each nested range.
+    let value: Value = null;
+    const known = { ...left, evaluate: () => value };
+    const { evaluate } = isNegated
+      ? joined([order(known, low, isLess), order(known, high, isMore)], true)
+      : joined([order(known, low, isNotLess), order(known, high, isNotMore)], false);
+    return condition((properties) => {
+      value = left.evaluate(properties);
+      return evaluate(properties);
+    });
   }
 
   #list(): readonly string[] {
@@ -125,6 +152,9 @@ class Reader {
   #value(): Part {
     if (++this.#depth > DEPTH_MAX) {
       throw new FilterSyntaxError(`nested more than ${DEPTH_MAX} times`);
+    }
+    if (++this.valueCount > VALUES_MAX) {
+      throw new FilterSyntaxError(`more than ${VALUES_MAX} values: use IN for a long list`);
     }
     const part = this.#nested();
     this.#depth--;
@@ -227,15 +257,18 @@ function conditionOf(part: Part): Part {
   return condition((properties) => (part.evaluate(properties) === null ? null : false));
 }
 
-/** `OR` if `decisive` is true, `AND` if it is false: the value of one side that decides alone. */
-function joined(first: Part, second: Part, decisive: boolean): Part {
-  const [left, right] = [conditionOf(first).evaluate, conditionOf(second).evaluate];
+/** `OR` if `decisive` is true, `AND` if it is false: the value of one part that decides alone. */
+function joined(parts: readonly Part[], decisive: boolean): Part {
+  if (parts.length === 1) return parts[0] as Part;
+  const conditions = parts.map((part) => conditionOf(part).evaluate);
   return condition((properties) => {
-    const one = left(properties);
-    if (one === decisive || one === FAILED) return one;
-    const other = right(properties);
-    if (other === decisive || other === FAILED) return other;
-    return one === null || other === null ? null : !decisive;
+    let result: Value = !decisive;
+    for (let index = 0; index < conditions.length; index++) {
+      const value = (conditions[index] as Evaluate)(properties);
+      if (value === decisive || value === FAILED) return value;
+      if (value === null) result = null;
+    }
+    return result;
   });
 }
 

@@ -16,9 +16,12 @@ export type Value = string | boolean | TypedNumber | null | typeof FAILED;
 
 const INT_MAX = 2n ** 31n - 1n;
 const LONG_MAX = 2n ** 63n - 1n;
+/** Checked first, because the time of `BigInt` grows faster than the number of digits. */
+const LONG_DIGITS_MAX = 19;
 
 /** Undefined if the number is too large. */
 export function findInteger(digits: string): TypedNumber | undefined {
+  if (digits.length > LONG_DIGITS_MAX) return undefined;
   const value = BigInt(digits);
   if (value > LONG_MAX) return undefined;
   return value <= INT_MAX ? { type: 'int', value: Number(value) } : { type: 'long', value };
@@ -68,8 +71,8 @@ function compareNumbers(left: TypedNumber, right: TypedNumber): number {
   return Number(Number.isNaN(first)) - Number(Number.isNaN(second));
 }
 
-const WHOLE = /^[+-]?\d+$/;
-const DECIMAL = /^[+-]?(?:NaN|Infinity|(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?[fd]?)$/i;
+const WHOLE = new RegExp(String.raw`^[+-]?0*(?:0|[1-9]\d{0,${LONG_DIGITS_MAX - 1}})$`);
+const DECIMAL = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?[fd]?)$/i;
 const RANGE_END = { int: INT_MAX, long: LONG_MAX } as const;
 
 /** The number in a text, as Java reads it; undefined if it has another form or is out of range. */

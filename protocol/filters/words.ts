@@ -34,7 +34,10 @@ const KEYWORDS: ReadonlySet<string> = new Set([
 /** Spaces, `-- comments` up to the end of a line, and other comments. */
 const BETWEEN_WORDS = /(?:[ \t\n\r\f]+|--[^\n\r]*[\n\r]|\/\*[^*]*\*+(?:[^*/][^*]*\*+)*\/)*/y;
 const WORD =
-  /(?<name>[a-z_$][\w$]*)|(?<decimal>\d+\.\d*(?:e[+-]?\d+)?|\.\d+(?:e[+-]?\d+)?|\d+e[+-]?\d+)|(?<integer>(?:0|[1-9]\d*)l?)|(?<text>'(?:[^']|'')*')|(?<symbol><>|[<>]=?|[=(),+-])/iy;
+  /(?<name>[a-z_$][\w$]*)|(?<decimal>\d+\.\d*(?:e[+-]?\d+)?|\.\d+(?:e[+-]?\d+)?|\d+e[+-]?\d+)|(?<integer>(?:0|[1-9]\d*)l?)|(?<text>'[^']*(?:''[^']*)*')|(?<symbol><>|[<>]=?|[=(),+-])/iy;
+
+/** The patterns need room on their stack for each comment and each doubled quote. */
+const CHARACTERS_MAX = 4_000_000;
 
 const KINDS = ['name', 'decimal', 'integer', 'text', 'symbol'] as const;
 
@@ -44,6 +47,9 @@ export class Words {
   #at = 0;
 
   constructor(text: string) {
+    if (text.length > CHARACTERS_MAX) {
+      throw new FilterSyntaxError(`longer than ${CHARACTERS_MAX} characters`);
+    }
     this.#text = text;
   }
 

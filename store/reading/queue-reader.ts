@@ -45,7 +45,13 @@ export class QueueQuery {
   /** Filter by the lower 32 bits of the tags code; undefined if all messages match. */
   matches: ((tagsHash: number) => boolean) | undefined = undefined;
   /** Filter that reads the messages themselves; undefined if none is needed. */
-  accepts: ((logOffset: number, size: number) => boolean) | undefined = undefined;
+  accepts: MessageFilter | undefined = undefined;
+}
+
+interface MessageFilter {
+  (logOffset: number, size: number): boolean;
+  /** A slow filter limits the entries that one read examines. */
+  readonly examinedMax?: number;
 }
 
 /**
@@ -175,7 +181,8 @@ export class QueueReader {
     const examinedMax = Math.ceil(
       Math.max(filterBytes, query.messagesMax * entryBytes) / entryBytes,
     );
-    const end = Math.min(queue.maxOffset, query.offset + Math.min(examinedMax, query.entriesMax));
+    const entriesMax = Math.min(query.entriesMax, query.accepts?.examinedMax ?? examinedMax);
+    const end = Math.min(queue.maxOffset, query.offset + Math.min(examinedMax, entriesMax));
     const run = this.#run;
     result.queueId = queue.queueId;
     result.firstOffset = queue.firstOfRecord(query.offset);

@@ -52,10 +52,10 @@ export function isCompressed(bytes: Buffer): boolean {
 function decodeCompressed(bytes: Buffer, version: number): Registration {
   const reader = new PartReader(inflate(bytes));
   const version5 = dataVersion.decode(reader.part());
-  const table = reader.list().map(decodeTopic);
+  const table = reader.list(decodeTopic);
   const filterServerList = filterServers.decode(reader.part());
-  const mappings = version >= MAPPINGS_VERSION ? reader.list() : [];
-  const infos = mappings.map((part) => topicQueueMappingInfo.decode(part));
+  const infos =
+    version >= MAPPINGS_VERSION ? reader.list((part) => topicQueueMappingInfo.decode(part)) : [];
   return {
     filterServerList,
     topicConfigSerializeWrapper: {
@@ -95,11 +95,14 @@ class PartReader {
     return this.#bytes.subarray(start, this.#position);
   }
 
-  list(): Buffer[] {
+  /** Decodes each part at once, so that a long list ends at its first wrong part. */
+  list<T>(decode: (part: Buffer) => T): T[] {
     const count = this.#int();
     // Every part has at least its own length field, so a larger count must be wrong.
     if (count < 0 || count > (this.#bytes.length - this.#position) / 4) throw this.#cut();
-    return Array.from({ length: count }, () => this.part());
+    const items: T[] = [];
+    while (items.length < count) items.push(decode(this.part()));
+    return items;
   }
 
   #int(): number {

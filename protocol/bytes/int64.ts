@@ -30,6 +30,8 @@ export function parseInt64(text: string): Int64 | undefined {
   if (!/^[+-]?\d+$/.test(text)) return undefined;
   const number = Number(text);
   if (Math.abs(number) < MAX) return number;
+  // The time of `BigInt` grows faster than the number of digits.
+  if (Math.abs(number) > 2 ** 63) return undefined;
   const value = BigInt(text);
   return BigInt.asIntN(64, value) === value ? int64Of(value) : undefined;
 }

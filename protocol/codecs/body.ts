@@ -145,7 +145,7 @@ export const bool: Shape<boolean> = {
     if (typeof json === 'boolean') return json;
     if (typeof json === 'number') return json === 1;
     const value = typeof json === 'string' ? flagTexts[json.toLowerCase()] : undefined;
-    if (value !== undefined) return value;
+    if (typeof value === 'boolean') return value;
     throw wrong(place, json, 'true or false');
   },
   write: (value) => value,

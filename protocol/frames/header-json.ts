@@ -4,6 +4,7 @@
  * numbers.
  */
 
+import { DEPTH_MAX, isTooDeep } from '../json/json.ts';
 import { quoteJson } from '../json/json-quote.ts';
 import {
   type CommandHeader,
@@ -12,6 +13,9 @@ import {
   type WireFields,
 } from './command-header.ts';
 import { JAVA, languageCode, languageName } from './language.ts';
+
+/** A header of this length cannot be nested deep enough to fill the stack, so it is not checked. */
+const SHORT_CHARACTERS = 2048;
 
 export function decodeJsonHeader(header: Buffer): CommandHeader {
   const text = header.toString('utf8');
@@ -48,6 +52,9 @@ function printFields(fields: WireFields): string {
 }
 
 function parse(text: string): Record<string, unknown> {
+  if (text.length > SHORT_CHARACTERS && isTooDeep(text)) {
+    throw new MalformedFrame(`Header is nested deeper than ${DEPTH_MAX} levels`);
+  }
   try {
     const json: unknown = JSON.parse(text);
     if (isObject(json)) return json;

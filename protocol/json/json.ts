@@ -15,7 +15,7 @@ export interface JsonObject {
 }
 
 /** Deeper nesting is refused: no body needs it, and the parser is recursive. */
-const DEPTH_MAX = 100;
+export const DEPTH_MAX = 100;
 /** From this length on, a failed attempt with the built-in parser costs less than it can save. */
 const LARGE_CHARACTERS = 4096;
 /** Integers with this many digits are exact as numbers. */
@@ -39,8 +39,13 @@ const [QUOTE, BACKSLASH, OPEN, CLOSE] = Buffer.from('"\\{}');
 /** Turns a square bracket into a brace. */
 const BRACE_BIT = 0x20;
 
+/** For standard JSON: whether it is nested too deep for recursive code, such as `JSON.stringify`. */
+export function isTooDeep(text: string): boolean {
+  return !isWithinLimits(text, Number.POSITIVE_INFINITY);
+}
+
 /** For standard JSON: whether its nesting is allowed and all its integers are exact as numbers. */
-function isWithinLimits(text: string): boolean {
+function isWithinLimits(text: string, digitsMax = EXACT_DIGITS): boolean {
   let [depth, digits] = [0, 0];
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at);
@@ -48,7 +53,7 @@ function isWithinLimits(text: string): boolean {
     if (unit === QUOTE) at = closingQuote(text, at);
     else if ((unit | BRACE_BIT) === OPEN) depth++;
     else if ((unit | BRACE_BIT) === CLOSE) depth--;
-    if (depth > DEPTH_MAX || digits > EXACT_DIGITS) return false;
+    if (depth > DEPTH_MAX || digits > digitsMax) return false;
   }
   return true;
 }
@@ -67,6 +72,7 @@ class LenientParser {
   readonly #text: string;
   #position = 0;
   #depth = 0;
+  #isInKey = false;
 
   constructor(text: string) {
     this.#text = text;
@@ -110,7 +116,12 @@ class LenientParser {
   }
 
   #key(): string {
+    const wasInKey = this.#isInKey;
+    // Each such level would double the backslashes in the text of the key.
+    if (wasInKey && /[[{]/.test(this.#peek())) throw this.#unexpected('a plain key inside a key');
+    this.#isInKey = true;
     const key = this.#value();
+    this.#isInKey = wasInKey;
     return typeof key === 'string' ? key : printJson(key);
   }
 
@@ -310,6 +321,8 @@ function print(value: Printable, form: Form): string {
 }
 
 function printDouble(value: number): string {
+  // JSON has no word for infinity.
+  if (!Number.isFinite(value)) return 'null';
   return Number.isInteger(value) ? `${value}.0` : String(value);
 }
 

@@ -56,7 +56,7 @@ export function findIp(text: string): Buffer | undefined {
 }
 
 function findIpv6(text: string): Buffer | undefined {
-  const halves = text.replace(/%.*$/, '').split('::');
+  const halves = text.replace(/%.*/s, '').split('::');
   if (halves.length > 2) return undefined;
   const [head, tail] = halves.map((half) => (half === '' ? [] : half.split(':')));
   const missing = 8 - (head?.length ?? 0) - (tail?.length ?? 0);

@@ -122,6 +122,7 @@ export function decodeStreamMessage(bytes: Buffer): StreamMessage {
 
 function readHead(text: string, table: Readonly<Record<string, Fields>>): Head {
   const head = (JSON.parse(text) ?? {}) as Head;
+  if (!checks.text(head.kind)) throw new RangeError('Raft message without a kind');
   if (!Object.hasOwn(table, head.kind)) {
     throw new RangeError(`Raft message of unknown kind "${head.kind}"`);
   }
@@ -134,6 +135,7 @@ function readHead(text: string, table: Readonly<Record<string, Fields>>): Head {
 
 /** Throws a `SyntaxError` or `RangeError` for bytes that no node sends. */
 export function decodeMessage(bytes: Buffer): Message {
+  if (bytes.length < 4) throw new RangeError('Raft message ends before its head');
   const dataStart = 4 + bytes.readInt32BE(0);
   const head = readHead(bytes.toString('utf8', 4, dataStart), fields);
   if (head.kind === 'vote' || head.kind === 'vote-answer') {

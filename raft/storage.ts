@@ -57,10 +57,11 @@ export class RaftStorage {
     const { vote, snapshot } = emptyState(members);
     if (!disk.exists(path)) replaceFile(disk, path, encodeFile(vote, snapshot, []));
     const { rows, end } = readRows(readBytes(disk, path), path);
+    const stored = requireState(rows, path);
     const file = disk.open(path, 'existing');
     // The bytes after `end` belong to a batch that was never acknowledged.
     file.resize(end);
-    return { storage: new RaftStorage(disk, path, file, end), stored: replay(rows) };
+    return { storage: new RaftStorage(disk, path, file, end), stored };
   }
 
   private constructor(disk: Disk, path: string, file: OpenFile, end: number) {
@@ -129,6 +130,20 @@ function rowOfEntry({ kind, ...entry }: Entry): Row {
   return { kind: `entry ${kind}`, ...entry };
 }
 
+function requireState(rows: readonly Row[], path: string): PersistentState {
+  try {
+    return replay(rows);
+  } catch (error) {
+    if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
+    throw damaged(path, `in its content (${error.message})`);
+  }
+}
+
+function damaged(path: string, where: string): DiskError {
+  const remedy = 'remove this node from its group and add it again with an empty folder';
+  return new DiskError('Other', `Cannot use ${path}: damaged ${where}; ${remedy}`);
+}
+
 function replay(rows: readonly Row[]): PersistentState {
   let vote: Vote = { term: 0, votedFor: undefined };
   let members: readonly Member[] = [];
@@ -141,6 +156,7 @@ function replay(rows: readonly Row[]): PersistentState {
     } else if (kind === 'members') members = decodeMembers(data);
     else if (kind === 'snapshot') snapshot = { index, term, members, data };
     else {
+      if (index <= snapshot.index) throw new RangeError(`entry ${index} is before the snapshot`);
       entries.length = Math.min(entries.length, index - snapshot.index - 1);
       entries.push({ index, term, kind: kind.slice('entry '.length) as EntryKind, data });
     }
@@ -191,8 +207,7 @@ function readRows(bytes: Buffer, path: string): { rows: Row[]; end: number } {
   }
   const isDamaged = end === 0 || hasLaterBatch(bytes, end);
   if (!isDamaged) return { rows, end };
-  const remedy = 'remove this node from its group and add it again with an empty folder';
-  throw new DiskError('Other', `Cannot use ${path}: damaged at byte ${end}; ${remedy}`);
+  throw damaged(path, `at byte ${end}`);
 }
 
 function hasLaterBatch(bytes: Buffer, damagedAt: number): boolean {

@@ -21,7 +21,7 @@ const leftOut = byForm({
   quick: [
     plantedDefects,
     'admin/survey/topology-reader.test.ts',
-    'broker/{backups,limits,restoring}.test.ts',
+    'broker/{backups,limits,poison-messages,restoring}.test.ts',
     'broker/failover/{damaged-logs,full-disks,lost-controllers,mistakes,recovery}.test.ts',
     'broker/replication/compacted-copy.test.ts',
     'proxy/receiving/consumer-handlers.test.ts',

@@ -200,6 +200,7 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
   const journal: MetadataJournal = new MetadataJournal({
     clock,
     log,
+    internalErrors: runtime.internalErrors,
     config,
     store,
     intake,
@@ -300,6 +301,7 @@ function createDelivery(
     delayService: new DelayService({
       clock,
       log,
+      internalErrors: runtime.internalErrors,
       store,
       topics,
       intake,
@@ -312,6 +314,7 @@ function createDelivery(
       clock,
       random,
       log,
+      internalErrors: runtime.internalErrors,
       config,
       store,
       topics,
@@ -332,6 +335,7 @@ function createDelivery(
       role: core.group.role,
       clock,
       log,
+      internalErrors: runtime.internalErrors,
       random,
       config,
       host,

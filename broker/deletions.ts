@@ -1,21 +1,25 @@
 /** Removes what the parts of a broker keep for a topic or a group that an operator has deleted. */
+
 import { Failure, popRetryTopic, popRetryTopicV1 } from '../protocol/mod.ts';
+import { changeState } from '../runtime/mod.ts';
 import type { BrokerParts } from './components.ts';
 import { forgetSizes } from './message-sizes.ts';
 import type { Topic } from './topics/topic.ts';
 
 export function forgetTopic(parts: BrokerParts, topic: Topic): void {
-  const { name } = topic;
-  const { groups, offsets, topics } = parts.tables;
-  const readers = [...topics.retryGroupsOf(name)].filter(
-    (group) => groups.peek(group) !== undefined || offsets.has(name, group),
-  );
-  forgetInTables(parts, topic);
-  parts.light.forgetTopic(name);
-  parts.journal.removeQueues(name);
-  // If POP's journal misses this, the next load sees that the topic is gone.
-  void parts.delivery.pop.restart((queue) => queue.topic === name);
-  for (const group of readers) removePopRetries(parts, group, name);
+  changeState(() => {
+    const { name } = topic;
+    const { groups, offsets, topics } = parts.tables;
+    const readers = [...topics.retryGroupsOf(name)].filter(
+      (group) => groups.peek(group) !== undefined || offsets.has(name, group),
+    );
+    forgetInTables(parts, topic);
+    parts.light.forgetTopic(name);
+    parts.journal.removeQueues(name);
+    // If POP's journal misses this, the next load sees that the topic is gone.
+    void parts.delivery.pop.restart((queue) => queue.topic === name);
+    for (const group of readers) removePopRetries(parts, group, name);
+  });
 }
 
 /** On a replica: its master has deleted the topic. The caller removes the queues. */

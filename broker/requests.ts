@@ -3,7 +3,7 @@
 import { hasRole } from '../access/mod.ts';
 import { type brokerRequests, isSystemTopic } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
-import { formatAddress } from '../runtime/mod.ts';
+import { changeState, formatAddress } from '../runtime/mod.ts';
 import { withAddresseeCheck } from './addressee.ts';
 import { groupHandlers } from './admin/group-handlers.ts';
 import { listDeletionHandlers } from './admin/list-deletions.ts';
@@ -314,13 +314,15 @@ function followSettings(
   registration: Registration,
   changed: readonly string[],
 ): void {
-  sending.addedProperties.follow(config);
-  storing.answer.setTracing({ region: config.regionId, traceOn: config.traceOn });
-  storing.admission.startAt(config.startAcceptSendRequestTimeStamp);
-  if (changed.includes('maxMessageSize')) store.bodyBytesMax = config.maxMessageSize;
-  if (changed.includes('namesrvAddr')) registration.followNameServers();
-  if (changed.includes('brokerPermission')) {
-    tables.topics.bumpVersion();
-    registration.refresh();
-  }
+  changeState(() => {
+    sending.addedProperties.follow(config);
+    storing.answer.setTracing({ region: config.regionId, traceOn: config.traceOn });
+    storing.admission.startAt(config.startAcceptSendRequestTimeStamp);
+    if (changed.includes('maxMessageSize')) store.bodyBytesMax = config.maxMessageSize;
+    if (changed.includes('namesrvAddr')) registration.followNameServers();
+    if (changed.includes('brokerPermission')) {
+      tables.topics.bumpVersion();
+      registration.refresh();
+    }
+  });
 }

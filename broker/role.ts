@@ -2,6 +2,7 @@
  * The role of a broker, master or slave. It can change while the broker runs. Services that only a
  * master needs are registered here and are started and stopped with the role.
  */
+import { changeState } from '../runtime/mod.ts';
 
 /** A background task that can be started again after a stop. */
 export interface RoleService {
@@ -69,13 +70,15 @@ export class BrokerRole {
 
   /** Changes the broker's id in its group, and with it the role. */
   become(brokerId: number): void {
-    if (brokerId === this.#brokerId) return;
-    const isRunning = this.#isRunning;
-    this.stop();
-    this.#brokerId = brokerId;
-    this.changes++;
-    if (isRunning) this.start();
-    for (const run of this.#listeners) run();
+    changeState(() => {
+      if (brokerId === this.#brokerId) return;
+      const isRunning = this.#isRunning;
+      this.stop();
+      this.#brokerId = brokerId;
+      this.changes++;
+      if (isRunning) this.start();
+      for (const run of this.#listeners) run();
+    });
   }
 
   get #services(): readonly RoleService[] {

@@ -6,11 +6,12 @@
  */
 import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
 import { MetricsRegistry, showInternalErrors } from '../metrics/mod.ts';
-import { controllerRequests } from '../protocol/mod.ts';
+import { controllerRequests, Failure } from '../protocol/mod.ts';
 import { RaftNode } from '../raft/mod.ts';
 import {
   BUFFER_BYTES_MIN,
   dispatcher,
+  INTERNAL_ERROR,
   observeLimits,
   RemotingClient,
   RemotingServer,
@@ -130,7 +131,11 @@ function assemble(
     members: () => [...wanted(), ...node.members],
   });
   const machine = {
-    apply: (data: Buffer) => groups.apply(JSON.parse(data.toString()) as Command),
+    // A command changes its group in one step, at its end. So one that throws has changed nothing.
+    apply: (data: Buffer) =>
+      runtime.internalErrors.attempt('a command of the Raft log', () =>
+        groups.apply(JSON.parse(data.toString()) as Command),
+      ) ?? new Failure('InternalError', INTERNAL_ERROR.remark),
     save: () => groups.save(),
     load: (data: Buffer) => groups.load(data),
   };

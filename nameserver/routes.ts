@@ -10,6 +10,7 @@
  * Invariants: a broker name is in a cluster exactly as long as it has an address; an address has at
  * most one id in its group; a topic has queue entries only for known broker names.
  */
+
 import {
   type DataVersion,
   isSameVersion,
@@ -17,6 +18,7 @@ import {
   type TopicQueueMappingInfo,
 } from '../protocol/bodies/mod.ts';
 import { PERMISSION } from '../protocol/mod.ts';
+import { changeState } from '../runtime/mod.ts';
 import { type LiveBroker, LiveBrokers } from './live-brokers.ts';
 
 export const MASTER_ID = 0;
@@ -104,66 +106,70 @@ export class Routes {
   }
 
   register(registration: BrokerRegistration, nowMs: number): RegisterOutcome {
-    const { cluster, brokerName, brokerAddr, brokerId, dataVersion } = registration;
-    this.listVersion++;
-    const known = this.groups.get(brokerName);
-    if (known !== undefined && this.#isStale(known, registration)) {
-      this.live.remove(cluster, brokerAddr);
-      return { kind: 'stale' };
-    }
-    const hasAddress = known?.addresses.has(brokerId) === true;
-    if (!hasAddress && registration.topics.size === 1) return { kind: 'refused' };
+    return changeState(() => {
+      const { cluster, brokerName, brokerAddr, brokerId, dataVersion } = registration;
+      this.listVersion++;
+      const known = this.groups.get(brokerName);
+      if (known !== undefined && this.#isStale(known, registration)) {
+        this.live.remove(cluster, brokerAddr);
+        return { kind: 'stale' };
+      }
+      const hasAddress = known?.addresses.has(brokerId) === true;
+      if (!hasAddress && registration.topics.size === 1) return { kind: 'refused' };
 
-    this.#leaveFormerGroup(registration);
-    const group = this.#join(registration);
-    const idMin = minId(group);
-    this.#registerTopics(registration, group, assignId(group, registration));
-    this.live.put({
-      cluster,
-      brokerName,
-      brokerAddr,
-      dataVersion,
-      haServerAddr: registration.haServerAddr,
-      filterServers: registration.filterServers,
-      channel: registration.channel,
-      timeoutMs: registration.timeoutMs ?? TIMEOUT_MS,
-      lastSeenMs: nowMs,
+      this.#leaveFormerGroup(registration);
+      const group = this.#join(registration);
+      const idMin = minId(group);
+      this.#registerTopics(registration, group, assignId(group, registration));
+      this.live.put({
+        cluster,
+        brokerName,
+        brokerAddr,
+        dataVersion,
+        haServerAddr: registration.haServerAddr,
+        filterServers: registration.filterServers,
+        channel: registration.channel,
+        timeoutMs: registration.timeoutMs ?? TIMEOUT_MS,
+        lastSeenMs: nowMs,
+      });
+      const master = brokerId === MASTER_ID ? undefined : this.#findMaster(group, cluster);
+      const { haServerAddr } = registration;
+      return {
+        kind: 'registered',
+        ...(master && { master }),
+        ...(brokerId < idMin && { minIdChange: { group, haServerAddr } }),
+      };
     });
-    const master = brokerId === MASTER_ID ? undefined : this.#findMaster(group, cluster);
-    const { haServerAddr } = registration;
-    return {
-      kind: 'registered',
-      ...(master && { master }),
-      ...(brokerId < idMin && { minIdChange: { group, haServerAddr } }),
-    };
   }
 
   /** Removes brokers; returns the groups that lost their lowest id. */
   unregister(brokers: readonly BrokerIdentity[]): MinIdChange[] {
-    this.listVersion++;
-    const gone = new Set<string>();
-    const reduced = new Set<string>();
-    const changes = new Map<string, MinIdChange>();
-    for (const { cluster, brokerName, brokerAddr, brokerId } of brokers) {
-      this.live.remove(cluster, brokerAddr);
-      const group = this.groups.get(brokerName);
-      if (group === undefined) continue;
-      const wasMin = brokerId === minId(group);
-      for (const [id, address] of group.addresses) {
-        if (address === brokerAddr) group.addresses.delete(id);
+    return changeState(() => {
+      this.listVersion++;
+      const gone = new Set<string>();
+      const reduced = new Set<string>();
+      const changes = new Map<string, MinIdChange>();
+      for (const { cluster, brokerName, brokerAddr, brokerId } of brokers) {
+        this.live.remove(cluster, brokerAddr);
+        const group = this.groups.get(brokerName);
+        if (group === undefined) continue;
+        const wasMin = brokerId === minId(group);
+        for (const [id, address] of group.addresses) {
+          if (address === brokerAddr) group.addresses.delete(id);
+        }
+        if (group.addresses.size === 0) {
+          this.#dropGroup(brokerName);
+          gone.add(brokerName);
+          reduced.delete(brokerName);
+          changes.delete(brokerName);
+        } else {
+          reduced.add(brokerName);
+          if (wasMin) changes.set(brokerName, { group, offlineAddr: brokerAddr });
+        }
       }
-      if (group.addresses.size === 0) {
-        this.#dropGroup(brokerName);
-        gone.add(brokerName);
-        reduced.delete(brokerName);
-        changes.delete(brokerName);
-      } else {
-        reduced.add(brokerName);
-        if (wasMin) changes.set(brokerName, { group, offlineAddr: brokerAddr });
-      }
-    }
-    this.#dropQueues(gone, reduced);
-    return [...changes.values()];
+      this.#dropQueues(gone, reduced);
+      return [...changes.values()];
+    });
   }
 
   /** The brokers whose heartbeat timeout has passed at `nowMs`, and their connections. */
@@ -202,13 +208,15 @@ export class Routes {
 
   /** Removes a topic from the routes of a cluster, or of all clusters if none is named. */
   deleteTopic(topic: string, cluster?: string): void {
-    this.listVersion++;
-    if (cluster === undefined) {
-      this.topics.delete(topic);
-      this.mappings.delete(topic);
-      return;
-    }
-    for (const brokerName of this.clusters.get(cluster) ?? []) this.#dropTopic(topic, brokerName);
+    changeState(() => {
+      this.listVersion++;
+      if (cluster === undefined) {
+        this.topics.delete(topic);
+        this.mappings.delete(topic);
+        return;
+      }
+      for (const brokerName of this.clusters.get(cluster) ?? []) this.#dropTopic(topic, brokerName);
+    });
   }
 
   /** Whether another address has the id with a newer state, which an older one must not replace. */

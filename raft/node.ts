@@ -5,7 +5,7 @@
  * One round of effects runs at a time. Input that arrives while the disk is busy is handled at
  * once, and its effects wait for the next round. So the busier the disk, the larger the batches.
  */
-import { DiskError, type Runtime, sleep, type Timer } from '../runtime/mod.ts';
+import { changeState, DiskError, type Runtime, sleep, type Timer } from '../runtime/mod.ts';
 import type { Effects, PersistentState, Proposed, Refusal } from './effects.ts';
 import type { Member, Message } from './message.ts';
 import { Raft } from './raft.ts';
@@ -142,7 +142,7 @@ export class RaftNode {
   /** Takes a message of another node. */
   step(message: Message): void {
     if (this.#isClosed) return;
-    this.#raft.step(message);
+    changeState(() => this.#raft.step(message));
     this.#schedule();
   }
 

@@ -15,6 +15,8 @@ export const CONTAINED = 'Contained an internal error: please report it';
 
 /** Expected conditions have classes of their own, with other names. */
 const BUG_NAMES = /^(?:Assertion|Range|Reference|Syntax|Type|URI)?Error$/;
+/** The top of a stack. Its first line alone may be that of `assert`, or of a function of Node. */
+const PLACE = /(?:\n +at .{0,300}){1,4}/;
 /** Later kinds of errors are only counted. */
 const LOGGED_MAX = 1000;
 
@@ -51,7 +53,7 @@ export class InternalErrors {
   contain(work: string, error: unknown, facts?: Facts): void {
     if (error instanceof FatalError) throw error;
     this.count++;
-    const place = error instanceof Error ? /\n +at .{0,300}/.exec(error.stack ?? '') : null;
+    const place = error instanceof Error ? PLACE.exec(error.stack ?? '') : null;
     const key = work + (place?.[0] ?? '');
     if (this.#logged.has(key) || this.#logged.size >= LOGGED_MAX) return;
     this.#logged.add(key);

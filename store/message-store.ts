@@ -6,7 +6,7 @@
  * `appendedEnd ≥ writtenEnd ≥ flushedEnd` and `confirmOffset ≤ writtenEnd`. Consumers see only the
  * messages below the confirm offset (`log/confirm-offset.ts`).
  */
-import { assert } from '../runtime/mod.ts';
+import { assert, changeState, failedChange } from '../runtime/mod.ts';
 import type { Append, Appended } from './appending/append.ts';
 import { WriteBehind } from './checkpoint/write-behind.ts';
 import { requireDiskError } from './files/store-error.ts';
@@ -230,10 +230,12 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   /** Undoes the appends of this turn from `from` on, for instance of half a batch. */
   rollBack(from: LogOffset): void {
-    const { appender, log, dispatch } = this.parts;
-    assert(from >= log.writtenEnd && from <= log.appendedEnd, `${from} to be staged`);
-    dispatch.rollBack(from);
-    log.rollBack(appender.startOf(from));
+    changeState(() => {
+      const { appender, log, dispatch } = this.parts;
+      assert(from >= log.writtenEnd && from <= log.appendedEnd, `${from} to be staged`);
+      dispatch.rollBack(from);
+      log.rollBack(appender.startOf(from));
+    });
   }
 
   /**
@@ -261,15 +263,17 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
    * have seen the removed messages if they were confirmed. After a `DiskError`, call it again.
    */
   truncate(offset: LogOffset): void {
-    const { copier, dispatch, log, observers } = this.parts;
-    assert(this.records.isBoundary(offset), `a record at ${offset} to cut the log at`);
-    copier.register();
-    dispatch.rollBack(log.writtenEnd);
-    log.dropStaged();
-    truncate(this.parts, this.#writeBehind, offset);
-    this.#confirmOffset = Math.min(this.#confirmOffset, offset);
-    observers.lost(offset);
-    observers.watermark();
+    changeState(() => {
+      const { copier, dispatch, log, observers } = this.parts;
+      assert(this.records.isBoundary(offset), `a record at ${offset} to cut the log at`);
+      copier.register();
+      dispatch.rollBack(log.writtenEnd);
+      log.dropStaged();
+      truncate(this.parts, this.#writeBehind, offset);
+      this.#confirmOffset = Math.min(this.#confirmOffset, offset);
+      observers.lost(offset);
+      observers.watermark();
+    });
   }
 
   /** Removes the whole log with its queues and index. After a `DiskError`, call it again. */
@@ -308,10 +312,12 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   /** Deletes the topic's queues. Existing handles of the topic become invalid. */
   removeTopic(name: string): void {
-    this.parts.compaction.remove(name);
-    this.parts.queues.remove(name);
-    this.parts.extents.forget(name);
-    this.#writeBehind.noteTopicRemoved();
+    changeState(() => {
+      this.parts.compaction.remove(name);
+      this.parts.queues.remove(name);
+      this.parts.extents.forget(name);
+      this.#writeBehind.noteTopicRemoved();
+    });
   }
 
   /**
@@ -319,13 +325,15 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
    * after the checkpoint, so the next one is made at once.
    */
   removeTopicDurably(name: string): void {
-    const { checkpointEnd } = this;
-    const isRecent = (queue: ConsumeQueue): boolean =>
-      queue.nextOffset > queue.maxOffset || queue.lastRecord >= checkpointEnd;
-    if (this.topic(name).openQueues().some(isRecent)) {
-      this.#writeBehind.requestCheckpoint(this.appendedEnd);
-    }
-    this.removeTopic(name);
+    changeState(() => {
+      const { checkpointEnd } = this;
+      const isRecent = (queue: ConsumeQueue): boolean =>
+        queue.nextOffset > queue.maxOffset || queue.lastRecord >= checkpointEnd;
+      if (this.topic(name).openQueues().some(isRecent)) {
+        this.#writeBehind.requestCheckpoint(this.appendedEnd);
+      }
+      this.removeTopic(name);
+    });
   }
 
   /** Whether a crash could still bring back messages of such a topic. */
@@ -379,7 +387,9 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */
   clean(isRequested = false): void {
-    if (!this.#isClosed) this.#housekeeping.clean(isRequested);
+    changeState(() => {
+      if (!this.#isClosed) this.#housekeeping.clean(isRequested);
+    });
   }
 
   /** Something could not be saved. The next start counts as one after a crash. */
@@ -449,25 +459,33 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   #onMoved(): void {
-    const before = this.#confirmOffset;
-    this.confirm();
-    if (this.#confirmOffset === before) this.parts.observers.watermark();
+    try {
+      const before = this.#confirmOffset;
+      this.confirm();
+      if (this.#confirmOffset === before) this.parts.observers.watermark();
+    } catch (error) {
+      throw failedChange(error);
+    }
   }
 
   #writeStaged(): void {
-    const { copier, dispatch, log, observers } = this.parts;
     try {
-      log.write();
+      const { copier, dispatch, log, observers } = this.parts;
+      try {
+        log.write();
+      } catch (error) {
+        this.#housekeeping.onFailure(requireDiskError(error));
+        copier.register();
+        const from = log.writtenEnd;
+        dispatch.rollBack(from);
+        log.dropStaged();
+        if (!log.markFailedWrite()) this.requireRecovery();
+        observers.lost(from);
+        return;
+      }
+      this.#flusher.onWritten();
     } catch (error) {
-      this.#housekeeping.onFailure(requireDiskError(error));
-      copier.register();
-      const from = log.writtenEnd;
-      dispatch.rollBack(from);
-      log.dropStaged();
-      if (!log.markFailedWrite()) this.requireRecovery();
-      observers.lost(from);
-      return;
+      throw failedChange(error);
     }
-    this.#flusher.onWritten();
   }
 }

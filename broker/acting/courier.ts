@@ -13,7 +13,13 @@ import {
   responseCodes,
 } from '../../protocol/mod.ts';
 import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
-import { type Clock, type Log, NetworkError, SampledWarning } from '../../runtime/mod.ts';
+import {
+  type Clock,
+  type InternalErrors,
+  type Log,
+  NetworkError,
+  SampledWarning,
+} from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { OtherBrokers } from '../other-brokers.ts';
@@ -38,6 +44,7 @@ const EXPECTED_ERRORS = [Failure, NetworkError, RemoteRefusal];
 export interface CourierParts {
   readonly clock: Clock;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly config: Pick<BrokerConfig, 'brokerId' | 'brokerName'>;
   readonly store: Pick<MessageStore, 'findRecord'>;
   readonly topics: Topics;
@@ -122,8 +129,9 @@ export class Courier {
       if (present?.storeTimestamp !== record.storeTimestamp) return;
       this.#parts.onSent(logOffset, record.topic === HALF_TOPIC);
     } catch (error) {
-      if (!EXPECTED_ERRORS.some((kind) => error instanceof kind)) throw error;
-      this.#failures.raise({ reason: (error as Error).message });
+      if (EXPECTED_ERRORS.some((kind) => error instanceof kind)) {
+        this.#failures.raise({ reason: (error as Error).message });
+      } else this.#parts.internalErrors.contain('an escaping message', error, { logOffset });
       if (clears === this.#clears) this.#failed.add(logOffset);
     } finally {
       this.#sending.delete(logOffset);

@@ -82,6 +82,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
       this.#onChange();
     };
     this.#courier = new Courier({
+      internalErrors: parts.runtime.internalErrors,
       clock,
       log,
       config,

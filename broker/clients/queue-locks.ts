@@ -4,7 +4,7 @@
  * Other brokers forget their locks when they restart, as in RocketMQ.
  */
 import type { LockOwners, MessageQueue } from '../../protocol/bodies/mod.ts';
-import { type Clock, endOfTurn } from '../../runtime/mod.ts';
+import { type Clock, changeState, endOfTurn } from '../../runtime/mod.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
 /** A lock that is not renewed for this long can be taken by another client. */
@@ -165,8 +165,10 @@ export class QueueLocks {
   }
 
   #changed(group: string, key: string, isUrgent: boolean): void {
-    this.isUnsaved = true;
-    this.onChange(fullKeyOf(group, key), isUrgent);
+    changeState(() => {
+      this.isUnsaved = true;
+      this.onChange(fullKeyOf(group, key), isUrgent);
+    });
   }
 }
 

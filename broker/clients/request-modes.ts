@@ -1,5 +1,7 @@
 /** Which groups pop which topics instead of pulling them, stored in `messageRequestMode.json`. */
+
 import type { RequestModeSetting, RequestModeTable } from '../../protocol/bodies/mod.ts';
+import { changeState } from '../../runtime/mod.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
 export class RequestModes {
@@ -53,7 +55,9 @@ export class RequestModes {
   }
 
   #changed(topic: string, group: string): void {
-    this.isUnsaved = true;
-    this.onChange(`${topic}@${group}`, true);
+    changeState(() => {
+      this.isUnsaved = true;
+      this.onChange(`${topic}@${group}`, true);
+    });
   }
 }

@@ -2,6 +2,7 @@
  * The settings of consumer groups, stored in `subscriptionGroup.json`. A group is created when it
  * is first used, unless that is switched off.
  */
+
 import {
   type DataVersion,
   type GroupSettings,
@@ -10,6 +11,7 @@ import {
   subscriptionGroupConfig,
 } from '../../protocol/bodies/mod.ts';
 import { Failure, requireGroupName, systemGroups } from '../../protocol/mod.ts';
+import { changeState } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
 import { RecentChanges } from '../metadata/recent-changes.ts';
 import { NO_LIMIT, type TableLimit } from '../metadata/table-limit.ts';
@@ -72,13 +74,17 @@ export class SubscriptionGroups {
   }
 
   put(config: SubscriptionGroupConfig): void {
-    this.#groups.set(config.groupName, config);
-    this.#moved(config.groupName);
+    changeState(() => {
+      this.#groups.set(config.groupName, config);
+      this.#moved(config.groupName);
+    });
   }
 
   remove(group: string): void {
-    const known = this.#groups.delete(group);
-    if (this.#forbidden.delete(group) || known) this.#moved(group);
+    changeState(() => {
+      const known = this.#groups.delete(group);
+      if (this.#forbidden.delete(group) || known) this.#moved(group);
+    });
   }
 
   mayRead(group: string, topic: string): boolean {
@@ -86,15 +92,17 @@ export class SubscriptionGroups {
   }
 
   setReadable(group: string, topic: string, readable: boolean): void {
-    // A copy, because an answer that is being encoded may still read the former table.
-    const topics = new Map(this.#forbidden.get(group));
-    const bits = topics.get(topic) ?? 0;
-    const next = readable ? bits & ~READ_FORBIDDEN : bits | READ_FORBIDDEN;
-    if (next === 0) topics.delete(topic);
-    else topics.set(topic, next);
-    if (topics.size === 0) this.#forbidden.delete(group);
-    else this.#forbidden.set(group, topics);
-    this.#moved(group);
+    changeState(() => {
+      // A copy, because an answer that is being encoded may still read the former table.
+      const topics = new Map(this.#forbidden.get(group));
+      const bits = topics.get(topic) ?? 0;
+      const next = readable ? bits & ~READ_FORBIDDEN : bits | READ_FORBIDDEN;
+      if (next === 0) topics.delete(topic);
+      else topics.set(topic, next);
+      if (topics.size === 0) this.#forbidden.delete(group);
+      else this.#forbidden.set(group, topics);
+      this.#moved(group);
+    });
   }
 
   /** The groups with settings or with forbidden topics. */

@@ -59,6 +59,12 @@ export class DelayTopic {
     return { topic: this.#topic, queueId: level - 1, properties: properties.bytes() };
   }
 
+  /** Lets a message of this topic wait again, at the last level. */
+  postpone(properties: PropertyList): Destination {
+    properties.set(PROPERTY.DELAY, String(this.levels));
+    return { topic: this.#topic, queueId: this.levels - 1, properties: properties.bytes() };
+  }
+
   queueOf(level: number): ConsumeQueue {
     return this.#topic.stored.queue(level - 1);
   }

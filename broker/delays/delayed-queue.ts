@@ -7,7 +7,13 @@
  */
 
 import { HALF_TOPIC, PROPERTY, type PropertyList } from '../../protocol/mod.ts';
-import { type Clock, continueSoon, type Log, type Timer } from '../../runtime/mod.ts';
+import {
+  type Clock,
+  continueSoon,
+  type InternalErrors,
+  type Log,
+  type Timer,
+} from '../../runtime/mod.ts';
 import { type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
@@ -21,6 +27,7 @@ import { ElapsedDelay } from './elapsed-delay.ts';
 export interface DelayedQueueParts {
   readonly clock: Clock;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly store: Pick<MessageStore, 'appendedEnd' | 'findRecord' | 'isIntact' | 'writtenEnd'>;
   readonly topics: Topics;
   readonly intake: Intake;
@@ -33,6 +40,8 @@ export interface DelayedQueueParts {
     hasDelayed(level: number, queueOffset: number, logOffset: number): boolean;
   };
 }
+
+type Route = (properties: PropertyList) => Destination | undefined;
 
 /** Longest sleep, because the wall clock may be changed meanwhile. */
 const SLEEP_MS_MAX = 1000;
@@ -119,6 +128,25 @@ export class DelayedQueue {
 
   /** Delivers the message at `logOffset`; returns false if it cannot be stored now. */
   #deliver(offset: number, logOffset: number): boolean {
+    return (
+      this.#attempt(offset, logOffset, this.#destinationOf) ??
+      this.#attempt(offset, logOffset, this.#longestDelay) ??
+      false
+    );
+  }
+
+  /** Undefined after a bug. The next master would meet it too, so it must not end this one. */
+  #attempt(offset: number, logOffset: number, route: Route): boolean | undefined {
+    try {
+      return this.#copy(offset, logOffset, route);
+    } catch (error) {
+      this.#parts.internalErrors.contain('a delayed message', error, { logOffset });
+      this.#next = Math.min(this.#next, offset);
+      return undefined;
+    }
+  }
+
+  #copy(offset: number, logOffset: number, route: Route): boolean {
     const { escaped, intake, log, sent } = this.#parts;
     if (escaped.isAwaited) return false;
     if (escaped.hasDelayed(this.#level, offset, logOffset)) {
@@ -126,7 +154,7 @@ export class DelayedQueue {
       return true;
     }
     const message = this.#reader.find(logOffset);
-    const destination = message && this.#destinationOf(this.#reader.properties);
+    const destination = message && route(this.#reader.properties);
     if (message === undefined || destination === undefined) {
       if (!this.#isIntact(offset)) return false;
       log.warn('Skipped a delayed message that is missing or names no topic', { logOffset });
@@ -187,15 +215,16 @@ export class DelayedQueue {
   }
 
   /** Undefined if the message does not name its real topic. */
-  #destinationOf(properties: PropertyList): Destination | undefined {
-    const { delayTopic, topics } = this.#parts;
+  readonly #destinationOf: Route = (properties) => {
+    const { topics } = this.#parts;
     const name = properties.get(PROPERTY.REAL_TOPIC);
     const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID));
     if (name === undefined || name === HALF_TOPIC || !(queueId >= 0)) return undefined;
     const topic = topics.forDelivery(name);
     if (topic.unsupported === undefined) return { topic, queueId, properties: properties.bytes() };
     // The message keeps waiting for a broker that supports this type of queue.
-    properties.set(PROPERTY.DELAY, String(delayTopic.levels));
-    return delayTopic.route({ topic, queueId }, properties);
-  }
+    return this.#longestDelay(properties);
+  };
+
+  readonly #longestDelay: Route = (properties) => this.#parts.delayTopic.postpone(properties);
 }

@@ -14,7 +14,13 @@ import {
   type ServerConnection,
   withinGroup,
 } from '../../remoting/mod.ts';
-import { type Address, formatAddress, type Runtime, SampledWarning } from '../../runtime/mod.ts';
+import {
+  type Address,
+  changeState,
+  formatAddress,
+  type Runtime,
+  SampledWarning,
+} from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { OpenPort } from '../failover/group-membership.ts';
 import { type Peer, peersOf } from '../options/dledger.ts';
@@ -110,7 +116,7 @@ export class RaftPort {
         const log = { host, port: header.haListenPort };
         this.#heard.set(message.from, { master, log, connection });
         this.#sender.onMessageFrom(message.from, connection.remote.host);
-        this.#parts.onMessage(message);
+        changeState(() => this.#parts.onMessage(message));
         return NO_ANSWER;
       },
     };

@@ -2,7 +2,7 @@
 import { brokerReplicas, epochCache } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import { type Address, formatAddress } from '../../runtime/mod.ts';
+import { type Address, changeState, formatAddress } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { requireOwnGroup } from '../replication/shared-options.ts';
@@ -86,9 +86,12 @@ export function roleHandlers(
 
     NOTIFY_BROKER_ROLE_CHANGED: ({ connection, header, body }) => {
       const { brokerName = config.brokerName } = header;
-      if (brokerName === config.brokerName) membership?.follow?.(stateOf(header, body));
       // An old DNS record has led here. The controller looks the name up again.
-      else connection.destroy();
+      if (brokerName !== config.brokerName) connection.destroy();
+      else if (membership?.follow !== undefined) {
+        const state = stateOf(header, body);
+        changeState(() => membership.follow?.(state));
+      }
       return {};
     },
   };

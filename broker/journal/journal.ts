@@ -10,7 +10,14 @@
  * replica it asks for one before it connects, and as a master it writes one.
  */
 import { Failure, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { assert, type Clock, continueSoon, type Log, type Timer } from '../../runtime/mod.ts';
+import {
+  assert,
+  type Clock,
+  continueSoon,
+  type InternalErrors,
+  type Log,
+  type Timer,
+} from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
@@ -34,6 +41,7 @@ const ROUNDS_AT_ELECTION = 16;
 export interface JournalParts {
   readonly clock: Clock;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly config: Pick<BrokerConfig, 'mappedFileSizeCommitLog' | 'slaveTimeout'>;
   readonly store: MessageStore;
   readonly intake: Intake;
@@ -87,7 +95,16 @@ export class MetadataJournal {
     this.#records = records;
     this.#queueChanges = queueChanges;
     this.#writer = writer;
-    this.#reader = new Reader({ log, store, records, tables, queueChanges, dropTopic, onSet });
+    this.#reader = new Reader({
+      log,
+      internalErrors: parts.internalErrors,
+      store,
+      records,
+      tables,
+      queueChanges,
+      dropTopic,
+      onSet,
+    });
     this.#savedOffset = this.#advanceSavedOffset();
     for (const name of tableNames) {
       tables[name].watch((key, isUrgent) => {

@@ -1,7 +1,7 @@
 /** Applies the records of the journal to the tables, in order. Applying records again does no harm. */
 import type { JournalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { assert, type Log } from '../../runtime/mod.ts';
+import { assert, type InternalErrors, type Log } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { QueueChanges } from './queue-changes.ts';
 import type { Place, Records, Span } from './records.ts';
@@ -11,6 +11,7 @@ const NO_QUEUES: ReadonlyMap<number, number> = new Map();
 
 export interface ReaderParts {
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly store: MessageStore;
   readonly records: Records;
   readonly tables: Tables;
@@ -145,22 +146,29 @@ export class Reader {
   }
 
   #setEntries(name: TableName, record: JournalRecord): void {
-    const table: Table<unknown> = this.#parts.tables[name];
     for (const { key, value } of record[name] ?? []) {
-      table.set(key, value);
-      this.#parts.onSet(name, key);
+      this.#set(name, key, value);
       this.#snapshot?.keys.get(name)?.add(key);
     }
   }
 
+  /** All replicas read an entry. After a bug they keep the former value, and do not end together. */
+  #set(name: TableName, key: string, value: unknown): void {
+    const { internalErrors, onSet, tables } = this.#parts;
+    const table: Table<unknown> = tables[name];
+    try {
+      table.set(key, value);
+    } catch (error) {
+      internalErrors.contain('an entry of the journal', error, { table: name, key });
+    }
+    onSet(name, key);
+  }
+
   #removeOtherKeys({ keys }: OpenSnapshot): void {
-    const { onSet, tables } = this.#parts;
+    const { tables } = this.#parts;
     for (const name of tableNames) {
       const others = [...tables[name].keys()].filter((key) => keys.get(name)?.has(key) !== true);
-      for (const key of others) {
-        tables[name].set(key, undefined);
-        onSet(name, key);
-      }
+      for (const key of others) this.#set(name, key, undefined);
     }
   }
 

@@ -6,7 +6,9 @@
  * crash a group continues a little earlier: it receives some messages twice, but misses none. Pull
  * progress is kept only in memory.
  */
+
 import type { ConsumerOffsetTable, DataVersion, GroupOffsets } from '../../protocol/bodies/mod.ts';
+import { changeState, failedChange } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
 import { RecentChanges } from '../metadata/recent-changes.ts';
 
@@ -77,18 +79,22 @@ export class ConsumerOffsets {
   }
 
   commit(topic: string, group: string, queueId: number, offset: number): void {
-    const key = keyOf(topic, group);
-    const former = this.#committed.get(key)?.get(queueId);
-    // Idle consumers commit the same offset every few seconds. A group that lost its first commit,
-    // or a step back, would skip messages.
-    if (former !== offset) {
-      this.changes.note(key, former === undefined || offset < former);
-      this.watcher?.onCommit(key, queueId, offset, former);
+    try {
+      const key = keyOf(topic, group);
+      const former = this.#committed.get(key)?.get(queueId);
+      // Idle consumers commit the same offset every few seconds. A group that lost its first commit,
+      // or a step back, would skip messages.
+      if (former !== offset) {
+        this.changes.note(key, former === undefined || offset < former);
+        this.watcher?.onCommit(key, queueId, offset, former);
+      }
+      if (put(this.#committed, key, queueId, offset)) this.#noteTopic(topic, group);
+      this.isUnsaved = true;
+      this.#commitsSinceVersion++;
+      if (this.#commitsSinceVersion >= COMMITS_PER_VERSION) this.#nextVersion();
+    } catch (error) {
+      throw failedChange(error);
     }
-    if (put(this.#committed, key, queueId, offset)) this.#noteTopic(topic, group);
-    this.isUnsaved = true;
-    this.#commitsSinceVersion++;
-    if (this.#commitsSinceVersion >= COMMITS_PER_VERSION) this.#nextVersion();
   }
 
   /** For commits of consumers. False: a reset is pending, which the consumer does not know yet. */
@@ -123,10 +129,12 @@ export class ConsumerOffsets {
    * until they know the new offset.
    */
   reset(topic: string, group: string, queueId: number, offset: number): void {
-    this.commit(topic, group, queueId, offset);
-    put(this.#resets, keyOf(topic, group), queueId, offset);
-    this.changes.note(keyOf(topic, group));
-    this.watcher?.onReset();
+    changeState(() => {
+      this.commit(topic, group, queueId, offset);
+      put(this.#resets, keyOf(topic, group), queueId, offset);
+      this.changes.note(keyOf(topic, group));
+      this.watcher?.onReset();
+    });
   }
 
   findReset(topic: string, group: string, queueId: number): number | undefined {
@@ -172,10 +180,12 @@ export class ConsumerOffsets {
   }
 
   copy(topic: string, from: string, to: string): void {
-    for (const [queueId, offset] of this.queues(topic, from)) {
-      this.commit(topic, to, queueId, offset);
-      this.changes.note(keyOf(topic, to));
-    }
+    changeState(() => {
+      for (const [queueId, offset] of this.queues(topic, from)) {
+        this.commit(topic, to, queueId, offset);
+        this.changes.note(keyOf(topic, to));
+      }
+    });
   }
 
   forgetTopic(topic: string): void {
@@ -184,8 +194,10 @@ export class ConsumerOffsets {
   }
 
   forgetGroup(group: string): void {
-    for (const key of this.#keysOf(group)) this.#delete(key);
-    this.isUnsaved = true;
+    changeState(() => {
+      for (const key of this.#keysOf(group)) this.#delete(key);
+      this.isUnsaved = true;
+    });
   }
 
   /**

@@ -1,7 +1,7 @@
 /** The parts of a broker that POP uses. */
 
 import type { Host } from '../../protocol/mod.ts';
-import type { Clock, Log, Random } from '../../runtime/mod.ts';
+import { type Clock, type InternalErrors, type Log, type Random } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
@@ -21,6 +21,7 @@ import type { OrderTable } from './order-table.ts';
 export interface PopParts {
   readonly clock: Clock;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly random: Random;
   readonly config: BrokerConfig;
   readonly role: { leavesToMaster(queue: ConsumeQueue, offset: number): boolean };

@@ -44,12 +44,23 @@ export class Revive {
       const checkpoint = this.#state.firstDue;
       if (checkpoint === undefined || visibleMsOf(checkpoint) > nowMs) break;
       const index = checkpoint.offsets.findIndex((_, at) => (checkpoint.acked & (1 << at)) === 0);
-      if (!store.isWritable || !this.#revive(checkpoint, checkpoint.offsets[index] as number)) {
+      if (!store.isWritable || !this.#attempt(checkpoint, checkpoint.offsets[index] as number)) {
         return false;
       }
       this.#state.ack(checkpoint, 1 << index);
     }
     return true;
+  }
+
+  /** The next master would meet a bug too, so it only postpones the message. */
+  #attempt(checkpoint: Checkpoint, offset: number): boolean {
+    try {
+      return this.#revive(checkpoint, offset);
+    } catch (error) {
+      const { topic, queueId } = checkpoint.queue;
+      this.#parts.internalErrors.contain('a POP retry', error, { topic, queueId, offset });
+      return this.#postpone(checkpoint, offset);
+    }
   }
 
   #revive(checkpoint: Checkpoint, offset: number): boolean {
@@ -68,7 +79,7 @@ export class Revive {
     return this.#copy(checkpoint, offset, this.#reader.find(queue.logOffsetOf(offset)));
   }
 
-  /** Its queue is being repaired. It waits in a new checkpoint, so that other messages need not wait. */
+  /** The message waits in a new checkpoint, so that other messages need not wait. */
   #postpone(checkpoint: Checkpoint, offset: number): true {
     const nowMs = this.#parts.clock.wallMs();
     const popMs = unusedPopMs([{ queue: checkpoint.queue, startOffset: offset }], nowMs);

@@ -6,7 +6,7 @@
  */
 
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
-import { assert } from '../../runtime/mod.ts';
+import { assert, failedChange } from '../../runtime/mod.ts';
 import { DueMessages } from '../timers/due-messages.ts';
 import { allBits, offsetsIn } from './message-bits.ts';
 import { lockedUntilMs, unackedOf } from './order-lock.ts';
@@ -167,41 +167,56 @@ export class PopState {
   }
 
   add(queue: GroupQueue, popped: Popped): Checkpoint {
-    const { startOffset, popMs, invisibleMs, reviveQueueId, offsets, isSuspended = false } = popped;
-    const id = ++this.#lastId;
-    const checkpoint: Checkpoint = {
-      id,
-      queue,
-      startOffset,
-      popMs,
-      invisibleMs,
-      reviveQueueId,
-      offsets,
-      isSuspended,
-      acked: 0,
-      noted: undefined,
-    };
-    queue.checkpoints.set(keyOf(startOffset, popMs), checkpoint);
-    queue.inflight += offsets.length;
-    if (this.#due.count > 2 * this.#open.size + STALE_MAX) {
-      this.#due.clear();
-      for (const open of this.#open.values()) this.#due.add(visibleMsOf(open), open.id);
+    try {
+      const {
+        startOffset,
+        popMs,
+        invisibleMs,
+        reviveQueueId,
+        offsets,
+        isSuspended = false,
+      } = popped;
+      const id = ++this.#lastId;
+      const checkpoint: Checkpoint = {
+        id,
+        queue,
+        startOffset,
+        popMs,
+        invisibleMs,
+        reviveQueueId,
+        offsets,
+        isSuspended,
+        acked: 0,
+        noted: undefined,
+      };
+      queue.checkpoints.set(keyOf(startOffset, popMs), checkpoint);
+      queue.inflight += offsets.length;
+      if (this.#due.count > 2 * this.#open.size + STALE_MAX) {
+        this.#due.clear();
+        for (const open of this.#open.values()) this.#due.add(visibleMsOf(open), open.id);
+      }
+      this.#open.set(id, checkpoint);
+      this.#due.add(visibleMsOf(checkpoint), id);
+      this.unsaved.added.add(checkpoint);
+      this.unexported.added.add(checkpoint);
+      return checkpoint;
+    } catch (error) {
+      throw failedChange(error);
     }
-    this.#open.set(id, checkpoint);
-    this.#due.add(visibleMsOf(checkpoint), id);
-    this.unsaved.added.add(checkpoint);
-    this.unexported.added.add(checkpoint);
-    return checkpoint;
   }
 
   /** Acknowledges the messages with these bits; -1 stands for all. */
   ack(checkpoint: Checkpoint, bits: number): void {
-    const added = bits & ~checkpoint.acked & allBits(checkpoint.offsets.length);
-    if (added === 0) return;
-    for (let rest = added; rest !== 0; rest &= rest - 1) checkpoint.queue.inflight--;
-    checkpoint.acked |= added;
-    assert(checkpoint.queue.inflight >= 0, 'no more acknowledged messages than popped ones');
-    this.#onChanged(checkpoint);
+    try {
+      const added = bits & ~checkpoint.acked & allBits(checkpoint.offsets.length);
+      if (added === 0) return;
+      for (let rest = added; rest !== 0; rest &= rest - 1) checkpoint.queue.inflight--;
+      checkpoint.acked |= added;
+      assert(checkpoint.queue.inflight >= 0, 'no more acknowledged messages than popped ones');
+      this.#onChanged(checkpoint);
+    } catch (error) {
+      throw failedChange(error);
+    }
   }
 
   /** Records that the checkpoint has revive notes, in which these messages are acknowledged. */

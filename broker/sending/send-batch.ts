@@ -114,16 +114,19 @@ export function appendRest(
   logOffsets: LogOffset[],
 ): AppendStatus {
   const { intake } = parts;
-  while (item.next()) {
-    const status = appendItem(parts, topic, item);
-    if (status !== 'stored') {
-      if (logOffsets[0] !== undefined) intake.rollBack(logOffsets[0]);
-      return status;
+  let isWhole = false;
+  try {
+    while (item.next()) {
+      const status = appendItem(parts, topic, item);
+      if (status !== 'stored') return status;
+      takeUniqueKey(parts);
+      logOffsets.push(intake.output.logOffset);
     }
-    takeUniqueKey(parts);
-    logOffsets.push(intake.output.logOffset);
+    isWhole = true;
+    return 'stored';
+  } finally {
+    if (!isWhole && logOffsets[0] !== undefined) intake.rollBack(logOffsets[0]);
   }
-  return 'stored';
 }
 
 /** Whether the batch was stored before. Its sender then gets that answer again. */

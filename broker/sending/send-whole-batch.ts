@@ -56,10 +56,12 @@ export function sendWholeBatch(
   const { input, output } = intake;
   input.sysFlag |= WHOLE_BATCH;
   input.messages = items.length;
-  const status = intake.append(topic);
-  // The next message may take the fast path, which does not set this field.
-  input.messages = 0;
-  requirePutOk(status, config);
+  try {
+    requirePutOk(intake.append(topic), config);
+  } finally {
+    // The next message may take the fast path, which does not set this field.
+    input.messages = 0;
+  }
   intake.countBatch(topic, items.length);
   takeUniqueKey(parts);
   if (isOneway(command)) return;

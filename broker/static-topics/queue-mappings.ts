@@ -2,6 +2,7 @@
  * The mappings of static topics: where their logical queues are. They are stored in
  * `topicQueueMapping.json`, which exists only if there are some. Each `Topic` refers to its mapping.
  */
+
 import {
   type DataVersion,
   isSameVersion,
@@ -9,6 +10,7 @@ import {
   type TopicQueueMappingDetail,
   type TopicQueueMappingTable,
 } from '../../protocol/bodies/mod.ts';
+import { changeState } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
 import type { Topics } from '../topics/topics.ts';
 
@@ -42,15 +44,19 @@ export class QueueMappings {
 
   /** Sets the mapping of a topic. The caller then changes the topic, which tells name servers. */
   put(mapping: TopicQueueMappingDetail): void {
-    this.#set(mapping.topic, mapping);
-    this.#moved();
+    changeState(() => {
+      this.#set(mapping.topic, mapping);
+      this.#moved();
+    });
   }
 
   /** Makes a static topic an ordinary one. */
   remove(topic: string): void {
-    if (!this.#byTopic.has(topic)) return;
-    this.#set(topic, undefined);
-    this.#moved();
+    changeState(() => {
+      if (!this.#byTopic.has(topic)) return;
+      this.#set(topic, undefined);
+      this.#moved();
+    });
   }
 
   /** Takes over what the master of this replica has, from the pages of its topics. */

@@ -81,11 +81,14 @@ export function copyOf(
 export function storeMessage(intake: Intake, message: WholeMessage): AppendStatus {
   fillAppend(intake.input, message);
   intake.input.isCopy = true;
-  const status = intake.append(message.topic);
-  // The next message may come from a client, whose request sets only some fields.
-  intake.input.isCopy = false;
-  if (status === 'stored') intake.output.waits = true;
-  return status;
+  try {
+    const status = intake.append(message.topic);
+    if (status === 'stored') intake.output.waits = true;
+    return status;
+  } finally {
+    // The next message may come from a client, whose request sets only some fields.
+    intake.input.isCopy = false;
+  }
 }
 
 /**
@@ -104,16 +107,18 @@ export function storeTogether(intake: Intake, messages: readonly WholeMessage[])
     bytes += RECORD_BYTES_MAX + topic.bytes.length + properties.length + body.length;
   }
   intake.beginBatch(bytes);
-  let first: LogOffset | undefined;
-  for (const message of messages) {
-    const status = storeMessage(intake, message);
-    if (status !== 'stored') {
-      if (first !== undefined) intake.rollBack(first);
-      return status;
+  let unfinished: LogOffset | undefined;
+  try {
+    for (const message of messages) {
+      const status = storeMessage(intake, message);
+      if (status !== 'stored') return status;
+      unfinished ??= intake.output.logOffset;
     }
-    first ??= intake.output.logOffset;
+    unfinished = undefined;
+    return 'stored';
+  } finally {
+    if (unfinished !== undefined) intake.rollBack(unfinished);
   }
-  return 'stored';
 }
 
 /** Sets all fields, so that none keeps the value of the previous message. A test checks that. */

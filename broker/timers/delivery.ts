@@ -10,7 +10,7 @@ import {
   type PropertyList,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import type { Clock, Log } from '../../runtime/mod.ts';
+import { type Clock, type InternalErrors, type Log } from '../../runtime/mod.ts';
 import type { AppendStatus, MessageStore } from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../storing/intake.ts';
@@ -21,12 +21,13 @@ import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
 import { mayEscape } from './due-walk.ts';
 import type { OpenSlot } from './open-slot.ts';
-import { readTimed, type TimedMessage } from './timed-message.ts';
+import { POSTPONED_MS, readOrPostpone, readTimed, type TimedMessage } from './timed-message.ts';
 import type { TimerCounts } from './timer-counts.ts';
 
 export interface DeliveryParts {
   readonly clock: Clock;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly store: Pick<MessageStore, 'awaitsRepair' | 'findRecord'>;
   readonly topics: Topics;
   readonly intake: Intake;
@@ -44,8 +45,8 @@ export type Outcome = 'delivered' | 'stored again' | 'recalled' | 'lost' | 'late
 
 /** The statuses after which the same message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
-/** A message whose topic only RocketMQ can write waits for this long each time. */
-const FOREIGN_WAIT_MS = 3_600_000;
+
+type Slot = Pick<OpenSlot, 'startMs' | 'isRecalled'>;
 
 export class Delivery {
   readonly #parts: DeliveryParts;
@@ -63,10 +64,29 @@ export class Delivery {
   /** The key of the message that is recalled by the message at `logOffset`. */
   readonly recalledBy = (logOffset: number): string | undefined => {
     const record = this.#reader.find(logOffset);
-    return record && readTimed(record, this.#reader.properties, this.#parts.precisionMs)?.recalls;
+    return record && readOrPostpone(this.#parts, record, this.#reader.properties)?.recalls;
   };
 
-  deliver(logOffset: number, slot: Pick<OpenSlot, 'startMs' | 'isRecalled'>): Outcome {
+  /** The next master would meet a bug too, so it only postpones the message. */
+  deliver(logOffset: number, slot: Slot): Outcome {
+    try {
+      return this.#deliverAt(logOffset, slot);
+    } catch (error) {
+      return this.#postponeAfter(error, logOffset);
+    }
+  }
+
+  #postponeAfter(error: unknown, logOffset: number): Outcome {
+    const { internalErrors } = this.#parts;
+    internalErrors.contain('a timed message', error, { logOffset });
+    const outcome = internalErrors.attempt('a timed message', () => {
+      const record = this.#reader.find(logOffset);
+      return record && this.#postpone(record, this.#reader.properties);
+    });
+    return outcome ?? 'later';
+  }
+
+  #deliverAt(logOffset: number, slot: Slot): Outcome {
     const { escaped, log, precisionMs } = this.#parts;
     if (escaped.isAwaited) return 'later';
     const record = this.#reader.find(logOffset);
@@ -101,14 +121,16 @@ export class Delivery {
       return 'lost';
     }
     const topic = topics.forDelivery(name);
-    if (topic.unsupported !== undefined) {
-      const outMs = Number(properties.get(PROPERTY.TIMER_OUT_MS)) + FOREIGN_WAIT_MS;
-      properties.set(PROPERTY.TIMER_OUT_MS, String(outMs));
-      return this.#storeAgain(record, properties);
-    }
+    if (topic.unsupported !== undefined) return this.#postpone(record, properties);
     properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(timed.storedMs));
     properties.set(PROPERTY.TIMER_DEQUEUE_MS, String(clock.wallMs()));
     return this.#store(record, { topic, queueId, properties: properties.bytes() }, 'delivered');
+  }
+
+  #postpone(record: DecodedRecord, properties: PropertyList): Outcome {
+    const outMs = Number(properties.get(PROPERTY.TIMER_OUT_MS)) + POSTPONED_MS;
+    properties.set(PROPERTY.TIMER_OUT_MS, String(outMs));
+    return this.#storeAgain(record, properties);
   }
 
   #storeAgain(record: DecodedRecord, properties: PropertyList): Outcome {

@@ -2,7 +2,9 @@
  * Finds the timed messages that become due, for a slave that acts as master. It only reads the wheel,
  * so the progress of the master stays as it is. The wheel must not change during a walk.
  */
+
 import { isSystemTopic } from '../../protocol/mod.ts';
+import { type InternalErrors } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { OpenSlot, type OpenSlotParts } from './open-slot.ts';
@@ -22,11 +24,18 @@ export function mayEscape(timed: TimedMessage, precisionMs: number): boolean {
 export class DueWalk {
   readonly #slot: OpenSlot;
   readonly #reader: MessageReader;
+  readonly #internalErrors: InternalErrors;
   readonly #precisionMs: number;
   /** All messages that are due until this time were found. */
   untilMs: number;
 
-  constructor(parts: OpenSlotParts, store: Pick<MessageStore, 'findRecord'>, fromMs: number) {
+  constructor(
+    parts: OpenSlotParts,
+    store: Pick<MessageStore, 'findRecord'>,
+    fromMs: number,
+    internalErrors: InternalErrors,
+  ) {
+    this.#internalErrors = internalErrors;
     this.#slot = new OpenSlot(parts);
     this.#reader = new MessageReader(store);
     this.#precisionMs = parts.precisionMs;
@@ -56,7 +65,11 @@ export class DueWalk {
   #isToDeliver(logOffset: number): boolean {
     const { properties } = this.#reader;
     const record = this.#reader.find(logOffset);
-    const timed = record && readTimed(record, properties, this.#precisionMs);
+    const timed =
+      record &&
+      this.#internalErrors.attempt('a timed message', () =>
+        readTimed(record, properties, this.#precisionMs),
+      );
     // It must not count as delivered: the master may be able to read it.
     if (timed === undefined) return true;
     const isRecalled =

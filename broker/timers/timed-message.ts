@@ -5,18 +5,24 @@
  * stores the start as TIMER_OUT_MS and delivers at the end. We compute the exact time again from the
  * properties that the sender has set, and deliver then.
  */
+
 import {
   type DecodedRecord,
   PROPERTY,
   type PropertyLookup,
   readRecallKey,
+  TIMER_TOPIC,
 } from '../../protocol/mod.ts';
+import { type InternalErrors } from '../../runtime/mod.ts';
 
 /**
  * A message that is due later than this many slots after it was stored waits in an earlier slot, and
  * is then stored again. So it is never older than the log, which keeps messages for three days.
  */
 const ROLL_SLOTS = 172_800;
+
+/** A message that this broker cannot deliver waits for this long each time. */
+export const POSTPONED_MS = 3_600_000;
 
 export interface TimedMessage {
   /** The start of the slot that its time is in. */
@@ -85,6 +91,36 @@ export function readTimed(
     isRepeated: recalled !== undefined && properties.has(PROPERTY.RECALL_REPEATED),
     topic,
     bornMs: Number(record.bornTimestamp),
+  };
+}
+
+/** Like `readTimed`. All replicas read the message, so a bug only lets it wait for a later attempt. */
+export function readOrPostpone(
+  {
+    internalErrors,
+    precisionMs,
+  }: { readonly internalErrors: InternalErrors; readonly precisionMs: number },
+  record: DecodedRecord,
+  properties: PropertyLookup,
+): TimedMessage | undefined {
+  try {
+    return readTimed(record, properties, precisionMs);
+  } catch (error) {
+    internalErrors.contain('a timed message', error, { logOffset: record.logOffset });
+    return postponedTimed(record, precisionMs);
+  }
+}
+
+function postponedTimed({ storeTimestamp }: DecodedRecord, precisionMs: number): TimedMessage {
+  const dueMs = storeTimestamp + POSTPONED_MS;
+  return {
+    outMs: outOf(dueMs, precisionMs),
+    dueMs,
+    storedMs: outOf(storeTimestamp, precisionMs),
+    recalls: undefined,
+    isRepeated: false,
+    topic: TIMER_TOPIC,
+    bornMs: storeTimestamp,
   };
 }
 

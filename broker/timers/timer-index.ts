@@ -7,10 +7,10 @@
  */
 
 import { type DecodedRecord, javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
-import type { Log } from '../../runtime/mod.ts';
+import { type InternalErrors, type Log } from '../../runtime/mod.ts';
 import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
-import { readTimed, slotOf, type TimedMessage } from './timed-message.ts';
+import { readOrPostpone, slotOf, type TimedMessage } from './timed-message.ts';
 import type { Delivered, SavedTimers } from './timer-check.ts';
 import type { TimerCounts } from './timer-counts.ts';
 import { FLAG, type TimerLog, UNIT_BYTES, type Unit } from './timer-log.ts';
@@ -18,6 +18,7 @@ import type { TimerWheel } from './timer-wheel.ts';
 
 export interface TimerIndexParts {
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly store: Pick<
     MessageStore,
     'findRecord' | 'isIntact' | 'topic' | 'confirmOffset' | 'writtenEnd'
@@ -213,9 +214,9 @@ export class TimerIndex {
   }
 
   #follow(record: DecodedRecord, arrived: (message: Arrival) => void): boolean {
-    const { log, precisionMs } = this.#parts;
+    const { log } = this.#parts;
     const { logOffset, size } = record;
-    const timed = readTimed(record, this.#reader.properties, precisionMs);
+    const timed = readOrPostpone(this.#parts, record, this.#reader.properties);
     if (timed === undefined) {
       log.warn('Skipped a message without a delivery time in the timer topic', { logOffset });
       return true;

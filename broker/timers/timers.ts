@@ -123,6 +123,7 @@ export class Timers {
     this.#progress = new TimerProgress(this.#saved ?? nothing);
     const [wheel, timerLog] = [this.#wheel, this.#timerLog];
     this.#index = new TimerIndex({
+      internalErrors: parts.runtime.internalErrors,
       log,
       store,
       wheel,
@@ -158,7 +159,7 @@ export class Timers {
       timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: new Delivery(delivering),
+      delivery: new Delivery({ ...delivering, internalErrors: parts.runtime.internalErrors }),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;
@@ -305,7 +306,12 @@ export class Timers {
 
   /** On a slave: the messages that are due after `fromMs`. */
   walkFrom(fromMs: number): DueWalk {
-    return new DueWalk(this.#delivery.slotParts, this.#parts.store, fromMs);
+    return new DueWalk(
+      this.#delivery.slotParts,
+      this.#parts.store,
+      fromMs,
+      this.#parts.runtime.internalErrors,
+    );
   }
 
   /** The progress that is true at the present end of the log. */

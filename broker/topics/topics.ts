@@ -11,7 +11,7 @@ import type {
   TopicConfig,
   TopicConfigTable,
 } from '../../protocol/bodies/mod.ts';
-import { assert } from '../../runtime/mod.ts';
+import { assert, changeState } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
 import { RecentChanges } from '../metadata/recent-changes.ts';
 import { type Creator, NO_LIMIT, type TableLimit } from '../metadata/table-limit.ts';
@@ -123,15 +123,17 @@ export class Topics {
 
   /** Like `put` for several topics; returns how many are new or changed. */
   putAll(configs: readonly TopicConfig[]): number {
-    const changed: Topic[] = [];
-    for (const config of configs) {
-      const topic = this.#byName.get(config.topicName);
-      if (topic !== undefined && isSameConfig(topic.config, config)) continue;
-      changed.push(topic ?? this.#addFresh(config));
-      if (topic !== undefined) this.#update(topic, config);
-    }
-    if (changed.length > 0) this.#moved(changed, []);
-    return changed.length;
+    return changeState(() => {
+      const changed: Topic[] = [];
+      for (const config of configs) {
+        const topic = this.#byName.get(config.topicName);
+        if (topic !== undefined && isSameConfig(topic.config, config)) continue;
+        changed.push(topic ?? this.#addFresh(config));
+        if (topic !== undefined) this.#update(topic, config);
+      }
+      if (changed.length > 0) this.#moved(changed, []);
+      return changed.length;
+    });
   }
 
   /** Creates or changes the topic, and tells the listeners also if its settings stay the same. */
@@ -157,16 +159,18 @@ export class Topics {
   }
 
   remove(name: string): boolean {
-    const topic = this.#byName.get(name);
-    if (topic === undefined) return false;
-    this.#byName.delete(name);
-    this.#queueCount -= topic.queuesMax;
-    this.#configs.delete(name);
-    this.#fresh.delete(topic);
-    this.#popRetries.remove(name);
-    this.#takeOut(topic);
-    this.#moved([], [topic]);
-    return true;
+    return changeState(() => {
+      const topic = this.#byName.get(name);
+      if (topic === undefined) return false;
+      this.#byName.delete(name);
+      this.#queueCount -= topic.queuesMax;
+      this.#configs.delete(name);
+      this.#fresh.delete(topic);
+      this.#popRetries.remove(name);
+      this.#takeOut(topic);
+      this.#moved([], [topic]);
+      return true;
+    });
   }
 
   /** Called when the broker's permission changes, which limits all topics. */

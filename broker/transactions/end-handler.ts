@@ -14,8 +14,9 @@ import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../role.ts';
 import { MessageReader } from '../storing/message-reader.ts';
+import { immunityMs } from './half-messages.ts';
 import type { Decision } from './transaction-counts.ts';
-import { immunityMs, type Transactions } from './transactions.ts';
+import { type Transactions } from './transactions.ts';
 
 type Table = typeof brokerRequests;
 type Header = Pick<

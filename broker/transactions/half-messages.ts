@@ -7,6 +7,7 @@
  * producer repeats the send. All copies have the same topic and unique key, and end together.
  */
 import {
+  formatProperties,
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,
   PROPERTY,
@@ -305,4 +306,19 @@ function endedIn(body: Buffer): number[] {
     .filter((text) => text !== '')
     .map(Number);
   return offsets.filter(Number.isSafeInteger);
+}
+
+export const OPERATION_PROPERTIES = Buffer.from(
+  formatProperties(
+    new Map([
+      ['WAIT', 'true'],
+      [PROPERTY.TAGS, 'd'],
+    ]),
+  ),
+);
+
+/** The time in which the producer does not want to be checked; 0 if it has set none. */
+export function immunityMs(properties: PropertyLookup): number {
+  const seconds = Number(properties.get(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS) ?? Number.NaN);
+  return Number.isInteger(seconds) && seconds >= 0 ? seconds * 1000 : 0;
 }

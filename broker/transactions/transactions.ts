@@ -20,7 +20,14 @@ import {
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
-import type { Clock, Log, Random, Timer } from '../../runtime/mod.ts';
+import {
+  type Clock,
+  changeState,
+  type InternalErrors,
+  type Log,
+  type Random,
+  type Timer,
+} from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -39,7 +46,9 @@ import {
   factsOf,
   type HalfMessage,
   HalfMessages,
+  immunityMs,
   keyOf,
+  OPERATION_PROPERTIES,
   type Progress,
   topicOf,
 } from './half-messages.ts';
@@ -52,6 +61,7 @@ export interface TransactionParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly config: BrokerConfig;
   readonly store: Pick<
     MessageStore,
@@ -324,7 +334,7 @@ export class Transactions {
       body: encodeEnded(copies),
     };
     const isStored = this.#store([...outcome, note]);
-    if (isStored) this.#halves.end(copies, intake.output.queueOffset);
+    if (isStored) changeState(() => this.#halves.end(copies, intake.output.queueOffset));
     return isStored;
   }
 
@@ -399,10 +409,16 @@ export class Transactions {
         nextMs = config.transactionCheckInterval;
         // A former master may not have saved its last progress, which then delays the retention.
         if (this.#unsafe === 0) this.#saveProgress();
-      } else if (!this.#checkOne(half, nowMs)) nextMs = config.transactionTimeOut;
-      else if (this.#readBytes > ROUND_BYTES) break;
+      } else if (this.#attempt(half, () => this.#checkOne(half, nowMs)) === false) {
+        nextMs = config.transactionTimeOut;
+      } else if (this.#readBytes > ROUND_BYTES) break;
     }
     this.#checkIn(nextMs);
+  }
+
+  /** After a bug the transaction stays open, and the next round checks it again. */
+  #attempt<T>({ logOffset }: HalfMessage, check: () => T): T | undefined {
+    return this.#parts.internalErrors.attempt('a transaction check', check, { logOffset });
   }
 
   /** Returns false if nothing can be stored now. */
@@ -455,7 +471,9 @@ export class Transactions {
     const bytes = message.body.length + properties.length;
     const isStored = this.#store([{ ...message, topic, properties }], (place) => {
       this.#checks.countStoring(-bytes);
-      if (place !== undefined) this.#checks.ask({ ...message, ...place, properties });
+      if (place !== undefined) {
+        this.#attempt(half, () => this.#checks.ask({ ...message, ...place, properties }));
+      }
     });
     if (!isStored) return false;
     this.#checks.countStoring(bytes);
@@ -468,19 +486,4 @@ export class Transactions {
     this.#copiesEnd = this.#parts.intake.output.queueOffset + 1;
     for (const former of copies) this.#halves.forget(former);
   }
-}
-
-const OPERATION_PROPERTIES = Buffer.from(
-  formatProperties(
-    new Map([
-      ['WAIT', 'true'],
-      [PROPERTY.TAGS, 'd'],
-    ]),
-  ),
-);
-
-/** The time in which the producer does not want to be checked; 0 if it has set none. */
-export function immunityMs(properties: PropertyLookup): number {
-  const seconds = Number(properties.get(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS) ?? Number.NaN);
-  return Number.isInteger(seconds) && seconds >= 0 ? seconds * 1000 : 0;
 }

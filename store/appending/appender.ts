@@ -2,8 +2,9 @@
  * Appends a message: encodes it, assigns its log offset and queue offset, and registers it for
  * dispatch. This is the hottest code of the store: no allocation, no string, one copy of each byte.
  */
+
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { assert, type Clock } from '../../runtime/mod.ts';
+import { assert, type Clock, changeState, failedChange } from '../../runtime/mod.ts';
 import type { Dispatch } from '../dispatch/dispatch.ts';
 import {
   type DispatchRequests,
@@ -131,7 +132,13 @@ export class Appender {
       }
     }
     output.status = status;
-    if (status === 'stored') this.#place(input, topic, chunk, output);
+    if (status !== 'stored') return;
+    // Up to here, the record was only encoded into free memory.
+    try {
+      this.#place(input, topic, chunk, output);
+    } catch (error) {
+      throw failedChange(error);
+    }
   }
 
   /** The message that was just encoded in `chunk`, with its offsets; undefined if it has them. */
@@ -185,7 +192,7 @@ export class Appender {
 
   #rollFor(bytes: number): AppendStatus {
     if (!this.#log.mayHold(bytes)) return 'recordTooLarge';
-    this.#log.roll(this.#headers !== undefined);
+    changeState(() => this.#log.roll(this.#headers !== undefined));
     return 'stored';
   }
 

@@ -8,15 +8,15 @@ export interface PlantedBug extends Disposable {
 }
 
 /** The method throws for the calls that `isHit` selects, until the result is disposed. */
-export function plantBug<K extends string, A extends unknown[]>(
-  owner: Readonly<Record<K, (...given: A) => unknown>>,
-  method: K,
-  isHit: (...given: A) => boolean = () => true,
+export function plantBug<T extends object>(
+  owner: T,
+  method: keyof T,
+  isHit: (this: T, ...given: unknown[]) => boolean = () => true,
 ): PlantedBug {
-  const original = owner[method];
+  const original = owner[method] as (...given: unknown[]) => unknown;
   const bug = { hits: 0, [Symbol.dispose]: () => void Reflect.set(owner, method, original) };
-  Reflect.set(owner, method, function (this: unknown, ...given: A) {
-    if (!isHit(...given)) return original.apply(this, given);
+  Reflect.set(owner, method, function (this: T, ...given: unknown[]) {
+    if (!isHit.apply(this, given)) return original.apply(this, given);
     bug.hits++;
     throw new TypeError(PLANTED);
   });

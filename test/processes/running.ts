@@ -2,7 +2,9 @@
  * A real process in a test. Its output is kept. It ends when its scope is left, and it never
  * outlives its test or the test run.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
+import { CONTAINED } from '../../runtime/mod.ts';
 import { endLater } from './leftovers.ts';
 
 export interface Exit {
@@ -129,6 +131,9 @@ export class Running implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
+    // The server has survived a bug, which no other check may have noticed.
+    const line = this.#output.split('\n').find((one) => one.includes(CONTAINED));
+    if (line !== undefined) throw new Error(`"${this.#command}" has logged ${line}`);
   }
 
   /** The end of the output, for an error message. */

@@ -25,7 +25,7 @@ const leftOut = byForm({
     'broker/failover/{damaged-logs,full-disks,lost-controllers,mistakes,recovery}.test.ts',
     'broker/replication/compacted-copy.test.ts',
     'proxy/receiving/consumer-handlers.test.ts',
-    'test/{closed-cluster,closed-compacted,closed-light-queues,closed-pulls,quotas,survey}.test.ts',
+    'test/{closed-cluster,closed-compacted,closed-light-queues,closed-pulls,quotas,shared-users,survey}.test.ts',
     'simulation/life/versions.test.ts',
     'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',

@@ -21,6 +21,8 @@ export type AdminErrorCode =
   | 'GroupExists'
   /** `names` holds the user. */
   | 'UserExists'
+  /** A change of users is made, but has not reached the broker groups in `names`. */
+  | 'GroupsMissing'
   | 'OffsetOutOfRange'
   /** A broker has `useServerSideResetOffset=false`. */
   | 'ClientSideReset'

@@ -183,6 +183,7 @@ export {
   type TransactionCount,
   type TransactionState,
 } from './transactions/open-transactions.ts';
+export { changeUsers, forgetBrokerGroup, requireAllGroups } from './users/changes.ts';
 export { type FoundUsers, usersOfPlainAcl } from './users/plain-acl.ts';
 export { applyImport, type ImportedUser, previewImport, readUsers } from './users/take-over.ts';
 export {

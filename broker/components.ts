@@ -58,6 +58,7 @@ import { openTables } from './tables.ts';
 import { Timers } from './timers/timers.ts';
 import { predefinedTopics } from './topics/predefined.ts';
 import { Transactions } from './transactions/transactions.ts';
+import { UserSharing } from './users/user-sharing.ts';
 
 export type BrokerParts = Awaited<ReturnType<typeof openParts>>;
 
@@ -152,6 +153,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       lostOffsets: core.lostOffsets,
       nameServers: core.nameServers,
       otherBrokers,
+      userSharing: createUserSharing(base, core),
       escaped,
       delivery,
       sending: createSending(base, core, delivery),
@@ -165,6 +167,13 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     await store.decline();
     throw error;
   }
+}
+
+function createUserSharing({ runtime, config, store }: Base, core: Core): UserSharing {
+  const { group, nameServers, otherBrokers } = core;
+  const { metadata, users } = core.tables;
+  const own = { metadata, users, role: group.role, hasEmptyLog: store.writtenEnd === 0 };
+  return new UserSharing({ runtime, config, nameServers, otherBrokers, ...own });
 }
 
 function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): Core {

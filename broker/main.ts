@@ -128,6 +128,7 @@ export async function startBroker(
   let groupPort: GroupPort | undefined;
   try {
     if (!parts.journal.load()) replication.onTablesLost?.();
+    await parts.userSharing.catchUp('start');
     const guard = guardOf(parts);
     await membership?.listen?.(furtherPorts(parts, guard));
     server = await listen(parts, handlers, guard);
@@ -165,7 +166,10 @@ export async function startBroker(
 }
 
 /** Closes the parts of a broker that could not start. */
-async function abandon({ group, journal, store, tables }: BrokerParts): Promise<void> {
+async function abandon(parts: BrokerParts): Promise<void> {
+  const { group, journal, otherBrokers, store, tables, userSharing } = parts;
+  userSharing.stop();
+  await otherBrokers.close();
   await group.membership?.stop();
   // After a clean close of the store, the next start does not apply the journal again.
   if (journal.isOn && !tables.metadata.stop()) store.requireRecovery();

@@ -28,6 +28,11 @@ export class NameServerList {
     return this.#findSource() === undefined ? this.#config.namesrvAddr : this.#found;
   }
 
+  /** Like `addresses`, but searches if none is known yet. */
+  async find(): Promise<readonly Address[]> {
+    return this.addresses.length > 0 ? this.addresses : ((await this.#findSource()?.find()) ?? []);
+  }
+
   get isConfigured(): boolean {
     return this.#config.namesrvAddr.length > 0 || usesAddressServer(this.#config);
   }

@@ -184,7 +184,13 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
         if (store.topicNames.has(name) && !isSystemTopic(name)) parts.journal.removeQueues(name);
       },
     }),
-    ...userHandlers({ config, users: parts.tables.users, metadata }),
+    ...userHandlers({
+      clock,
+      config,
+      users: parts.tables.users,
+      sharing: parts.userSharing,
+      metadata,
+    }),
     ...staticTopicHandlers({ clock, config, topics, mappings, metadata, lateMessages, store }),
     ...groupHandlers({
       groups,

@@ -27,7 +27,7 @@ export interface Endpoints {
 }
 
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
-  const { config, store, journal, otherBrokers, statistics, backups } = parts;
+  const { config, store, journal, otherBrokers, statistics, backups, userSharing: users } = parts;
   const { role, replication, membership } = parts.group;
   const { metadata } = parts.tables;
   const { admission, intake } = parts.storing;
@@ -61,6 +61,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     },
     // No request may change a table after its last save, or use a closed client.
     server: { after: ['journal', 'otherBrokers'], stop: () => server.close() },
+    userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
     intake: { after: ['server'], stop: () => intake.stop() },
     // The services of a master or a slave. A master delivers from the timer files.
     role: {

@@ -252,7 +252,7 @@ describe('a closed cluster', () => {
       expect([await found(ADMIN, 'BB'), await found(user, 'Aa')]).toEqual([true, false]);
     }));
 
-  test('serves a user through the proxy while a new broker group lacks it', () =>
+  test('serves a user through the proxy after a broker group is added, until it is deleted', () =>
     ClosedCluster.run({}, async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
       await cluster.send(shop, 'orders');

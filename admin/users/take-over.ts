@@ -17,7 +17,9 @@ export interface ImportedUser {
   readonly name: string;
   /** With its password. */
   readonly user: StoredUser;
-  /** The masters that lack it. The others keep theirs as it is. */
+  /** Whether a master has a user of this name. */
+  readonly exists?: boolean;
+  /** The masters that lack it. */
   readonly masters: readonly BrokerProcess[];
 }
 
@@ -51,18 +53,18 @@ export async function previewImport(masters: Masters, found: FoundUsers): Promis
     remarks.push(...orderRemarks(name, user));
     const having = (present.get(name) ?? []).flatMap(({ brokers }) => brokers);
     const lacking = masters.all.filter(({ brokerName }) => !having.includes(brokerName));
-    users.push({ name, user, masters: lacking });
+    users.push({ name, user, exists: having.length > 0, masters: lacking });
   }
   return { users, remarks };
 }
 
 /** After a failure, a new preview has the users that are still missing. */
 export async function applyImport(connection: Connection, preview: ImportPreview): Promise<void> {
-  const steps = preview.users.flatMap(({ name, user, masters }) =>
-    masters.map(
+  const steps = preview.users.flatMap((imported) =>
+    imported.masters.map(
       ({ address }) =>
         () =>
-          createWhole(connection, address, name, user),
+          createWhole(connection, address, imported),
     ),
   );
   for (let at = 0; at < steps.length; at += AT_ONCE) {
@@ -102,16 +104,15 @@ function orderRemarks(name: string, { policies }: StoredUser): string[] {
 async function createWhole(
   { users }: Connection,
   address: string,
-  name: string,
-  { policies, ...settings }: StoredUser,
+  { name, exists, user: { policies, ...settings } }: ImportedUser,
 ): Promise<void> {
   await users.createUser(address, name, settings);
   if (policies.every(({ entries }) => entries.length === 0)) return;
   try {
     await users.putRules(address, name, policies);
   } catch (error) {
-    // The next import would leave it without rules.
-    await Promise.allSettled([users.deleteUser(address, name)]);
+    // The next import would leave it without rules. But a deletion reaches all groups.
+    if (exists !== true) await Promise.allSettled([users.deleteUser(address, name)]);
     throw error;
   }
 }

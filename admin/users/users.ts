@@ -1,9 +1,10 @@
-/** Users and access rules. Each broker group has its own, so a change goes to every master. */
+/** Users and access rules, as each master has them. */
 import { findRule, needOf, rulesOf } from '../../access/mod.ts';
-import type { UserSettings } from '../../client/mod.ts';
+import { RemoteRefusal, type UserSettings } from '../../client/mod.ts';
 import type { Policy, PolicyEntry, Quota } from '../../protocol/bodies/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
+import { changeUsers } from './changes.ts';
 
 export interface UserRow {
   readonly user: string;
@@ -59,7 +60,10 @@ export async function listRules(masters: Masters, user?: string): Promise<RuleRo
   return rows.filter((row) => user === undefined || row.user === user);
 }
 
-/** Creates the user where it is missing, so that it can be repeated after a failure or a scale-out. */
+/**
+ * Creates the user where it is missing, so that it can be repeated after a failure or a scale-out.
+ * Groups that copy users from each other also accept a user that they have with this password.
+ */
 export async function createUser(
   masters: Masters,
   user: string,
@@ -69,13 +73,18 @@ export async function createUser(
     row.user === user ? row.brokers : [],
   );
   const lacking = masters.all.filter(({ brokerName }) => !having.includes(brokerName));
-  if (lacking.length === 0) {
+  const chosen = lacking.length === 0 ? masters.all : lacking;
+  try {
+    await changeUsers(
+      masters,
+      (address) => masters.users.createUser(address, user, settings),
+      chosen,
+    );
+  } catch (error) {
+    if (lacking.length > 0 || !(error instanceof RemoteRefusal)) throw error;
     throw new AdminError('UserExists', `User "${user}" exists already`, { names: [user] });
   }
-  await Promise.all(
-    lacking.map(({ address }) => masters.users.createUser(address, user, settings)),
-  );
-  return lacking.map(({ brokerName }) => brokerName);
+  return chosen.map(({ brokerName }) => brokerName);
 }
 
 /** What each broker group decides while it enforces the rules. */

@@ -43,6 +43,7 @@ const changes = {
   AUTH_CREATE_ACL: 'admin',
   AUTH_UPDATE_ACL: 'admin',
   AUTH_DELETE_ACL: 'admin',
+  AUTH_FORGET_BROKER_GROUP: 'admin',
   LOCK_BATCH_MQ: 'lock',
   UPDATE_CONSUMER_OFFSET: 'commit',
 } as const satisfies { readonly [N in keyof BrokerHandlers]: string };

@@ -8,7 +8,7 @@ import type { OnChange } from '../metadata/recent-changes.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
 import type { Topics } from '../topics/topics.ts';
-import type { Users } from '../users/users.ts';
+import type { Users, UsersTable } from '../users/users.ts';
 import type { TimerTable } from './timer-table.ts';
 
 /** In the order of a record. */
@@ -20,7 +20,9 @@ export const tableNames = [
   'modes',
   'offsets',
   'locks',
+  'deletedUsers',
   'users',
+  'brokerGroups',
 ] as const;
 export type TableName = (typeof tableNames)[number];
 
@@ -67,12 +69,9 @@ export function tablesOf(parts: TableParts): Tables {
       get: (level) => delays.appended(Number(level)),
       set: (level, offset = 0) => delays.adopt(Number(level), offset),
     },
-    users: {
-      watch: (onChange) => void (users.onChange = onChange),
-      keys: () => users.stored.keys(),
-      get: (name) => users.stored.get(name),
-      set: (name, user) => users.set(name, user),
-    },
+    deletedUsers: usersTable(users, users.tables.deletedUsers),
+    users: usersTable(users, users.tables.users),
+    brokerGroups: usersTable(users, users.tables.brokerGroups),
     groups: {
       watch: (onChange) => void (groups.changes.onChange = onChange),
       keys: () => groups.keys(),
@@ -84,6 +83,17 @@ export function tablesOf(parts: TableParts): Tables {
       keys: () => offsets.toBody().offsetTable.keys(),
       get: (key) => offsets.entryOf(key),
       set: (key, entry) => offsets.setEntry(key, entry),
+    },
+  };
+}
+
+function usersTable<V>(users: Users, table: UsersTable<V>): Table<V> {
+  return {
+    watch: (onChange) => void (table.onChange = onChange),
+    keys: () => table.entries.keys(),
+    get: (key) => table.entries.get(key),
+    set(key, value) {
+      if (table.set(key, value)) users.onJournalChange();
     },
   };
 }

@@ -4,6 +4,7 @@ import {
   type AclInfo,
   aclInfo,
   aclList,
+  brokerGroupList,
   type Policy,
   type PolicyEntry,
   type Quota,
@@ -15,18 +16,30 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { ACCESS_KEY, type brokerRequests, type Command, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
+import type { UserSharing } from './user-sharing.ts';
 import type { Users } from './users.ts';
+import { afterChange, hasHadRules, partNames, rulePart } from './versions.ts';
 
 export interface UserParts {
   readonly config: BrokerConfig;
+  readonly clock: Clock;
   readonly users: Users;
+  readonly sharing: UserSharing;
   readonly metadata: SavedTables;
 }
 
 type Table = typeof brokerRequests;
-type UserHandlers = Pick<Handlers<Table>, Extract<keyof Table, `AUTH_${string}`>>;
+type UserHandlers = Pick<Handlers<Table>, Extract<keyof Table, `AUTH_${string}`> | 'COPY_USERS'>;
+
+interface Change {
+  /** Undefined deletes it. */
+  readonly user: StoredUser | undefined;
+  /** The parts that the request sets. Another group may have other values, even if they stay here. */
+  readonly named?: readonly string[];
+}
 
 const SUBJECT = 'User:';
 const NAME = /^[\w.@%|+=-]{1,128}$/;
@@ -36,7 +49,7 @@ const USERS_MAX = 10_000;
 const RULES_BYTES_MAX = { ofUser: 256 * 1024, inAll: 8 * 1024 * 1024 };
 
 export function userHandlers(parts: UserParts): UserHandlers {
-  const { users } = parts;
+  const { metadata, sharing, users } = parts;
   return {
     AUTH_CREATE_USER: ({ header: { username }, body, command }) => {
       if (!NAME.test(username)) {
@@ -46,17 +59,19 @@ export function userHandlers(parts: UserParts): UserHandlers {
           `Cannot create the user: expected ${expected} as its name`,
         );
       }
-      if (users.find(username)) refuse(`create user ${username}`, 'the user is existed');
-      if (users.stored.size >= USERS_MAX) refuse('create the user', `there are ${USERS_MAX}`);
-      const blank = { password: '', userType: 'Normal', userStatus: 'enable', policies: [] };
-      return save(parts, command, username, changed(blank, userInfo.decode(body)));
+      return save(parts, command, username, () => created(parts, username, userInfo.decode(body)));
     },
 
     AUTH_UPDATE_USER: ({ header: { username }, body, command }) =>
-      save(parts, command, username, changed(requireUser(users, username), userInfo.decode(body))),
+      save(parts, command, username, () => {
+        const before = requireUser(users, username);
+        const settings = userInfo.decode(body);
+        const named = partNames({ ...settings, password: settings.password?.trim() || undefined });
+        return { user: changed(before, settings), named };
+      }),
 
     AUTH_DELETE_USER: ({ header: { username }, command }) =>
-      save(parts, command, username, undefined),
+      save(parts, command, username, () => ({ user: undefined })),
 
     AUTH_GET_USER: ({ header: { username }, command }) => {
       const user = users.find(username);
@@ -70,8 +85,36 @@ export function userHandlers(parts: UserParts): UserHandlers {
       body: userList.encode(matching(users, filter).map(([name, user]) => infoOf(name, user))),
     }),
 
+    AUTH_LIST_BROKER_GROUPS: () => ({ body: brokerGroupList.encode(sharing.groups.names()) }),
+
+    AUTH_FORGET_BROKER_GROUP: async ({ header: { subject } }) => {
+      await sharing.catchUp('change');
+      sharing.groups.note(subject, 'forgotten');
+      await metadata.saved();
+      return {};
+    },
+
+    COPY_USERS: ({ header }) => ({ body: sharing.answer(header) }),
+
     ...ruleHandlers(parts),
   };
+}
+
+function created(parts: UserParts, name: string, settings: UserInfo): Change {
+  const { users } = parts;
+  const copy = users.stored.get(name);
+  if (copy !== undefined && mayHaveCopies(parts) && copy.password === settings.password) {
+    return { user: changed(copy, settings) };
+  }
+  if (users.find(name)) refuse(`create user ${name}`, 'the user is existed');
+  if (users.stored.size >= USERS_MAX) refuse('create the user', `there are ${USERS_MAX}`);
+  const blank = { password: '', userType: 'Normal', userStatus: 'enable', policies: [] };
+  return { user: changed(blank, settings) };
+}
+
+/** Tools send a change to one group after another. It must succeed where its copy has come first. */
+function mayHaveCopies({ sharing }: UserParts): boolean {
+  return sharing.groups.names().length > 0;
 }
 
 function ruleHandlers(
@@ -83,12 +126,14 @@ function ruleHandlers(
     readonly command: Command;
   }) => {
     const name = nameIn(request.header.subject);
-    const user = requireUser(users, name);
-    const added = aclInfo.decode(request.command.body).policies;
-    if (rulesOf(added).length === 0) refuse('change the rules', 'the request has none');
-    const policies = merged(user.policies, added);
-    requireRoom(users, name, policies);
-    return save(parts, request.command, name, { ...user, policies });
+    return save(parts, request.command, name, () => {
+      const user = requireUser(users, name);
+      const added = aclInfo.decode(request.command.body).policies;
+      if (rulesOf(added).length === 0) refuse('change the rules', 'the request has none');
+      const policies = merged(user.policies, added);
+      requireRoom(users, name, policies);
+      return { user: { ...user, policies }, named: partNames({ policies: merged([], added) }) };
+    });
   };
   return {
     AUTH_CREATE_ACL: put,
@@ -96,11 +141,16 @@ function ruleHandlers(
 
     AUTH_DELETE_ACL: ({ header: { subject, policyType, resource }, command }) => {
       const name = nameIn(subject);
-      const user = users.find(name);
-      if (!user?.policies.length) refuse(`delete rules of ${subject}`, 'The acl is not exist.');
-      const policies =
-        resource === undefined ? [] : without(user.policies, policyTypeOf(policyType), resource);
-      return save(parts, command, name, { ...user, policies });
+      return save(parts, command, name, () => {
+        const user = users.find(name);
+        if (!user || !(user.policies.length > 0 || (mayHaveCopies(parts) && hasHadRules(user)))) {
+          refuse(`delete rules of ${subject}`, 'The acl is not exist.');
+        }
+        if (resource === undefined) return { user: { ...user, policies: [] } };
+        const type = policyTypeOf(policyType);
+        const policies = without(user.policies, type, resource);
+        return { user: { ...user, policies }, named: [rulePart(type, resourceOf(resource))] };
+      });
     },
 
     AUTH_GET_ACL: ({ header: { subject } }) => {
@@ -127,9 +177,11 @@ async function save(
   parts: UserParts,
   command: Command,
   name: string,
-  user: StoredUser | undefined,
+  decide: () => Change,
 ): Promise<Record<string, never>> {
-  const { metadata, users } = parts;
+  const { clock, config, metadata, sharing, users } = parts;
+  await sharing.catchUp('change');
+  const { user, named = [] } = decide();
   const what = `change user ${name}`;
   const before = users.find(name);
   if (before?.fixedBy !== undefined) refuse(what, `${before.fixedBy} defines it`);
@@ -142,7 +194,12 @@ async function save(
   ) {
     refuse(what, 'only a Super user may create, change or delete a Super user');
   }
-  users.set(name, user);
+  // Anybody may change the users of an open broker. Without versions, no other group takes them.
+  const state =
+    config.authenticationEnabled && (before !== undefined || NAME.test(name))
+      ? afterChange(users.stateOf(name), user, named, clock.wallMs())
+      : { deleted: 0, user: user && { ...user, versions: undefined } };
+  users.set(name, state);
   await metadata.saved();
   return {};
 }

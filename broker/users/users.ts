@@ -6,16 +6,50 @@ import {
   type KnownUser,
   topicNeed,
 } from '../../access/mod.ts';
-import type { StoredUser, UserTable } from '../../protocol/bodies/mod.ts';
-import { ACCESS_KEY, brokerRequests, type Command, isSignedWith } from '../../protocol/mod.ts';
+import {
+  type KnownGroup,
+  knownGroup,
+  type StoredUser,
+  storedUser,
+  type UserChanges,
+  type UserState,
+  type UserTable,
+} from '../../protocol/bodies/mod.ts';
+import {
+  ACCESS_KEY,
+  brokerRequests,
+  type Command,
+  isSignedWith,
+  roleCredentials,
+} from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
+/** The oldest deletion is dropped. A group that was down since before it brings that user back. */
+const DELETIONS_MAX = 10_000;
+/** An answer to another group ends after this. */
+const PAGE_BYTES = 256 * 1024;
+
 export class Users {
   isUnsaved = false;
-  onChange: OnChange = () => undefined;
+  /** Called when the journal has changed an entry. */
+  onJournalChange = (): void => undefined;
+  readonly tables = {
+    users: new UsersTable<StoredUser>(
+      (user) => storedUser.encode(user).toString(),
+      (name) => this.#noteChange(name),
+    ),
+    deletedUsers: new UsersTable<number>(String, (name) => this.#noteChange(name)),
+    brokerGroups: new UsersTable<KnownGroup>(
+      (group) => knownGroup.encode(group).toString(),
+      () => void (this.isUnsaved = true),
+    ),
+  };
   readonly #configured: ConfiguredUsers;
-  readonly #stored = new Map<string, StoredUser>();
+  readonly #stored = this.tables.users.entries;
+  /** The position of the last change of each name, in ascending order. */
+  readonly #changes = new Map<string, number>();
+  #position = 0;
 
   constructor(configured: ConfiguredUsers) {
     this.#configured = configured;
@@ -50,20 +84,93 @@ export class Users {
     return [...new Set([...this.#configured.names(), ...this.#stored.keys()])].sort();
   }
 
-  /** Undefined removes the user. */
-  set(name: string, user: StoredUser | undefined): void {
-    if (JSON.stringify(this.#stored.get(name)) === JSON.stringify(user)) return;
-    if (user === undefined) this.#stored.delete(name);
-    else this.#stored.set(name, user);
-    this.isUnsaved = true;
-    this.onChange(name, true);
+  /** Those of the identity of brokers, the current one first. */
+  brokerPasswords(): string[] {
+    const { own } = this.#configured;
+    const user = own && this.#configured.find(roleCredentials(own, 'broker').accessKey);
+    return [user?.password, user?.otherPassword].filter((one) => one !== undefined);
   }
 
-  load({ users }: UserTable): void {
-    for (const [name, user] of users) this.#stored.set(name, user);
+  stateOf(name: string): UserState {
+    const deleted = this.tables.deletedUsers.entries.get(name) ?? 0;
+    return { deleted, user: this.#stored.get(name) };
+  }
+
+  set(name: string, { deleted, user }: UserState): void {
+    const { deletedUsers, users } = this.tables;
+    deletedUsers.set(name, deleted === 0 ? undefined : deleted);
+    users.set(name, user);
+    if (deletedUsers.entries.size <= DELETIONS_MAX) return;
+    const [oldest] = [...deletedUsers.entries].reduce((one, other) =>
+      (one[1] === other[1] ? one[0] < other[0] : one[1] < other[1]) ? one : other,
+    );
+    deletedUsers.set(oldest, undefined);
+  }
+
+  changesAfter(start: number): Pick<UserChanges, 'states' | 'position' | 'hasMore'> {
+    const states = new Map<string, UserState>();
+    let bytes = 0;
+    for (const [name, position] of start === this.#position ? [] : this.#changes) {
+      if (position <= start) continue;
+      const state = this.stateOf(name);
+      states.set(name, state);
+      bytes += name.length + (state.user === undefined ? 0 : storedUser.encode(state.user).length);
+      if (bytes > PAGE_BYTES) return { states, position, hasMore: true };
+    }
+    return { states, position: this.#position, hasMore: false };
+  }
+
+  load({ brokerGroups, deletedUsers, users }: UserTable): void {
+    const { isUnsaved, tables } = this;
+    for (const [name, group] of brokerGroups ?? []) tables.brokerGroups.set(name, group);
+    for (const [name, version] of deletedUsers ?? []) tables.deletedUsers.set(name, version);
+    for (const [name, user] of users) tables.users.set(name, user);
+    this.isUnsaved = isUnsaved;
   }
 
   toBody(): UserTable {
-    return { users: this.#stored };
+    const { brokerGroups, deletedUsers } = this.tables;
+    // Copies, because a save takes several turns, and a user must not be saved without its deletion.
+    return {
+      brokerGroups: brokerGroups.entries,
+      deletedUsers: new Map(deletedUsers.entries),
+      users: new Map(this.#stored),
+    };
+  }
+
+  #noteChange(name: string): void {
+    const { deleted, user } = this.stateOf(name);
+    this.isUnsaved = true;
+    this.#changes.delete(name);
+    if (user !== undefined || deleted > 0) this.#changes.set(name, ++this.#position);
+  }
+}
+
+/** One of the tables of the file. Each is a table of the journal too. */
+export class UsersTable<V> {
+  onChange: OnChange = () => undefined;
+  readonly #entries = new Map<string, V>();
+  readonly #textOf: (value: V) => string;
+  readonly #onSet: (key: string) => void;
+
+  constructor(textOf: (value: V) => string, onSet: (key: string) => void) {
+    this.#textOf = textOf;
+    this.#onSet = onSet;
+  }
+
+  get entries(): ReadonlyMap<string, V> {
+    return this.#entries;
+  }
+
+  /** Undefined removes the key. Returns whether anything has changed. */
+  set(key: string, value: V | undefined): boolean {
+    const old = this.#entries.get(key);
+    const hasBoth = old !== undefined && value !== undefined;
+    if (old === value || (hasBoth && this.#textOf(old) === this.#textOf(value))) return false;
+    if (value === undefined) this.#entries.delete(key);
+    else this.#entries.set(key, value);
+    this.#onSet(key);
+    this.onChange(key, true);
+    return true;
   }
 }

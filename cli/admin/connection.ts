@@ -16,6 +16,11 @@ const ERRORS: Readonly<Record<AdminErrorCode, readonly [ExitName, Advice?]>> = {
   TopicExists: ['Failed', updateAdvice('topic')],
   GroupExists: ['Failed', updateAdvice('group')],
   UserExists: ['Failed', updateAdvice('user')],
+  GroupsMissing: [
+    'Failed',
+    (_names, gantry) =>
+      `. A group of Gantry with authentication fetches it when it is back; for others, repeat this command. If a group is gone for good, run \`${gantry} admin user forget-group NAME\``,
+  ],
   OffsetOutOfRange: ['Usage', () => '. --queue moves one queue alone'],
   LiteGroupReset: ['Rejected'],
   ClientSideReset: [

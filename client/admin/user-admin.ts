@@ -3,6 +3,7 @@ import {
   type AclInfo,
   aclInfo,
   aclList,
+  brokerGroupList,
   type Policy,
   type StoredUser,
   USER_QUOTAS,
@@ -11,6 +12,7 @@ import {
   userList,
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
@@ -153,6 +155,24 @@ export class UserAdmin implements AsyncDisposable {
       copied.push(username);
     }
     return copied;
+  }
+
+  /** The other groups that this one knows, also those that are down. RocketMQ's brokers know none. */
+  async brokerGroups(address: string): Promise<readonly string[]> {
+    const request = { what: 'list the broker groups', header: {} };
+    try {
+      const row = brokerRequests.AUTH_LIST_BROKER_GROUPS;
+      return brokerGroupList.decode((await this.#calls.ask(address, row, request)).body);
+    } catch (error) {
+      if (error instanceof RemoteRefusal && error.failure === 'RequestNotSupported') return [];
+      throw error;
+    }
+  }
+
+  /** For a group that is gone for good. */
+  async forgetBrokerGroup(address: string, group: string): Promise<void> {
+    const request = { what: `forget broker group "${group}"`, header: { subject: group } };
+    await this.#calls.ask(address, brokerRequests.AUTH_FORGET_BROKER_GROUP, request);
   }
 
   close(): Promise<void> {

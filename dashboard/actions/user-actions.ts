@@ -132,9 +132,9 @@ function onAllMasters(
     managed: { object: managed.find('users', user) },
     apply: async () => {
       const present = await findUser(connection, user);
-      const { all } = await admin.lookUpMasters(connection);
-      const having = all.filter(({ brokerName }) => hasUser(present, brokerName));
-      await Promise.all(having.map(({ address }) => change(connection.users, address)));
+      const masters = await admin.lookUpMasters(connection);
+      const having = masters.all.filter(({ brokerName }) => hasUser(present, brokerName));
+      await admin.changeUsers(masters, (address) => change(connection.users, address), having);
     },
   };
 }

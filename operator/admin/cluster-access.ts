@@ -128,6 +128,12 @@ export interface ClusterAccess extends AsyncDisposable {
     user: NamedUser,
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined>;
+  /** Changes of users no longer wait for that group. */
+  forgetBrokerGroup(
+    address: string,
+    group: string,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined>;
   removeUser(
     address: string,
     name: string,

@@ -308,6 +308,17 @@ class LiveAccess implements ClusterAccess {
     return change(signal, () => this.#users.putUser(address, name, user));
   }
 
+  forgetBrokerGroup(
+    address: string,
+    group: string,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined> {
+    return change(signal, async () => {
+      const known = await this.#users.brokerGroups(address);
+      if (known.includes(group)) await this.#users.forgetBrokerGroup(address, group);
+    });
+  }
+
   removeUser(
     address: string,
     name: string,

@@ -134,6 +134,7 @@ async function removeGroup(group: string, acting: Acting): Promise<void> {
   const mayBeKnown = controllers.length > 0 && (leader === undefined || known !== undefined);
   // Otherwise a later group of this name would wait for brokers that are gone.
   if (mayBeKnown && !(await forget({ group }, acting))) return;
+  if (!(await tellOtherGroups(group, acting))) return;
   const kept = groups
     .map(({ name }) => name)
     .filter((name) => name !== group)
@@ -146,16 +147,27 @@ async function removeGroup(group: string, acting: Acting): Promise<void> {
   report(context, object, { reason: 'ScaledIn', action: 'RemoveGroup', message });
 }
 
+/** Otherwise each change of users would miss the removed group. One group tells the others. */
+async function tellOtherGroups(removed: string, { observed, context }: Acting): Promise<boolean> {
+  const answers = await Promise.all(
+    [...observed.groups, ...observed.otherGroups]
+      .flatMap(({ name }) => (name === removed ? [] : (findAddress(name, observed) ?? [])))
+      .map((address) => context.access.forgetBrokerGroup(address, removed, context.signal)),
+  );
+  return answers.length === 0 || answers.includes('done');
+}
+
+function findAddress(group: string, { groups, otherGroups }: Observed): string | undefined {
+  const ip = groups.find(({ name }) => name === group)?.pod?.ip;
+  if (ip !== undefined) return formatAddress({ host: ip, port: BROKER_PORT });
+  return otherGroups.find(({ name }) => name === group)?.address;
+}
+
 /** Groups first, then topics; the new group is opened only after all of them were read back. */
 async function copyMetadata(action: CopyMetadata, acting: Acting): Promise<void> {
   const { object, context, observed } = acting;
   const { from, to, exceptTopics, thenOpen } = action;
-  const addressOf = (group: string): string | undefined => {
-    const ip = observed.groups.find(({ name }) => name === group)?.pod?.ip;
-    if (ip !== undefined) return formatAddress({ host: ip, port: BROKER_PORT });
-    return observed.otherGroups.find(({ name }) => name === group)?.address;
-  };
-  const [source, target] = [addressOf(from), addressOf(to)];
+  const [source, target] = [findAddress(from, observed), findAddress(to, observed)];
   if (source === undefined || target === undefined) return;
   const copied = await context.access.copyMetadata(
     { from: source, to: target, exceptTopics },

@@ -1,5 +1,15 @@
 /** Users and their access rules. The names of choices are texts, so that a wrong one is refused. */
-import { type BodyOf, body, codec, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
+import {
+  type BodyOf,
+  body,
+  bool,
+  codec,
+  listOf,
+  maybe,
+  tableOf,
+  text,
+  whole,
+} from '../codecs/body.ts';
 import { Failure } from '../failures/failures.ts';
 
 /** Only in Gantry: limits on one server. All but `connections` are for each second. */
@@ -59,10 +69,37 @@ export const storedUser = body({
   quota: maybe(quota),
   userStatus: text,
   userType: text,
+  /** Of each setting and rule; see `broker/users/versions.ts`. */
+  versions: maybe(tableOf(whole)),
 });
 export type StoredUser = BodyOf<typeof storedUser>;
 
-const users = body({ users: tableOf(storedUser) });
+/** `deleted` is the version of the last deletion of a user of this name, or 0. */
+const userState = body({ deleted: whole, user: maybe(storedUser) });
+export type UserState = BodyOf<typeof userState>;
+
+export const knownGroup = body({ cluster: text, isForgotten: bool, version: whole });
+export type KnownGroup = BodyOf<typeof knownGroup>;
+
+export const brokerGroupList = codec(listOf(text));
+
+/** What one broker group tells another. The next request repeats `process` and `position`. */
+export const userChanges = body({
+  brokerGroups: tableOf(knownGroup),
+  hasMore: bool,
+  /** The group began empty, so it means nothing if it lacks a user. */
+  isNew: bool,
+  position: whole,
+  process: text,
+  states: tableOf(userState),
+});
+export type UserChanges = BodyOf<typeof userChanges>;
+
+const users = body({
+  brokerGroups: maybe(tableOf(knownGroup)),
+  deletedUsers: maybe(tableOf(whole)),
+  users: tableOf(storedUser),
+});
 
 /** Its errors do not quote the text, which has passwords. */
 export const userTable: typeof users = {

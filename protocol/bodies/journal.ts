@@ -11,7 +11,7 @@ import {
   text,
   whole,
 } from '../codecs/body.ts';
-import { storedUser } from './access.ts';
+import { knownGroup, storedUser } from './access.ts';
 import { requestModeSetting } from './clients.ts';
 import { subscriptionGroupConfig } from './groups.ts';
 import { topicConfigAndQueueMapping } from './topics.ts';
@@ -60,7 +60,10 @@ export const journalRecord = body({
   offsets: entriesOf(groupOffsets),
   /** The client that has locked a queue. */
   locks: entriesOf(text),
+  /** The version of the deletion. */
+  deletedUsers: entriesOf(whole),
   users: entriesOf(storedUser),
+  brokerGroups: entriesOf(knownGroup),
   /** Only in snapshots: the next offset of each queue that has had messages, by topic. */
   queueEnds: maybe(tableOf(numberTableOf(whole))),
   endsSnapshot: maybe(bool),

@@ -1,5 +1,5 @@
 /** Requests of operators to a broker about users and access rules. */
-import { optional, text } from '../codecs/fields.ts';
+import { long, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
 import { nothing } from './shared-fields.ts';
@@ -87,6 +87,38 @@ export const accessRequests = {
     servedBy,
     actions: ['get'],
     request: header({ subjectFilter: optional(text), resourceFilter: optional(text) }),
+    response: nothing,
+  },
+  AUTH_LIST_BROKER_GROUPS: {
+    code: 52_060,
+    doc: 'The other broker groups that must get each change of users, also those that are down.',
+    servedBy,
+    actions: ['get', 'update'],
+    request: nothing,
+    response: nothing,
+  },
+  AUTH_FORGET_BROKER_GROUP: {
+    code: 52_061,
+    doc: 'Takes a broker group that is gone for good off that list; fine when it is missing.',
+    servedBy,
+    actions: ['update'],
+    request: subject,
+    response: nothing,
+  },
+  COPY_USERS: {
+    code: 52_062,
+    doc: 'For another broker group: the users that have changed since its last request, encrypted.',
+    servedBy,
+    isRoutine: true,
+    actions: ['update'],
+    onlyFrom: 'broker',
+    request: header({
+      askedBy: text,
+      clusterName: text,
+      nonce: text,
+      position: long,
+      process: optional(text),
+    }),
     response: nothing,
   },
 } as const satisfies RequestTable;

@@ -85,11 +85,12 @@ export class ClosedCluster {
   }
 
   /** Starts a group of one broker, without TLS. */
-  async addGroup(name: string): Promise<void> {
+  async addGroup(name: string, more: readonly string[] = []): Promise<Host> {
     const host = this.simulation.host(name);
     const settings = [...CLOSED, `namesrvAddr=${NAME_SERVER}`, ...servers.SMALL_FILES];
-    this.#boot(host, servers.brokerProgram(host, settings));
+    this.#boot(host, servers.brokerProgram(host, [...settings, ...more]));
     await this.sleep(5000);
+    return host;
   }
 
   /** Starts a container at `container:10811`. It has no brokers, and finds no files of brokers. */

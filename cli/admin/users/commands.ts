@@ -70,6 +70,12 @@ export const userCommands: CommandTable = {
     asks: true,
     run: async (it, given, consent) => (await load()).remove(it, given, consent),
   }),
+  'forget-group': command({
+    doc: 'let changes of users succeed without a broker group that is gone for good',
+    arguments: { group: argument('<group>', 'the name of the broker group') },
+    options: { cluster },
+    run: async (it, given) => (await load()).forgetGroup(it, given),
+  }),
   export: command({
     doc: "write the users of one of RocketMQ's brokers to a file, with their passwords and rules",
     arguments: {

@@ -75,12 +75,14 @@ export async function importUsers(
     const missing = preview.users.filter((one) => one.masters.length > 0);
     if (options.dryRun === true || missing.length === 0) {
       invocation.note('Nothing was changed');
+      if (options.dryRun !== true) await admin.requireAllGroups(masters);
       return;
     }
     invocation.stopWaiting();
     await consent(`create ${countOf(missing)}`);
     await admin.applyImport(connection, preview);
     invocation.note(`Created ${countOf(missing)}`);
+    await admin.requireAllGroups(masters);
   });
 }
 

@@ -66,6 +66,11 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
   const { user, type: userType, passwordFile, quota } = options;
   const given = readPassword(passwordFile);
   const password = given ?? invocation.runtime.random.bytes(PASSWORD_BYTES).toString('base64url');
+  const showPassword = (): void => {
+    if (given !== undefined) return;
+    invocation.note('Its password cannot be shown again');
+    invocation.print(invocation.form === 'json' ? jsonText({ user, password }) : password);
+  };
   const brokers = await withMasters(invocation, options, async (masters) => {
     const isKnown = (await admin.listUsers(masters)).some((row) => row.user === user);
     // A generated password would differ from that on the other brokers.
@@ -73,12 +78,15 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
       const advice = 'To create it on brokers that lack it, give its password with --password-file';
       throw new CommandError('Failed', `User "${user}" exists already. ${advice}`);
     }
-    return admin.createUser(masters, user, { password, userType, quota });
+    try {
+      return await admin.createUser(masters, user, { password, userType, quota });
+    } catch (error) {
+      if (error instanceof admin.AdminError && error.code === 'GroupsMissing') showPassword();
+      throw error;
+    }
   });
   invocation.note(`Created user ${user} on ${brokers.join(', ')}`);
-  if (given !== undefined) return;
-  invocation.note('Its password cannot be shown again');
-  invocation.print(invocation.form === 'json' ? jsonText({ user, password }) : password);
+  showPassword();
 }
 
 export async function update(invocation: Invocation, options: UserOptions): Promise<void> {
@@ -98,6 +106,14 @@ export async function remove(
   await consent(`Delete user ${options.user} and its rules`);
   await onAll(invocation, options, (users, address) => users.deleteUser(address, options.user));
   invocation.note(`Deleted user ${options.user}`);
+}
+
+export async function forgetGroup(
+  invocation: Invocation,
+  options: Selection & { readonly group: string },
+): Promise<void> {
+  await withMasters(invocation, options, (it) => admin.forgetBrokerGroup(it, options.group));
+  invocation.note(`Changes of users no longer wait for ${options.group}`);
 }
 
 export async function showRules(
@@ -138,11 +154,13 @@ export async function removeRule(invocation: Invocation, options: RuleOptions): 
       const advice = `\`${invocation.gantry} admin acl list ${user}\` shows its rules`;
       throw new CommandError('NotFound', `User "${user}" has no such rule: ${advice}`);
     }
-    const addresses = found.flatMap(({ brokers }) =>
-      brokers.map((brokerName) => masters.addressOf({ brokerName })),
+    const having = masters.all.filter(({ brokerName }) =>
+      found.some(({ brokers }) => brokers.includes(brokerName)),
     );
-    await Promise.all(
-      Array.from(new Set(addresses), (address) => masters.users.deleteRules(address, user, which)),
+    await admin.changeUsers(
+      masters,
+      (address) => masters.users.deleteRules(address, user, which),
+      having,
     );
   });
   invocation.note(`Deleted the rule of ${user} for ${resource}`);
@@ -177,18 +195,9 @@ async function onAll(
   selection: Selection,
   change: (users: admin.Masters['users'], address: string) => Promise<void>,
 ): Promise<void> {
-  await withMasters(invocation, selection, async (masters) => {
-    const changed: string[] = [];
-    const changes = masters.all.map(async ({ address, brokerName }) => {
-      await change(masters.users, address);
-      changed.push(brokerName);
-    });
-    await Promise.allSettled(changes);
-    if (changed.length > 0 && changed.length < changes.length) {
-      invocation.note(`Changed only on ${changed.toSorted().join(', ')}`);
-    }
-    await Promise.all(changes);
-  });
+  await withMasters(invocation, selection, (masters) =>
+    admin.changeUsers(masters, (address) => change(masters.users, address)),
+  );
 }
 
 /** Without the line end that editors add. */

@@ -37,6 +37,7 @@ const effects: { readonly [V in Verb]: EffectOf<V> } = {
   removeGroup: 'changes',
   findUser: 'asks',
   putUser: 'changes',
+  forgetBrokerGroup: 'changes',
   removeUser: 'changes',
   contents: 'asks',
   copyMetadata: 'changes',

@@ -17,6 +17,7 @@ import type { Server } from './steps.ts';
 const OURS: readonly string[] = [
   'CONTROLLER_GET_SYNC_STATE_DATA',
   'COPY_COMPACTED',
+  'COPY_USERS',
   'COPY_LOG_RECORD',
   'GET_BROKER_SUMMARY',
   'GET_LIGHT_BACKLOG',

@@ -1,0 +1,49 @@
+/**
+ * The other broker groups of the cluster, also those that are down: name servers forget them at once.
+ * A forgotten group keeps its entry, so that no other group brings it back.
+ */
+import type { KnownGroup } from '../../protocol/bodies/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { UsersTable } from './users.ts';
+
+/** Further groups get the users too, but are not missed when they are down. */
+const GROUPS_MAX = 4096;
+const NAME_LENGTH_MAX = 256;
+
+export class KnownGroups {
+  readonly #config: BrokerConfig;
+  readonly #table: UsersTable<KnownGroup>;
+
+  constructor(config: BrokerConfig, table: UsersTable<KnownGroup>) {
+    this.#config = config;
+    this.#table = table;
+  }
+
+  /** Sorted. */
+  names(): string[] {
+    const isOther = (name: string) => name !== this.#config.brokerName;
+    const all = [...this.#table.entries.keys()].filter(isOther);
+    return all.filter((name) => this.#find(name)?.isForgotten === false).sort();
+  }
+
+  note(name: string, state: 'present' | 'forgotten'): void {
+    const before = this.#find(name);
+    const isForgotten = state === 'forgotten';
+    if (name === this.#config.brokerName || isForgotten === (before?.isForgotten ?? true)) return;
+    const version = (before?.version ?? 0) + 1;
+    this.merge(name, { cluster: this.#config.brokerClusterName, isForgotten, version });
+  }
+
+  merge(name: string, group: KnownGroup): void {
+    const { entries } = this.#table;
+    const fits = entries.has(name) || (entries.size < GROUPS_MAX && name.length <= NAME_LENGTH_MAX);
+    if (!fits || group.cluster !== this.#config.brokerClusterName) return;
+    if (group.version > (this.#find(name)?.version ?? 0)) this.#table.set(name, group);
+  }
+
+  /** A restored backup may have the groups of another cluster. */
+  #find(name: string): KnownGroup | undefined {
+    const group = this.#table.entries.get(name);
+    return group?.cluster === this.#config.brokerClusterName ? group : undefined;
+  }
+}

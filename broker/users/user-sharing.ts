@@ -1,0 +1,249 @@
+/**
+ * Keeps the users of all broker groups of a cluster the same (ADR 38). A broker with authentication
+ * fetches the changes of each other group: before it listens, when its role changes, before it
+ * changes a user, and every two seconds. A slave leaves that to its master, if it has one.
+ */
+import {
+  clusterInfo,
+  type StoredUser,
+  type UserChanges,
+  userChanges,
+} from '../../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  Failure,
+  nameServerRequests,
+  type RequestHeader,
+} from '../../protocol/mod.ts';
+import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import {
+  type Address,
+  DiskError,
+  NetworkError,
+  type Runtime,
+  type Timer,
+} from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { SavedTables } from '../metadata/metadata.ts';
+import type { BrokerRole } from '../role.ts';
+import { decrypt, encrypt, keyOf } from './encryption.ts';
+import { KnownGroups } from './known-groups.ts';
+import type { Users } from './users.ts';
+import { isOlder, isSameUser, merge } from './versions.ts';
+
+const PERIOD_MS = 2000;
+const ANSWER_MS = 3000;
+/** How long a server that does not answer may delay these. The operator waits 2 s for a change. */
+const WAIT_MS = { start: 3000, change: 400 };
+const NONCE_BYTES = 16;
+const NAMES_SHOWN_MAX = 20;
+const MASTER_ID = 0;
+
+export interface SharingParts {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly users: Users;
+  readonly metadata: SavedTables;
+  readonly role: BrokerRole;
+  readonly nameServers: { find(): Promise<readonly Address[]> };
+  readonly otherBrokers: { readonly client: RemotingClient };
+  readonly hasEmptyLog: boolean;
+}
+
+/** How far this broker has read the changes of another group. */
+interface Source {
+  last?: Pick<UserChanges, 'process' | 'position' | 'hasMore' | 'isNew'>;
+  hasFailed: boolean;
+  /** While this group is new: the users there that have parts without versions. */
+  readonly older: Map<string, StoredUser>;
+}
+
+export class UserSharing {
+  readonly groups: KnownGroups;
+  readonly #parts: SharingParts;
+  readonly #sources = new Map<string, Source>();
+  /** Positions in the list of changes are valid only for one process. */
+  #process: string | undefined;
+  /** The group began empty, and has not yet taken the users without versions. */
+  #isNew: boolean;
+  #timer: Timer | undefined;
+  #isStopped = false;
+
+  constructor(parts: SharingParts) {
+    const { config, users } = parts;
+    this.#parts = parts;
+    this.groups = new KnownGroups(config, users.tables.brokerGroups);
+    this.#isNew = parts.hasEmptyLog && users.stored.size === 0;
+    // The journal may undo what a slave has fetched.
+    users.onJournalChange = () => this.#sources.clear();
+  }
+
+  start(): void {
+    const { config, role, runtime } = this.#parts;
+    if (!config.authenticationEnabled) return;
+    this.#timer = runtime.clock.every(PERIOD_MS, () => void this.#fetchAll());
+    role.onChange(() => void this.#fetchAll());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  /** Resolves when this broker has the changes of all groups that answer in time. */
+  async catchUp(before: keyof typeof WAIT_MS): Promise<void> {
+    const { config, runtime } = this.#parts;
+    if (!config.authenticationEnabled) return;
+    let timer: Timer | undefined;
+    const late = new Promise<void>((resolve) => {
+      timer = runtime.clock.after(WAIT_MS[before], resolve);
+    });
+    await Promise.race([this.#fetchAll(), late]);
+    timer?.cancel();
+  }
+
+  /** The body of the answer to another group. */
+  answer(asked: RequestHeader<typeof brokerRequests, 'COPY_USERS'>): Buffer {
+    const { config, runtime, users } = this.#parts;
+    const [key] = this.#keys(asked.nonce);
+    if (!config.authenticationEnabled || key === undefined) {
+      throw new Failure('NoPermission', 'Cannot share users: authentication is off');
+    }
+    if (asked.clusterName === config.brokerClusterName) this.groups.note(asked.askedBy, 'present');
+    const process = (this.#process ??= this.#randomText());
+    const changes = {
+      ...users.changesAfter(asked.process === process ? asked.position : 0),
+      brokerGroups: users.tables.brokerGroups.entries,
+      isNew: this.#isNew,
+      process,
+    };
+    return encrypt(key, userChanges.encode(changes, 'standard'), runtime.random);
+  }
+
+  async #fetchAll(): Promise<void> {
+    const { nameServers } = this.#parts;
+    const asked = new Set<string>();
+    const fetchBy = async (nameServer: Address): Promise<void> => {
+      const found = await this.#findGroups(nameServer);
+      const further = found.filter(({ address }) => !asked.has(address));
+      for (const { address } of further) asked.add(address);
+      await Promise.all(further.map(({ name, address }) => this.#fetch(name, address)));
+    };
+    const addresses = (await nameServers.find().catch(requireExpected)) ?? [];
+    await Promise.all(addresses.map((one) => fetchBy(one).catch(requireExpected)));
+  }
+
+  /** The groups to ask, each with its master, or else a slave. */
+  async #findGroups(nameServer: Address): Promise<{ name: string; address: string }[]> {
+    const { config, otherBrokers, role } = this.#parts;
+    if (this.#isStopped) return [];
+    const row = nameServerRequests.GET_BROKER_CLUSTER_INFO;
+    const request = { header: {}, timeoutMs: ANSWER_MS };
+    const { body } = await otherBrokers.client.request(nameServer, row, request);
+    const all = clusterInfo.decode(body).brokerAddrTable;
+    const isSlave = this.#timer !== undefined && !role.isMaster;
+    const isFollowing = isSlave && all.get(config.brokerName)?.brokerAddrs.has(MASTER_ID) === true;
+    this.#isNew &&= !isFollowing;
+    if (isFollowing || this.#isStopped) return [];
+    return [...all].flatMap(([name, { brokerAddrs, cluster }]) => {
+      const address = brokerAddrs.get(MASTER_ID) ?? [...brokerAddrs.values()][0];
+      const isOther = cluster === config.brokerClusterName && name !== config.brokerName;
+      return isOther && address !== undefined ? { name, address } : [];
+    });
+  }
+
+  async #fetch(group: string, address: string): Promise<void> {
+    const { metadata, runtime, users } = this.#parts;
+    const source: Source = this.#sources.get(group) ?? { hasFailed: false, older: new Map() };
+    this.#sources.set(group, source);
+    this.groups.note(group, 'present');
+    try {
+      do {
+        const changes = await this.#ask(address, source);
+        if (this.#isStopped) return;
+        this.#take(group, source, changes);
+      } while (source.last?.hasMore === true);
+      source.hasFailed = false;
+      if (this.#isNew) this.#takeOlderUsers();
+    } catch (error) {
+      requireExpected(error);
+      if (this.#isStopped) return;
+      const facts = { group, reason: (error as Error).message };
+      if (!source.hasFailed) runtime.log.warn('Cannot fetch the users of a broker group', facts);
+      source.hasFailed = true;
+    }
+    // A failed save is logged and repeated.
+    if (users.isUnsaved) void metadata.saved().catch(requireExpected);
+  }
+
+  async #ask(address: string, { last }: Source): Promise<UserChanges> {
+    const { config, otherBrokers } = this.#parts;
+    const header = {
+      askedBy: config.brokerName,
+      clusterName: config.brokerClusterName,
+      nonce: this.#randomText(),
+      position: last?.position ?? 0,
+      process: last?.process,
+    };
+    const request = { header, timeoutMs: ANSWER_MS };
+    const { body } = await otherBrokers.client.request(address, brokerRequests.COPY_USERS, request);
+    for (const key of this.#keys(header.nonce)) {
+      const plain = decrypt(key, body);
+      if (plain !== undefined) return userChanges.decode(plain);
+    }
+    const same = 'password of the servers, accessLogOnly and authorizationEnabled';
+    throw new Failure('NoPermission', `Cannot decrypt its answer: expected the same ${same}`);
+  }
+
+  #take(group: string, source: Source, { brokerGroups, states, ...last }: UserChanges): void {
+    const { runtime, users } = this.#parts;
+    const differing: string[] = [];
+    for (const [name, known] of brokerGroups) this.groups.merge(name, known);
+    for (const [name, theirs] of states) {
+      const merged = merge(users.stateOf(name), theirs);
+      users.set(name, merged);
+      source.older.delete(name);
+      if (theirs.user === undefined || merged.deleted > 0 || !isOlder(theirs.user)) continue;
+      if (this.#isNew) source.older.set(name, theirs.user);
+      else if (!isSameUser(merged.user, merge(theirs, merged).user)) differing.push(name);
+    }
+    source.last = last;
+    if (differing.length === 0) return;
+    runtime.log.warn('Another broker group has older users that differ here, and are not copied', {
+      group,
+      users: differing.slice(0, NAMES_SHOWN_MAX),
+      remedy: 'Delete them, and create again those that you need',
+    });
+  }
+
+  /** Only those that are the same in all groups: one that is missing anywhere may have been deleted. */
+  #takeOlderUsers(): void {
+    const { users } = this.#parts;
+    const all = this.groups.names().map((name) => this.#sources.get(name));
+    if (all.some((source) => source?.last?.hasMore !== false)) return;
+    const [first, ...others] = all.filter((source) => source?.last?.isNew === false);
+    if (first === undefined) return;
+    for (const [name, user] of first.older) {
+      if (!others.every((other) => isSameUser(user, other?.older.get(name)))) continue;
+      users.set(name, merge({ user, deleted: 0 }, users.stateOf(name)));
+    }
+    this.#isNew = false;
+    this.#sources.clear();
+  }
+
+  /** The first encrypts. There is a second while the password of the servers changes. */
+  #keys(nonce: string): Buffer[] {
+    const { config, users } = this.#parts;
+    return users.brokerPasswords().map((password) => keyOf(password, config, nonce));
+  }
+
+  #randomText(): string {
+    return this.#parts.runtime.random.bytes(NONCE_BYTES).toString('hex');
+  }
+}
+
+/** The next round tries again. */
+function requireExpected(error: unknown): undefined {
+  const kinds = [RemoteRefusal, Failure, NetworkError, DiskError];
+  if (!kinds.some((kind) => error instanceof kind)) throw error;
+}

@@ -1,0 +1,158 @@
+/**
+ * Merges what two broker groups know about a user. Pure.
+ *
+ * A user consists of parts: each setting, each quota, and the rules for each resource. Each part has
+ * a version, and the higher one wins. A version without a value says that the part was removed. A
+ * part without a version was stored by an older or an open broker, and stays in its group.
+ */
+import {
+  type PolicyEntry,
+  type StoredUser,
+  USER_QUOTAS,
+  type UserState,
+} from '../../protocol/bodies/mod.ts';
+
+type Parts = Map<string, unknown>;
+
+/** A part without a value. The user exists if its version is higher than that of the deletion. */
+const CREATED = 'created';
+const SETTINGS = ['otherPassword', 'password', 'userStatus', 'userType'] as const;
+/** For the names of a user's removed rules: twice what its rules may take. The oldest are dropped. */
+const REMOVED_BYTES_MAX = 512 * 1024;
+
+/** The state after a request. `named` parts get a new version even if their values stay. */
+export function afterChange(
+  before: UserState,
+  user: StoredUser | undefined,
+  named: readonly string[],
+  nowMs: number,
+): UserState {
+  const versions = new Map(before.user?.versions);
+  // Higher than all that this broker has seen, whatever the clocks say.
+  let version = Math.max(Math.floor(nowMs), before.deleted + 1);
+  for (const seen of versions.values()) version = Math.max(version, seen + 1);
+  if (user === undefined) return { deleted: version + 1 };
+  const [old, parts] = [partsOf(before.user), partsOf(user)];
+  if (before.user === undefined) versions.set(CREATED, version);
+  for (const part of [...old.keys(), ...parts.keys()]) {
+    if (textOf(old, part) !== textOf(parts, part)) versions.set(part, version);
+  }
+  for (const part of named) versions.set(part, version + 1);
+  return { deleted: before.deleted, user: { ...user, versions: bounded(versions, parts) } };
+}
+
+/** `ours` with all that is newer in `theirs`. */
+export function merge(ours: UserState, theirs: UserState): UserState {
+  const deleted = Math.max(ours.deleted, theirs.deleted);
+  const [own, other] = [ours.user, theirs.user].map((user) => afterDeletion(user, deleted));
+  if (other === undefined || (own === undefined && createdOf(other) === 0)) {
+    return { deleted, user: own };
+  }
+  const [parts, offered] = [partsOf(own), partsOf(other)];
+  const versions = new Map(own?.versions);
+  // Creating an older user in a group that lacked it does not change it in the others.
+  const skipped = own !== undefined && createdOf(own) === 0 ? createdOf(other) : 0;
+  for (const [part, version] of other.versions ?? []) {
+    const lead = version - (versions.get(part) ?? 0);
+    const wins = lead === 0 ? textOf(offered, part) < textOf(parts, part) : lead > 0;
+    if (!wins || version === skipped) continue;
+    versions.set(part, version);
+    parts.set(part, offered.get(part));
+  }
+  return { deleted, user: userOf(parts, versions) };
+}
+
+/** The names of the parts that have a value. */
+export function partNames(user: Parameters<typeof partsOf>[0]): string[] {
+  return [...partsOf(user).keys()];
+}
+
+export function rulePart(policyType: string, resource: string): string {
+  return `${policyType} ${resource}`;
+}
+
+/** Whether it has a rule, or had one that is removed. */
+export function hasHadRules({ versions }: StoredUser): boolean {
+  return [...(versions?.keys() ?? [])].some(isRule);
+}
+
+/** Whether a part of it has no version. */
+export function isOlder(user: StoredUser): boolean {
+  return [CREATED, ...partNames(user)].some((part) => user.versions?.has(part) !== true);
+}
+
+/** Whatever their versions, and the order of their rules. */
+export function isSameUser(one: StoredUser | undefined, other: StoredUser | undefined): boolean {
+  const [left, right] = [partsOf(one), partsOf(other)];
+  const names = [...left.keys(), ...right.keys()];
+  return names.every((part) => textOf(left, part) === textOf(right, part));
+}
+
+/** A change in a group that has missed the deletion does not bring the user back. */
+function afterDeletion(user: StoredUser | undefined, deleted: number): StoredUser | undefined {
+  if (user === undefined || deleted === 0) return user;
+  if (createdOf(user) <= deleted) return undefined;
+  const versions = new Map([...(user.versions ?? [])].filter(([, version]) => version > deleted));
+  return userOf(new Map([...partsOf(user)].filter(([part]) => versions.has(part))), versions);
+}
+
+function createdOf({ versions }: StoredUser): number {
+  return versions?.get(CREATED) ?? 0;
+}
+
+function partsOf(
+  user: { readonly [K in keyof StoredUser]?: StoredUser[K] | undefined } = {},
+): Parts {
+  const rules = new Map<string, PolicyEntry[]>();
+  for (const { policyType = 'Custom', entries } of user.policies ?? []) {
+    for (const { actions, decision, resource, sourceIps } of entries) {
+      const part = rulePart(policyType, resource);
+      if (!rules.has(part)) rules.set(part, []);
+      rules.get(part)?.push({ actions, decision, resource, sourceIps });
+    }
+  }
+  const all = [
+    ...SETTINGS.map((name) => [name, user[name]] as const),
+    ...USER_QUOTAS.map((name) => [name, user.quota?.[name]] as const),
+    ...rules,
+  ];
+  return new Map<string, unknown>(all.filter(([, value]) => value !== undefined));
+}
+
+function userOf(parts: Parts, versions: Map<string, number>): StoredUser {
+  const present = [...parts].filter(([, value]) => value !== undefined);
+  const among = (names: readonly string[]) => present.filter(([part]) => names.includes(part));
+  const rules = present.filter(([part]) => isRule(part));
+  const types = new Set(rules.map(([part]) => part.slice(0, part.indexOf(' '))));
+  const limits = among(USER_QUOTAS);
+  return {
+    ...(Object.fromEntries(among(SETTINGS)) as Pick<StoredUser, (typeof SETTINGS)[number]>),
+    policies: Array.from(types, (policyType) => ({
+      entries: rules.flatMap(([part, all]) =>
+        part.startsWith(policyType) ? (all as PolicyEntry[]) : [],
+      ),
+      policyType,
+    })),
+    quota: limits.length === 0 ? undefined : Object.fromEntries(limits),
+    versions: bounded(versions, parts),
+  };
+}
+
+function bounded(versions: Map<string, number>, parts: Parts): Map<string, number> {
+  const removed = [...versions].filter(([part]) => isRule(part) && parts.get(part) === undefined);
+  removed.sort((one, other) => other[1] - one[1] || (one[0] < other[0] ? -1 : 1));
+  let bytes = 0;
+  for (const [part] of removed) {
+    bytes += part.length;
+    if (bytes > REMOVED_BYTES_MAX) versions.delete(part);
+  }
+  return versions;
+}
+
+function isRule(part: string): boolean {
+  return part.includes(' ');
+}
+
+function textOf(parts: Parts, part: string): string {
+  return JSON.stringify(parts.get(part)) ?? '';
+}

@@ -1,6 +1,6 @@
 /** Formats errors in a command line like all other errors, and points to the matching help. */
 import type { Command } from 'commander';
-import { findNearest } from '../config/mod.ts';
+import { findNearest, withoutPasswords } from '../config/mod.ts';
 import { calledAs } from './hint.ts';
 
 /** Applies to `command` and all commands below it. */
@@ -19,6 +19,7 @@ export function explainUsageErrors(command: Command, words: readonly string[] = 
 
 function explained(text: string, command: Command): string {
   return text
+    .replace(/(?<=unknown option ').*(?=')/, withoutPasswords)
     .replace(/^error: /, 'gantry: ')
     .trimEnd()
     .concat(suggestion(text, command), '\n');

@@ -44,7 +44,7 @@ function parseObject(source: string): Record<string, unknown> | string {
     if (!(error instanceof SyntaxError)) throw error;
     const message = error.message.replace(/\s+/g, ' ');
     // This kind of message quotes the text around the fault.
-    const mayTellSecret = /secretKey|password/i.test(source) && message.endsWith('not valid JSON');
+    const mayTellSecret = message.endsWith('not valid JSON');
     return mayTellSecret ? 'a value is not valid JSON: texts need double quotes' : message;
   }
 }

@@ -24,6 +24,7 @@ import {
   type Setting,
   type SettingsFile,
 } from './settings-file.ts';
+import { HIDDEN, shownProblem, shownValue } from './shown-values.ts';
 
 export interface Sources {
   /** RocketMQ's file for this role. */
@@ -46,6 +47,8 @@ export interface Loaded<T extends Options> {
   readonly remarks: readonly string[];
 }
 
+const FILE_NAME = /^[\w./-]+\.(?:conf|json|properties)$/;
+
 /** Throws a `ConfigError` that lists everything wrong in all sources. */
 export function loadConfig<T extends Options>(schema: Schema<T>, sources: Sources): Loaded<T> {
   const reading = sources.file && readFile(schema, sources.file);
@@ -53,7 +56,7 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
   const given = [
     ...(reading?.settings ?? []),
     ...fromEnvironment(schema, sources, problems),
-    ...fromAssignments(sources, problems),
+    ...fromAssignments(schema, sources, problems),
   ]
     .filter(({ key }) => sources.isSkipped?.(key) !== true)
     .map(({ key, raw, place }) => ({ key, raw: raw.trim(), place }));
@@ -102,7 +105,7 @@ function requireConsistent<T extends Options>(schema: Schema<T>, config: ConfigO
   const place = 'configuration';
   throw new ConfigError(
     schema.role,
-    wrong.map((message) => ({ place, message })),
+    wrong.map((message) => ({ place, message: shownProblem(message, schema.options, config) })),
   );
 }
 
@@ -141,14 +144,20 @@ function isServiceLink(rest: string, raw: string): boolean {
   return /^(?:tcp|udp|sctp):\/\//.test(raw) || /^(?:\w+_)?(?:SERVICE_|PORT_\d)/.test(rest);
 }
 
-function fromAssignments({ assignments = [] }: Sources, problems: Problem[]): Setting[] {
+function fromAssignments<T extends Options>(
+  schema: Schema<T>,
+  { assignments = [] }: Sources,
+  problems: Problem[],
+): Setting[] {
   return assignments.flatMap((assignment, index) => {
     const place = `argument ${index + 1}`;
     const equals = assignment.indexOf('=');
     if (equals > 0) {
       return { key: assignment.slice(0, equals).trim(), raw: assignment.slice(equals + 1), place };
     }
-    problems.push({ place, message: `"${assignment}" is no setting, expected key=value` });
+    // A shell may have cut it from a value with blanks.
+    const shown = isKnown(schema, assignment) || FILE_NAME.test(assignment) ? assignment : HIDDEN;
+    problems.push({ place, message: `"${shown}" is no setting, expected key=value` });
     return [];
   });
 }
@@ -184,7 +193,7 @@ function notesOnVariables(settings: readonly Setting[]): Note[] {
     return {
       level: 'info',
       sentence: 'Setting comes from a variable',
-      facts: { place, [key]: raw },
+      facts: { place, [key]: shownValue(key, raw) },
     };
   });
 }

@@ -5,6 +5,7 @@
 import { findNearest } from './nearest.ts';
 import type { Option, Options } from './options.ts';
 import type { Missing, Schema } from './schema.ts';
+import { HIDDEN, shownValue, withoutPasswords } from './shown-values.ts';
 
 export type SettingReading =
   /** `remark` says why the value differs from the written one. */
@@ -24,23 +25,27 @@ export function readSetting<T extends Options>(
   raw: string,
 ): SettingReading {
   const option = ownMember(options, key);
-  if (option !== undefined) return readOption(option, key, raw);
+  const shown = shownValue(key, raw, option);
+  const stated = shown === HIDDEN ? `${key} is set` : `${key} is "${shown}"`;
+  if (option !== undefined) return readOption(option, stated, raw);
   const refused = ownMember(elsewhere.refused, key);
   if (refused !== undefined) {
     if (isDefault(refused, raw)) return { kind: 'as it is' };
     const { fallback, reason } = refused;
     const right = fallback === undefined ? 'leave it out' : `leave it at "${fallback}"`;
-    return { kind: 'wrong', message: `${key} is "${raw}": ${reason}; ${right}` };
+    return { kind: 'wrong', message: `${stated}: ${reason}; ${right}` };
   }
   const unsupported = ownMember(elsewhere.unsupported ?? {}, key);
   if (unsupported !== undefined) {
     if (isDefault(unsupported, raw)) return { kind: 'as it is' };
-    return { kind: 'no effect', remark: `${key} is "${raw}": ${unsupported.reason}` };
+    return { kind: 'no effect', remark: `${stated}: ${unsupported.reason}` };
   }
   if (elsewhere.ignored.includes(key)) return { kind: 'no effect' };
   const nearest = findNearest(key, namesOf(options, elsewhere));
   const hint = nearest === undefined ? '' : `: did you mean "${nearest}"?`;
-  return { kind: 'wrong', message: `"${key}" is no option of the ${role}${hint}` };
+  // A password on a line of its own is read as a key without a value, or with the rest of its padding.
+  const name = nearest === undefined && /^=*$/.test(raw) ? HIDDEN : key;
+  return { kind: 'wrong', message: `"${name}" is no option of the ${role}${hint}` };
 }
 
 /** Whether `key` is an option or another key of RocketMQ. */
@@ -55,21 +60,21 @@ export function ownMember<V>(table: Readonly<Record<string, V>>, name: string): 
   return Object.hasOwn(table, name) ? table[name] : undefined;
 }
 
-function readOption(option: Option<unknown>, key: string, raw: string): SettingReading {
+function readOption(option: Option<unknown>, stated: string, raw: string): SettingReading {
   const reading = option.read(raw);
   if ('value' in reading) {
     const hasComment = option.type !== 'secret' && COMMENT.test(raw);
     const { value, instead = hasComment ? `the value includes the #; ${OWN_LINE}` : undefined } =
       reading;
-    return { kind: 'value', value, remark: instead && `${key} is "${raw}": ${instead}` };
+    return { kind: 'value', value, remark: instead && `${stated}: ${instead}` };
   }
   if ('ignored' in reading) {
-    return { kind: 'no effect', remark: `${key} is "${raw}": ${reading.ignored}` };
+    return { kind: 'no effect', remark: `${stated}: ${reading.ignored}` };
   }
   const { because, expected } = reading;
-  const why = because === undefined ? ', ' : `: ${because}; `;
+  const why = because === undefined ? ', ' : `: ${withoutPasswords(because)}; `;
   const hint = COMMENT.test(raw) ? `; ${OWN_LINE}` : '';
-  return { kind: 'wrong', message: `${key} is "${raw}"${why}expected ${expected}${hint}` };
+  return { kind: 'wrong', message: `${stated}${why}expected ${expected}${hint}` };
 }
 
 function isDefault({ fallback = '' }: Missing, raw: string): boolean {

@@ -3,10 +3,11 @@
  * GET_BROKER_CONFIG and similar requests. Either all changes are made or none.
  */
 import { ConfigError, type Problem } from './config-error.ts';
-import type { ConfigOf, Options } from './options.ts';
+import type { ConfigOf, Option, Options } from './options.ts';
 import { readSetting, type SettingReading } from './read-setting.ts';
 import { type Note, Remarks } from './remarks.ts';
 import type { Schema } from './schema.ts';
+import { shownProblem, shownValue } from './shown-values.ts';
 
 export interface Updated {
   /** The options whose values have changed. */
@@ -35,12 +36,15 @@ export function updateConfig<T extends Options>(
     if (reading.kind !== 'wrong') remarks.add(key, reading);
     if (reading.kind === 'value') next.set(key, reading.value);
   }
-  const wrong = schema.check?.({ ...config, ...Object.fromEntries(next) }) ?? [];
+  const whole = { ...config, ...Object.fromEntries(next) };
+  const wrong = (schema.check?.(whole) ?? []).map((one) =>
+    shownProblem(one, schema.options, whole),
+  );
   problems.push(...wrong.map((message) => ({ place: 'configuration', message })));
   if (problems.length > 0) throw new ConfigError(schema.role, problems);
   const changed = [...next.keys()].filter((key) => {
     const option = schema.options[key];
-    return option !== undefined && option.print(next.get(key)) !== option.print(config[key]);
+    return option !== undefined && !isCurrent(key, option, next.get(key), config[key]);
   });
   Object.assign(config, Object.fromEntries(changed.map((key) => [key, next.get(key)])));
   return { changed, notes: remarks.notes() };
@@ -59,9 +63,20 @@ function whyFixed<T extends Options>(
   if (option.type === 'secret' && reading.value !== '' && reading.value !== config[key]) {
     return `${key} is read at start only: change it in the file, and restart`;
   }
-  const now = option.print(config[key]);
-  if (option.print(reading.value) === now) return undefined;
-  return `${key} is read at start only: it stays "${now}" until a restart`;
+  if (isCurrent(key, option, reading.value, config[key])) return undefined;
+  const shown = shownValue(key, option.print(config[key]), option);
+  return `${key} is read at start only: it stays "${shown}" until a restart`;
+}
+
+/** A value that comes back as it was shown is no change. */
+function isCurrent(
+  key: string,
+  option: Option<unknown>,
+  value: unknown,
+  current: unknown,
+): boolean {
+  const now = option.print(current);
+  return [now, shownValue(key, now, option)].includes(option.print(value));
 }
 
 /**
@@ -77,7 +92,7 @@ export function printConfig<T extends Options>(
     return fallback === undefined ? [] : [[key, fallback] as const];
   });
   const values = Object.entries(options).map(([name, option]) => {
-    return [name, option.print(config[name])] as const;
+    return [name, shownValue(name, option.print(config[name]), option)] as const;
   });
   return new Map([...defaults, ...values]);
 }

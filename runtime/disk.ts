@@ -92,6 +92,11 @@ export interface Disk {
   /** As `syncFolder`, off the caller's thread: calls back later. Throws when it cannot begin. */
   syncFolderLater(folder: string, done: (error?: DiskError) => void): void;
   space(folder: string): DiskSpace;
+  /**
+   * Takes all rights to a file or folder from everybody but its owner and its group, if this process
+   * may. New files are made that way. Absent if the disk knows no rights.
+   */
+  makePrivate?(path: string): void;
   /** Keeps other processes out of `folder`; throws `DiskError` `Locked`, naming the holder. */
   lock(folder: string): Promise<FolderLock>;
 }

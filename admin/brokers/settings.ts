@@ -1,4 +1,5 @@
-/** Reads and changes the settings of running brokers. */
+/** Reads and changes the settings of running brokers. Values that may be secret are hidden. */
+import { shownValue } from '../../config/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Connection } from '../connection.ts';
 import { type BrokerProcess, type BrokerSelection, requireBrokers } from './selection.ts';
@@ -31,7 +32,8 @@ export async function readBrokerSettings(
     connection.onProgress(`Asking ${address}`);
     const settings = [...(await connection.admin.brokerConfig(address))].toSorted(byKey);
     const wanted = settings.filter(([key]) => keys.length === 0 || keys.includes(key));
-    brokers.push({ brokerName, brokerId, address, config: Object.fromEntries(wanted) });
+    const shown = wanted.map(([key, value]) => [key, shownValue(key, value)] as const);
+    brokers.push({ brokerName, brokerId, address, config: Object.fromEntries(shown) });
   }
   const unknown = keys.filter((key) => !brokers.some(({ config }) => Object.hasOwn(config, key)));
   if (unknown.length === 0) return brokers;
@@ -52,7 +54,12 @@ export async function* changeBrokerSettings(
     const changes = Object.entries(settings).map(([key, requested]) => {
       const value = after.get(key);
       const isAsRequested = (value ?? '').toLowerCase() === requested.trim().toLowerCase();
-      return { key, requested, value, isAsRequested };
+      return {
+        key,
+        requested: shownValue(key, requested),
+        value: value && shownValue(key, value),
+        isAsRequested,
+      };
     });
     yield { brokerName, brokerId, address, changes };
   }

@@ -10,7 +10,10 @@ export async function backup(store: string): Promise<void> {
   }
   // If the reader closes the pipe early, `written` rejects with the error.
   process.stdout.on('error', () => undefined);
-  for (const part of backUp(nodeRuntime().disk, resolve(store))) await written(part);
+  const { disk } = nodeRuntime();
+  // The shell has made the file, and a backup has the passwords.
+  disk.makePrivate?.('/dev/stdout');
+  for (const part of backUp(disk, resolve(store))) await written(part);
 }
 
 export async function restoreStore(store: string): Promise<void> {

@@ -49,9 +49,6 @@ export const DATA_ELSEWHERE: Readonly<Record<string, string>> = {
   rocksdbCQDoubleWriteEnable: 'stop RocketMQ, and remove the folder consumequeue',
 };
 
-/** Keys whose values may have a password inside, though they are no secret options. */
-const MAY_BE_SECRET = /password|secret|credential|token|socks|header|user$/i;
-
 /** Returns the configuration that the usable settings make. */
 export function judgeSettings<T extends Options>(
   survey: Survey,
@@ -116,18 +113,16 @@ function judgeSetting<T extends Options>(
     survey.add('differs', subject, `${key} is unknown here: remove it if the file has it`);
     return false;
   }
-  const isSecret = MAY_BE_SECRET.test(key) || schema.options[key]?.type === 'secret';
-  const shown = (text: string): string => (isSecret ? text.replace(`"${raw}"`, 'set') : text);
   const reading = readSetting(schema, key, raw);
   if (reading.kind === 'wrong') {
-    survey.add('blocks', subject, shown(reading.message));
+    survey.add('blocks', subject, reading.message);
     return false;
   }
   if (reading.kind === 'as it is') return true;
   const remedy = DATA_ELSEWHERE[key];
   if (remedy !== undefined) {
     survey.add('blocks', subject, `${reading.remark}; ${remedy}. Then remove this key`);
-  } else if (reading.remark !== undefined) survey.add('differs', subject, shown(reading.remark));
+  } else if (reading.remark !== undefined) survey.add('differs', subject, reading.remark);
   else if (reading.kind === 'no effect' && !isRunning) {
     survey.add('works', subject, `${key} has no meaning here, and is ignored`);
   }

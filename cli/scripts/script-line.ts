@@ -2,6 +2,7 @@
  * Reads a command line that was written for one of RocketMQ's start scripts, such as `sh mqbroker -n
  * namesrv:9876 -c broker.conf`. The image has no shell, and gives `gantry` the whole line.
  */
+import { withoutPasswords } from '../../config/mod.ts';
 import { CommandError } from '../command-error.ts';
 
 /** What a flag stands for: a file, a switch, or the option of that name. */
@@ -84,7 +85,7 @@ function withoutShell(line: readonly string[]): readonly string[] {
   if (/^[\w ./:=,@+-]*$/.test(command.trim())) return withoutShell(command.trim().split(/ +/));
   throw new CommandError(
     'Usage',
-    `Cannot run "${command}": there is no shell; expected one command, without quotes and variables, such as "sh mqbroker -c broker.conf"`,
+    `Cannot run "${withoutPasswords(command)}": there is no shell; expected one command, without quotes and variables, such as "sh mqbroker -c broker.conf"`,
   );
 }
 
@@ -101,7 +102,7 @@ function readFlags(name: string, { flags, role }: Script, words: string[]) {
     if (meaning === undefined) {
       throw new CommandError(
         'Usage',
-        `Cannot run ${name} with ${word}: expected ${Object.keys(flags).join(', ')} or key=value. \`gantry ${role} --help\` lists the keys`,
+        `Cannot run ${name} with ${withoutPasswords(word)}: expected ${Object.keys(flags).join(', ')} or key=value. \`gantry ${role} --help\` lists the keys`,
       );
     }
     const value = meaning === 'hasProxy' ? '' : (attached ?? words.shift());

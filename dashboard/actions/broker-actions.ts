@@ -1,8 +1,8 @@
 /** Changes the master of a broker group, and the settings of brokers. */
 import * as admin from '../../admin/mod.ts';
+import { shownValue } from '../../config/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { name, optional, strict, text, whole } from '../api/shapes.ts';
-import { masked } from '../routes/cluster-routes.ts';
 import { action, changeOf } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';
@@ -78,7 +78,7 @@ export const brokerActions = {
       const present = await admin.readBrokerSettings(connection, [key], { broker });
       return {
         changes: present.map(({ address, config }) =>
-          changeOf(`${key} (${address})`, masked(key, config[key] ?? ''), masked(key, value)),
+          changeOf(`${key} (${address})`, config[key] ?? '', shownValue(key, value)),
         ),
         command: commandLine('broker config set', [`${key}=${value}`], { broker }),
         managed: { object: managed.cluster, spec: { brokerSets: [{ config: { [key]: value } }] } },
@@ -88,9 +88,7 @@ export const brokerActions = {
           for await (const { address, changes } of changed) {
             const kept = changes.find(({ isAsRequested }) => !isAsRequested);
             if (kept) {
-              notes.push(
-                note('settingIgnored', { address, key, value: masked(key, kept.value ?? '') }),
-              );
+              notes.push(note('settingIgnored', { address, key, value: kept.value ?? '' }));
             }
           }
           return { notes };

@@ -42,6 +42,7 @@ export class Audit {
     this.#path = path;
     this.#unwritten = new SampledWarning(runtime, 'Cannot write the audit file');
     this.#flood = new SampledWarning(runtime, 'Too many refusals of strangers to audit them all');
+    runtime.disk.makePrivate?.(path);
     const reason = this.#append('');
     if (reason !== undefined) {
       throw new ConfigError('dashboard', [{ place: path, message: reason }]);

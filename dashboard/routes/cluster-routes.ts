@@ -1,14 +1,13 @@
 /** The routes for the cluster as a whole: overview, charts, search, settings and users. */
+
 import { listRules, listUsers, lookUpMasters } from '../../admin/mod.ts';
+import { shownValue } from '../../config/mod.ts';
 import * as answers from '../api/answers/cluster.ts';
 import { ApiError } from '../api/api-error.ts';
 import { described, name, oneOf, optional, strict } from '../api/shapes.ts';
 import { searchNames } from './name-search.ts';
 import { overviewEvents, overviewOf } from './overview.ts';
 import { type Call, gapsOf, type Route, route } from './route.ts';
-
-/** Java brokers tell these settings in plain text. */
-const SECRET_SETTING = /password|secret|credential|token|accesskey|initAuthenticationUser/i;
 
 export const clusterRoutes: readonly Route[] = [
   route({
@@ -74,7 +73,7 @@ export const clusterRoutes: readonly Route[] = [
     answer: answers.settings,
     run: async (call, { server }) => {
       const all = await call.reads.read(['settings', server], 2000, readerOfSettings(call, server));
-      const settings = Array.from(all, ([key, value]) => ({ key, value: masked(key, value) }));
+      const settings = Array.from(all, ([key, value]) => ({ key, value: shownValue(key, value) }));
       return { settings: settings.toSorted((left, right) => (left.key < right.key ? -1 : 1)) };
     },
   }),
@@ -99,10 +98,6 @@ export const clusterRoutes: readonly Route[] = [
       }),
   }),
 ];
-
-export function masked(key: string, value: string): string {
-  return value !== '' && SECRET_SETTING.test(key) ? '******' : value;
-}
 
 /** The address must be one that the cluster has named: the dashboard calls no other. */
 function readerOfSettings({ collector, connection: { direct } }: Call, address: string) {

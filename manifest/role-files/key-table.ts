@@ -5,14 +5,7 @@
  * The options are those of this version. A process of another version may have others, so only keys
  * that a process lists are sent to it.
  */
-import {
-  ConfigError,
-  type Host,
-  loadConfig,
-  type Options,
-  printConfig,
-  type Schema,
-} from '../../config/mod.ts';
+import { ConfigError, type Host, loadConfig, type Options, type Schema } from '../../config/mod.ts';
 
 export type Properties = Readonly<Record<string, string>>;
 
@@ -56,8 +49,9 @@ export function keyTable<T extends Options>(schema: Schema<T>): KeyTable {
     },
     remarks: (properties) => load(properties).remarks,
     liveSettings: (properties) => {
-      const all = printConfig(schema, load(properties).config);
-      return Object.fromEntries([...all].filter(([key]) => isLive(key)));
+      const { config } = load(properties);
+      const live = Object.entries(schema.options).filter(([key]) => isLive(key));
+      return Object.fromEntries(live.map(([key, option]) => [key, option.print(config[key])]));
     },
   };
 }

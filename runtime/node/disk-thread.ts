@@ -119,10 +119,10 @@ function serveJobs(port: MessagePort): void {
     const flags = fs.constants.O_RDWR | fs.constants.O_CREAT;
     let file: number;
     try {
-      file = fs.openSync(path, flags, 0o644);
+      file = fs.openSync(path, flags, 0o640);
     } catch {
       fs.mkdirSync(path.slice(0, path.lastIndexOf('/')), { recursive: true });
-      file = fs.openSync(path, flags, 0o644);
+      file = fs.openSync(path, flags, 0o640);
     }
     try {
       if (fs.fstatSync(file).size < fileBytes) fs.ftruncateSync(file, fileBytes);

@@ -21,7 +21,7 @@ import { NodeBackgroundDisk } from './background-disk.ts';
 import { diskError, translated } from './disk-errors.ts';
 import { lockFolder } from './folder-lock.ts';
 import { measureHeap } from './heap.ts';
-import { openFile } from './open-file.ts';
+import { makePrivate, openFile } from './open-file.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 const LIMITS = '/proc/self/limits';
@@ -34,6 +34,7 @@ export const nodeDisk: Disk = {
   bootId: readKernelFile(BOOT_ID),
   open: openFile,
   openBackground: (folder) => new NodeBackgroundDisk(folder),
+  makePrivate,
   allocate,
   exists,
   list,

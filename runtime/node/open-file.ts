@@ -1,5 +1,6 @@
 /** A file by synchronous calls on its descriptor; syncs and later reads go through the thread pool. */
 import {
+  chmodSync,
   closeSync,
   constants,
   fdatasync,
@@ -25,7 +26,8 @@ const FLAGS = {
   read: constants.O_RDONLY,
 };
 
-const RIGHTS = { usual: 0o644, ofOwner: 0o600 };
+/** Files may hold passwords. The group may read, because Kubernetes shares a volume by `fsGroup`. */
+export const RIGHTS = { usual: 0o640, ofOwner: 0o600, ofOthers: 0o007, sticky: 0o1000 };
 
 export function openFile(path: string, mode: keyof typeof FLAGS, replaced?: string): OpenFile {
   const descriptor = translated(`open ${path}`, () => {
@@ -35,11 +37,23 @@ export function openFile(path: string, mode: keyof typeof FLAGS, replaced?: stri
   return new NodeFile(path, descriptor);
 }
 
+/** Leaves alone what is meant for all: devices, and folders such as `/tmp`. */
+export function makePrivate(path: string): void {
+  try {
+    const found = statSync(path);
+    const isOwn = (found.isFile() || found.isDirectory()) && (found.mode & RIGHTS.sticky) === 0;
+    if (isOwn) chmodSync(path, found.mode & ~RIGHTS.ofOthers);
+  } catch {
+    // It is missing, or has another owner, or its file system knows no rights.
+  }
+}
+
 /** Removes a leftover at `path` that has more rights, because opening it would keep them. */
 function rightsToReplace(path: string, replaced: string): number {
   const [old, leftover] = [replaced, path].map((one) => statSync(one, { throwIfNoEntry: false }));
   const rights = RIGHTS.ofOwner | ((old?.mode ?? RIGHTS.usual) & RIGHTS.usual);
-  if (leftover?.isFile() && (leftover.mode & RIGHTS.usual & ~rights) !== 0) unlinkSync(path);
+  if (leftover?.isFile() && (leftover.mode & (RIGHTS.usual | RIGHTS.ofOthers) & ~rights) !== 0)
+    unlinkSync(path);
   return rights;
 }
 

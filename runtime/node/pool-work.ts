@@ -2,6 +2,7 @@
  * Background work in Node's thread pool, one call at a time, because syncs of the log need threads
  * too.
  */
+
 import {
   constants,
   existsSync,
@@ -17,6 +18,7 @@ import { dirname } from 'node:path';
 import type { FileRange, FileWrite, RunningWrites, Unsynced } from '../background-disk.ts';
 import type { DiskError } from '../disk-error.ts';
 import { diskError } from './disk-errors.ts';
+import { RIGHTS } from './open-file.ts';
 
 const READ_BYTES = 256 * 1024;
 /** After this time, `stop` finds out whether a creation can succeed at all. */
@@ -88,7 +90,7 @@ export class PoolWrites implements RunningWrites {
       if (!isMissing(error)) throw error;
     }
     await this.#makeFolder(dirname(path));
-    const create = () => open(path, constants.O_RDWR | constants.O_CREAT, 0o644);
+    const create = () => open(path, constants.O_RDWR | constants.O_CREAT, RIGHTS.usual);
     return this.#create({ path, isFolder: false }, create);
   }
 
@@ -131,7 +133,7 @@ function awaitCreation(creation: Creation): void {
 function canCreate({ path, isFolder }: Creation): boolean {
   try {
     if (isFolder) mkdirSync(path);
-    else writeFileSync(path, '', { flag: 'wx' });
+    else writeFileSync(path, '', { flag: 'wx', mode: RIGHTS.usual });
     (isFolder ? rmdirSync : rmSync)(path);
     return true;
   } catch {

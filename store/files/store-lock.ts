@@ -24,9 +24,10 @@ export async function lockStore(disk: Disk, options: LockOptions): Promise<Folde
   };
   try {
     locks.push(await disk.lock(options.folder));
-    for (const folder of lockFoldersOf(options)) {
-      locks.push(...(await lockIfPossible(disk, folder)));
+    for (const folder of logFoldersOf(options)) {
+      locks.push(...(await lockIfPossible(disk, `${folder}.gantry-lock`)));
     }
+    makeStorePrivate(disk, options);
     return { release };
   } catch (error) {
     release();
@@ -37,11 +38,20 @@ export async function lockStore(disk: Disk, options: LockOptions): Promise<Folde
   }
 }
 
-function lockFoldersOf(options: LockOptions): Set<string> {
+/** Earlier versions, and RocketMQ, let everybody read their files. The store's folder may have others. */
+function makeStorePrivate(disk: Disk, options: LockOptions): void {
+  if (disk.makePrivate === undefined) return;
+  for (const folder of logFoldersOf(options)) disk.makePrivate(folder);
+  for (const { name } of disk.list(options.folder)) {
+    if (/^(?:config$|dledger-|gantry-)/.test(name)) disk.makePrivate(`${options.folder}/${name}`);
+  }
+}
+
+function logFoldersOf(options: LockOptions): Set<string> {
   const { dledgerDataFolder, dledgerId, moreLogFolders = [] } = options;
   const ofEntries = dledgerId === undefined ? [] : (dledgerDataFolder ?? []);
   const folders = [storeFolders(options).log, ...moreLogFolders].concat(ofEntries);
-  return new Set(folders.map((folder) => `${folder.replace(/\/+$/, '')}.gantry-lock`));
+  return new Set(folders.map((folder) => folder.replace(/\/+$/, '')));
 }
 
 /** The broker may have no right to write beside a mount point, and it must start on a full disk. */

@@ -3,6 +3,7 @@
  * variables, and annotations in which tools keep whole manifests. When in doubt, it removes the
  * value. Pure.
  */
+import { shownValue } from '../../../config/mod.ts';
 
 export const LEFT_OUT = '(left out)';
 
@@ -61,7 +62,24 @@ function redactField(name: string, value: unknown): unknown {
   if (name === 'env') return onlyNames(value);
   if (name === 'annotations') return redact(withoutManifests(value));
   if (secretName.test(name) && !isHarmless(value)) return LEFT_OUT;
-  return redact(value);
+  if (name === 'config' && typeof value === 'object' && value !== null) {
+    const settings = Object.entries(value);
+    return Object.fromEntries(settings.map(([key, one]) => [key, shownSetting(key, one)]));
+  }
+  if (typeof value !== 'string' || !/\.(?:conf|properties)$|proxy\.json$/.test(name))
+    return redact(value);
+  return redactText(value).replace(
+    SETTING_LINE,
+    (_line, start: string, key: string, text: string) => start + String(shownSetting(key, text)),
+  );
+}
+
+/** In the file of a server, with properties or JSON. */
+const SETTING_LINE = /^( *"?([\w.-]+)(?:=|": "))(.*?)(?=(?:",?)?$)/gm;
+
+function shownSetting(key: string, value: unknown): unknown {
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  return shownValue(key, text) === text ? value : LEFT_OUT;
 }
 
 /** An empty list of pull secrets is useful information and no secret. */

@@ -4,6 +4,7 @@
  * All changes are sent at once, because a process takes all of them or none. If it refuses them,
  * each is sent alone, so that one wrong value does not block the others.
  */
+import { shownValue } from '../../../config/mod.ts';
 import { annotations, ROLE_LABEL } from '../../../manifest/mod.ts';
 import type { Refused, Settings } from '../../admin/mod.ts';
 import { type Context, type KubeObject, resources } from '../../kube/mod.ts';
@@ -28,7 +29,7 @@ export async function sendSettings(
   const taken = Object.keys(changes).filter((key) => !refused.has(key));
   const isDone = taken.every((key) => shown?.[key] === changes[key]);
   if (isDone && taken.length > 0) {
-    const message = `${unit} was told ${taken.map((key) => `${key}=${changes[key]}`).join(', ')}`;
+    const message = `${unit} was told ${taken.map((key) => `${key}=${shownValue(key, changes[key] ?? '')}`).join(', ')}`;
     const reason = isRepair ? 'ConfigRepaired' : 'ConfigApplied';
     report(context, owner, { reason, action, message });
   }

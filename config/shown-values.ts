@@ -1,0 +1,76 @@
+/**
+ * Decides whether the value of a setting may be shown: in a log, an error, an answer or a page. It is
+ * hidden unless its key is known to be harmless, because RocketMQ has passwords under many names, such
+ * as `socksProxyConfig`.
+ */
+import type { Option, Options } from './options.ts';
+
+export const HIDDEN = '******';
+
+/**
+ * Harmless keys with texts, for callers that have no table of options: tools show the settings of
+ * other servers, and RocketMQ's tell all of theirs. A test compares it with the tables.
+ */
+const HARMLESS: ReadonlySet<string> = new Set(
+  `
+  accessLog adminUserPath authConfigPath authenticationMetadataProvider authenticationProvider
+  authenticationWhitelist authorizationMetadataProvider authorizationProvider
+  authorizationWhitelist backupBucket backupCredentialsPath backupEndpoint backupId backupPrefix
+  backupRegion backupRequestedAt backupSchedule backupTrustCertPath bindAddress brokerClusterName
+  brokerConfigPath brokerIP1 brokerIP2 brokerName brokerRole clusterName configBlackList
+  configManagerVersion configStorePath controllerAddr controllerDLegerGroup controllerDLegerPeers
+  controllerDLegerSelfId controllerStorePath controllerType dLegerGroup dLegerPeers dLegerSelfId
+  defaultMessageRequestMode deleteWhen externalBrokerAddresses flushDiskType groupAddress
+  haMasterAddress kvConfigPath localServeAddr managementAddress managementCertPath
+  managementKeyPath managementTlsMode managementTrustCertPath messageDelayLevel messageStorePlugIn
+  metricCollectorAddress metricCollectorMode metricsExporterType metricsLabel
+  metricsPromExporterHost msgTraceTopicName namesrvAddr namesrvDomain namesrvDomainSubgroup
+  preferredLeaderId productEnvName proxyClusterName proxyMode proxyName proxyProtocolSenders
+  readOnlyCommitLogStorePaths regionId remotingAccessAddr restoreBucket restoreCluster
+  restoreCredentialsPath restoreEndpoint restoreGroup restoreId restorePrefix restoreRegion
+  restoreSetGroups restoreTrustCertPath restoreUntil restoredFromCluster retentionStartsAt
+  rmqAddressServerDomain rmqAddressServerSubGroup rocketMQClusterName rocketmqHome serverUserPath
+  storeHostAddress storePathBrokerIdentity storePathCommitLog storePathDLedgerCommitLog
+  storePathEpochFile storePathRootDir storeType tls.client.certPath tls.client.keyPath
+  tls.client.serverName tls.client.trustCertPath tls.config.file tls.server.certPath
+  tls.server.keyPath tls.server.mode tls.server.need.client.auth tls.server.trustCertPath
+  tlsCertPath tlsKeyPath
+  `
+    .trim()
+    .split(/\s+/),
+);
+
+const FLAG = /^(?:true|false|)$/i;
+const NUMBER = /^[+-]?\d{1,19}(?:\.\d+)?$/;
+/** A password may consist of digits. */
+const SECRET_KEY = /passw|passphrase|pwd|secret|token|credential|(?:key|user|header|config)$/i;
+/** Another setting inside a value, after a lost line end; or the query of a URL. */
+const INNER_SECRET =
+  /(?:password|secret(?:Key)?|token|credentials|AuthenticationUser|ProxyConfig|ExporterHeader)[\\"'\s]{0,8}(?:=|:(?!\d{1,5}\b))/i;
+
+/** `option` is the row of the key, if the caller has one. Its type says whether it is harmless. */
+export function shownValue(key: string, value: string, option?: Option<unknown>): string {
+  const isPlain = FLAG.test(value) || (NUMBER.test(value) && !SECRET_KEY.test(key));
+  const isHarmless = option === undefined ? HARMLESS.has(key) : option.type !== 'secret';
+  return isPlain || isHarmless ? withoutPasswords(value) : HIDDEN;
+}
+
+/** For the message of a check, which may quote any values of the configuration. */
+export function shownProblem(message: string, options: Options, config: object): string {
+  return Object.entries(config).reduce((text, [key, value]: [string, unknown]) => {
+    if (typeof value !== 'string') return text;
+    return text.replaceAll(`"${value}"`, () => `"${shownValue(key, value, options[key])}"`);
+  }, message);
+}
+
+/** For a text that is harmless unless somebody has put a password into it. */
+export function withoutPasswords(text: string): string {
+  const inner = INNER_SECRET.exec(text);
+  const start = inner === null ? text : text.slice(0, inner.index + inner[0].length) + HIDDEN;
+  // As in `https://name:password@host`, also without `https://`.
+  const [colon, at] = [start.indexOf(':'), start.lastIndexOf('@')];
+  if (colon < 0 || at < colon) return start;
+  return (
+    start.slice(0, colon + (start.startsWith('://', colon) ? 3 : 1)) + HIDDEN + start.slice(at)
+  );
+}

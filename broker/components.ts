@@ -172,8 +172,16 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
 function createUserSharing({ runtime, config, store }: Base, core: Core): UserSharing {
   const { group, nameServers, otherBrokers } = core;
   const { metadata, users } = core.tables;
-  const own = { metadata, users, role: group.role, hasEmptyLog: store.writtenEnd === 0 };
-  return new UserSharing({ runtime, config, nameServers, otherBrokers, ...own });
+  return new UserSharing({
+    runtime,
+    config,
+    nameServers,
+    otherBrokers,
+    metadata,
+    users,
+    role: group.role,
+    hasEmptyLog: store.writtenEnd === 0,
+  });
 }
 
 function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): Core {

@@ -96,9 +96,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     gauges: { after: ['role', 'backups'], start: () => observe(parts, server) },
     clientSweep: {
       after: ['registration'],
-      start: () => {
-        clientSweep = watchClients(parts.clients);
-      },
+      start: () => void (clientSweep = watchClients(parts.clients)),
       stop: () => clientSweep?.cancel(),
     },
     // Refuses new messages. Waiting pops are refused for the same reason when `pop` wakes them.

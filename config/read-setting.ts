@@ -5,7 +5,7 @@
 import { findNearest } from './nearest.ts';
 import type { Option, Options } from './options.ts';
 import type { Missing, Schema } from './schema.ts';
-import { HIDDEN, shownValue, withoutPasswords } from './shown-values.ts';
+import { HIDDEN, shownValue } from './shown-values.ts';
 
 export type SettingReading =
   /** `remark` says why the value differs from the written one. */
@@ -72,7 +72,7 @@ function readOption(option: Option<unknown>, stated: string, raw: string): Setti
     return { kind: 'no effect', remark: `${stated}: ${reading.ignored}` };
   }
   const { because, expected } = reading;
-  const why = because === undefined ? ', ' : `: ${withoutPasswords(because)}; `;
+  const why = because === undefined ? ', ' : `: ${because}; `;
   const hint = COMMENT.test(raw) ? `; ${OWN_LINE}` : '';
   return { kind: 'wrong', message: `${stated}${why}expected ${expected}${hint}` };
 }

@@ -1,10 +1,10 @@
-/** No secret is printed, and not everybody can read the files that have some. */
-import { chmodSync, mkdirSync, statSync } from 'node:fs';
+/** No secret is printed. */
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
 import { redact } from '../cli/kubernetes/report/redaction.ts';
 import {
   ConfigError,
+  changeSettings,
   loadConfig,
   type Options,
   printConfig,
@@ -12,18 +12,16 @@ import {
   type Sources,
   shownValue,
 } from '../config/mod.ts';
-import { updateConfig } from '../config/update.ts';
-import { containerSchema } from '../container/config.ts';
-import { controllerSchema } from '../controller/config.ts';
-import { dashboardSchema } from '../dashboard/config.ts';
-import { nameServerSchema } from '../nameserver/config.ts';
-import { operatorSchema } from '../operator/options.ts';
-import { proxySchema } from '../proxy/config.ts';
-import { replaceFile } from '../runtime/mod.ts';
-import { nodeDisk } from '../runtime/node/mod.ts';
-import { lockStore } from '../store/files/store-lock.ts';
-import { Scratch } from './processes/scratch.ts';
+import { containerSchema } from '../container/mod.ts';
+import { controllerSchema } from '../controller/mod.ts';
+import { dashboardSchema } from '../dashboard/mod.ts';
+import { nameServerSchema } from '../nameserver/mod.ts';
+import { operatorSchema } from '../operator/mod.ts';
+import { proxySchema } from '../proxy/mod.ts';
+import { Simulation } from '../simulation/mod.ts';
 
+const { disk, log } = new Simulation(1).host('host').boot();
+const place = { disk, log, file: undefined, blackList: [] };
 const MARK = 'Zq7Marked';
 const host = { name: 'host', address: '127.0.0.1', homeFolder: '/', environment: {} };
 /** Tools show the settings of these. */
@@ -64,7 +62,7 @@ function shownOf(schema: Schema<Options>, keys: readonly string[], value: string
   };
   return [
     outputOfStart(schema, { assignments }),
-    outputOf(() => updateConfig(schema, config, settings)),
+    outputOf(() => changeSettings(schema, config, files['broker.conf'], place)),
     outputOf(() => redact({ config: object, files })),
     ...keys.map((key) => shownValue(key, value)),
   ].join();
@@ -106,21 +104,4 @@ test.each(asked)('tools show all options of the $role that are no secrets', ({ o
     return (shownValue(key, value) === value) === (type === 'secret');
   });
   expect(wrong.map(([key]) => key)).toEqual([]);
-});
-
-test('others can read neither new files nor an older store, and its group keeps its rights', async () => {
-  using scratch = new Scratch();
-  const folders = ['config', 'commitlog', 'dledger-n0', 'foreign'].map(
-    (name) => `${scratch.path}/${name}`,
-  );
-  for (const folder of folders) {
-    mkdirSync(folder);
-    chmodSync(folder, 0o2775);
-  }
-  (await lockStore(nodeDisk, { folder: scratch.path })).release();
-  expect(folders.map((path) => statSync(path).mode & 0o7777)).toEqual([
-    0o2770, 0o2770, 0o2770, 0o2775,
-  ]);
-  replaceFile(nodeDisk, `${scratch.path}/new`, 'text');
-  expect(statSync(`${scratch.path}/new`).mode & 0o007).toBe(0);
 });

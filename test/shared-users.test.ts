@@ -61,6 +61,26 @@ test('a command names the group that is down, which never admits the deleted use
     await remove();
   }));
 
+test('a group with elections that was down does not admit a deleted user while it comes back', () =>
+  ClosedCluster.run({}, async (it) => {
+    const other = await it.addGroup('other');
+    const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
+    await it.users.updateUser(addressOf(other), 'shop', {});
+    for (const host of it.brokerHosts) host.kill();
+    await it.users.deleteUser(addressOf(other), 'shop');
+    for (const host of it.brokerHosts) host.restart();
+    const answers = new Set<string | undefined>();
+    for (let count = 0; count < 1000; count++) {
+      const sends = it.brokerHosts.map((host) => it.send(shop, 'orders', addressOf(host)));
+      for (const sent of await Promise.allSettled(sends)) {
+        if (sent.status === 'fulfilled') answers.add(sent.value.remark);
+      }
+      await it.sleep(5);
+    }
+    expect([...answers]).toEqual([expect.stringContaining('Cannot sign in')]);
+    expect(await usersAt(it, it.masterHost)).toEqual({});
+  }));
+
 test('a script may repeat each change on each group', () =>
   ClosedCluster.run({}, async (it) => {
     const addresses = [it.master, addressOf(await it.addGroup('other'))];

@@ -25,7 +25,6 @@ import {
 } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
-import type { BrokerRole } from '../role.ts';
 import { decrypt, encrypt, keyOf } from './encryption.ts';
 import { KnownGroups } from './known-groups.ts';
 import type { Users } from './users.ts';
@@ -44,7 +43,7 @@ export interface SharingParts {
   readonly config: BrokerConfig;
   readonly users: Users;
   readonly metadata: SavedTables;
-  readonly role: BrokerRole;
+  readonly role: { readonly isMaster: boolean; onChange(run: () => void): void };
   readonly nameServers: { find(): Promise<readonly Address[]> };
   readonly otherBrokers: { readonly client: RemotingClient };
   readonly hasEmptyLog: boolean;
@@ -125,6 +124,7 @@ export class UserSharing {
     const asked = new Set<string>();
     const fetchBy = async (nameServer: Address): Promise<void> => {
       const found = await this.#findGroups(nameServer);
+      if (this.#isStopped) return;
       const further = found.filter(({ address }) => !asked.has(address));
       for (const { address } of further) asked.add(address);
       await Promise.all(further.map(({ name, address }) => this.#fetch(name, address)));
@@ -144,7 +144,7 @@ export class UserSharing {
     const isSlave = this.#timer !== undefined && !role.isMaster;
     const isFollowing = isSlave && all.get(config.brokerName)?.brokerAddrs.has(MASTER_ID) === true;
     this.#isNew &&= !isFollowing;
-    if (isFollowing || this.#isStopped) return [];
+    if (isFollowing) return [];
     return [...all].flatMap(([name, { brokerAddrs, cluster }]) => {
       const address = brokerAddrs.get(MASTER_ID) ?? [...brokerAddrs.values()][0];
       const isOther = cluster === config.brokerClusterName && name !== config.brokerName;

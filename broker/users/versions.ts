@@ -154,5 +154,5 @@ function isRule(part: string): boolean {
 }
 
 function textOf(parts: Parts, part: string): string {
-  return JSON.stringify(parts.get(part)) ?? '';
+  return JSON.stringify(parts.get(part) ?? '');
 }

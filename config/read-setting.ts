@@ -5,7 +5,7 @@
 import { findNearest } from './nearest.ts';
 import type { Option, Options } from './options.ts';
 import type { Missing, Schema } from './schema.ts';
-import { HIDDEN, shownValue } from './shown-values.ts';
+import { HIDDEN, shownValue, withoutPasswords } from './shown-values.ts';
 
 export type SettingReading =
   /** `remark` says why the value differs from the written one. */
@@ -25,8 +25,7 @@ export function readSetting<T extends Options>(
   raw: string,
 ): SettingReading {
   const option = ownMember(options, key);
-  const shown = shownValue(key, raw, option);
-  const stated = shown === HIDDEN ? `${key} is set` : `${key} is "${shown}"`;
+  const stated = statement(key, shownValue(key, raw, option));
   if (option !== undefined) return readOption(option, stated, raw);
   const refused = ownMember(elsewhere.refused, key);
   if (refused !== undefined) {
@@ -60,6 +59,10 @@ export function ownMember<V>(table: Readonly<Record<string, V>>, name: string): 
   return Object.hasOwn(table, name) ? table[name] : undefined;
 }
 
+function statement(key: string, shown: string): string {
+  return shown === HIDDEN ? `${key} is set` : `${key} is "${shown}"`;
+}
+
 function readOption(option: Option<unknown>, stated: string, raw: string): SettingReading {
   const reading = option.read(raw);
   if ('value' in reading) {
@@ -72,7 +75,7 @@ function readOption(option: Option<unknown>, stated: string, raw: string): Setti
     return { kind: 'no effect', remark: `${stated}: ${reading.ignored}` };
   }
   const { because, expected } = reading;
-  const why = because === undefined ? ', ' : `: ${because}; `;
+  const why = because === undefined ? ', ' : `: ${withoutPasswords(because)}; `;
   const hint = COMMENT.test(raw) ? `; ${OWN_LINE}` : '';
   return { kind: 'wrong', message: `${stated}${why}expected ${expected}${hint}` };
 }

@@ -182,6 +182,24 @@ async function save(
   const { clock, config, metadata, sharing, users } = parts;
   await sharing.catchUp('change');
   const { user, named = [] } = decide();
+  requireChangeable(parts, command, name, user);
+  // Anybody may change the users of an open broker. Without versions, no other group takes them.
+  const state =
+    config.authenticationEnabled && (users.find(name) !== undefined || NAME.test(name))
+      ? afterChange(users.stateOf(name), user, named, clock.wallMs())
+      : { deleted: 0, user: user && { ...user, versions: undefined } };
+  users.set(name, state);
+  await metadata.saved();
+  return {};
+}
+
+function requireChangeable(
+  parts: UserParts,
+  command: Command,
+  name: string,
+  user: StoredUser | undefined,
+): void {
+  const { users } = parts;
   const what = `change user ${name}`;
   const before = users.find(name);
   if (before?.fixedBy !== undefined) refuse(what, `${before.fixedBy} defines it`);
@@ -194,14 +212,6 @@ async function save(
   ) {
     refuse(what, 'only a Super user may create, change or delete a Super user');
   }
-  // Anybody may change the users of an open broker. Without versions, no other group takes them.
-  const state =
-    config.authenticationEnabled && (before !== undefined || NAME.test(name))
-      ? afterChange(users.stateOf(name), user, named, clock.wallMs())
-      : { deleted: 0, user: user && { ...user, versions: undefined } };
-  users.set(name, state);
-  await metadata.saved();
-  return {};
 }
 
 function mayChangeSuperUsers({ config, users }: UserParts, { fields }: Command): boolean {

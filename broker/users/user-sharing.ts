@@ -37,6 +37,7 @@ const WAIT_MS = { start: 3000, change: 400 };
 const NONCE_BYTES = 16;
 const NAMES_SHOWN_MAX = 20;
 const MASTER_ID = 0;
+const EXPECTED_ERRORS = [RemoteRefusal, Failure, NetworkError, DiskError];
 
 export interface SharingParts {
   readonly runtime: Runtime;
@@ -129,8 +130,8 @@ export class UserSharing {
       for (const { address } of further) asked.add(address);
       await Promise.all(further.map(({ name, address }) => this.#fetch(name, address)));
     };
-    const addresses = (await nameServers.find().catch(requireExpected)) ?? [];
-    await Promise.all(addresses.map((one) => fetchBy(one).catch(requireExpected)));
+    const addresses = (await nameServers.find().catch(this.#passOver)) ?? [];
+    await Promise.all(addresses.map((one) => fetchBy(one).catch(this.#passOver)));
   }
 
   /** The groups to ask, each with its master, or else a slave. */
@@ -166,14 +167,14 @@ export class UserSharing {
       source.hasFailed = false;
       if (this.#isNew) this.#takeOlderUsers();
     } catch (error) {
-      requireExpected(error);
+      this.#passOver(error);
       if (this.#isStopped) return;
       const facts = { group, reason: (error as Error).message };
       if (!source.hasFailed) runtime.log.warn('Cannot fetch the users of a broker group', facts);
       source.hasFailed = true;
     }
     // A failed save is logged and repeated.
-    if (users.isUnsaved) void metadata.saved().catch(requireExpected);
+    if (users.isUnsaved) void metadata.saved().catch(this.#passOver);
   }
 
   async #ask(address: string, { last }: Source): Promise<UserChanges> {
@@ -237,13 +238,13 @@ export class UserSharing {
     return users.brokerPasswords().map((password) => keyOf(password, config, nonce));
   }
 
+  /** The next round tries again. All groups fetch the same users, so a bug must not end them. */
+  readonly #passOver = (error: unknown): undefined => {
+    if (EXPECTED_ERRORS.some((kind) => error instanceof kind)) return;
+    this.#parts.runtime.internalErrors.contain('fetch users', error);
+  };
+
   #randomText(): string {
     return this.#parts.runtime.random.bytes(NONCE_BYTES).toString('hex');
   }
-}
-
-/** The next round tries again. */
-function requireExpected(error: unknown): undefined {
-  const kinds = [RemoteRefusal, Failure, NetworkError, DiskError];
-  if (!kinds.some((kind) => error instanceof kind)) throw error;
 }

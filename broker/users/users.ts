@@ -22,6 +22,7 @@ import {
   isSignedWith,
   roleCredentials,
 } from '../../protocol/mod.ts';
+import { changeState } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
@@ -167,10 +168,12 @@ export class UsersTable<V> {
     const old = this.#entries.get(key);
     const hasBoth = old !== undefined && value !== undefined;
     if (old === value || (hasBoth && this.#textOf(old) === this.#textOf(value))) return false;
-    if (value === undefined) this.#entries.delete(key);
-    else this.#entries.set(key, value);
-    this.#onSet(key);
-    this.onChange(key, true);
+    changeState(() => {
+      if (value === undefined) this.#entries.delete(key);
+      else this.#entries.set(key, value);
+      this.#onSet(key);
+      this.onChange(key, true);
+    });
     return true;
   }
 }

@@ -47,8 +47,9 @@ test('three groups agree after any changes and merges, with any clocks', () => {
     fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
       const states = [NONE, NONE, NONE];
       const at = (index: number) => states[index % 3] ?? NONE;
-      for (const [to, from, nowMs, one] of steps)
+      for (const [to, from, nowMs, one] of steps) {
         states[to] = change(merge(at(to), at(from)), nowMs, one);
+      }
       for (let to = 1; to < 10; to++) states[to % 3] = merge(at(to), at(to - 1));
       for (const { user } of states) {
         expect(isSameUser(user, at(0).user)).toBe(true);

@@ -48,6 +48,10 @@ export function merge(ours: UserState, theirs: UserState): UserState {
   if (other === undefined || (own === undefined && createdOf(other) === 0)) {
     return { deleted, user: own };
   }
+  return { deleted, user: mergeParts(own, other) };
+}
+
+function mergeParts(own: StoredUser | undefined, other: StoredUser): StoredUser {
   const [parts, offered] = [partsOf(own), partsOf(other)];
   const versions = new Map(own?.versions);
   // Creating an older user in a group that lacked it does not change it in the others.
@@ -59,7 +63,7 @@ export function merge(ours: UserState, theirs: UserState): UserState {
     versions.set(part, version);
     parts.set(part, offered.get(part));
   }
-  return { deleted, user: userOf(parts, versions) };
+  return userOf(parts, versions);
 }
 
 /** The names of the parts that have a value. */

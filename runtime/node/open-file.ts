@@ -52,8 +52,9 @@ export function makePrivate(path: string): void {
 function rightsToReplace(path: string, replaced: string): number {
   const [old, leftover] = [replaced, path].map((one) => statSync(one, { throwIfNoEntry: false }));
   const rights = RIGHTS.ofOwner | ((old?.mode ?? RIGHTS.usual) & RIGHTS.usual);
-  if (leftover?.isFile() && (leftover.mode & (RIGHTS.usual | RIGHTS.ofOthers) & ~rights) !== 0)
+  if (leftover?.isFile() && (leftover.mode & (RIGHTS.usual | RIGHTS.ofOthers) & ~rights) !== 0) {
     unlinkSync(path);
+  }
   return rights;
 }
 

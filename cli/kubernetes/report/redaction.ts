@@ -66,8 +66,9 @@ function redactField(name: string, value: unknown): unknown {
     const settings = Object.entries(value);
     return Object.fromEntries(settings.map(([key, one]) => [key, shownSetting(key, one)]));
   }
-  if (typeof value !== 'string' || !/\.(?:conf|properties)$|proxy\.json$/.test(name))
+  if (typeof value !== 'string' || !/\.(?:conf|properties)$|proxy\.json$/.test(name)) {
     return redact(value);
+  }
   return redactText(value).replace(
     SETTING_LINE,
     (_line, start: string, key: string, text: string) => start + String(shownSetting(key, text)),

@@ -62,7 +62,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     // No request may change a table after its last save, or use a closed client.
     server: { after: ['journal', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
-    intake: { after: ['server'], stop: () => intake.stop() },
+    intake: { after: ['userSharing'], stop: () => intake.stop() },
     // The services of a master or a slave. A master delivers from the timer files.
     role: {
       after: ['intake', 'timerFiles', 'replicationClient'],

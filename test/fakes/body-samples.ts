@@ -307,6 +307,13 @@ export const bodySamples = [
     bodies.storedUser,
     '{"password":"p","policies":[],"userStatus":"enable","userType":"Normal"}',
   ],
+  ['knownGroup', bodies.knownGroup, '{"cluster":"c","isForgotten":false,"version":1}'],
+  ['brokerGroupList', bodies.brokerGroupList, '["broker-a"]'],
+  [
+    'userChanges',
+    bodies.userChanges,
+    '{"brokerGroups":{},"hasMore":false,"isNew":false,"position":1,"process":"p","states":{"u":{"deleted":5}}}',
+  ],
   ['userTable', bodies.userTable, '{"users":{}}'],
   [
     'coldReadInfo',

@@ -47,6 +47,8 @@ export class ServerConnection extends BudgetedChannel {
   waitingBodyBytes = 0;
   /** The user whose request a handler gets now, as the access check has found it; may be empty. */
   userName = '';
+  /** Whether a broker has been admitted on it as a replica, which gets the whole log. */
+  isReplica = false;
   readonly recentRequests: ClientRequests = new ClientRequests();
 
   #protectedRequests = 0;

@@ -3,7 +3,12 @@
  * adds the write side.
  */
 
-import type { DecodedRecord } from '../protocol/mod.ts';
+import {
+  type DecodedRecord,
+  decodeRecord,
+  isJournalTopic,
+  MalformedFrame,
+} from '../protocol/mod.ts';
 import { filesEndOf, findCompacted, placeOf, readCompacted } from './compaction/compacted-read.ts';
 import { compactedOf } from './compaction/compacted-topic.ts';
 import type { Compaction } from './compaction/compaction.ts';
@@ -200,17 +205,25 @@ export class StoredMessages {
     return repair.verify(record.subarray(0, record.readInt32BE(0)), offset) ? record : undefined;
   }
 
-  /** Like `findRecord`, for clients: undefined too if the message has expired in its topic. */
+  /** Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic. */
   findServedRecord(offset: number): Buffer | undefined {
     const record = this.findRecord(offset);
-    return record && this.topicRetentions.hasExpired(record) ? undefined : record;
+    try {
+      if (record === undefined || !this.isMessage(decodeRecord(record))) return undefined;
+    } catch (error) {
+      if (error instanceof MalformedFrame) return undefined;
+      throw error;
+    }
+    return this.topicRetentions.hasExpired(record) ? undefined : record;
   }
 
   /**
-   * Whether the record was appended as a message. For offsets from clients: `findRecord` also finds
-   * a body that looks like a record, and such a one can span the messages of others.
+   * Whether the record was appended as a message. Every log offset from a client must pass this:
+   * `findRecord` also finds the records of journals, and a body that looks like a record, which can
+   * span the records that follow it.
    */
   isMessage({ logOffset, queueId, queueOffset, topic }: DecodedRecord): boolean {
+    if (isJournalTopic(topic)) return false;
     const { dispatch } = this.parts;
     if (logOffset >= dispatch.end) return dispatch.pending.hasStart(logOffset);
     if (!this.topicNames.has(topic)) return false;

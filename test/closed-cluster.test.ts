@@ -229,7 +229,11 @@ describe('a closed cluster', () => {
           (await cluster.call(who, { code: 33, fields: { topic: 'own', offset: `${offset}` } }))
             .code;
         const codes = [codeAt(ADMIN, forged), codeAt(user, forged), codeAt(user, real)];
-        expect(await Promise.all(codes)).toEqual([SUCCESS, NO_PERMISSION, SUCCESS]);
+        expect(await Promise.all(codes)).toEqual([
+          responseCodes.SYSTEM_ERROR,
+          NO_PERMISSION,
+          SUCCESS,
+        ]);
         expect((store?.confirmOffset ?? 0) > real).toBe(isConfirmed);
       }
     }));

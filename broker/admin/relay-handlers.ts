@@ -2,8 +2,10 @@
  * Requests of tools that only a connected client can answer. The broker passes them on to the
  * client and returns its answer.
  */
+
 import { consumerStatus } from '../../protocol/bodies/mod.ts';
 import {
+  ACCESS_FIELDS,
   ACCESS_KEY,
   type brokerRequests,
   type Command,
@@ -29,7 +31,7 @@ export interface RelayParts {
   readonly consumers: Consumers;
   readonly groups: SubscriptionGroups;
   readonly topics: Topics;
-  readonly store: Pick<MessageStore, 'findRecord'>;
+  readonly store: Pick<MessageStore, 'findServedRecord'>;
 }
 
 interface Relayed {
@@ -48,20 +50,20 @@ export function relayHandlers(parts: RelayParts): Pick<Handlers<typeof brokerReq
   return {
     GET_CONSUMER_RUNNING_INFO: async ({ header: { consumerGroup, clientId }, command }) => {
       const member = requireMember(consumers, consumerGroup, clientId);
-      const { code, fields } = command;
-      return answerOf(await ask(member, { code, fields }, TIMEOUT_MS));
+      const relayed = { code: command.code, fields: withoutCaller(command.fields) };
+      return answerOf(await ask(member, relayed, TIMEOUT_MS));
     },
 
     CONSUME_MESSAGE_DIRECTLY: async ({ header, command }) => {
       const { consumerGroup, clientId = '', msgId = '', topic = '' } = header;
       const member = requireMember(consumers, consumerGroup, clientId);
       const place = MESSAGE_ID.exec(msgId)?.[1];
-      const record = place && store.findRecord(Number.parseInt(place, 16));
+      const record = place && store.findServedRecord(Number.parseInt(place, 16));
       if (record === undefined || record === '') {
         throw new Failure('InternalError', `can not find message by the id ${msgId}`);
       }
       const fields = {
-        ...command.fields,
+        ...withoutCaller(command.fields),
         brokerName: config.brokerName,
         topicSysFlag: String(topics.find(topic)?.config.topicSysFlag ?? 0),
         groupSysFlag: String(groups.peek(consumerGroup)?.groupSysFlag ?? 0),
@@ -129,4 +131,9 @@ function requireMember(consumers: Consumers, group: string, clientId: string): M
 
 function notOnline(group: string, clientId: string): Failure {
   return new Failure('InternalError', `The Consumer <${group}> <${clientId}> not online`);
+}
+
+/** With the caller's signature, a member could make requests as the caller. */
+function withoutCaller(fields: Relayed['fields']): Relayed['fields'] {
+  return Object.fromEntries(Object.entries(fields).filter(([key]) => !ACCESS_FIELDS.includes(key)));
 }

@@ -12,7 +12,7 @@ type Names = 'VIEW_MESSAGE_BY_ID' | 'QUERY_CONSUME_QUEUE';
 export interface LookupParts {
   readonly topics: Topics;
   readonly consumers: Consumers;
-  readonly store: Pick<MessageStore, 'findServedRecord'>;
+  readonly store: Pick<MessageStore, 'findRecord' | 'findServedRecord'>;
 }
 
 const ENTRIES_MAX = 1000;
@@ -21,7 +21,10 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
   const { topics, store } = parts;
   return {
     VIEW_MESSAGE_BY_ID: ({ connection, header: { offset } }) => {
-      const record = store.findServedRecord(offset);
+      // A replica compares its log with this request, and would cut off what it is not shown.
+      const record = connection.isReplica
+        ? store.findRecord(offset)
+        : store.findServedRecord(offset);
       if (record !== undefined) return { body: bodyOf([record], connection) };
       throw new Failure('InternalError', `can not find message by the offset, ${offset}`);
     },

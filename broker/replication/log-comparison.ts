@@ -5,6 +5,8 @@
  *
  * Whole records are compared, so the common part ends before the first record that differs. If
  * there is no common part, nothing is truncated: it may be the master that has lost its log.
+ *
+ * A master shows the records of its journals only on a connection that has sent PREPARE_REPLICA.
  */
 import { brokerRequests, RECORD, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';

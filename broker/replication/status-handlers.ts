@@ -50,7 +50,7 @@ export function replicationStatusHandlers({
     };
   };
   return {
-    PREPARE_REPLICA: async ({ command, header: { needsSnapshot, ...options } }) => {
+    PREPARE_REPLICA: async ({ command, connection, header: { needsSnapshot, ...options } }) => {
       if (!role.isMaster) {
         throw new Failure(
           'ServiceNotAvailable',
@@ -58,6 +58,7 @@ export function replicationStatusHandlers({
         );
       }
       requireSameOptions(config, options);
+      connection.isReplica = true;
       light.prepareReplica();
       const snapshot = needsSnapshot || !journal.isOn ? await journal.writeSnapshot() : undefined;
       const facts = {

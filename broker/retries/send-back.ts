@@ -33,7 +33,7 @@ import type { StoreResult } from '../storing/acknowledgements.ts';
 import type { Admission } from '../storing/admission.ts';
 import { reasonOf } from '../storing/append-failures.ts';
 import type { Intake } from '../storing/intake.ts';
-import { findMessage, storeMessage } from '../storing/store-message.ts';
+import { findNamedMessage, storeMessage } from '../storing/store-message.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import { createForGroup } from '../topics/auto-create.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -47,7 +47,7 @@ type SendBack = Request<Table, Name>;
 export interface SendBackParts {
   readonly config: BrokerConfig;
   readonly random: Random;
-  readonly store: Pick<MessageStore, 'findKept' | 'findRecord'>;
+  readonly store: Pick<MessageStore, 'findKept' | 'findRecord' | 'isMessage'>;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly metadata: SavedTables;
@@ -126,7 +126,7 @@ function appendCopy(
   // The group has retries switched off.
   if (group.retryQueueNums <= 0) return 'noCopy';
   const retries = requireRetryTopic(topics, header, group.retryQueueNums);
-  const record = findMessage(store, header.offset) ?? findKept(store, header);
+  const record = findNamedMessage(store, header.offset) ?? findKept(store, header);
   // The consumer gets the newer message of its key.
   if (record === 'replaced') return 'noCopy';
   const message = record && messageIn(record, header.originMsgId);

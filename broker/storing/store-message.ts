@@ -52,6 +52,15 @@ export function findMessage(
   }
 }
 
+/** Like `findMessage`, for a log offset that a client has given. */
+export function findNamedMessage(
+  store: Pick<MessageStore, 'findRecord' | 'isMessage'>,
+  logOffset: number,
+): DecodedRecord | undefined {
+  const record = findMessage(store, logOffset);
+  return record && store.isMessage(record) ? record : undefined;
+}
+
 /** The message of `record` in another queue. Lists each field, because a spread is much slower. */
 export function copyOf(
   record: DecodedRecord,

@@ -6,7 +6,12 @@
 
 import type { HistogramSeries } from '../../metrics/mod.ts';
 import type { Quota, TopicConfig, TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
-import { isDerivedTopic, isOpenToProducers, unpooledBytes } from '../../protocol/mod.ts';
+import {
+  isDerivedTopic,
+  isJournalTopic,
+  isOpenToProducers,
+  unpooledBytes,
+} from '../../protocol/mod.ts';
 import type { CleanupRule, StoredTopic } from '../../store/mod.ts';
 import { cleanupOf, findConflict, IDEMPOTENT, liteExpirationOf, quotaOf } from './attributes.ts';
 
@@ -58,11 +63,13 @@ export class Topic {
   /** Of those that have waited for their time in another topic. */
   delayedSizes: HistogramSeries | undefined = undefined;
   #stored: StoredTopic | undefined;
+  readonly #isJournal: boolean;
   readonly #store: StoredTopics;
 
   constructor(config: TopicConfig, store: StoredTopics) {
     this.#store = store;
     this.name = config.topicName;
+    this.#isJournal = isJournalTopic(this.name);
     this.bytes = unpooledBytes(config.topicName);
     this.hash = hashBytes(this.bytes, 0, this.bytes.length);
     this.config = config;
@@ -129,8 +136,9 @@ export class Topic {
     return this.config.attributes.get('cleanup.policy') === 'COMPACTION';
   }
 
+  /** No setting opens a journal. */
   may(permission: number): boolean {
-    return (this.config.perm & permission) === permission;
+    return !this.#isJournal && (this.config.perm & permission) === permission;
   }
 
   #applyAttributes(): void {

@@ -13,11 +13,11 @@ import {
 import type { Handlers } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerRole } from '../role.ts';
-import { findMessage } from '../storing/store-message.ts';
+import { findNamedMessage } from '../storing/store-message.ts';
 import type { Transactions } from './transactions.ts';
 
 export interface ResumeParts {
-  readonly store: Pick<MessageStore, 'findRecord'>;
+  readonly store: Pick<MessageStore, 'findRecord' | 'isMessage'>;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly transactions: Transactions;
 }
@@ -42,7 +42,7 @@ export function resumeHandlers(
 
 /** A half message of an open transaction, or one that was given up. */
 function requireResumable({ store, transactions }: ResumeParts, msgId: string): DecodedRecord {
-  const message = findMessage(store, parseOffsetMessageId(msgId).logOffset);
+  const message = findNamedMessage(store, parseOffsetMessageId(msgId).logOffset);
   if (message?.topic === TRANSACTION_EXPIRED_TOPIC) return message;
   if (message?.topic !== HALF_TOPIC) {
     throw new Failure('InternalError', `${refused(msgId)}: it is no message of a transaction`);

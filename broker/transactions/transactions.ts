@@ -65,7 +65,7 @@ export interface TransactionParts {
   readonly config: BrokerConfig;
   readonly store: Pick<
     MessageStore,
-    'awaitsRepair' | 'findRecord' | 'queuesOf' | 'rawLog' | 'topic'
+    'awaitsRepair' | 'findRecord' | 'isMessage' | 'queuesOf' | 'rawLog' | 'topic'
   >;
   readonly topics: Topics;
   readonly offsets: ConsumerOffsets;
@@ -191,8 +191,10 @@ export class Transactions {
     // A new master may not have confirmed the half message yet, and would take it for ended.
     const { maxOffset, nextOffset } = this.#parts.store.topic(HALF_TOPIC).queue(0);
     if (queueOffset >= maxOffset) return false;
-    const copies =
-      halves.copiesAt(queueOffset, logOffset) ?? halves.copiesOf(keyOf(properties, logOffset));
+    const known = halves.copiesAt(queueOffset, logOffset);
+    // A body that looks like a half message decides nothing.
+    if (known === undefined && !this.#parts.store.isMessage(half)) return true;
+    const copies = known ?? halves.copiesOf(keyOf(properties, logOffset));
     // Another group may decide it, and must be able to ask the producer.
     const { escaped } = this.#parts;
     const hasMoved = copies.length > 0 ? escaped.hasHalf(logOffset) : logOffset < escaped.halvesEnd;

@@ -50,12 +50,12 @@ export const systemTopics: readonly string[] = [
 const rocksDbTopics = ['RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC', 'RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC'];
 const systemTopicSet: ReadonlySet<string> = new Set([...systemTopics, ...rocksDbTopics]);
 
+const journalTopics = [METADATA_JOURNAL_TOPIC, POP_JOURNAL_TOPIC, LIGHT_JOURNAL_TOPIC];
+
 /** Producers may not send to these topics. */
 const closedTopics: ReadonlySet<string> = new Set([
-  POP_JOURNAL_TOPIC,
-  METADATA_JOURNAL_TOPIC,
+  ...journalTopics,
   ...rocksDbTopics,
-  LIGHT_JOURNAL_TOPIC,
   SCHEDULE_TOPIC,
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,
@@ -122,6 +122,11 @@ export function isDerivedTopic(topic: string): boolean {
 
 export function isSystemTopic(topic: string): boolean {
   return systemTopicSet.has(topic) || topic.startsWith(SYSTEM_PREFIX);
+}
+
+/** The records of these topics are a broker's own state. No request returns or copies them. */
+export function isJournalTopic(topic: string): boolean {
+  return journalTopics.includes(topic);
 }
 
 export function isSystemGroup(group: string): boolean {

@@ -272,6 +272,7 @@ export const operationRequests = {
     code: 52_005,
     doc: 'A record of a given epoch, for a broker whose log is damaged; an empty body if there is none.',
     servedBy,
+    onlyFrom: 'broker',
     isRoutine: true,
     actions: ['update'],
     request: header({ offset: long, epoch: int, epochStart: long }),

@@ -10,6 +10,7 @@ import {
   type Command,
   type HeaderScan,
   isRetryTopic,
+  PERSON,
   type RequestRow,
   ScannedSignature,
   SigningKey,
@@ -50,6 +51,7 @@ export class FastCheck {
   readonly #indexes: number[];
   #scan: HeaderScan | undefined;
   #layout = 0;
+  #namesPerson = false;
   /** The last decision, and all from which it followed. A changed user is a new object. */
   #isPermitted = false;
   readonly #values: (string | undefined)[];
@@ -105,9 +107,11 @@ export class FastCheck {
       for (let place = 0; place < indexes.length; place++) {
         indexes[place] = scan.find(buffer, this.#keys[place] as string);
       }
+      this.#namesPerson = scan.find(buffer, PERSON) >= 0;
       this.#scan = scan;
       this.#layout = scan.layout;
     }
+    if (this.#namesPerson) return false;
     const view = this.#views.of(buffer);
     for (let place = 0; place < indexes.length; place++) {
       const index = indexes[place] as number;

@@ -2,10 +2,12 @@
  * Decides whether a caller may make a request: first who it is, then what it may do. It knows no
  * protocol, so that remoting and gRPC get the same decisions.
  */
+
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import { Failure, METADATA_JOURNAL_TOPIC } from '../protocol/mod.ts';
-import { type Address, formatAddress } from '../runtime/mod.ts';
+import { type Address, type Facts, formatAddress } from '../runtime/mod.ts';
 import { Audit, type AuditParts } from './audit.ts';
+import { findUnmetNeed, parsePerson } from './person.ts';
 import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
 import { type AccessSettings, listOf } from './settings.ts';
 
@@ -22,6 +24,8 @@ export interface Attempt {
   readonly forbidden?: string | undefined;
   /** Throws a `Failure` if the request is malformed. */
   readonly needs: () => readonly Need[];
+  /** The field in which a dashboard names a person, and what that person needs. */
+  readonly person?: { readonly field: string; readonly needs: Attempt['needs'] } | undefined;
   /** Whether the request is logged when it is allowed. */
   readonly isChange: boolean;
   /** Refused also with `accessLogOnly`. */
@@ -77,6 +81,7 @@ export class Guard {
     try {
       const denial = isFree ? undefined : whyDenied(attempt);
       if (denial !== undefined) return this.#refuse('authorization', denial, attempt);
+      if (attempt.person !== undefined) return this.#checkPerson(attempt, attempt.person);
       if (attempt.isChange) this.#noteChange(attempt);
       return undefined;
     } catch (error) {
@@ -97,24 +102,42 @@ export class Guard {
     return needs.every((need) => findRuleOf(user, need, host)?.isAllowed === true);
   }
 
+  #checkPerson(
+    attempt: Attempt,
+    { field, needs }: NonNullable<Attempt['person']>,
+  ): Failure | undefined {
+    const named = parsePerson(field);
+    const person = shown(named.name);
+    const need = findUnmetNeed(named, needs());
+    if (need === undefined) {
+      if (attempt.isChange) this.#noteChange(attempt, { person });
+      return undefined;
+    }
+    // Only the log has the resource: it may be the topic of somebody else's message.
+    const resource = `${need.type}:${shown(need.name)}`;
+    const reason = `The person's role and names give no permission for this ${attempt.request}.`;
+    return this.#refuse('authorization', reason, attempt, { person, resource });
+  }
+
   #onlyLogs(attempt: Attempt): boolean {
     return this.#settings.accessLogOnly && !attempt.isAlwaysChecked && !namesJournal(attempt);
   }
 
-  #noteChange(attempt: Attempt): void {
+  #noteChange(attempt: Attempt, more?: Facts): void {
     const needs = attempt.needs().slice(0, RESOURCES_SHOWN_MAX);
     const resources = needs.map(({ type, name }) => `${type}:${shown(name)}`);
     const subject = attempt.subject && { subject: shown(attempt.subject) };
-    this.#audit.noteChange({ ...factsOf(attempt), resources, ...subject });
+    this.#audit.noteChange({ ...factsOf(attempt), ...more, resources, ...subject });
   }
 
   #refuse(
     check: 'authentication' | 'authorization',
     reason: string,
     attempt: Attempt,
+    more?: Facts,
   ): Failure | undefined {
     const isServed = this.#onlyLogs(attempt);
-    this.#audit.noteRefusal(check, isServed, { ...factsOf(attempt), reason });
+    this.#audit.noteRefusal(check, isServed, { ...factsOf(attempt), ...more, reason });
     if (isServed) return undefined;
     const isStranger = check === 'authentication' && attempt.userName !== '';
     // Only the log says whether the user exists.

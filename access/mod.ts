@@ -4,6 +4,7 @@ export { ConnectionQuota, type CountedConnection } from './connection-quota.ts';
 export { FastCheck } from './fast-check.ts';
 export { isEverPermitted, isOpenToAll, waitMsMaxOf } from './guard.ts';
 export { topicNeed } from './needs.ts';
+export { formatPerson } from './person.ts';
 export { clientFieldsOf, configuredAccess, RemotingGuard } from './remoting-guard.ts';
 export { hasRole, type KnownUser, mayReadPasswords } from './roles.ts';
 export { choose, findRule, type Need, needOf, policyTypeOf, resourceOf, rulesOf } from './rules.ts';

@@ -1,4 +1,5 @@
 /** Checks remoting requests by their rows in the tables of requests. */
+
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
   ACCESS_KEY,
@@ -7,6 +8,7 @@ import {
   type Command,
   Failure,
   isSignedWith,
+  PERSON,
   type RequestRow,
   type RequestTable,
 } from '../protocol/mod.ts';
@@ -15,6 +17,7 @@ import { showAccessMetrics } from './audit.ts';
 import { ConfiguredUsers } from './configured-users.ts';
 import { type Attempt, Guard, type GuardParts } from './guard.ts';
 import { type NeedContext, needsOf } from './needs.ts';
+import { actionsOfPerson } from './person.ts';
 import { whyForbidden } from './roles.ts';
 
 export interface RemotingGuardParts extends GuardParts, NeedContext {
@@ -104,11 +107,19 @@ export class RemotingGuard {
       isSignedWith: isSigned,
       forbidden: whyForbidden(request, row, user),
       needs,
+      person: this.#findPerson(known, command),
       isChange,
       // A password that a stranger adds or reads would stay valid after the cluster is closed.
       isAlwaysChecked: (isChange && request.startsWith('AUTH_')) || request.startsWith('COPY_'),
       subject: isChange ? subjectOf(command) : undefined,
     });
+  }
+
+  #findPerson({ request, row }: Known, command: Command): Attempt['person'] {
+    const field = command.fields[PERSON];
+    if (field === undefined) return undefined;
+    const actions = actionsOfPerson(request, row, command);
+    return { field, needs: () => needsOf(request, { ...row, actions }, command, this.#context) };
   }
 }
 

@@ -34,6 +34,8 @@ export interface Connection {
    * has left the routes is then reported as missing, and not overlooked.
    */
   readonly knownBrokers?: () => ClusterInfo;
+  /** Which topics and groups may appear in a hint or among transactions. All if absent. */
+  readonly isVisible?: (name: string) => boolean;
   /** Finds brokers through the name servers. */
   readonly admin: Admin;
   /** Reads and changes one broker, given its address. */

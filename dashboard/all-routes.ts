@@ -1,4 +1,5 @@
 /** The table of all routes that need a role. Each action has a route that returns its preview. */
+
 import type { Action, Plan } from './actions/action.ts';
 import { brokerActions } from './actions/broker-actions.ts';
 import { groupActions } from './actions/group-actions.ts';
@@ -10,6 +11,7 @@ import { topicActions } from './actions/topic-actions.ts';
 import { userActions } from './actions/user-actions.ts';
 import { auditRecords } from './api/answers/cluster.ts';
 import { job, preview } from './api/answers/messages.ts';
+import { ApiError } from './api/api-error.ts';
 import { name, strict } from './api/shapes.ts';
 import type { Audit } from './login/audit.ts';
 import { authorize } from './routes/authorize.ts';
@@ -93,17 +95,23 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
       // A plan and its `apply` see the brokers of one reading, even if one falls silent or is back.
       let { topology } = call.collector;
       const connection = withKnownBrokers(call.connection, () => topology);
+      const summaries = call.summaries.withBrokersOf(connection);
       const replan = async (): Promise<Plan> => {
         if (isLocal) return plan(call, input as never);
         topology = call.collector.topology;
         const brokers = liveMasters(connection, topology)
           .gaps.map(({ brokerName }) => brokerName)
           .join(', ');
-        const made = await plan({ ...call, connection }, input as never);
+        const made = await plan({ ...call, connection, summaries }, input as never);
         const missed = brokers === '' ? [] : [note('brokersMissed', { brokers })];
         return { ...made, notes: [...missed, ...(made.notes ?? [])] };
       };
-      const check = ({ person }: Call): void => authorize(person, row, audited);
+      const check = ({ person }: Call): void => {
+        authorize(person, row, audited);
+        // The plan runs with the rights of its preview.
+        if (JSON.stringify(person.grants) === JSON.stringify(call.person.grants)) return;
+        throw new ApiError('PreviewExpired', 'Your roles have changed: ask for a new preview');
+      };
       return parts().jobs.preview(
         call,
         { action, input: audited, isLocal, authorize: check, replan },

@@ -2,14 +2,13 @@
  * The dashboard: a web page and an HTTP API over the operations of `admin/`. It stores nothing. This
  * is the composition root.
  */
-import { connect, Surveyor } from '../admin/mod.ts';
 import type { Credentials } from '../client/mod.ts';
 import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../metrics/mod.ts';
-import { secured } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { Jobs } from './actions/jobs.ts';
 import { allRoutes } from './all-routes.ts';
-import { type DashboardConfig, tlsSettingsOf } from './config.ts';
+import { openCluster } from './cluster-access.ts';
+import type { DashboardConfig } from './config.ts';
 import { Gate } from './http/gate.ts';
 import { HttpsCertificate } from './http/https-certificate.ts';
 import { createServer, listen } from './http/server.ts';
@@ -18,10 +17,6 @@ import { Audit } from './login/audit.ts';
 import { Oidc } from './login/oidc.ts';
 import { Sessions } from './login/sessions.ts';
 import { dashboardMetrics } from './metrics.ts';
-import { Collector } from './state/collector.ts';
-import { Managed } from './state/managed.ts';
-import { withKnownBrokers } from './state/masters.ts';
-import { SharedReads } from './state/shared-reads.ts';
 import { watchSecret } from './watched-file.ts';
 
 export interface DashboardFiles {
@@ -40,11 +35,10 @@ export interface RunningDashboard extends AsyncDisposable {
 
 /** Resolves when the dashboard listens. */
 export async function startDashboard(
-  machine: Runtime,
+  runtime: Runtime,
   config: DashboardConfig,
   files: DashboardFiles,
 ): Promise<RunningDashboard> {
-  const runtime = secured(machine, tlsSettingsOf(config), findCredentials(machine, config));
   const registry = new MetricsRegistry({
     node_type: 'dashboard',
     ...parseLabels(config.metricsLabel),
@@ -55,21 +49,15 @@ export async function startDashboard(
     metrics: registry.add(meter(dashboardMetrics)),
   };
   showInternalErrors(runtime, parts.metrics);
-  const connection = connect(runtime, { nameServers: config.namesrvAddr.map(formatAddress) });
-  const surveyor = new Surveyor(connection, {
-    controllers: config.controllerAddr.map(formatAddress),
-  });
-  const collector = await Collector.start(runtime.clock, surveyor);
+  const cluster = await openCluster(runtime, config, findCredentials(runtime, config));
   const disconnect = async (): Promise<void> => {
     await parts.jobs.close();
-    collector.stop();
-    await connection[Symbol.asyncDispose]();
+    await cluster.close();
   };
   try {
     const server = await createServer({
       ...parts,
-      connection: withKnownBrokers(connection, () => collector.topology),
-      collector,
+      callOf: cluster.callOf,
       routes: allRoutes(() => parts),
     });
     const address = await listen(server, { host: config.bindAddress, port: config.listenPort });
@@ -104,8 +92,6 @@ function makeParts(runtime: Runtime, config: DashboardConfig) {
     oidc: config.oidcIssuer === '' ? undefined : new Oidc(runtime, config),
     certificate: config.httpsCertPath === '' ? undefined : new HttpsCertificate(runtime, config),
     audit: new Audit(runtime, config.auditPath),
-    managed: new Managed(runtime, config.managedPath),
-    reads: new SharedReads(runtime.clock),
     jobs: new Jobs(runtime),
   };
 }

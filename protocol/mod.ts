@@ -63,6 +63,7 @@ export {
   type Credentials,
   isSignedWith,
   isTextSignedWith,
+  PERSON,
   roleCredentials,
   SERVER_ROLES,
   type ServerRole,

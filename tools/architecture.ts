@@ -33,7 +33,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   manifest: ['runtime', 'config'],
   operator: ['runtime', 'config', 'metrics', 'client', 'manifest'],
   admin: ['runtime', 'protocol', 'config', 'access', 'client'],
-  dashboard: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'client', 'admin'],
+  dashboard: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'client', 'admin'],
   cli: [
     'runtime',
     'protocol',

@@ -68,7 +68,10 @@ export async function groupNotFound(
   group: string,
   action: string,
 ): Promise<Failure> {
-  const similar = findNearest(group, [...(await readGroups(masters)).keys()].toSorted());
+  const names = [...(await readGroups(masters)).keys()].filter(
+    (name) => masters.isVisible?.(name) ?? true,
+  );
+  const similar = findNearest(group, names.toSorted());
   const hint = similar === undefined ? '' : ` (did you mean ${similar}?)`;
   return new Failure('GroupNotFound', `Cannot ${action} group "${group}": no broker has it${hint}`);
 }

@@ -93,7 +93,10 @@ async function readAll(masters: Masters, state: TransactionState): Promise<HalfM
   const read = state === 'open' ? readOpen : readGivenUp;
   const found = await masters.askAll((master) => read(masters, master));
   return {
-    messages: found.flatMap(({ messages }) => messages).toSorted(byAge),
+    messages: found
+      .flatMap(({ messages }) => messages)
+      .filter(({ topic }) => masters.isVisible?.(topic) ?? true)
+      .toSorted(byAge),
     isCut: found.some(({ isCut }) => isCut),
   };
 }

@@ -11,7 +11,13 @@ import {
   groupList,
   haRuntimeInfo,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, Failure, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  Failure,
+  PULL_FLAG,
+  responseCodes,
+  TOOLS_GROUP,
+} from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
 import { inspectMessages } from '../messages/message-decoding.ts';
@@ -31,8 +37,6 @@ import { nothingFound, uniqueQuery } from './message-search.ts';
 
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, SYSTEM_ERROR } = responseCodes;
 
-/** A group for tools, which every broker has. */
-const TOOLS_GROUP = 'TOOLS_CONSUMER';
 const BATCH_MESSAGES = 32;
 const BODIES_BYTES_MAX = 67_108_864;
 /** The broker forwards the request for a member's state, and waits for the member's answer. */

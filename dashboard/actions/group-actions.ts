@@ -77,15 +77,15 @@ export const groupActions = {
     doc: 'Delete a consumer group; with `clean` also its offsets, retries and dead letters',
     role: 'operator',
     input: strict({ group: name, cluster: optional(name), clean: optional(flag) }),
-    plan: async ({ connection, managed }, { group, cluster, clean = false }) => {
+    plan: async ({ connection, managed, summaries }, { group, cluster, clean = false }) => {
       requireOwnGroup(group);
-      const preview = await admin.previewGroupDeletion(connection, group, { cluster, clean });
+      const preview = await summaries.previewGroupDeletion(group, { cluster, clean });
       return {
         notes: [
           note(clean ? 'groupCleaned' : 'groupDeleted'),
           ...(preview.hasMembers ? [note('groupHasMembers')] : []),
           ...(clean && !preview.topics.includes(retryTopic(group)) ? [note('retriesShared')] : []),
-          ...(await noteDelayedRetries(connection, group)),
+          ...(await noteDelayedRetries(summaries, group)),
         ],
         command: commandLine('group delete', [group], { cluster, clean: clean || undefined }),
         managed: { object: managed.find('groups', group) },

@@ -1,7 +1,9 @@
 /** Sends, resends, redelivers and recalls messages, and has transactions checked. */
+
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
 import { showQueue } from '../../client/mod.ts';
+import { PROPERTY } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { dictionary, list, name, oneOf, optional, strict, text, whole } from '../api/shapes.ts';
 import { placeFields, requireMessage } from '../routes/message-place.ts';
@@ -33,8 +35,10 @@ export const messageActions = {
       queueId: optional(whole(0)),
     }),
     secrets: ['body', 'properties'],
-    plan: async ({ connection }, { brokerName, queueId, tag, ...rest }) => {
+    plan: async (call, { brokerName, queueId, tag, ...rest }) => {
+      const { connection } = call;
       const { topic, body, keys, properties = {}, deliverAt } = rest;
+      requireTopics(call, properties[PROPERTY.INNER_MULTI_DISPATCH]?.split(',') ?? []);
       if (brokerName !== undefined && queueId === undefined) {
         throw new ApiError('BadRequest', 'Cannot use this input: brokerName needs a queueId');
       }
@@ -124,7 +128,7 @@ export const messageActions = {
     input: strict({ ...placeFields, group: name, clientId: optional(name) }),
     plan: async (call, { group, clientId, ...place }) => {
       const { offsetMessageId } = await requireMessage(call, place);
-      const { members } = await admin.diagnoseGroup(call.connection, group);
+      const { members } = await call.summaries.diagnoseGroup(group);
       if (members.length === 0) throw new ApiError('Conflict', `Group "${group}" has no members`);
       const isGrpc = members.some(({ protocol }) => protocol === 'grpc');
       return {
@@ -174,7 +178,7 @@ export const messageActions = {
     isLocal: true,
     input: strict({ ids, state: oneOf('open', 'given up') }),
     plan: async (call, check) => {
-      const preview = await admin.previewTransactionCheck(call.connection, check);
+      const preview = await call.summaries.previewTransactionCheck(check);
       requireTopics(
         call,
         preview.messages.map(({ topic }) => topic),

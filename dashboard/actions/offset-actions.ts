@@ -74,7 +74,7 @@ export const offsetActions = {
 };
 
 async function planOfMoves(
-  { connection }: Call,
+  { connection, summaries }: Call,
   preview: admin.OffsetResetPreview,
   command: string,
   readAgain = () => Promise.resolve(preview),
@@ -83,8 +83,8 @@ async function planOfMoves(
   const topic = moves[0]?.topic ?? '';
   const [queues, diagnosis, delayed] = await Promise.all([
     admin.describeQueues(connection, topic),
-    admin.diagnoseGroup(connection, group),
-    noteDelayedRetries(connection, group),
+    summaries.diagnoseGroup(group),
+    noteDelayedRetries(summaries, group),
   ]);
   if (diagnosis.messageModel === 'BROADCASTING') {
     throw new ApiError(

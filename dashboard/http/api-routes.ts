@@ -5,15 +5,17 @@ import type { Clock } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { findMisfit } from '../api/shapes.ts';
 import type { Audit } from '../login/audit.ts';
-import { Person } from '../login/person.ts';
+import type { Person } from '../login/person.ts';
 import { authorize } from '../routes/authorize.ts';
-import type { Call, Download, Route } from '../routes/route.ts';
+import type { Call, CallOf, Download, Route } from '../routes/route.ts';
 import type { Gate } from './gate.ts';
 
 /** A stream of events ends after this time, so that its browser must show its login again. */
 const EVENTS_MS = 30_000;
 
-export interface ApiParts extends Omit<Call, 'person' | 'audit'> {
+export interface ApiParts {
+  readonly config: Call['config'];
+  readonly callOf: CallOf;
   readonly gate: Gate;
   readonly audit: Audit;
   readonly routes: readonly Route[];
@@ -29,7 +31,7 @@ export function findSender(request: FastifyRequest): Person | undefined {
 }
 
 export function addApiRoutes(server: FastifyInstance, parts: ApiParts): void {
-  const { audit, config, connection, gate } = parts;
+  const { audit, callOf, config, gate } = parts;
   for (const route of parts.routes) {
     server.route({
       method: route.method,
@@ -45,17 +47,15 @@ export function addApiRoutes(server: FastifyInstance, parts: ApiParts): void {
         }
       },
       handler: async (request, reply) => {
-        const { name, grants } = findSender(request) as Person;
-        const person = new Person(name, grants, (retry) =>
-          parts.collector.snapshot.ownersOf(retry),
-        );
+        const person = findSender(request) as Person;
         const input = requireInput(route, request);
-        authorize(person, route, input);
-        const record: Call['audit'] = (event) =>
-          audit.record({ person: person.name, client: request.ip, ...event });
-        const answer = await route.run({ ...parts, person, audit: record }, input as never);
+        const call = callOf(person, (event) =>
+          audit.record({ person: person.name, client: request.ip, ...event }),
+        );
+        authorize(call.person, route, input);
+        const answer = await route.run(call, input as never);
         if (route.answer !== 'download') return answer;
-        return send(reply, answer as Download, connection.runtime.clock);
+        return send(reply, answer as Download, call.connection.runtime.clock);
       },
     });
   }

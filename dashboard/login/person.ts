@@ -1,11 +1,12 @@
 /**
  * Who uses the dashboard, and what they may do. A grant gives a role for all topics and groups, or
- * only for those whose names match a pattern. Only a grant without patterns reaches the brokers.
+ * only for those whose names match a pattern. Only a grant without patterns covers servers and users.
  */
 import {
   deadLetterTopic,
   isDeadLetterTopic,
   isRetryTopic,
+  isSystemTopic,
   retryTopic,
 } from '../../protocol/mod.ts';
 import { ROLES, type Role } from '../api/roles.ts';
@@ -50,6 +51,11 @@ export class Person {
     );
   }
 
+  /** The names and prefixes for which the person has the role, if not for all. */
+  patternsOf(role: Role): string[] {
+    return this.grants.flatMap((grant) => (covers(grant, role) ? (grant.names ?? []) : []));
+  }
+
   #ownersOf(name: string): readonly string[] {
     if (isDeadLetterTopic(name)) return [name.slice(deadLetterTopic('').length)];
     if (!isRetryTopic(name)) return [name];
@@ -62,6 +68,9 @@ function covers(grant: Grant, role: Role): boolean {
   return ROLES.indexOf(grant.role) >= ROLES.indexOf(role);
 }
 
+/** No prefix covers a system topic, which may hold the messages of all teams. */
 function matches(pattern: string, name: string): boolean {
-  return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+  return pattern.endsWith('*')
+    ? name.startsWith(pattern.slice(0, -1)) && !isSystemTopic(name)
+    : name === pattern;
 }

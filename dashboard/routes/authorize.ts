@@ -13,7 +13,7 @@ export function authorize(
   if (isClusterWide === true && !person.hasEverywhere(role)) {
     throw new ApiError('Forbidden', `This needs the role ${role} for all names`);
   }
-  for (const field of ['topic', 'group']) {
+  for (const field of ['topic', 'group', 'liteParent']) {
     const name = input[field];
     if (typeof name !== 'string' || person.may(role, name)) continue;
     throw new ApiError('Forbidden', `This needs the role ${role} for the ${field} "${name}"`);

@@ -1,5 +1,5 @@
 /** The routes for consumer groups. */
-import { describeMembers, diagnoseGroup, type GroupRow, versionName } from '../../admin/mod.ts';
+import { describeMembers, type GroupRow, versionName } from '../../admin/mod.ts';
 import * as answers from '../api/answers/clients.ts';
 import { groupRow, pageOf } from '../api/answers/cluster.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
@@ -43,10 +43,8 @@ export const groupRoutes: readonly Route[] = [
     role: 'viewer',
     input: strict({ group: name }),
     answer: answers.group,
-    run: async ({ collector, connection, managed, person, reads }, { group }) => {
-      const found = await reads.read(['group', group], 3000, () =>
-        diagnoseGroup(connection, group),
-      );
+    run: async ({ collector, managed, person, reads, summaries }, { group }) => {
+      const found = await reads.read(['group', group], 3000, () => summaries.diagnoseGroup(group));
       return {
         ...found,
         row: visibleGroups(collector.snapshot, person, [group])[0] ?? null,

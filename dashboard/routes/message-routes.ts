@@ -1,5 +1,5 @@
 /** The routes for stored messages: lists, search, one message and its life, dead letters, exports. */
-import { failuresOf, isResent, originOf, readMessageLife } from '../../admin/mod.ts';
+import { failuresOf, originOf } from '../../admin/mod.ts';
 import { deadLetterTopic, PROPERTY } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { name, oneOf, optional, strict, text } from '../api/shapes.ts';
@@ -78,7 +78,9 @@ export const messageRoutes: readonly Route[] = [
           originTopic: originOf(letter),
           failures: failuresOf(letter),
           // A silent broker may have the copy.
-          isResent: (await isResent(masters, letter)) || (masters.gaps.length === 0 ? false : null),
+          isResent:
+            (await call.summaries.isResent(masters, letter)) ||
+            (masters.gaps.length === 0 ? false : null),
         }));
         return { ...page, messages: await Promise.all(messages) };
       });
@@ -97,7 +99,7 @@ export const messageRoutes: readonly Route[] = [
     }),
     answer: answers.messageHits,
     run: async (call, input) => {
-      const key = ['search', input, call.person.grants];
+      const key = ['search', input];
       const hits = await call.reads.read(key, 0, () => searchMessages(call, input));
       const shown = hits.messages.filter(({ preview }) => preview !== null);
       const topics = [...new Set(shown.map(({ topic }) => topic))];
@@ -154,18 +156,16 @@ export const messageRoutes: readonly Route[] = [
     input: strict(placeFields),
     answer: answers.life,
     run: async (call, place) => {
-      const { config, connection, person, reads } = call;
+      const { config, reads, summaries } = call;
       const message = await requireMessage(call, place);
       const life = await reads.read(['life', place], 3000, () =>
-        readMessageLife(connection, message, config),
+        summaries.readLife(message, config),
       );
-      const isVisible = ({ group }: { readonly group: string | null }): boolean =>
-        group === null || person.may('viewer', group);
-      const groups = life.groups.filter(isVisible).map(({ group, delivery }) => {
+      const groups = life.groups.map(({ group, delivery }) => {
         const facts = Object.entries(delivery).filter(([, value]) => typeof value === 'number');
         return { group, state: delivery.state, facts: Object.fromEntries(facts) as {} };
       });
-      return { ...life, steps: life.steps.filter(isVisible), groups };
+      return { ...life, groups };
     },
   }),
 ];

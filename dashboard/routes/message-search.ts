@@ -9,7 +9,7 @@ import {
   RemoteRefusal,
   type SearchPosition,
 } from '../../client/mod.ts';
-import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import { HALF_TOPIC, responseCodes, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { messageHits } from '../api/answers/messages.ts';
 import { ApiError } from '../api/api-error.ts';
 import type { Shape } from '../api/shapes.ts';
@@ -91,6 +91,12 @@ function isSearched({ config, person }: Call, { kind, topic }: TopicRow): boolea
   return isOfUsers && topic !== config.traceTopic && person.may('viewer', topic);
 }
 
+/** An id may lead to the message of somebody else, or be a key that only looks like an id. */
+function noneIfForbidden(error: unknown): [] {
+  if (error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION) return [];
+  throw error;
+}
+
 class Search {
   readonly #call: Call;
   readonly #text: string;
@@ -118,7 +124,9 @@ class Search {
   async byOffsetId(): Promise<boolean> {
     if (!OFFSET_ID.test(this.#text)) return false;
     const found = this.#call.connection.search.findByOffsetId(this.#text);
-    await this.#add(found.then((message) => (message === undefined ? [] : [message])));
+    await this.#add(
+      found.then((message) => (message === undefined ? [] : [message]), noneIfForbidden),
+    );
     return this.#hits.size > 0;
   }
 

@@ -2,6 +2,7 @@
  * A route of the HTTP API is a row: its address, the role that it needs, the schemas of its input and
  * answer, and a function. The server's checks and the OpenAPI document are derived from these rows.
  */
+
 import type { TObject, TSchema } from 'typebox';
 import type { Connection, Gap } from '../../admin/mod.ts';
 import type { Role } from '../api/roles.ts';
@@ -13,17 +14,23 @@ import type { Collector } from '../state/collector.ts';
 import type { Managed } from '../state/managed.ts';
 import { liveMasters } from '../state/masters.ts';
 import type { SharedReads } from '../state/shared-reads.ts';
+import type { Summaries } from '../state/summaries.ts';
 
 /** One request of a person who has passed the checks of the route. */
 export interface Call {
   readonly config: DashboardConfig;
+  /** Servers check its calls against the person's role and names. */
   readonly connection: Connection;
+  readonly summaries: Summaries;
   readonly collector: Collector;
-  readonly reads: SharedReads;
+  /** Shared only with people who have the same grants. */
+  readonly reads: Pick<SharedReads, 'read' | 'forget'>;
   readonly managed: Managed;
   readonly person: Person;
   readonly audit: (event: Omit<AuditEvent, 'person' | 'client'>) => void;
 }
+
+export type CallOf = (person: Pick<Person, 'name' | 'grants'>, audit: Call['audit']) => Call;
 
 /** An answer that is not JSON. */
 export interface Download {
@@ -39,7 +46,7 @@ export interface RouteRow<Input extends TObject, Answer extends TSchema | 'downl
   /** Below `/api`. `:name` stands for a field of the input. */
   readonly path: string;
   readonly doc: string;
-  /** It is needed for the fields `topic` and `group` of the input, if there are any. */
+  /** It is needed for the topics and groups that the input names. */
   readonly role: Role;
   /** The role is needed without a pattern of names. */
   readonly isClusterWide?: true;

@@ -1,5 +1,4 @@
 /** The routes for messages that are not in their topic yet: delayed ones and open transactions. */
-import { listDelayed, listTransactions } from '../../admin/mod.ts';
 import { isRetryTopic, reviveTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
@@ -20,22 +19,15 @@ export const waitingRoutes: readonly Route[] = [
     input: strict({ topic: optional(name), kind: optional(oneOf('messages', 'retries')) }),
     answer: answers.delayedList,
     run: async (call, { topic, kind }) => {
-      const { connection, person, reads } = call;
+      const { reads, summaries } = call;
       const gaps = gapsOf(call);
       const accepts = (one: string): boolean =>
         (topic !== undefined || isRetryTopic(one) === (kind === 'retries')) &&
         // Brokers note there what POP consumers hold.
-        !one.startsWith(reviveTopic('')) &&
-        person.may('viewer', one);
-      const key = [
-        'delayed',
-        topic,
-        kind,
-        person.hasEverywhere('viewer') || person.grants,
-        gaps.length,
-      ];
+        !one.startsWith(reviveTopic(''));
+      const key = ['delayed', topic, kind, gaps.length];
       const { messages, isCut } = await reads.read(key, KEEP_MS, () =>
-        listDelayed(connection, {
+        summaries.listDelayed({
           topic,
           accepts,
           count: ROWS_MAX + 1,
@@ -59,16 +51,14 @@ export const waitingRoutes: readonly Route[] = [
     input: strict({ topic: optional(name), state: optional(oneOf('open', 'given up')) }),
     answer: answers.transactionList,
     run: async (call, { topic, state = 'open' }) => {
-      const { connection, person, reads } = call;
+      const { reads, summaries } = call;
       const gaps = gapsOf(call);
       const { isCut, messages: all } = await reads.read(
         ['transactions', state, gaps.length],
         KEEP_MS,
-        () => listTransactions(connection, state),
+        () => summaries.listTransactions(state),
       );
-      const wanted = all.filter(
-        (one) => one.topic === (topic ?? one.topic) && person.may('viewer', one.topic),
-      );
+      const wanted = all.filter((one) => one.topic === (topic ?? one.topic));
       return {
         messages: wanted.slice(0, ROWS_MAX),
         hasMore: wanted.length > ROWS_MAX,

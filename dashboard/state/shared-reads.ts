@@ -1,5 +1,5 @@
 /**
- * Reads of the cluster that pages ask for. People who look at the same thing share one read, and
+ * Reads of the cluster that pages ask for. Callers with the same key share one read, and
  * only a few reads run at a time, so that many viewers cannot load the brokers or fill the memory.
  */
 import type { Clock } from '../../runtime/mod.ts';

@@ -10,6 +10,8 @@ export interface Credentials {
   readonly accessKey: string;
   /** Its password. */
   readonly secretKey: string;
+  /** For a dashboard: the person for whom the user calls, with rules that narrow its rights. */
+  readonly person?: string;
 }
 
 export const ACCESS_KEY = 'AccessKey';
@@ -17,6 +19,8 @@ export const SIGNATURE = 'Signature';
 /** A proxy names its client in these fields, so that the rules and quotas of that client apply. */
 export const CLIENT_USER = 'gantryClientUser';
 export const CLIENT_ADDRESS = 'gantryClientAddress';
+/** Holds `person` of the credentials. */
+export const PERSON = 'gantryPerson';
 
 /** What a signed request may have beside the fields of its header. */
 export const ACCESS_FIELDS: readonly string[] = [
@@ -24,6 +28,7 @@ export const ACCESS_FIELDS: readonly string[] = [
   SIGNATURE,
   CLIENT_USER,
   CLIENT_ADDRESS,
+  PERSON,
 ];
 
 /** Clients up to 4.9.3 add this field after they have signed. */
@@ -47,8 +52,9 @@ export function signatureOf(
 }
 
 /** A copy of the request with the signature of `credentials` in place of any other. */
-export function signed(request: Command, { accessKey, secretKey }: Credentials): Command {
+export function signed(request: Command, { accessKey, person, secretKey }: Credentials): Command {
   const fields: Record<string, string> = { ...request.fields, [ACCESS_KEY]: accessKey };
+  if (person !== undefined) fields[PERSON] = person;
   fields[SIGNATURE] = signatureOf({ fields, body: request.body }, secretKey);
   return { ...request, fields };
 }

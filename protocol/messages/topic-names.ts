@@ -64,9 +64,11 @@ const closedTopics: ReadonlySet<string> = new Set([
   OFFSET_MOVED_TOPIC,
 ]);
 
+/** Tools read queues in this group. */
+export const TOOLS_GROUP = 'TOOLS_CONSUMER';
 /** Groups that exist on every broker. */
 export const systemGroups: readonly string[] = [
-  'TOOLS_CONSUMER',
+  TOOLS_GROUP,
   'FILTERSRV_CONSUMER',
   'SELF_TEST_C_GROUP',
   'CID_ONS-HTTP-PROXY',

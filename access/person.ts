@@ -1,0 +1,72 @@
+/**
+ * A dashboard signs as its own user, and names the person for whom it calls, with that person's
+ * rules. A request must pass the rules of both, so the field can only take rights away.
+ */
+import {
+  type Action,
+  type Command,
+  Failure,
+  type RequestRow,
+  TOOLS_GROUP,
+} from '../protocol/mod.ts';
+import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
+
+export interface NamedPerson {
+  readonly name: string;
+  readonly rules: readonly Rule[];
+}
+
+/** Any user can send the field, so these two bound the work for a request. */
+const FIELD_LENGTH_MAX = 262_144;
+const NEEDS_MAX = 100;
+
+/** `allowed` has actions, such as `Get,List`, with their resources. The result is ASCII. */
+export function formatPerson(
+  name: string,
+  allowed: Readonly<Record<string, readonly string[]>>,
+): string {
+  const parts = Object.entries(allowed).map(([actions, resources]): [string, string] => [
+    actions,
+    resources.join(' '),
+  ]);
+  return new URLSearchParams([['name', name], ...parts]).toString();
+}
+
+/** Throws a `Failure`. */
+export function parsePerson(field: string): NamedPerson {
+  if (field.length > FIELD_LENGTH_MAX) {
+    throw new Failure(
+      'NoPermission',
+      `Cannot use the rules of this person: they have ${field.length} characters, the limit is ${FIELD_LENGTH_MAX}`,
+    );
+  }
+  const parts = new URLSearchParams(field);
+  const entries = [...parts].flatMap(([key, resources]) => {
+    if (key === 'name' || resources === '') return [];
+    // There are eight actions.
+    const actions = key.slice(0, 64).split(',', 8);
+    return resources.split(' ').map((resource) => ({ resource, actions, decision: 'Allow' }));
+  });
+  return { name: parts.get('name') ?? '', rules: rulesOf([{ entries }]) };
+}
+
+/** The first need that the person's rules do not allow. A rule for all names covers internal topics. */
+export function findUnmetNeed({ rules }: NamedPerson, needs: readonly Need[]): Need | undefined {
+  return (
+    needs[NEEDS_MAX] ??
+    needs.find((need) => !findRule(rules, need, '') && !findRule(rules, { ...need, name: '' }, ''))
+  );
+}
+
+/**
+ * Everybody may look at the cluster, but only an admin at its users. And who looks at a queue does
+ * not get `Sub`, with which offsets can be moved.
+ */
+export function actionsOfPerson(
+  request: string,
+  { actions = [] }: RequestRow,
+  { fields }: Command,
+): readonly Action[] {
+  if (request.startsWith('AUTH_')) return ['update'];
+  return request === 'PULL_MESSAGE' && fields['consumerGroup'] === TOOLS_GROUP ? ['get'] : actions;
+}

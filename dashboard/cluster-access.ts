@@ -1,0 +1,59 @@
+/**
+ * The only holder of the dashboard's own connection, which has all rights. The collector and the
+ * summaries keep it private. A route or job gets a connection that names its person (ADR 39).
+ */
+import { type Connection, connect, Surveyor } from '../admin/mod.ts';
+import type { Credentials } from '../client/mod.ts';
+import { secured } from '../remoting/mod.ts';
+import { formatAddress, type Runtime } from '../runtime/mod.ts';
+import { type DashboardConfig, tlsSettingsOf } from './config.ts';
+import { personFieldOf } from './login/broker-rules.ts';
+import { Person } from './login/person.ts';
+import type { Call, CallOf } from './routes/route.ts';
+import { Collector } from './state/collector.ts';
+import { Managed } from './state/managed.ts';
+import { withKnownBrokers } from './state/masters.ts';
+import { PersonConnections } from './state/person-connections.ts';
+import { SharedReads } from './state/shared-reads.ts';
+import { Summaries } from './state/summaries.ts';
+
+export interface ClusterAccess {
+  readonly callOf: CallOf;
+  close(): Promise<void>;
+}
+
+/** Resolves after the first reading of the cluster. Throws if a file is wrong. */
+export async function openCluster(
+  machine: Runtime,
+  config: DashboardConfig,
+  credentials: Credentials | undefined,
+): Promise<ClusterAccess> {
+  const runtime = secured(machine, tlsSettingsOf(config), credentials);
+  const managed = new Managed(machine, config.managedPath);
+  const own = connect(runtime, { nameServers: config.namesrvAddr.map(formatAddress) });
+  const surveyor = new Surveyor(own, { controllers: config.controllerAddr.map(formatAddress) });
+  const collector = await Collector.start(runtime.clock, surveyor);
+  const connections = new PersonConnections(own, credentials);
+  const shared = new SharedReads(runtime.clock);
+  const topicsOf = (group: string) => collector.snapshot.groups.find(group)?.topics ?? [];
+  return {
+    callOf: ({ name, grants }, audit) => {
+      const person = new Person(name, grants, (retry) => collector.snapshot.ownersOf(retry));
+      const forPerson = (one: Connection): Connection => ({
+        ...withKnownBrokers(one, () => collector.topology),
+        isVisible: (topicOrGroup) => person.may('viewer', topicOrGroup),
+      });
+      const connection = forPerson(connections.of(personFieldOf(person, topicsOf)));
+      const reads: Call['reads'] = {
+        read: (key, keepMs, read) => shared.read([grants, key], keepMs, read),
+        forget: () => shared.forget(),
+      };
+      const summaries = new Summaries(person, connection, forPerson(own));
+      return { audit, collector, config, connection, managed, person, reads, summaries };
+    },
+    close: async () => {
+      collector.stop();
+      await Promise.all([connections.close(), own[Symbol.asyncDispose]()]);
+    },
+  };
+}

@@ -1,0 +1,84 @@
+/**
+ * A connection for each person, which names the person in every request. So do all clients that are
+ * started on its runtime.
+ *
+ * Bound: `CONNECTIONS_MAX`; more people are refused until a connection has been unused for `IDLE_MS`.
+ */
+import { type Connection, connect } from '../../admin/mod.ts';
+import type { Credentials } from '../../client/mod.ts';
+import { signing } from '../../remoting/mod.ts';
+import type { Timer } from '../../runtime/mod.ts';
+import { ApiError } from '../api/api-error.ts';
+
+const CONNECTIONS_MAX = 1000;
+/** Longer than a preview is kept. */
+const IDLE_MS = 900_000;
+const SWEEP_MS = 60_000;
+
+interface Kept {
+  readonly connection: Connection & AsyncDisposable;
+  usedMs: number;
+}
+
+export class PersonConnections {
+  readonly #own: Connection;
+  readonly #credentials: Credentials | undefined;
+  readonly #kept = new Map<string, Kept>();
+  readonly #sweeps: Timer;
+
+  constructor(own: Connection, credentials: Credentials | undefined) {
+    this.#own = own;
+    this.#credentials = credentials;
+    const { clock } = own.runtime;
+    this.#sweeps = clock.every(
+      SWEEP_MS,
+      () => void this.#closeUnusedSince(clock.monotonicMs() - IDLE_MS),
+    );
+  }
+
+  /** `person` is the field that names the person and the rules. */
+  of(person: string): Connection {
+    // Without a user, the dashboard has no more rights than anybody.
+    if (this.#credentials === undefined) return this.#own;
+    const kept = this.#kept.get(person) ?? this.#open(person, this.#credentials);
+    kept.usedMs = this.#own.runtime.clock.monotonicMs();
+    return kept.connection;
+  }
+
+  close(): Promise<void> {
+    this.#sweeps.cancel();
+    return this.#closeUnusedSince(Infinity);
+  }
+
+  #open(person: string, user: Credentials): Kept {
+    if (this.#kept.size >= CONNECTIONS_MAX) {
+      throw new ApiError('Busy', `${CONNECTIONS_MAX} people use the dashboard: try again later`);
+    }
+    const { nameServers, runtime } = this.#own;
+    const credentials = {
+      person,
+      get accessKey() {
+        return user.accessKey;
+      },
+      // It is read for each request, so a long job or export keeps its connection.
+      get secretKey() {
+        kept.usedMs = runtime.clock.monotonicMs();
+        return user.secretKey;
+      },
+    };
+    const kept: Kept = {
+      connection: connect(signing(runtime, credentials), { nameServers }),
+      usedMs: 0,
+    };
+    this.#kept.set(person, kept);
+    return kept;
+  }
+
+  async #closeUnusedSince(timeMs: number): Promise<void> {
+    for (const [person, { connection, usedMs }] of this.#kept) {
+      if (usedMs > timeMs) continue;
+      this.#kept.delete(person);
+      await connection[Symbol.asyncDispose]();
+    }
+  }
+}

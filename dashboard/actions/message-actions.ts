@@ -107,11 +107,13 @@ export const messageActions = {
         group,
         chosen ? { ids: chosen } : filter,
       );
-      requireTopics(call, chosen ? preview.letters.map(admin.originOf) : [topic]);
+      requireTopics(call, preview.topics);
       const flags = { topic, from: isoOf(from), to: isoOf(to) };
       const all = Object.values(flags).every((value) => value === undefined) || undefined;
       return {
-        notes: [note('resends', { count: preview.countMax, group })],
+        notes: [
+          note('resends', { count: preview.countMax, group, topics: preview.topics.join(', ') }),
+        ],
         command: commandLine(
           'dead-letter send',
           [group, ...(chosen ?? [])],
@@ -207,15 +209,14 @@ async function resend({ connection }: Call, preview: admin.ResendPreview, progre
   return { notes: [note('resent', counts), ...refusals] };
 }
 
-/** For topics that the input does not name. Undefined stands for any topic. */
-function requireTopics({ person }: Call, topics: readonly (string | undefined)[]): void {
-  for (const topic of topics) {
-    if (topic === undefined ? person.hasEverywhere('operator') : person.may('operator', topic)) {
-      continue;
-    }
-    const reason = topic === undefined ? 'name the topic' : `you are no operator of "${topic}"`;
-    throw new ApiError('Forbidden', `Cannot write to topics of others: ${reason}`);
-  }
+/** For topics that are not in a field of the input. */
+function requireTopics({ person }: Call, topics: readonly string[]): void {
+  const other = topics.find((topic) => !person.may('operator', topic));
+  if (other === undefined) return;
+  throw new ApiError(
+    'Forbidden',
+    `Cannot write to topics of others: you are no operator of "${other}"`,
+  );
 }
 
 function isoOf(timestamp: number | undefined): string | undefined {

@@ -83,7 +83,7 @@ export const noteTexts = {
   messageSent: info('Message {messageId} is stored at offset {offset} of {queue}.'),
   recallHandle: info('Its recall handle is {handle}'),
   resends: warning(
-    'Dead letters that go back to their topic: at most {count}. All groups of the topic get them, not only {group}.',
+    'Dead letters that go back to {topics}: at most {count}. All groups of the topic get them, not only {group}.',
     'Each is sent once: those that were resent before are skipped.',
   ),
   resent: info('Resent: {sent}. Skipped because they were resent before: {skipped}.'),

@@ -57,7 +57,7 @@ export const CHINESE_NOTES = {
   messageSent: ['消息 {messageId} 已存入 {queue} 的位点 {offset}。', ''],
   recallHandle: ['其撤回句柄为 {handle}', ''],
   resends: [
-    '最多 {count} 条死信消息将重发到原主题。该主题的所有消费者组都会收到，而不只是 {group}。',
+    '最多 {count} 条死信消息将重发到原主题 {topics}。该主题的所有消费者组都会收到，而不只是 {group}。',
     '每条只重发一次：已重发过的会被跳过。',
   ],
   resent: ['已重发 {sent} 条；{skipped} 条此前已重发，已跳过。', ''],

@@ -1,0 +1,312 @@
+/** Team A names what team B has, in every field of every route of the dashboard, with every role. */
+import { expect, test, vi } from 'vitest';
+import { Jobs } from '../dashboard/actions/jobs.ts';
+import { apiErrorOf } from '../dashboard/api/api-error.ts';
+import { ROLES } from '../dashboard/api/roles.ts';
+import { findMisfit } from '../dashboard/api/shapes.ts';
+import { Audit } from '../dashboard/login/audit.ts';
+import { type Grant, Person } from '../dashboard/login/person.ts';
+import { allRoutes } from '../dashboard/mod.ts';
+import { authorize } from '../dashboard/routes/authorize.ts';
+import type { Call, Download, Route } from '../dashboard/routes/route.ts';
+import { PROPERTY } from '../protocol/mod.ts';
+import { type Copy, commit, FEATURES, type Teams, withTeams } from './fakes/dashboard-teams.ts';
+
+type Input = Readonly<Record<string, unknown>>;
+
+/** The fields that can name something of a team, with the ways to name a copy of a message. */
+const NAMING: Readonly<Record<string, (copy: Copy) => readonly unknown[]>> = {
+  topic: ({ group, topic }) => [topic, group, `%LMQ%$${group}$one`],
+  // The second is a group that only team B has, or a name that is close to it.
+  group: ({ group }) => [group, group.replace(/-.*/, '-guest')],
+  liteParent: ({ group }) => [group],
+  name: ({ group }) => ['one', `%LMQ%$${group}$one`],
+  text: ({ group, id }) => [id, `${group}-id`, `${group}-key`, 'common', 'team', '@'],
+  search: ({ group }) => [group, 'team'],
+  ids: ({ group, id }) => [[id], [`${group}-id`]],
+  handle: ({ handle }) => [handle],
+  cursor: ({ group, queueOffset }) => [group, `group=${queueOffset}`],
+  clientId: ({ group }) => [`host@${group}`],
+  user: ({ group }) => [group.replace(/-.*/, '-user')],
+  resource: ({ group }) => [`Topic:${group.replace(/-.*/, '-*')}`],
+  properties: ({ group }) =>
+    group === 'teamb-plain'
+      ? Object.values(PROPERTY).flatMap((key) => [{ [key]: group }, { [key]: `%LMQ%${group}` }])
+      : [{}],
+};
+
+/** The values of other fields that are always given. */
+const USUAL: Input = {
+  brokerName: 'group',
+  broker: 'group',
+  server: 'a:10911',
+  body: 'teama-sent-body',
+  offsets: [{ brokerName: 'group', queueId: 0, offset: 1 }],
+  key: 'fileReservedTime',
+  value: '50',
+  password: 'new-password',
+  actions: ['Pub'],
+  readQueues: 2,
+  retries: 3,
+  clean: true,
+  id: 'none',
+};
+
+/** Fields with free text that names no topic, group or message. */
+const HARMLESS = 'cluster keys messageGroup messageType sourceIps sql tag to'.split(' ');
+
+/** These tell names from the dashboard's memory, or from the list of all producers. */
+const LISTS = '/events /groups /overview /producers /search /topics /topics/:topic'.split(' ');
+
+const TEAM = ROLES.map((role): Grant => ({ role, names: ['teama-*', 'R*', 'S*', 'r*'] }));
+const EVERYBODY = new Person('kim', [{ role: 'admin' }]);
+const ROUTES = allRoutes(() => undefined as never);
+
+function fieldsOf({ input }: Route) {
+  const { required = [] } = input as { required?: string[] };
+  return Object.entries(input.properties as Record<string, { type?: string; enum?: string[] }>).map(
+    ([field, { type, enum: choices }]) => ({
+      field,
+      type,
+      choices,
+      isRequired: required.includes(field),
+    }),
+  );
+}
+
+/** The inputs for each copy, and each with one field that names a copy of the other side. */
+function inputsOf(route: Route, sides: readonly (readonly Copy[])[]): Input[] {
+  const fields = fieldsOf(route);
+  const inputs = sides.flatMap((copies) =>
+    copies.flatMap((copy, at) => {
+      const usual: Input = { ...USUAL, queueId: copy.queueId, queueOffset: copy.queueOffset };
+      const base = Object.fromEntries(
+        fields.map(({ field, choices, isRequired }) => [
+          field,
+          usual[field] ??
+            (isRequired ? (NAMING[field]?.(copy)[0] ?? choices?.[0] ?? 'last') : undefined),
+        ]),
+      );
+      const named = fields.flatMap(({ field }) =>
+        sides
+          .flatMap((side) => NAMING[field]?.(side[at] ?? copy) ?? [])
+          .map((value) => ({ ...base, [field]: value })),
+      );
+      const chosen = fields.flatMap(({ field, choices = [] }) =>
+        choices.map((value) => ({
+          ...base,
+          [field]: value,
+          ...(field === 'by' && { topic: copy.topic, text: 'common' }),
+        })),
+      );
+      return [base, ...named, ...chosen];
+    }),
+  );
+  return Array.from(
+    new Set(inputs.map((one) => JSON.stringify(one))),
+    (one) => JSON.parse(one) as Input,
+  );
+}
+
+async function textOf({ body, fileName }: Download): Promise<string> {
+  if (Buffer.isBuffer(body)) return body.toString();
+  let text = '';
+  for await (const part of body(new AbortController().signal)) {
+    text += part;
+    if (fileName === undefined && part.startsWith('data')) break;
+  }
+  return text;
+}
+
+/** Confirms a preview, and waits for its job. */
+async function answerOf(
+  { cluster }: Teams,
+  jobs: Jobs,
+  call: Call,
+  [route, input]: [Route, Input],
+) {
+  expect(findMisfit(route.input, input)).toBeUndefined();
+  try {
+    authorize(call.person, route, input);
+    const answer = await route.run(call, input as never);
+    if (route.answer === 'download')
+      return { isDone: true, text: await textOf(answer as Download) };
+    if (!route.path.startsWith('/actions')) return { isDone: true, text: JSON.stringify(answer) };
+    const { id } = answer as { id: string };
+    await jobs.confirm(call, id);
+    while (jobs.require(call, id).state === 'running') await cluster.sleep(500);
+    const job = jobs.require(call, id);
+    return { isDone: job.state === 'done', text: JSON.stringify([answer, job]) };
+  } catch (error) {
+    if (apiErrorOf(error).code === 'Bug') throw error;
+    return { isDone: false, text: apiErrorOf(error).message };
+  }
+}
+
+interface Trial {
+  readonly grants: readonly Grant[];
+  /** The routes take the person for an admin of everything. */
+  readonly isUnchecked?: boolean;
+  readonly sides?: readonly (readonly Copy[])[];
+  readonly paths?: RegExp;
+}
+
+async function tryAll(teams: Teams, trial: Trial) {
+  const { cluster, dashboard, others, own } = teams;
+  const { grants, isUnchecked = false, sides = [others, own], paths = /./ } = trial;
+  const lines = vi.spyOn(cluster.simulation.history, 'add');
+  const parts = { jobs: new Jobs(cluster.plain), audit: new Audit(cluster.plain, '') };
+  const routes = allRoutes(() => parts).filter(({ path }) => paths.test(path));
+  const rank = ({ path }: Route) =>
+    ['create', 'delete-rule', 'delete-user', 'delete-group', 'delete-topic', 'hand-over'].findIndex(
+      (word) => path.includes(word),
+    );
+  const [told, shown, done] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const before = JSON.stringify(await teams.readOthers());
+  let calls = 0;
+  for (const route of routes.toSorted((left, right) => rank(left) - rank(right))) {
+    for (const [input, grant] of inputsOf(route, sides).flatMap((one) =>
+      grants.map((it) => [one, it] as const),
+    )) {
+      const call = dashboard.callOf({ name: 'kim', grants: [grant] }, (event) =>
+        parts.audit.record({ person: 'kim', client: '', ...event }),
+      );
+      const { isDone, text } = await answerOf(
+        teams,
+        parts.jobs,
+        isUnchecked ? { ...call, person: EVERYBODY } : call,
+        [route, input],
+      );
+      const typed = `${JSON.stringify(input)} ${Buffer.from(String(input['handle']), 'base64').toString()}`;
+      const marks = (text.match(/teamb[\w-]*/g) ?? []).filter((mark) => !typed.includes(mark));
+      if (marks.length > 0) told.add(route.path);
+      if (marks.some((mark) => /-(?:body|key|user)/.test(mark)) || text.includes('user-password'))
+        shown.add(route.path);
+      if (isDone) done.add(route.path);
+      calls++;
+    }
+  }
+  console.log('COUNT', calls, routes.length, own.length);
+  await cluster.sleep(3000);
+  const log = lines.mock.calls.flat();
+  lines.mockRestore();
+  expect(log.filter((line) => /-body|-password| error /.test(line))).toEqual([]);
+  const isHanded = log.some((line) => /(team.)-plain was handed (?!\1)team/.test(line));
+  const isChanged = isHanded || JSON.stringify(await teams.readOthers()) !== before;
+  return { harm: { told: [...told].toSorted(), shown: [...shown], isChanged }, done, log };
+}
+
+test('each field with free text has a decision', () => {
+  const undecided = ROUTES.flatMap(fieldsOf).filter(
+    ({ field, type, choices }) =>
+      choices === undefined &&
+      type !== 'integer' &&
+      type !== 'boolean' &&
+      !(field in NAMING || field in USUAL || HARMLESS.includes(field)),
+  );
+  expect(undecided).toEqual([]);
+});
+
+test.each([
+  ['a closed', false],
+  ['an open', true],
+])(
+  'in %s cluster, team A neither sees nor changes what team B has',
+  (_name, isOpen) =>
+    withTeams(isOpen, async (teams) => {
+      expect(teams.others.map(({ topic }) => topic).join()).toMatch(
+        /journal.*SCHEDULE.*timer.*HALF.*DLQ.*TRACE.*RETRY%teamb-pop/,
+      );
+      const { harm } = await tryAll(teams, { grants: TEAM });
+      expect(harm).toEqual({ told: [], shown: [], isChanged: false });
+    }),
+  120_000,
+);
+
+test(
+  'without the checks of the routes, brokers still keep messages and changes within names and role',
+  () =>
+    withTeams(false, async (teams) => {
+      const reader = await tryAll(teams, {
+        grants: [{ role: 'reader' }],
+        isUnchecked: true,
+        sides: [teams.own],
+        paths: /actions(?!.resend|.check)|users/,
+      });
+      expect([...reader.done]).toEqual([]);
+      const { harm, log } = await tryAll(teams, { grants: TEAM.slice(-1), isUnchecked: true });
+      expect(harm).toEqual({ told: LISTS, shown: [], isChanged: false });
+      expect(log.join('\n')).toMatch(/Refused a request.*"person":"kim","resource":"Topic:teamb/);
+      expect(log.join('\n')).toMatch(
+        /names.*Allowed a change.*DELETE_TOPIC_IN_NAMESRV.*"person":"kim"/,
+      );
+    }),
+  120_000,
+);
+
+test(
+  'if neither routes nor brokers check, the same calls do harm',
+  () =>
+    withTeams(true, async (teams) => {
+      for (const paths of [
+        /send-message/,
+        /update-topic/,
+        /update-group/,
+        /redeliver/,
+        /recall/,
+        /restore/,
+      ]) {
+        const sides = [teams.others, teams.own].map((side) =>
+          side.filter(({ group }) => /plain|timer/.test(group)),
+        );
+        const { harm } = await tryAll(teams, {
+          grants: TEAM.slice(-1),
+          isUnchecked: true,
+          paths,
+          sides,
+        });
+        expect([paths, harm.isChanged]).toEqual([paths, true]);
+      }
+      const { harm } = await tryAll(teams, {
+        grants: TEAM.slice(-1),
+        isUnchecked: true,
+        paths: /export/,
+      });
+      expect(harm.shown).toEqual(['/topics/:topic/export']);
+    }),
+  120_000,
+);
+
+const EXACT = [...Object.keys(FEATURES), 'guest'].map((feature) => `teama-${feature}`);
+
+test.each([
+  ['some names', EXACT],
+  ['all names', undefined],
+])(
+  'brokers refuse nothing that a role with %s may do',
+  (_name, names) =>
+    withTeams(false, async (teams) => {
+      await commit(teams.cluster, 'teama-dead', 'teamb-plain');
+      const sides = [teams.own.filter(({ topic }) => !topic.includes('journal'))];
+      const grants = (['viewer', 'operator', 'admin'] as const).map((role) => ({ role, names }));
+      const { done, log } = await tryAll(teams, { grants, sides });
+      expect(log.filter((line) => line.includes('Refused a request'))).toEqual([]);
+      const possible = ROUTES.filter(({ isClusterWide }) => !(isClusterWide && names));
+      expect(
+        possible
+          .map(({ path }) => path)
+          .filter((path) => !done.has(path) && !/jobs|force-election/.test(path)),
+      ).toEqual([]);
+    }),
+  120_000,
+);
+
+test('people with other grants share no read', () =>
+  withTeams(false, async ({ dashboard }) => {
+    const reads = ['a', 'b', 'a'].map((name, at) =>
+      dashboard
+        .callOf({ name: `${at}`, grants: [{ role: 'viewer', names: [name] }] }, () => undefined)
+        .reads.read(['same'], 1000, () => Promise.resolve(at)),
+    );
+    expect(await Promise.all(reads)).toEqual([0, 1, 0]);
+  }));

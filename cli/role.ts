@@ -52,6 +52,8 @@ export interface RoleDefinition<T extends Options> {
   ) => Promise<RunningRole>;
   /** The role listens only on its management port, and serves that port itself. */
   readonly managesItself?: boolean;
+  /** It stores nothing that a bug could damage, so a failed promise that nobody awaits is contained. */
+  readonly isStateless?: boolean;
 }
 
 export interface RoleArguments extends RoleSources {
@@ -63,13 +65,13 @@ export interface RoleArguments extends RoleSources {
 
 /** Loads the configuration, starts the role and runs it until it is told to stop. */
 export async function runRole<T extends Options>(
-  { schema, start, managesItself = false }: RoleDefinition<T>,
+  { schema, start, managesItself = false, isStateless = false }: RoleDefinition<T>,
   options: RoleArguments,
 ): Promise<void> {
   const { config, given, notes } = configuration(schema, options);
   const runtime = nodeRuntime();
   const log = runtime.log.with({ role: schema.role });
-  endOnBugs(runtime);
+  endOnBugs(runtime, isStateless);
   logNotes(log, notes);
 
   const common = config as unknown as RoleConfig;
@@ -167,11 +169,12 @@ function onSignals(stop: (signal: NodeJS.Signals) => Promise<void>, { log }: Run
 }
 
 /** A bug that is not contained ends the process. Kubernetes, the supervisor and the replicas can handle that. */
-function endOnBugs({ log }: Runtime): void {
+function endOnBugs({ internalErrors, log }: Runtime, isStateless: boolean): void {
   const end = (error: unknown): void => {
     log.error('Ended by an error that nobody expected', { error });
     process.exit(exitCodes[exitNameOf(error) === 'Bug' ? 'Bug' : 'Failed'].code);
   };
   process.on('uncaughtException', end);
-  process.on('unhandledRejection', end);
+  const contain = (error: unknown): void => internalErrors.contain('background work', error);
+  process.on('unhandledRejection', isStateless ? contain : end);
 }

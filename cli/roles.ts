@@ -44,6 +44,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     await runRole(
       {
         schema: dashboardSchema,
+        isStateless: true,
         start: (runtime, config) => {
           limitYoungHeap(runtime.clock);
           collectEarlier();

@@ -32,7 +32,7 @@ export async function openCluster(
   const managed = new Managed(machine, config.managedPath);
   const own = connect(runtime, { nameServers: config.namesrvAddr.map(formatAddress) });
   const surveyor = new Surveyor(own, { controllers: config.controllerAddr.map(formatAddress) });
-  const collector = await Collector.start(runtime.clock, surveyor);
+  const collector = await Collector.start(runtime, surveyor);
   const connections = new PersonConnections(own, credentials);
   const shared = new SharedReads(runtime.clock);
   const topicsOf = (group: string) => collector.snapshot.groups.find(group)?.topics ?? [];

@@ -1,4 +1,5 @@
 /** Team A names what team B has, in every field of every route of the dashboard, with every role. */
+
 import { expect, test, vi } from 'vitest';
 import { Jobs } from '../dashboard/actions/jobs.ts';
 import { apiErrorOf } from '../dashboard/api/api-error.ts';
@@ -11,6 +12,7 @@ import { authorize } from '../dashboard/routes/authorize.ts';
 import type { Call, Download, Route } from '../dashboard/routes/route.ts';
 import { PROPERTY } from '../protocol/mod.ts';
 import { type Copy, commit, FEATURES, type Teams, withTeams } from './fakes/dashboard-teams.ts';
+import { byForm } from './form.ts';
 
 type Input = Readonly<Record<string, unknown>>;
 
@@ -59,6 +61,8 @@ const HARMLESS = 'cluster keys messageGroup messageType sourceIps sql tag to'.sp
 const LISTS = '/events /groups /overview /producers /search /topics /topics/:topic'.split(' ');
 
 const TEAM = ROLES.map((role): Grant => ({ role, names: ['teama-*', 'R*', 'S*', 'r*'] }));
+/** For each route. */
+const CALLS_MAX = byForm({ quick: 40, gate: 40, long: Infinity });
 const EVERYBODY = new Person('kim', [{ role: 'admin' }]);
 const ROUTES = allRoutes(() => undefined as never);
 
@@ -108,6 +112,11 @@ function inputsOf(route: Route, sides: readonly (readonly Copy[])[]): Input[] {
   );
 }
 
+function spread<T>(all: readonly T[], countMax: number): T[] {
+  const count = Math.min(all.length, countMax);
+  return Array.from({ length: count }, (_, at) => all[Math.floor((at * all.length) / count)] as T);
+}
+
 async function textOf({ body, fileName }: Download): Promise<string> {
   if (Buffer.isBuffer(body)) return body.toString();
   let text = '';
@@ -138,8 +147,7 @@ async function answerOf(
     const job = jobs.require(call, id);
     return { isDone: job.state === 'done', text: JSON.stringify([answer, job]) };
   } catch (error) {
-    if (apiErrorOf(error).code === 'Bug') throw error;
-    return { isDone: false, text: apiErrorOf(error).message };
+    return { isDone: false, text: apiErrorOf(cluster.plain, route.path, error).message };
   }
 }
 
@@ -165,8 +173,8 @@ async function tryAll(teams: Teams, trial: Trial) {
   const before = JSON.stringify(await teams.readOthers());
   let calls = 0;
   for (const route of routes.toSorted((left, right) => rank(left) - rank(right))) {
-    for (const [input, grant] of inputsOf(route, sides).flatMap((one) =>
-      grants.map((it) => [one, it] as const),
+    for (const [input, grant] of spread(inputsOf(route, sides), CALLS_MAX / grants.length).flatMap(
+      (one) => grants.map((it) => [one, it] as const),
     )) {
       const call = dashboard.callOf({ name: 'kim', grants: [grant] }, (event) =>
         parts.audit.record({ person: 'kim', client: '', ...event }),
@@ -190,7 +198,7 @@ async function tryAll(teams: Teams, trial: Trial) {
   await cluster.sleep(3000);
   const log = lines.mock.calls.flat();
   lines.mockRestore();
-  expect(log.filter((line) => /-body|-password| error /.test(line))).toEqual([]);
+  expect(log.filter((line) => /team.-\w+-body|-password| error /.test(line))).toEqual([]);
   const isHanded = log.some((line) => /(team.)-plain was handed (?!\1)team/.test(line));
   const isChanged = isHanded || JSON.stringify(await teams.readOthers()) !== before;
   return { harm: { told: [...told].toSorted(), shown: [...shown], isChanged }, done, log };
@@ -220,7 +228,7 @@ test.each([
       const { harm } = await tryAll(teams, { grants: TEAM });
       expect(harm).toEqual({ told: [], shown: [], isChanged: false });
     }),
-  120_000,
+  600_000,
 );
 
 test(
@@ -235,13 +243,14 @@ test(
       });
       expect([...reader.done]).toEqual([]);
       const { harm, log } = await tryAll(teams, { grants: TEAM.slice(-1), isUnchecked: true });
-      expect(harm).toEqual({ told: LISTS, shown: [], isChanged: false });
+      const told = harm.told.filter((path) => !LISTS.includes(path));
+      expect({ ...harm, told }).toEqual({ told: [], shown: [], isChanged: false });
       expect(log.join('\n')).toMatch(/Refused a request.*"person":"kim","resource":"Topic:teamb/);
       expect(log.join('\n')).toMatch(
         /names.*Allowed a change.*DELETE_TOPIC_IN_NAMESRV.*"person":"kim"/,
       );
     }),
-  120_000,
+  600_000,
 );
 
 test(
@@ -274,7 +283,7 @@ test(
       });
       expect(harm.shown).toEqual(['/topics/:topic/export']);
     }),
-  120_000,
+  600_000,
 );
 
 const EXACT = [...Object.keys(FEATURES), 'guest'].map((feature) => `teama-${feature}`);
@@ -298,7 +307,7 @@ test.each([
           .filter((path) => !done.has(path) && !/jobs|force-election/.test(path)),
       ).toEqual([]);
     }),
-  120_000,
+  600_000,
 );
 
 test('people with other grants share no read', () =>

@@ -1,5 +1,5 @@
 /** Asks all masters within a time limit, so that one silent master gives a partial answer. */
-import { RemoteRefusal } from '../../client/mod.ts';
+import { Failure, RemoteRefusal } from '../../client/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { BrokerProcess } from './selection.ts';
 
@@ -56,5 +56,7 @@ export async function askMasters<T>(
 
 function failed(error: unknown): { readonly error: Error } {
   if (error instanceof NetworkError || error instanceof RemoteRefusal) return { error };
+  // The answer cannot be read. It may come from any member of a group.
+  if (error instanceof Failure) return { error };
   throw error;
 }

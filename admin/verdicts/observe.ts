@@ -57,6 +57,8 @@ export async function observeGroup(
         if (report.state !== null) answeredMs = clock.monotonicMs();
         return { ...member, ...report, isDuplicate: twin !== undefined };
       });
+      // It is awaited only after the masters have answered.
+      answer.catch(() => undefined);
       asked.set(clientId, { master: at.master, answer });
     }
   };

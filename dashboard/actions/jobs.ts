@@ -84,9 +84,12 @@ export class Jobs {
       view: { ...view, state: 'running' },
     };
     this.#jobs.set(id, job);
-    const ended = this.#run(call, job, found, found.plan).finally(() =>
-      this.#running.delete(ended),
-    );
+    const ended = this.#run(call, job, found, found.plan)
+      .catch((error: unknown) => {
+        const { message } = apiErrorOf(this.#runtime, found.action, error);
+        job.view = { ...job.view, state: 'failed', notes: [note('partlyDone')], error: message };
+      })
+      .finally(() => this.#running.delete(ended));
     this.#running.add(ended);
     await this.#waitShortly(ended);
     return job.view;
@@ -141,8 +144,7 @@ export class Jobs {
       const state = signal.aborted ? 'stopped' : 'done';
       return { state, notes: [...missed, ...notes], undo, error: null };
     } catch (error) {
-      const { code, message } = apiErrorOf(error);
-      if (code === 'Bug') this.#runtime.log.error('An action has failed', { action, error });
+      const { code, message } = apiErrorOf(this.#runtime, action, error);
       const mayHaveChanged = hasBegun && (!isLocal || code === 'Unreachable');
       const notes = mayHaveChanged ? [note('partlyDone')] : [];
       return { state: 'failed', notes, undo, error: message };

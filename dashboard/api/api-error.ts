@@ -1,6 +1,8 @@
 /** The errors of the HTTP API. An answer has the status of its code, and `{code, message}` as body. */
+
 import { AdminError, isTopicMissing } from '../../admin/mod.ts';
 import { Failure, NetworkError, RemoteRefusal } from '../../client/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
 
 export const STATUS_OF_CODE = {
   BadRequest: 400,
@@ -35,10 +37,11 @@ export class ApiError extends Error {
   }
 }
 
-/** An error of an unknown class has the code `Bug`, and its message stays in the log. */
-export function apiErrorOf(error: unknown): ApiError {
+/** An error of an unknown class is contained as a bug in `work`, and its message stays in the log. */
+export function apiErrorOf({ internalErrors }: Runtime, work: string, error: unknown): ApiError {
   if (error instanceof ApiError) return error;
   const code = findCode(error);
+  if (code === undefined) internalErrors.contain(work, error);
   const message = code === undefined ? 'The dashboard has a bug: see its log' : messageOf(error);
   return new ApiError(code ?? 'Bug', message, { cause: error });
 }

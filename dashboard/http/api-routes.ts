@@ -1,8 +1,8 @@
 /** Serves the table of routes. Every request passes the same checks: login, read-only, input, role. */
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { Clock } from '../../runtime/mod.ts';
-import { ApiError } from '../api/api-error.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import { ApiError, apiErrorOf } from '../api/api-error.ts';
 import { findMisfit } from '../api/shapes.ts';
 import type { Audit } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';
@@ -55,7 +55,7 @@ export function addApiRoutes(server: FastifyInstance, parts: ApiParts): void {
         authorize(call.person, route, input);
         const answer = await route.run(call, input as never);
         if (route.answer !== 'download') return answer;
-        return send(reply, answer as Download, call.connection.runtime.clock);
+        return send(reply, answer as Download, call.connection.runtime);
       },
     });
   }
@@ -79,7 +79,7 @@ function requireInput({ input }: Route, { params, query, body }: FastifyRequest)
   throw new ApiError('BadRequest', `Cannot use this input: ${misfit}`);
 }
 
-function send(reply: FastifyReply, { contentType, fileName, body }: Download, clock: Clock) {
+function send(reply: FastifyReply, { contentType, fileName, body }: Download, runtime: Runtime) {
   reply.type(contentType);
   if (fileName !== undefined) {
     reply.header(
@@ -89,13 +89,26 @@ function send(reply: FastifyReply, { contentType, fileName, body }: Download, cl
   }
   if (Buffer.isBuffer(body)) return reply.send(body);
   const stopper = new AbortController();
-  const timer = fileName === undefined ? clock.after(EVENTS_MS, () => stopper.abort()) : undefined;
+  const timer =
+    fileName === undefined ? runtime.clock.after(EVENTS_MS, () => stopper.abort()) : undefined;
   reply.raw.once('close', () => {
     timer?.cancel();
     stopper.abort();
   });
   // nginx would otherwise hold events back.
   reply.header('x-accel-buffering', 'no');
-
-  return reply.send(Readable.from(body(stopper.signal), { highWaterMark: 1 }));
+  const parts = body(stopper.signal);
+  async function* contained(): AsyncGenerator<string> {
+    try {
+      yield* parts;
+    } catch (error) {
+      // A browser that leaves ends the stream with an error.
+      if (reply.raw.destroyed) return;
+      const failure = apiErrorOf(runtime, `GET ${reply.request.routeOptions.url ?? ''}`, error);
+      // The connection is broken off, so that nobody takes a part of a file for all of it.
+      if (fileName !== undefined) throw failure;
+      yield `event: failure\ndata: ${JSON.stringify({ code: failure.code, message: failure.message })}\n\n`;
+    }
+  }
+  return reply.send(Readable.from(contained(), { highWaterMark: 1 }));
 }

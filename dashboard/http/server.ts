@@ -118,14 +118,13 @@ function noSchemas(): never {
 }
 
 function answerError(
-  { audit, log }: ServerParts,
+  { audit, runtime }: ServerParts,
   error: unknown,
   request: FastifyRequest,
   reply: FastifyReply,
 ) {
-  const { code, message } = apiErrorOf(error);
   const action = `${request.method} ${request.routeOptions.url ?? ''}`;
-  if (code === 'Bug') log.error('A request has failed', { action, error });
+  const { code, message } = apiErrorOf(runtime, action, error);
   if (REFUSALS.has(code)) {
     const person = findSender(request)?.name ?? null;
     audit.record({ person, client: request.ip, action, result: 'refused', details: { message } });

@@ -4,7 +4,7 @@
  * the brokers does not depend on the number of viewers.
  */
 import { type Finding, findProblems, type Surveyor, type Topology } from '../../admin/mod.ts';
-import type { Clock, Timer } from '../../runtime/mod.ts';
+import type { Clock, Runtime, Timer } from '../../runtime/mod.ts';
 import { type Figures, History } from './history.ts';
 import { Snapshot } from './snapshot.ts';
 
@@ -29,6 +29,7 @@ type Source = Pick<Surveyor, 'readTopology' | 'readTables'>;
 export class Collector {
   readonly history = new History();
   readonly #clock: Clock;
+  readonly #internalErrors: Runtime['internalErrors'];
   readonly #source: Source;
   readonly #listeners = new Set<() => void>();
   readonly #watched = new Set<string>();
@@ -42,20 +43,24 @@ export class Collector {
   #nextReading: Promise<void> | undefined;
   #isStopped = false;
 
-  private constructor(clock: Clock, source: Source, topology: Topology, snapshot: Snapshot) {
-    this.#clock = clock;
+  private constructor(runtime: Runtime, source: Source, topology: Topology, snapshot: Snapshot) {
+    this.#clock = runtime.clock;
+    this.#internalErrors = runtime.internalErrors;
     this.#source = source;
     this.#topology = topology;
     this.#snapshot = snapshot;
   }
 
   /** Resolves after the first reading, even if no server has answered. */
-  static async start(clock: Clock, source: Source): Promise<Collector> {
+  static async start(runtime: Runtime, source: Source): Promise<Collector> {
     const topology = await source.readTopology();
     const snapshot = new Snapshot(await source.readTables(topology));
-    const collector = new Collector(clock, source, topology, snapshot);
+    const collector = new Collector(runtime, source, topology, snapshot);
     collector.#chartTables();
-    collector.#topologyTimer = clock.after(TOPOLOGY_MS, () => void collector.#readTopology());
+    collector.#topologyTimer = runtime.clock.after(
+      TOPOLOGY_MS,
+      () => void collector.#readTopology(),
+    );
     collector.#planTables();
     return collector;
   }
@@ -111,20 +116,32 @@ export class Collector {
     this.#tablesTimer?.cancel();
   }
 
+  /** After a bug in either loop, the last reading stays, and the loop goes on. */
   async #readTopology(): Promise<void> {
     const startMs = this.#clock.monotonicMs();
+    await this.#replaceTopology().catch((error: unknown) =>
+      this.#internalErrors.contain('reading the servers', error),
+    );
+    if (this.#isStopped) return;
+    const pauseMs = Math.max(0, TOPOLOGY_MS - (this.#clock.monotonicMs() - startMs));
+    this.#topologyTimer = this.#clock.after(pauseMs, () => void this.#readTopology());
+  }
+
+  async #replaceTopology(): Promise<void> {
     const before = mastersOf(this.#topology);
     this.#topology = await this.#source.readTopology();
     if (this.#isStopped) return;
     this.#chartBrokers();
     this.#publish();
     if (mastersOf(this.#topology) !== before) void this.refresh();
-    const pauseMs = Math.max(0, TOPOLOGY_MS - (this.#clock.monotonicMs() - startMs));
-    this.#topologyTimer = this.#clock.after(pauseMs, () => void this.#readTopology());
   }
 
   async #readTables(): Promise<void> {
-    if (!this.#isStopped) await this.#replaceSnapshot();
+    if (this.#isStopped) return;
+    await this.#replaceSnapshot().catch((error: unknown) =>
+      this.#internalErrors.contain('reading topics and groups', error),
+    );
+    this.#planTables();
   }
 
   async #replaceSnapshot(): Promise<void> {
@@ -135,11 +152,11 @@ export class Collector {
     this.#snapshot = new Snapshot(tables, this.#snapshot);
     this.#chartTables();
     this.#publish();
-    this.#planTables();
   }
 
   /** At the start of the next step of the charts, so that each step gets a value. */
   #planTables(): void {
+    if (this.#isStopped) return;
     const pauseMs = this.#periods * TABLES_MS - (this.#clock.wallMs() % TABLES_MS) + TOPOLOGY_MS;
     this.#tablesTimer = this.#clock.after(pauseMs, () => void this.refresh());
   }

@@ -169,7 +169,8 @@ async function joinGroup(cluster: ClosedCluster, groupName: string): Promise<voi
       cluster.plain.log.info(
         `${groupName} was handed ${/team./.exec(command.body.toString())?.[0]}`,
       );
-      const body = Buffer.from('{"consumeResult":"CR_SUCCESS"}');
+      // What it says about itself cannot be read.
+      const body = Buffer.from(command.body.length > 0 ? '{"consumeResult":"CR_SUCCESS"}' : '{');
       connection.send({ ...command, code: 0, flag: protocol.ANSWER_FLAG, body });
     },
   });

@@ -155,3 +155,23 @@ test('follows a change of a user at once, and leaves large frames to the guard',
     expect(decide(frame, '10.0.0.1')).toEqual([false, false]);
   }
 });
+
+test.each([
+  ['root', 'orders', 'name=kim&All=Topic:orders', true],
+  ['root', 'secret', 'name=kim&All=Topic:orders', false],
+  ['root', 'orders', 'name=kim&Get=*', false],
+  ['shop', 'secret', 'name=kim&All=*', false],
+  ['root', 'orders', '', false],
+  ['root', 'orders', 'name=kim&Fly=*', false],
+])(
+  '%s sends to %s for the person "%s": only the guard decides, %s',
+  (accessKey, b, person, isAllowed) => {
+    const check = checks();
+    const header = { code: 310, language: 0, version: 479, opaque: 1, flag: 0, fields: { b } };
+    const send = { ...header, body: Buffer.from('x'), serialization: 'JSON' } as const;
+    const plain = signed(send, { accessKey: 'root', secretKey: 'first' });
+    expect(check(encodeCommand(plain), '10.0.0.1')).toEqual([true, true]);
+    const named = signed(send, { accessKey, secretKey: 'first', person });
+    expect(check(encodeCommand(named), '10.0.0.1')).toEqual([false, isAllowed]);
+  },
+);

@@ -6,6 +6,7 @@ import {
   type Action,
   type Command,
   Failure,
+  isSystemTopic,
   type RequestRow,
   TOOLS_GROUP,
 } from '../protocol/mod.ts';
@@ -50,12 +51,9 @@ export function parsePerson(field: string): NamedPerson {
   return { name: parts.get('name') ?? '', rules: rulesOf([{ entries }]) };
 }
 
-/** The first need that the person's rules do not allow. A rule for all names covers internal topics. */
+/** The first need that the person's rules do not allow. */
 export function findUnmetNeed({ rules }: NamedPerson, needs: readonly Need[]): Need | undefined {
-  return (
-    needs[NEEDS_MAX] ??
-    needs.find((need) => !findRule(rules, need, '') && !findRule(rules, { ...need, name: '' }, ''))
-  );
+  return needs[NEEDS_MAX] ?? needs.find((need) => !allows(rules, need));
 }
 
 /**
@@ -69,4 +67,11 @@ export function actionsOfPerson(
 ): readonly Action[] {
   if (request.startsWith('AUTH_')) return ['update'];
   return request === 'PULL_MESSAGE' && fields['consumerGroup'] === TOOLS_GROUP ? ['get'] : actions;
+}
+
+/** A system topic is covered by a rule for all names or for its exact name, but by no other prefix. */
+function allows(rules: readonly Rule[], need: Need): boolean {
+  const rule = findRule(rules, need, '');
+  if (need.type !== 'Topic' || !isSystemTopic(need.name)) return rule !== undefined;
+  return rule?.isPrefix === false || findRule(rules, { ...need, name: '' }, '') !== undefined;
 }

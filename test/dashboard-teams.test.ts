@@ -41,7 +41,7 @@ const NAMING: Readonly<Record<string, (copy: Copy) => readonly unknown[]>> = {
 const USUAL: Input = {
   brokerName: 'group',
   broker: 'group',
-  server: 'a:10911',
+  server: 'names:9876',
   body: 'teama-sent-body',
   offsets: [{ brokerName: 'group', queueId: 0, offset: 1 }],
   key: 'fileReservedTime',
@@ -165,13 +165,19 @@ async function tryAll(teams: Teams, trial: Trial) {
   const lines = vi.spyOn(cluster.simulation.history, 'add');
   const parts = { jobs: new Jobs(cluster.plain), audit: new Audit(cluster.plain, '') };
   const routes = allRoutes(() => parts).filter(({ path }) => paths.test(path));
+  // What the other routes need is deleted late, and then made again.
   const rank = ({ path }: Route) =>
-    ['create', 'delete-rule', 'delete-user', 'delete-group', 'delete-topic', 'hand-over'].findIndex(
-      (word) => path.includes(word),
-    );
+    [
+      'delete-rule',
+      'delete-user',
+      'delete-group',
+      'delete-topic',
+      'create',
+      'hand-over',
+      'force',
+    ].findIndex((word) => path.includes(word));
   const [told, shown, done] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const before = JSON.stringify(await teams.readOthers());
-  let calls = 0;
   for (const route of routes.toSorted((left, right) => rank(left) - rank(right))) {
     for (const [input, grant] of spread(inputsOf(route, sides), CALLS_MAX / grants.length).flatMap(
       (one) => grants.map((it) => [one, it] as const),
@@ -191,10 +197,8 @@ async function tryAll(teams: Teams, trial: Trial) {
       if (marks.some((mark) => /-(?:body|key|user)/.test(mark)) || text.includes('user-password'))
         shown.add(route.path);
       if (isDone) done.add(route.path);
-      calls++;
     }
   }
-  console.log('COUNT', calls, routes.length, own.length);
   await cluster.sleep(3000);
   const log = lines.mock.calls.flat();
   lines.mockRestore();
@@ -218,96 +222,91 @@ test('each field with free text has a decision', () => {
 test.each([
   ['a closed', false],
   ['an open', true],
-])(
-  'in %s cluster, team A neither sees nor changes what team B has',
-  (_name, isOpen) =>
-    withTeams(isOpen, async (teams) => {
-      expect(teams.others.map(({ topic }) => topic).join()).toMatch(
-        /journal.*SCHEDULE.*timer.*HALF.*DLQ.*TRACE.*RETRY%teamb-pop/,
-      );
-      const { harm } = await tryAll(teams, { grants: TEAM });
-      expect(harm).toEqual({ told: [], shown: [], isChanged: false });
-    }),
-  600_000,
+])('in %s cluster, team A neither sees nor changes what team B has', (_name, isOpen) =>
+  withTeams(isOpen, async (teams) => {
+    expect(teams.others.map(({ topic }) => topic).join()).toMatch(
+      /journal.*SCHEDULE.*timer.*HALF.*DLQ.*TRACE.*RETRY%teamb-pop/,
+    );
+    const { harm } = await tryAll(teams, { grants: TEAM });
+    expect(harm).toEqual({ told: [], shown: [], isChanged: false });
+  }),
 );
 
-test(
-  'without the checks of the routes, brokers still keep messages and changes within names and role',
-  () =>
-    withTeams(false, async (teams) => {
-      const reader = await tryAll(teams, {
-        grants: [{ role: 'reader' }],
-        isUnchecked: true,
-        sides: [teams.own],
-        paths: /actions(?!.resend|.check)|users/,
-      });
-      expect([...reader.done]).toEqual([]);
-      const { harm, log } = await tryAll(teams, { grants: TEAM.slice(-1), isUnchecked: true });
-      const told = harm.told.filter((path) => !LISTS.includes(path));
-      expect({ ...harm, told }).toEqual({ told: [], shown: [], isChanged: false });
-      expect(log.join('\n')).toMatch(/Refused a request.*"person":"kim","resource":"Topic:teamb/);
-      expect(log.join('\n')).toMatch(
-        /names.*Allowed a change.*DELETE_TOPIC_IN_NAMESRV.*"person":"kim"/,
-      );
-    }),
-  600_000,
-);
+test('without the checks of the routes, brokers still keep messages and changes within names and role', () =>
+  withTeams(false, async (teams) => {
+    // A resend is done also if every letter is refused.
+    const reader = await tryAll(teams, {
+      grants: [{ role: 'reader' }],
+      isUnchecked: true,
+      sides: [teams.own],
+      paths: /^.(?:actions(?!.resend)|users)/,
+    });
+    expect([...reader.done]).toEqual([]);
+    // The audit never leaves the dashboard, so no broker can guard it.
+    const { harm, log } = await tryAll(teams, {
+      grants: TEAM.slice(-1),
+      isUnchecked: true,
+      paths: /^(?!.audit)/,
+    });
+    const told = harm.told.filter((path) => !LISTS.includes(path));
+    expect({ ...harm, told }).toEqual({ told: [], shown: [], isChanged: false });
+    expect(log.join('\n')).toMatch(/Refused a request.*"person":"kim","resource":"Topic:teamb/);
+    expect(log.join('\n')).toMatch(
+      /names.*Allowed a change.*DELETE_TOPIC_IN_NAMESRV.*"person":"kim"/,
+    );
+  }));
 
-test(
-  'if neither routes nor brokers check, the same calls do harm',
-  () =>
-    withTeams(true, async (teams) => {
-      for (const paths of [
-        /send-message/,
-        /update-topic/,
-        /update-group/,
-        /redeliver/,
-        /recall/,
-        /restore/,
-      ]) {
-        const sides = [teams.others, teams.own].map((side) =>
-          side.filter(({ group }) => /plain|timer/.test(group)),
-        );
-        const { harm } = await tryAll(teams, {
-          grants: TEAM.slice(-1),
-          isUnchecked: true,
-          paths,
-          sides,
-        });
-        expect([paths, harm.isChanged]).toEqual([paths, true]);
-      }
+test('if neither routes nor brokers check, the same calls do harm', () =>
+  withTeams(true, async (teams) => {
+    for (const paths of [
+      /send-message/,
+      /update-topic/,
+      /update-group/,
+      /redeliver/,
+      /recall/,
+      /restore/,
+    ]) {
+      const sides = [teams.others, teams.own].map((side) =>
+        side.filter(({ group }) => /plain|timer/.test(group)),
+      );
       const { harm } = await tryAll(teams, {
         grants: TEAM.slice(-1),
         isUnchecked: true,
-        paths: /export/,
+        paths,
+        sides,
       });
-      expect(harm.shown).toEqual(['/topics/:topic/export']);
-    }),
-  600_000,
-);
+      expect([paths, harm.isChanged]).toEqual([paths, true]);
+    }
+    const { harm } = await tryAll(teams, {
+      grants: TEAM.slice(-1),
+      isUnchecked: true,
+      paths: /export/,
+    });
+    expect(harm.shown).toEqual(['/topics/:topic/export']);
+  }));
 
 const EXACT = [...Object.keys(FEATURES), 'guest'].map((feature) => `teama-${feature}`);
 
 test.each([
   ['some names', EXACT],
   ['all names', undefined],
-])(
-  'brokers refuse nothing that a role with %s may do',
-  (_name, names) =>
-    withTeams(false, async (teams) => {
-      await commit(teams.cluster, 'teama-dead', 'teamb-plain');
-      const sides = [teams.own.filter(({ topic }) => !topic.includes('journal'))];
-      const grants = (['viewer', 'operator', 'admin'] as const).map((role) => ({ role, names }));
-      const { done, log } = await tryAll(teams, { grants, sides });
-      expect(log.filter((line) => line.includes('Refused a request'))).toEqual([]);
-      const possible = ROUTES.filter(({ isClusterWide }) => !(isClusterWide && names));
-      expect(
-        possible
-          .map(({ path }) => path)
-          .filter((path) => !done.has(path) && !/jobs|force-election/.test(path)),
-      ).toEqual([]);
-    }),
-  600_000,
+])('brokers refuse nothing that a role with %s may do', (_name, names) =>
+  withTeams(false, async (teams) => {
+    await commit(teams.cluster, 'teama-dead', 'teamb-plain');
+    const sides = [teams.own.filter(({ topic }) => !/journal|TRACE/.test(topic))];
+    const grants = (['viewer', 'operator', 'admin'] as const).map((role) => ({ role, names }));
+    const halves = [teams.own.filter(({ topic }) => topic.includes('HALF'))];
+    const checked = await tryAll(teams, { grants, sides: halves, paths: /check-transactions/ });
+    const { done, log } = await tryAll(teams, { grants, sides });
+    for (const path of checked.done) done.add(path);
+    expect(log.filter((line) => line.includes('Refused a request'))).toEqual([]);
+    const possible = ROUTES.filter(({ isClusterWide }) => !(isClusterWide && names));
+    expect(
+      possible
+        .map(({ path }) => path)
+        .filter((path) => !done.has(path) && !/jobs|force-election/.test(path)),
+    ).toEqual([]);
+  }),
 );
 
 test('people with other grants share no read', () =>

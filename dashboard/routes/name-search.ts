@@ -38,15 +38,15 @@ export async function searchNames(call: Call, text: string): Promise<Hit[]> {
     ...groups.map(({ group }): Hit => ({ type: 'group', name: group, detail: null })),
     ...topics.map(({ topic }): Hit => ({ type: 'topic', name: topic, detail: null })),
     ...brokers.slice(0, HITS_MAX),
-    ...members
-      .filter(({ detail, name }) => detail?.toLowerCase().includes(part) && mayView(name))
-      .slice(0, HITS_MAX),
+    ...members.filter(({ detail }) => detail?.toLowerCase().includes(part)).slice(0, HITS_MAX),
   ];
   return hits.toSorted((left, right) => Number(right.name === text) - Number(left.name === text));
 }
 
-async function readMembers({ collector, connection }: Call): Promise<Hit[]> {
-  const groups = collector.snapshot.groups.rows.filter(({ members }) => members !== 0);
+async function readMembers({ collector, connection, person }: Call): Promise<Hit[]> {
+  const groups = collector.snapshot.groups.rows.filter(
+    ({ group, members }) => members !== 0 && person.may('viewer', group),
+  );
   const { rows } = await gather(
     liveMasters(connection, collector.topology),
     async ({ address }) => {

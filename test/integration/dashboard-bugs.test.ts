@@ -4,11 +4,11 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { Surveyor } from '../../admin/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import { groupActions } from '../../dashboard/actions/group-actions.ts';
-import * as table from '../../dashboard/all-routes.ts';
 import { strict } from '../../dashboard/api/shapes.ts';
 import { Audit } from '../../dashboard/login/audit.ts';
 import { dashboardSchema, startDashboard } from '../../dashboard/mod.ts';
 import type { Route } from '../../dashboard/routes/route.ts';
+import { waitingRoutes } from '../../dashboard/routes/waiting-routes.ts';
 import { formatAddress, InternalErrors } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { Api, ROUTES } from '../processes/dashboard.ts';
@@ -53,12 +53,8 @@ beforeAll(async () => {
   const folder = stack.use(new Scratch()).path;
   writeFileSync(`${folder}/index.html`, 'page');
   stack.use(await startNameServer(NAMES, `${folder}/names`));
-  const { allRoutes } = table;
   vi.spyOn(groupActions['create-group'], 'plan').mockReturnValue({ command: '', apply: fail });
-  vi.spyOn(table, 'allRoutes').mockImplementation((parts) => [
-    ...allRoutes(parts),
-    ...plantedRoutes(),
-  ]);
+  (waitingRoutes as Route[]).push(...plantedRoutes());
   const { config } = loadConfig(dashboardSchema, {
     host: { name: 'dashboard', address: '127.0.0.1', homeFolder: folder, environment: {} },
     assignments: [`namesrvAddr=${NAMES}`, 'bindAddress=127.0.239.2'],

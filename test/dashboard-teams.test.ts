@@ -138,8 +138,9 @@ async function answerOf(
   try {
     authorize(call.person, route, input);
     const answer = await route.run(call, input as never);
-    if (route.answer === 'download')
+    if (route.answer === 'download') {
       return { isDone: true, text: await textOf(answer as Download) };
+    }
     if (!route.path.startsWith('/actions')) return { isDone: true, text: JSON.stringify(answer) };
     const { id } = answer as { id: string };
     await jobs.confirm(call, id);
@@ -192,10 +193,9 @@ async function tryAll(teams: Teams, trial: Trial) {
         [route, input],
       );
       const typed = `${JSON.stringify(input)} ${Buffer.from(String(input['handle']), 'base64').toString()}`;
-      const marks = (text.match(/teamb[\w-]*/g) ?? []).filter((mark) => !typed.includes(mark));
+      const marks = (text.match(/teamb[\w-]*|teama-user-password/g) ?? []).filter((mark) => !typed.includes(mark));
       if (marks.length > 0) told.add(route.path);
-      if (marks.some((mark) => /-(?:body|key|user)/.test(mark)) || text.includes('user-password'))
-        shown.add(route.path);
+      if (marks.some((mark) => /-(?:body|key|user)/.test(mark))) shown.add(route.path);
       if (isDone) done.add(route.path);
     }
   }

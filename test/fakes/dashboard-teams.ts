@@ -58,8 +58,9 @@ async function setUp(cluster: ClosedCluster) {
   const handles = new Map<string, string>();
   for (const team of ['teama', 'teamb']) {
     await cluster.addUser(`${team}-user`, `Allow All Topic:${team}-*`);
-    for (const feature of Object.keys(FEATURES))
+    for (const feature of Object.keys(FEATURES)) {
       handles.set(`${team}-${feature}`, await plant(cluster, `${team}-${feature}`, feature));
+    }
     await joinGroup(cluster, `${team}-plain`);
   }
   // Team B also reads a topic of team A.

@@ -1,4 +1,5 @@
 /** The package as users install it, in an empty folder outside the checkout, with each Node. */
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -6,6 +7,7 @@ import { isLong } from '../form.ts';
 import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { cloneInto, run } from './clone.ts';
+import { tryClosedCluster } from './closed-cluster.ts';
 import { nodePaths } from './nodes.ts';
 
 const scratch = new Scratch();
@@ -99,6 +101,12 @@ describe.each(tried)('what comes by %s', (form, source) => {
       await gantry('down', '--delete-data', '--yes');
     },
   );
+
+  test('runs a closed, replicated cluster with proxy and dashboard on the oldest Node', async () => {
+    const env = { PATH: paths.get('20') ?? '' };
+    expect(await run(['node', '--version'], { env })).toContain('v20.16.0');
+    await tryClosedCluster(folder, env);
+  }, 240_000);
 
   test.each(['20', '24'])("runs a container by RocketMQ's command on Node %s", async (version) => {
     const env = { PATH: paths.get(version) ?? '' };

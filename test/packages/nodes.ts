@@ -1,5 +1,4 @@
 /** The oldest Node that can run the package, and the newest, with which it is developed. */
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ownPath, run } from './clone.ts';
@@ -7,7 +6,7 @@ import { ownPath, run } from './clone.ts';
 /** For each version, a `PATH` on which `node` has that version. */
 export async function nodePaths(folder: string): Promise<ReadonlyMap<string, string>> {
   const programs = new Map([
-    ['20', systemNode() ?? (await installedNode(folder))],
+    ['20', await installedNode(join(folder, 'oldest'))],
     ['24', process.execPath],
   ]);
   return new Map(
@@ -18,14 +17,6 @@ export async function nodePaths(folder: string): Promise<ReadonlyMap<string, str
       return [version, `${bin}:${ownPath}`];
     }),
   );
-}
-
-/** This machine's own Node, if it is version 20. */
-function systemNode(): string | undefined {
-  const env = { ...process.env, PATH: ownPath };
-  const say = 'process.version + " " + process.execPath';
-  const said = execFileSync('node', ['--print', say], { env, encoding: 'utf8' });
-  return /^v20\.\S+ (.+)\n$/.exec(said)?.[1];
 }
 
 async function installedNode(folder: string): Promise<string> {

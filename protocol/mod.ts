@@ -25,7 +25,13 @@ export {
   type HeaderOf,
   type HeaderRow,
 } from './codecs/header.ts';
-export { Failure, type FailureName, failures, findFailure } from './failures/failures.ts';
+export {
+  Failure,
+  type FailureName,
+  failures,
+  findFailure,
+  WITHHELD_RECORD,
+} from './failures/failures.ts';
 export {
   type ResponseCodeName,
   responseCodeName,

@@ -1,6 +1,6 @@
 /** Requests for single messages: by log offset or by queue offset. */
 import { consumeQueueAnswer } from '../../protocol/bodies/mod.ts';
-import { type brokerRequests, Failure } from '../../protocol/mod.ts';
+import { type brokerRequests, Failure, WITHHELD_RECORD } from '../../protocol/mod.ts';
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import { type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
@@ -26,7 +26,8 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
         ? store.findRecord(offset)
         : store.findServedRecord(offset);
       if (record !== undefined) return { body: bodyOf([record], connection) };
-      throw new Failure('InternalError', `can not find message by the offset, ${offset}`);
+      const reason = store.findRecord(offset) === undefined ? '' : `: ${WITHHELD_RECORD}`;
+      throw new Failure('InternalError', `can not find message by the offset, ${offset}${reason}`);
     },
 
     QUERY_CONSUME_QUEUE: ({ header }) => {

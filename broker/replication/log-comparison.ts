@@ -8,8 +8,8 @@
  *
  * A master shows the records of its journals only on a connection that has sent PREPARE_REPLICA.
  */
-import { brokerRequests, RECORD, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { brokerRequests, RECORD, responseCodes, WITHHELD_RECORD } from '../../protocol/mod.ts';
+import { INTERNAL_ERROR, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, formatAddress, type Log, NetworkError } from '../../runtime/mod.ts';
 import type { LogOffset, MessageStore } from '../../store/mod.ts';
 
@@ -91,8 +91,14 @@ async function findBoth({ client, store }: Readers, master: Address, offset: num
     return { ours, theirs: body };
   } catch (error) {
     if (!(error instanceof RemoteRefusal)) throw error;
-    // A busy master may have the record.
-    if (error.code === responseCodes.SYSTEM_BUSY) throw new NetworkError('Refused', error.message);
+    if (mayHaveRecord(error)) throw new NetworkError('Refused', error.message);
     return undefined;
   }
+}
+
+/** A master that could not look, or that withholds the record on a new connection, may have it. */
+function mayHaveRecord({ answer: { code, remark = '' } }: RemoteRefusal): boolean {
+  const { NO_PERMISSION, SYSTEM_BUSY } = responseCodes;
+  if (code === SYSTEM_BUSY || code === NO_PERMISSION) return true;
+  return remark === INTERNAL_ERROR.remark || remark.endsWith(WITHHELD_RECORD);
 }

@@ -319,3 +319,6 @@ for (const [name, { remoting }] of Object.entries(failures)) {
 export function findFailure(code: number): FailureName | undefined {
   return byCode.get(code);
 }
+
+/** Ends the refusal of a record that is in the log. A replica must not take it for a missing one. */
+export const WITHHELD_RECORD = 'the record is internal or has expired';

@@ -41,6 +41,8 @@ export class ClosedCluster {
   readonly simulation = new Simulation(1, { eventsATurn: 64 });
   readonly brokerHosts = [this.simulation.host('a'), this.simulation.host('b')];
   readonly brokers = new Map<Host, Broker>();
+  /** Of all servers. */
+  readonly hosts: Host[] = [];
   /** `host:port` of all that a server has listened on. */
   readonly ports = new Set<string>();
   /** Of the host on which clients run, without TLS. */
@@ -213,6 +215,7 @@ export class ClosedCluster {
   }
 
   #boot(host: Host, program: Main): void {
+    this.hosts.push(host);
     host.start((runtime) => {
       const { disk, network } = runtime;
       makeDurableFolder(disk, '/tls');

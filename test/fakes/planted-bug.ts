@@ -2,23 +2,27 @@
 
 export const PLANTED = 'a planted bug';
 
-export interface PlantedBug extends Disposable {
-  /** How often it was thrown. */
-  hits: number;
-}
-
 /** The method throws for the calls that `isHit` selects, until the result is disposed. */
 export function plantBug<T extends object>(
   owner: T,
   method: keyof T,
   isHit: (this: T, ...given: unknown[]) => boolean = () => true,
-): PlantedBug {
-  const original = owner[method] as (...given: unknown[]) => unknown;
-  const bug = { hits: 0, [Symbol.dispose]: () => void Reflect.set(owner, method, original) };
-  Reflect.set(owner, method, function (this: T, ...given: unknown[]) {
-    if (!isHit.apply(this, given)) return original.apply(this, given);
-    bug.hits++;
-    throw new TypeError(PLANTED);
+): Disposable {
+  return replaceMethod(owner, method, (run, self, given) => {
+    if (isHit.apply(self, given)) throw new TypeError(PLANTED);
+    return run();
   });
-  return bug;
+}
+
+/** `replacement` gets the original call as `run`. */
+export function replaceMethod<T extends object>(
+  owner: T,
+  method: keyof T,
+  replacement: (run: () => unknown, self: T, given: unknown[]) => unknown,
+): Disposable {
+  const original = owner[method] as (...given: unknown[]) => unknown;
+  Reflect.set(owner, method, function (this: T, ...given: unknown[]) {
+    return replacement(() => original.apply(this, given), this, given);
+  });
+  return { [Symbol.dispose]: () => void Reflect.set(owner, method, original) };
 }

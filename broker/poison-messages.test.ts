@@ -36,7 +36,11 @@ class Group {
     const send = (topic: string) =>
       this.ask(
         'SEND_MESSAGE',
-        sendHeader({ topic, properties: `${properties}${topic}\x01yes\x02` }),
+        sendHeader({
+          topic,
+          bornTimestamp: this.cluster.plain.clock.wallMs(),
+          properties: `${properties}${topic}\x01yes\x02`,
+        }),
         'the body',
       );
     const bad = await send('bad');

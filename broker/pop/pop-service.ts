@@ -5,7 +5,7 @@
 
 import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
-import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
+import { changeState, continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
 import type { ConsumeQueue, StoredTopic } from '../../store/mod.ts';
 import type { PoppedProgress } from '../offsets/progress.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
@@ -194,20 +194,23 @@ export class PopService {
    * messages that were in flight in these queues do not come back by themselves. Resolves with false
    * if the journal cannot store that.
    */
-  async restart(isAffected: (queue: GroupQueue) => boolean): Promise<boolean> {
+  restart(isAffected: (queue: GroupQueue) => boolean): Promise<boolean> {
     if (this.#loading !== undefined) {
       return new Promise((resolve) => {
         this.#deferred.push(() => resolve(this.#isMaster && this.restart(isAffected)));
       });
     }
-    if (this.#session === undefined) return true;
+    if (this.#session === undefined) return Promise.resolve(true);
     const { journal, state } = this.#session;
     const affected = state.filterQueues(isAffected);
-    for (const queue of affected) {
-      state.restart(queue, this.parts.offsets.find(queue.topic, queue.group, queue.queueId));
-    }
+    changeState(() => {
+      for (const queue of affected) {
+        state.restart(queue, this.parts.offsets.find(queue.topic, queue.group, queue.queueId));
+      }
+    });
     for (const topic of new Set(affected.map((queue) => queue.topic))) this.polls.wake(topic);
-    return affected.length === 0 || (await journal.saved()) !== 'lost';
+    if (affected.length === 0) return Promise.resolve(true);
+    return journal.saved().then((result) => result !== 'lost');
   }
 
   #load(): void {

@@ -149,7 +149,18 @@ export class Timers {
       },
       this.#saved?.counter ?? 0,
     );
-    const delivering = { clock, log, store, topics, intake, timerCounts, precisionMs, escaped };
+    const { internalErrors } = parts.runtime;
+    const delivering = {
+      clock,
+      internalErrors,
+      log,
+      store,
+      topics,
+      intake,
+      timerCounts,
+      precisionMs,
+      escaped,
+    };
     this.#delivery = new SlotDelivery({
       clock,
       store,
@@ -159,7 +170,7 @@ export class Timers {
       timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: new Delivery({ ...delivering, internalErrors: parts.runtime.internalErrors }),
+      delivery: new Delivery(delivering),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;

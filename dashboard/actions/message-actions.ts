@@ -38,7 +38,7 @@ export const messageActions = {
     plan: async (call, { brokerName, queueId, tag, ...rest }) => {
       const { connection } = call;
       const { topic, body, keys, properties = {}, deliverAt } = rest;
-      requireTopics(call, properties[PROPERTY.INNER_MULTI_DISPATCH]?.split(',') ?? []);
+      requireTopics(call, lightQueuesOf(properties));
       if (brokerName !== undefined && queueId === undefined) {
         throw new ApiError('BadRequest', 'Cannot use this input: brokerName needs a queueId');
       }
@@ -217,6 +217,10 @@ function requireTopics({ person }: Call, topics: readonly string[]): void {
     'Forbidden',
     `Cannot write to topics of others: you are no operator of "${other}"`,
   );
+}
+
+function lightQueuesOf(properties: Readonly<Record<string, string>>): string[] {
+  return properties[PROPERTY.INNER_MULTI_DISPATCH]?.split(',') ?? [];
 }
 
 function isoOf(timestamp: number | undefined): string | undefined {

@@ -4,6 +4,8 @@ import {
   beanTableOf,
   body,
   bool,
+  identifier,
+  int,
   listOf,
   maybe,
   oneOf,
@@ -32,7 +34,7 @@ export type ConsumerData = BodyOf<typeof consumerData>;
 
 /** With a fingerprint and `withoutSub`, the subscriptions of the last full heartbeat apply. */
 export const heartbeatData = body({
-  clientID: text,
+  clientID: identifier,
   consumerDataSet: listOf(consumerData),
   heartbeatFingerprint: whole,
   producerDataSet: listOf(body({ groupName: text })),
@@ -42,9 +44,9 @@ export type HeartbeatData = BodyOf<typeof heartbeatData>;
 
 /** Also the body of a request to unlock. */
 export const lockRequest = body({
-  clientId: text,
-  consumerGroup: text,
-  mqSet: listOf(messageQueue),
+  clientId: identifier,
+  consumerGroup: identifier,
+  mqSet: listOf(body({ brokerName: identifier, queueId: int, topic: identifier })),
   onlyThisBroker: bool,
 });
 export type LockRequest = BodyOf<typeof lockRequest>;

@@ -85,6 +85,18 @@ export const text: Shape<string> = {
   write: (value) => value,
 };
 
+const IDENTIFIER_LENGTH_MAX = 512;
+
+/** A name or id of which a server keeps a copy for each item of a list, so it must be short. */
+export const identifier: Shape<string> = {
+  ...text,
+  read(json, place) {
+    const value = text.read(json, place);
+    if (value.length <= IDENTIFIER_LENGTH_MAX) return value;
+    throw wrong(place, json, `at most ${IDENTIFIER_LENGTH_MAX} characters`);
+  },
+};
+
 /** A whole number of 64 bits that is a quantity: see `int64.ts`. */
 export const whole: Shape<number> = {
   fallback: () => 0,

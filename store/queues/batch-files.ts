@@ -131,6 +131,11 @@ export class BatchFiles {
     this.#setEnd(end);
   }
 
+  /** The files go with their topic's folder, so nothing may read or write them any more. */
+  forget(): void {
+    this.#setEnd(0);
+  }
+
   removeAll(): void {
     this.#segments.removeFrom(0);
     this.#setEnd(0);

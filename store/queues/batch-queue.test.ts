@@ -232,3 +232,16 @@ describe('damaged files are made anew from the log', () => {
     expect(bench.differences()).toEqual([]);
   });
 });
+
+test('the checkpoint after the removal of a topic does not read its files', async () => {
+  const removed = new Bench();
+  await removed.open();
+  const { driven } = removed;
+  // More than stay in memory.
+  for (let count = 0; count < 200; count++) removed.put(1);
+  driven.store.removeTopicDurably(TOPIC);
+  for (let count = 0; count < 20; count++) {
+    await driven.pass(50);
+    expect(driven.store.isWritable).toBe(true);
+  }
+});

@@ -167,6 +167,7 @@ export class BatchQueue extends ConsumeQueue {
 
   remove(): void {
     this.isRemoved = true;
+    this.#files.forget();
     this.#min = this.#max;
   }
 

@@ -197,7 +197,9 @@ function whyDenied({ userName, user, needs, remote: { host } }: Attempt): string
     const rule = user && findRuleOf(user, need, host);
     if (rule?.isAllowed === true) continue;
     const why = rule === undefined ? 'no matched policies' : 'the decision is deny';
-    const resource = `${need.type}:${shown(need.name)}`;
+    const resource = need.isUnnamed
+      ? 'the topic of this message'
+      : `${need.type}:${shown(need.name)}`;
     return `User:${shown(userName)} has no permission to access ${resource} from ${host}, ${why}. It needs ${need.actions.join(' or ')}.`;
   }
   return undefined;

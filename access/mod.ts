@@ -3,7 +3,7 @@ export { ConfiguredUsers, ownCredentialsOf } from './configured-users.ts';
 export { ConnectionQuota, type CountedConnection } from './connection-quota.ts';
 export { FastCheck } from './fast-check.ts';
 export { isEverPermitted, isOpenToAll, waitMsMaxOf } from './guard.ts';
-export { topicNeed } from './needs.ts';
+export { needsOf, type RetryOwnersPort, topicNeed } from './needs.ts';
 export { formatPerson } from './person.ts';
 export { clientFieldsOf, configuredAccess, RemotingGuard } from './remoting-guard.ts';
 export { hasRole, type KnownUser, mayReadPasswords } from './roles.ts';

@@ -12,6 +12,7 @@ import {
   liteSubscriptions,
   lockRequest,
   requestModeSetting,
+  type SubscriptionGroupConfig,
   subscriptionGroupConfig,
   subscriptionGroupList,
   topicConfigList,
@@ -30,9 +31,16 @@ import {
   parseProperties,
   popRetryTopicV1,
   type RequestRow,
+  retryTopic,
   splitLiteQueue,
 } from '../protocol/mod.ts';
 import type { Need } from './rules.ts';
+
+/** Several groups may fit the name of a retry topic. Only a broker knows whose it is. */
+export interface RetryOwnersPort {
+  of(retries: string): readonly string[];
+  mayUse(retries: string, group: string): boolean;
+}
 
 export interface NeedContext {
   readonly clusterName: string;
@@ -40,6 +48,7 @@ export interface NeedContext {
   readonly topicAt: (logOffset: number) => string | undefined;
   /** Whether pops read retry topics with names in the first format. Absent: they may. */
   readonly popsOldRetryTopics?: () => boolean;
+  readonly retryOwners?: RetryOwnersPort;
   /** Whether a message goes to the light queues that it names. */
   readonly hasLightQueues?: boolean;
 }
@@ -47,6 +56,10 @@ export interface NeedContext {
 interface Names {
   readonly topics?: readonly (string | undefined)[];
   readonly groups?: readonly (string | undefined)[];
+  /** The topic of the message whose offset the request has. */
+  readonly storedTopic?: string | undefined;
+  /** Topics that the request does not act on, but that its groups will show. */
+  readonly shownTopics?: readonly (string | undefined)[];
 }
 
 type FindNames = (command: Command, context: NeedContext) => Names;
@@ -56,10 +69,10 @@ const TOPIC_LENGTH_MAX = 255;
 
 const storedAt =
   (key: string): FindNames =>
-  ({ fields }, { topicAt }) => ({ topics: [topicAt(Number(fields[key]))] });
+  ({ fields }, { topicAt }) => ({ storedTopic: topicAt(Number(fields[key])) });
 
 const withId: FindNames = ({ fields }, { topicAt }) => ({
-  topics: [topicAt(parseOffsetMessageId(fields['msgId'] ?? '').logOffset)],
+  storedTopic: topicAt(parseOffsetMessageId(fields['msgId'] ?? '').logOffset),
 });
 
 const ofLocks: FindNames = ({ body }) => {
@@ -96,21 +109,20 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
   UPDATE_AND_CREATE_TOPIC_LIST: ({ body }) => ({
     topics: topicConfigList.decode(body).topicConfigList.map(({ topicName }) => topicName),
   }),
-  UPDATE_AND_CREATE_SUBSCRIPTIONGROUP: ({ body }) => ({
-    groups: [subscriptionGroupConfig.decode(body).groupName],
-  }),
-  UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST: ({ body }) => ({
-    groups: subscriptionGroupList.decode(body).groupConfigList.map(({ groupName }) => groupName),
-  }),
+  UPDATE_AND_CREATE_SUBSCRIPTIONGROUP: ({ body }) =>
+    ofGroups([subscriptionGroupConfig.decode(body)]),
+  UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST: ({ body }) =>
+    ofGroups(subscriptionGroupList.decode(body).groupConfigList),
   DELETE_TOPIC_IN_BROKER_LIST: ({ body }) => ({ topics: topicList.decode(body).topicList }),
   DELETE_SUBSCRIPTION_GROUP_LIST: ({ body }) => ({
     groups: groupDeletions.decode(body).groupNameList,
   }),
   VIEW_MESSAGE_BY_ID: storedAt('offset'),
   // A compacted topic has messages that are not in the log.
-  CONSUMER_SEND_MSG_BACK: ({ fields }, { topicAt }) => ({
-    topics: [topicAt(Number(fields['offset'])) ?? fields['originTopic']],
-  }),
+  CONSUMER_SEND_MSG_BACK: ({ fields }, { topicAt }) => {
+    const storedTopic = topicAt(Number(fields['offset']));
+    return storedTopic === undefined ? { topics: [fields['originTopic']] } : { storedTopic };
+  },
   END_TRANSACTION: storedAt('commitLogOffset'),
   CONSUME_MESSAGE_DIRECTLY: withId,
   RESUME_CHECK_HALF_MESSAGE: withId,
@@ -118,6 +130,8 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
     topics: (fields['topicList'] ?? '').split(';').filter((name) => name.trim() !== ''),
   }),
 } satisfies Partial<Record<keyof typeof brokerRequests, FindNames>>;
+
+const SEEING: readonly Action[] = ['sub', 'get', 'create', 'update'];
 
 /** These give no message away, whichever group a retry topic belongs to. */
 const WITHOUT_MESSAGES: ReadonlySet<string> = new Set([
@@ -146,11 +160,13 @@ export function needsOf(
   if (more === undefined && groups.size + topics.size === 0) {
     return [{ type: 'Cluster', name: context.clusterName, actions }];
   }
-  const mayBePopped = WITHOUT_MESSAGES.has(name) || context.popsOldRetryTopics?.() !== false;
+  const ruledAs = (topic: string): string =>
+    WITHOUT_MESSAGES.has(name)
+      ? poppedTopic(topic, groups, () => true)
+      : ownedTopic(topic, groups, context);
   return [
-    ...Array.from(topics, (one) =>
-      topicNeed(mayBePopped ? poppedTopic(one, groups) : one, actions),
-    ),
+    ...Array.from(topics, (one) => topicNeed(ruledAs(one), actions)),
+    ...indirectNeeds(more, (one) => topicNeed(ruledAs(one), actions)),
     ...Array.from(groups, (group): Need => ({ type: 'Group', name: group, actions })),
   ];
 }
@@ -171,6 +187,13 @@ export function topicNeed(topic: string, actions: readonly Action[]): Need {
   }
   const [name = ''] = topic.slice(topic.indexOf('%', 1) + 1).split('+');
   return { type: 'Group', name, actions: actions.map((one) => (one === 'pub' ? 'sub' : one)) };
+}
+
+function indirectNeeds(names: Names | undefined, needOf: (topic: string) => Need): Need[] {
+  const { shownTopics, storedTopic } = names ?? {};
+  const needs = Array.from(namesOf([], shownTopics), (one) => topicNeed(one, SEEING));
+  if (storedTopic !== undefined) needs.push({ ...needOf(storedTopic), isUnnamed: true });
+  return needs;
 }
 
 function inHeader({ request }: RequestRow, { fields }: Command, resource: string): string[] {
@@ -194,22 +217,48 @@ function namesOf(first: readonly string[], more: Names['topics'] = []): Set<stri
   return new Set([...first, ...more.filter((one) => one !== undefined)]);
 }
 
+function ofGroups(configs: readonly SubscriptionGroupConfig[]): Names {
+  return {
+    groups: configs.map(({ groupName }) => groupName),
+    shownTopics: configs.flatMap(({ attributes }) => [
+      attributes.get('lite.bind.topic'),
+      attributes.get('+lite.bind.topic'),
+    ]),
+  };
+}
+
 function pairOf({ topic, consumerGroup }: { topic: string; consumerGroup: string }): Names {
   return { topics: [topic], groups: [consumerGroup] };
+}
+
+/** The topic whose rules decide about the messages in `topic`: for retries, that of their owner. */
+function ownedTopic(topic: string, groups: ReadonlySet<string>, context: NeedContext): string {
+  if (!isRetryTopic(topic)) return topic;
+  const { popsOldRetryTopics, retryOwners } = context;
+  const mayUse = (group: string): boolean =>
+    popsOldRetryTopics?.() !== false && retryOwners?.mayUse(topic, group) !== false;
+  const popped = poppedTopic(topic, groups, mayUse);
+  if (popped !== topic) return popped;
+  const ofOwners = retryOwners?.of(topic).map(retryTopic) ?? [];
+  return ofOwners.includes(topic) ? topic : (ofOwners[0] ?? topic);
 }
 
 /**
  * A POP retry topic in the first format, `%RETRY%group_topic`, looks like the retry topic of another
  * group. In a request of its own group, it counts as the topic that was popped.
  */
-function poppedTopic(topic: string, groups: ReadonlySet<string>): string {
+function poppedTopic(
+  topic: string,
+  groups: ReadonlySet<string>,
+  mayUse: (group: string) => boolean,
+): string {
   if (!isRetryTopic(topic)) return topic;
   const rest = topic.slice(topic.indexOf('%', 1) + 1, TOPIC_LENGTH_MAX);
   // A name with a plus is in the second format.
   if (groups.has(rest) || rest.includes('+')) return topic;
   for (let end = rest.indexOf('_'); end > 0; end = rest.indexOf('_', end + 1)) {
     const group = rest.slice(0, end);
-    if (groups.has(group)) return topic.slice(popRetryTopicV1(group, '').length);
+    if (groups.has(group) && mayUse(group)) return topic.slice(popRetryTopicV1(group, '').length);
   }
   return topic;
 }

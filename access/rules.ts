@@ -32,6 +32,8 @@ export interface Need {
   readonly type: (typeof TYPES)[number];
   readonly name: string;
   readonly actions: readonly Action[];
+  /** The request has only the offset of a message there, so a refusal must not tell the name. */
+  readonly isUnnamed?: boolean;
 }
 
 export interface Rule {

@@ -303,22 +303,19 @@ function createClients({ runtime, config, noteRefusal }: Base, tables: Tables): 
 type Delivery = ReturnType<typeof createDelivery>;
 
 /** The parts that hold messages back and deliver them later. They run on a master only. */
-function createDelivery(
-  { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule }: Base,
-  core: Core,
-) {
-  const { clock, log, random } = runtime;
+function createDelivery(base: Base, core: Core) {
+  const { runtime, config, store, metrics, heldMemory, escaped, schedule } = base;
+  const { clock, log, internalErrors, random } = runtime;
   const { timers, delivered, otherBrokers } = core;
   const { topics, mappings, groups, offsets, orders, timerCounts } = core.tables;
-  const { delays: progress, delayTopic, timerTopic } = core.tables;
-  const { admission, answer, intake, sent } = core.storing;
-  const host = storeHostOf(config);
+  const { delays: progress, delayTopic } = core.tables;
+  const { admission, intake, sent } = core.storing;
   return {
     timers,
     delayService: new DelayService({
       clock,
       log,
-      internalErrors: runtime.internalErrors,
+      internalErrors,
       store,
       topics,
       intake,
@@ -327,41 +324,23 @@ function createDelivery(
       progress,
       escaped,
     }),
-    transactions: new Transactions({
-      clock,
-      random,
-      log,
-      internalErrors: runtime.internalErrors,
-      config,
-      store,
-      topics,
-      offsets,
-      producers: core.clients.producers,
-      intake,
-      delayTopic,
-      timerTopic,
-      answer,
-      metrics,
-      memoryBytes: runtime.disk.memoryBytes,
-      noteRefusal,
-      host,
-      escaped,
-    }),
+    transactions: createTransactions(base, core),
     lateMessages: new LateMessages({ clock, log, topics, mappings, otherBrokers, offsets, store }),
     pop: new PopService({
       role: core.group.role,
       clock,
       log,
-      internalErrors: runtime.internalErrors,
+      internalErrors,
       random,
       config,
-      host,
+      host: storeHostOf(config),
       store,
       intake,
       topics,
       groups,
       offsets,
       offsetLimit: core.tables.offsetLimit,
+      retryOwners: core.tables.retryOwners,
       quotas: core.tables.receiveQuotas,
       heldMemory,
       orders,
@@ -374,6 +353,33 @@ function createDelivery(
       schedule,
     }),
   };
+}
+
+function createTransactions(base: Base, core: Core): Transactions {
+  const { runtime, config, store, metrics, noteRefusal, escaped } = base;
+  const { clock, log, internalErrors, random } = runtime;
+  const { topics, offsets, delayTopic, timerTopic } = core.tables;
+  const { answer, intake } = core.storing;
+  return new Transactions({
+    clock,
+    log,
+    internalErrors,
+    random,
+    config,
+    store,
+    topics,
+    offsets,
+    producers: core.clients.producers,
+    intake,
+    delayTopic,
+    timerTopic,
+    answer,
+    metrics,
+    memoryBytes: runtime.disk.memoryBytes,
+    noteRefusal,
+    host: storeHostOf(config),
+    escaped,
+  });
 }
 
 function createSending(

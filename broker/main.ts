@@ -212,7 +212,8 @@ function createRegistration({
 
 function guardOf({ runtime, config, metrics, noteRefusal, store, tables }: BrokerParts) {
   const { clock, log } = runtime;
-  return brokerAccess({ clock, log, config, metrics, noteRefusal, store, users: tables.users });
+  const { retryOwners, users } = tables;
+  return brokerAccess({ clock, log, config, metrics, noteRefusal, retryOwners, store, users });
 }
 
 function furtherPorts(

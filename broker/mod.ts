@@ -13,4 +13,4 @@ export { commonEnd, type Epoch } from './replication/epochs.ts';
 export { restoreFromBucket } from './restoring.ts';
 export { findStoreMisfits } from './store-options.ts';
 export { withStoredNames } from './stored-names.ts';
-export { judgeAttribute } from './topics/attributes.ts';
+export { judgeAttribute, TOPIC_ATTRIBUTES } from './topics/attributes.ts';

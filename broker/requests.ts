@@ -45,6 +45,7 @@ import { logicalOffsetHandlers } from './static-topics/offset-handlers.ts';
 import { timerHandlers } from './timers/timer-handlers.ts';
 import { endHandlers } from './transactions/end-handler.ts';
 import { resumeHandlers } from './transactions/resume-handler.ts';
+import { withQuotas } from './users/counted-requests.ts';
 import { userHandlers } from './users/user-handlers.ts';
 
 export type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
@@ -77,7 +78,11 @@ export function handlersOf(
     ...progressAdminHandlers(parts),
     ...brokerAdminHandlers(parts, registration, configFile),
   });
-  const single = withLightQueues(parts.light, parts.otherBrokers, ordinary);
+  const { sendQuotas, receiveQuotas } = parts.tables;
+  const single = withQuotas(
+    { store, sendQuotas, receiveQuotas },
+    withLightQueues(parts.light, parts.otherBrokers, ordinary),
+  );
   const handlers = { ...single, ...listDeletionHandlers({ clock, config: parts.config }, single) };
   if (!parts.mayHaveMoved) return handlers;
   const { brokerName } = parts.config;
@@ -133,6 +138,8 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
       metadata,
       metrics,
       admission: parts.storing.admission,
+      retryOwners: parts.tables.retryOwners,
+      quotas: parts.tables.sendQuotas,
       intake: parts.storing.intake,
       delayTopic,
       timerTopic,

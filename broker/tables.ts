@@ -17,6 +17,7 @@ import { queueLimit, tableLimit } from './metadata/table-limit.ts';
 import { ConsumerOffsets } from './offsets/consumer-offsets.ts';
 import { OffsetLimit } from './offsets/offset-limit.ts';
 import { OrderTable } from './pop/order-table.ts';
+import { RetryOwners } from './pop/retry-owners.ts';
 import { QueueMappings } from './static-topics/queue-mappings.ts';
 import { TimerCounts } from './timers/timer-counts.ts';
 import { TimerTopic } from './timers/timer-topic.ts';
@@ -76,6 +77,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
     locks,
     metadata,
     offsetLimit,
+    retryOwners: new RetryOwners({ config, groups, offsets, users }),
     sendQuotas: new RateQuotas({ clock, users, noteRefusal }, 'send'),
     receiveQuotas: new RateQuotas({ clock, users, noteRefusal }, 'receive'),
     delayTopic: new DelayTopic(topics, delayLevelsOf(config)),

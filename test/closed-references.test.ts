@@ -209,7 +209,7 @@ test('without the old names of retry topics, a group gets no retry of a group wi
       );
       const offset = offsetOf(await cluster.send(ADMIN, '%RETRY%billing_orders'));
       const back = { code: 36, fields: { group: 'billing', offset, delayLevel: '0' } };
-      expect((await cluster.call(user, back)).remark).toContain('access Group:billing_orders');
+      expect((await cluster.call(user, back)).remark).toContain('access the topic of this message');
     },
   ));
 

@@ -48,6 +48,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
       idempotence: ['config.ts', 'topics', 'storing', 'static-topics'],
       retries: [
+        'users',
         'metadata',
         'config.ts',
         'metrics.ts',

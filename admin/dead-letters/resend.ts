@@ -151,8 +151,9 @@ export async function* applyResend(
 
 async function readOrigins(masters: Masters, ranges: readonly QueueRange[]): Promise<string[]> {
   const topics = new Set<string>();
-  for await (const letter of readLetters(masters, { letters: [], ranges }))
+  for await (const letter of readLetters(masters, { letters: [], ranges })) {
     topics.add(originOf(letter));
+  }
   return [...topics].sort();
 }
 

@@ -40,9 +40,8 @@ export class Producers {
     // A connection belongs to the first client that used it.
     const known = members.get(member.connection);
     members.set(member.connection, known ? { ...known, seenMs: member.seenMs } : member);
+    if (known === undefined || !this.#clients.has(known.clientId)) this.#takeId(known ?? member);
     if (known !== undefined) return;
-    this.#inheritTopics(member);
-    this.#clients.set(member.clientId, member.connection);
     const joined = this.#joined.get(member.connection);
     if (joined === undefined) this.#joined.set(member.connection, new Set([group]));
     else joined.add(group);
@@ -95,6 +94,16 @@ export class Producers {
 
   all(): Iterable<readonly [string, readonly Member[]]> {
     return [...this.#groups].map(([group, members]) => [group, [...members.values()]] as const);
+  }
+
+  /** While a user is connected with an id, no other can take it, and with it the replies. */
+  #takeId(member: Member): void {
+    const { clientId, connection } = member;
+    const holder = this.#clients.get(clientId);
+    const owner = holder === undefined || holder.closed ? '' : this.#userNames.get(holder);
+    if (owner && owner !== connection.userName) return;
+    this.#inheritTopics(member);
+    this.#clients.set(clientId, connection);
   }
 
   /** The former connection of the client may not have ended yet. */

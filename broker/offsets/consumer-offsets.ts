@@ -78,6 +78,11 @@ export class ConsumerOffsets {
     return this.#groups.get(topic)?.has(group) === true;
   }
 
+  /** The groups with any kind of offsets for the topic. */
+  readersOf(topic: string): Iterable<string> {
+    return this.#groups.get(topic) ?? [];
+  }
+
   commit(topic: string, group: string, queueId: number, offset: number): void {
     try {
       const key = keyOf(topic, group);

@@ -23,7 +23,7 @@ export const popping = {
   enableRetryTopicV2: flag({
     fallback: false,
     live: true,
-    doc: 'Whether POP retry topics are named `%RETRY%group+topic` instead of `%RETRY%group_topic`.',
+    doc: 'Whether all POP retry topics are named `%RETRY%group+topic`. Otherwise they are named `%RETRY%group_topic`, unless another group needs that name.',
   }),
   retrieveMessageFromPopRetryTopicV1: flag({
     fallback: true,

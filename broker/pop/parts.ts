@@ -17,6 +17,7 @@ import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { RateQuotas } from '../users/rate-quotas.ts';
 import type { OrderTable } from './order-table.ts';
+import type { RetryOwners } from './retry-owners.ts';
 
 export interface PopParts {
   readonly clock: Clock;
@@ -33,6 +34,7 @@ export interface PopParts {
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
   readonly offsetLimit: OffsetLimit;
+  readonly retryOwners: RetryOwners;
   readonly quotas: RateQuotas;
   readonly heldMemory: HeldMemory;
   readonly orders: OrderTable;

@@ -7,7 +7,6 @@ import {
   ORIGIN_PROPERTIES,
   PROPERTY,
   type RecordView,
-  realTopicOf,
 } from '../../protocol/mod.ts';
 import type { AppendStatus } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
@@ -126,7 +125,7 @@ export class Revive {
   }
 
   #retryTopicOf({ queue }: Checkpoint): string {
-    return realTopicOf(queue.topic, queue.group, this.#parts.config.enableRetryTopicV2 ? 2 : 1);
+    return this.#parts.retryOwners.targetOf(queue.topic, queue.group);
   }
 
   #retryQueuesOf({ queue }: Checkpoint): number {
@@ -138,16 +137,25 @@ export class Revive {
   /** Also creates the retry topics of other due checkpoints, because all groups wait for each save. */
   #createTopics(first: Checkpoint): Topic {
     const { clock, topics } = this.#parts;
-    const topic = topics.create(newTopic(this.#retryTopicOf(first), this.#retryQueuesOf(first)));
+    const topic = this.#createTopic(this.#retryTopicOf(first), first);
     const nowMs = clock.wallMs();
     let left = TOPICS_PER_SAVE;
     for (const checkpoint of this.#state.open) {
       if (visibleMsOf(checkpoint) > nowMs) continue;
       const name = this.#retryTopicOf(checkpoint);
       if (topics.find(name) !== undefined) continue;
-      topics.create(newTopic(name, this.#retryQueuesOf(checkpoint)));
+      this.#createTopic(name, checkpoint);
       if (--left === 0) break;
     }
+    return topic;
+  }
+
+  /** The offset makes the group the owner before any other can take the name. */
+  #createTopic(name: string, checkpoint: Checkpoint): Topic {
+    const { offsets, topics } = this.#parts;
+    const { group } = checkpoint.queue;
+    const topic = topics.create(newTopic(name, this.#retryQueuesOf(checkpoint)));
+    if (!offsets.has(name, group)) offsets.commit(name, group, 0, topic.stored.queue(0).servedFrom);
     return topic;
   }
 

@@ -4,8 +4,9 @@
  * that the filter refuses or that are no longer in the master's log.
  */
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
-import { realTopicOf } from '../../protocol/mod.ts';
+import { PROPERTY, realTopicOf } from '../../protocol/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
+import { recordFilter } from '../filters/record-filter.ts';
 import type { Topic } from '../topics/topic.ts';
 import { isSameAttempt, lockedUntilMs } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
@@ -81,8 +82,7 @@ export class Selection {
     this.#isByPriority = drawsPriority(parts, options);
     const { filteredMax = Number.POSITIVE_INFINITY } = options;
     for (const topic of this.#topics()) {
-      // Retried messages have passed the filter before.
-      const filter = topic === options.topic ? options.filter : NO_FILTER;
+      const filter = topic === options.topic ? options.filter : this.#filterOfRetries(topic);
       for (const queue of this.#queuesOf(topic)) {
         const stored = topic.stored.queue(queue.queueId);
         const isFiltered = stored.maxOffset - (queue.next ?? stored.minOffset) < filteredMax;
@@ -94,7 +94,7 @@ export class Selection {
 
   /** Ordered pops fill no retry topic, but their group may have popped without order before. */
   #topics(): Topic[] {
-    const { config, random, topics } = this.#parts;
+    const { config, random, retryOwners, topics } = this.#parts;
     const { group, topic } = this.#options;
     const readsV1 = !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1;
     const retriesFirst = this.#isByPriority
@@ -104,10 +104,22 @@ export class Selection {
     for (const version of readsV1 ? ([1, 2] as const) : ([2] as const)) {
       const retries = topics.find(realTopicOf(topic.name, group, version));
       if (retries === undefined || retries === topic || retries.stored.hasBatches) continue;
+      if (version === 1 && !retryOwners.mayUse(retries.name, group)) continue;
       if (random.below(100) < retriesFirst) all.unshift(retries);
       else all.push(retries);
     }
     return all;
+  }
+
+  /** Retries have passed the consumer's filter before. Only those of a pulling group are skipped. */
+  #filterOfRetries({ name }: Topic): Filter {
+    const { retryOwners, store } = this.#parts;
+    if (!retryOwners.isPulled(name)) return NO_FILTER;
+    const accepts = recordFilter(
+      store.properties,
+      (found) => found.has(PROPERTY.FIRST_POP_TIME) || !found.has(PROPERTY.RETRY_TOPIC),
+    );
+    return { matches: undefined, accepts };
   }
 
   /** Unless priorities apply, it starts at a random queue, so that no queue starves. */

@@ -128,10 +128,12 @@ const statuses: ReadonlyMap<number, PullStatus> = new Map([
 
 /** Reads a part on another broker, which answers at once. */
 async function pullThere(
-  { clock, otherBrokers }: PullHandlerParts,
-  { header }: Request<Table, PullName>,
+  { clock, otherBrokers, quotas }: PullHandlerParts,
+  { connection: { userName }, header }: Request<Table, PullName>,
   { queue, part, offset }: Place,
 ): Promise<Answer<Table, PullName>> {
+  // The other broker counts for the topic, but does not know the user.
+  quotas.requireCredit(undefined, userName);
   const { bname: brokerName, queueId } = part;
   const asked = {
     ...header,
@@ -145,6 +147,7 @@ async function pullThere(
   const outcomes = [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED];
   const request = { header: asked, outcomes };
   const reply = await otherBrokers.ask(place, brokerRequests.PULL_MESSAGE, request);
+  quotas.countRecords(userName, reply.body);
   const { nextBeginOffset, ...answered } = reply.header;
   const pulled = { ...answered, code: reply.code, nextOffset: nextBeginOffset };
   const { code, nextOffset, ...offsets } = logicalResult(queue, part, offset, pulled);

@@ -37,6 +37,7 @@ import { findNamedMessage, storeMessage } from '../storing/store-message.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import { createForGroup } from '../topics/auto-create.ts';
 import type { Topics } from '../topics/topics.ts';
+import { type RateQuotas, sentBytes } from '../users/rate-quotas.ts';
 import { countDeadLetter, deadLettersOf, requireGroup, retriesMax } from './dead-letters.ts';
 import { retryDelayMs } from './retry-policy.ts';
 
@@ -53,6 +54,9 @@ export interface SendBackParts {
   readonly metadata: SavedTables;
   readonly metrics: BrokerMeter;
   readonly admission: Pick<Admission, 'requireOnline'>;
+  /** Port to `pop/`: the groups that own a retry topic. */
+  readonly retryOwners: { of(retries: string): readonly string[] };
+  readonly quotas: RateQuotas;
   readonly intake: Intake;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
@@ -81,7 +85,7 @@ export function sendBackHandlers(parts: SendBackParts): Pick<Handlers<Table>, Na
   return {
     CONSUMER_SEND_MSG_BACK: async (request): Promise<Answer<Table, Name>> => {
       try {
-        await sendBack(parts, request);
+        await sendBack(parts, request, request.connection.userName);
         return {};
       } catch (error) {
         const isRefusal = error instanceof Failure || error instanceof DiskError;
@@ -95,13 +99,13 @@ export function sendBackHandlers(parts: SendBackParts): Pick<Handlers<Table>, Na
 }
 
 /** Resolves when the copy is stored safely. No message is in memory while this waits. */
-async function sendBack(parts: SendBackParts, request: SendBack): Promise<void> {
+async function sendBack(parts: SendBackParts, request: SendBack, userName: string): Promise<void> {
   parts.admission.requireOnline();
-  const outcome = appendCopy(parts, request);
+  const outcome = appendCopy(parts, request, userName);
   // The topic must be on disk before its first message is stored.
   if (outcome === 'unsavedTopic') {
     await parts.metadata.saved();
-    return request.connection.goOn(true, () => sendBack(parts, request));
+    return request.connection.goOn(true, () => sendBack(parts, request, userName));
   }
   if (outcome === 'noCopy') return;
   const result = await new Promise<StoreResult>((onResult) => parts.intake.whenStored(onResult));
@@ -115,8 +119,9 @@ async function sendBack(parts: SendBackParts, request: SendBack): Promise<void> 
 function appendCopy(
   parts: SendBackParts,
   { header, command }: SendBack,
+  userName: string,
 ): Appended | 'noCopy' | 'unsavedTopic' {
-  const { config, random, store, topics } = parts;
+  const { config, quotas, random, store, topics } = parts;
   const group = requireGroup(parts.groups, header.group);
   // A read-only broker takes dead letters: a POP group could not finish its messages otherwise.
   if ((config.brokerPermission & PERMISSION.write) === 0 && header.delayLevel >= 0) {
@@ -142,7 +147,17 @@ function appendCopy(
   const delay = isDead
     ? { delayLevel: 0 }
     : delayOf(config, group, header.delayLevel, message.reconsumeTimes);
-  return { isDead, topic: message.topic, firstTopic: storeCopy(parts, message, target, delay) };
+  requireOwner(parts, target.topic.name, header.group);
+  // After a refusal, the consumer keeps the message and tries again.
+  quotas.requireCredit(target.topic, userName);
+  const firstTopic = storeCopy(parts, message, target, delay);
+  quotas.count(
+    target.topic,
+    userName,
+    1,
+    sentBytes(message.body.length, message.properties.length),
+  );
+  return { isDead, topic: message.topic, firstTopic };
 }
 
 /** A message of a compacted topic that has left the log. Its log offset does not tell its topic. */
@@ -209,6 +224,16 @@ function requireRetryTopic(
   const topic = createForGroup(topics, retryTopic(group), queues, unitFlag);
   if (topic.may(PERMISSION.write)) return topic;
   throw new Failure('NoPermission', `the topic[${topic.name}] sending message is forbidden`);
+}
+
+/** A POP group may have taken the name before this group existed, and could read the copy. */
+function requireOwner({ config, retryOwners }: SendBackParts, topic: string, group: string): void {
+  const owners = config.authorizationEnabled ? retryOwners.of(topic) : [];
+  if (owners.length === 0 || owners.includes(group)) return;
+  throw new Failure(
+    'NoPermission',
+    `Cannot retry the message: ${topic} has the retries of a POP group. Delete that topic when they are consumed`,
+  );
 }
 
 /** The properties of the copy: those of the message, plus its original topic and message id. */

@@ -30,7 +30,7 @@ import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 import type { TimedDestination } from '../timers/timer-topic.ts';
 import type { Topic } from '../topics/topic.ts';
-import type { RateQuotas } from '../users/rate-quotas.ts';
+import { type RateQuotas, sentBytes } from '../users/rate-quotas.ts';
 import type { AddedProperties } from './added-properties.ts';
 import type { BornHosts } from './born-hosts.ts';
 import { type DestinationParts, destinationOf, recallHandleOf } from './destination.ts';
@@ -100,7 +100,11 @@ export function fastSend(parts: SendParts): FastHandler {
     } else if (status === 'stored' && keepIfNew(parts, topic)) {
       acknowledge(parts, scan, connection);
     } else return false;
-    quotas.count(topic, connection.userName, 1, scan.bodyEnd - scan.bodyStart);
+    const bytes = sentBytes(
+      scan.bodyEnd - scan.bodyStart,
+      input.propertiesEnd - input.propertiesStart,
+    );
+    quotas.count(topic, connection.userName, 1, bytes);
     return true;
   };
 }

@@ -15,6 +15,7 @@ import type { Handlers, Request } from '../../remoting/mod.ts';
 import { type Clock, DiskError, formatAddress, NetworkError } from '../../runtime/mod.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { Topic } from '../topics/topic.ts';
+import { sentBytes } from '../users/rate-quotas.ts';
 import { requireTopic } from './send.ts';
 import { fillRequest, type SlowSendParts, takeUniqueKey } from './send-request.ts';
 
@@ -46,8 +47,9 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
     ? await store(parts, request, topic)
     : undefined;
   const isTaken = stored !== undefined || outcome.code === undefined;
-  if (isTaken) parts.quotas.count(topic, userName, 1, request.body.length);
-  const { queueId } = request.header;
+  const { properties = '', queueId } = request.header;
+  const bytes = sentBytes(request.body.length, Buffer.byteLength(properties));
+  if (isTaken) parts.quotas.count(topic, userName, 1, bytes);
   const { regionId, traceOn } = parts.config;
   return {
     ...outcome,

@@ -36,6 +36,7 @@ import type { TimedDestination } from '../timers/timer-topic.ts';
 import { createForGroup, createForSend } from '../topics/auto-create.ts';
 import { requireNoLightName } from '../topics/light-name.ts';
 import type { Topic } from '../topics/topic.ts';
+import { sentBytes } from '../users/rate-quotas.ts';
 import { destinationOf, recallHandleOf } from './destination.ts';
 import { requireKey } from './required-key.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
@@ -70,7 +71,9 @@ export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendNa
     const isBatch = isCalledBatch(request) || (header.sysFlag & SYS_FLAG.innerBatch) !== 0;
     // A refused message must not use up the quota.
     const count = (stored: Answer<Table, SendName>): typeof stored => {
-      parts.quotas.count(topic, userName, isBatch ? countBatch(body) : 1, body.length);
+      const messages = isBatch ? countBatch(body) : 1;
+      const bytes = sentBytes(body.length, Buffer.byteLength(header.properties ?? ''), messages);
+      parts.quotas.count(topic, userName, messages, bytes);
       return stored;
     };
     const sent = send(parts, request);

@@ -62,6 +62,8 @@ const known: Table = {
   ...Object.fromEntries(RATE_QUOTAS.map((name) => [`quota.${name}`, rate])),
 };
 
+export const TOPIC_ATTRIBUTES: readonly string[] = Object.keys(known);
+
 export type Attributes = ReadonlyMap<string, string>;
 export type Changed = { readonly attributes: Attributes } | { readonly problem: string };
 

@@ -4,6 +4,7 @@ import {
   ConnectionQuota,
   FastCheck,
   RemotingGuard,
+  type RetryOwnersPort,
   showAccessMetrics,
 } from '../../access/mod.ts';
 import {
@@ -24,6 +25,7 @@ import type { Users } from './users.ts';
 export interface AccessParts extends AuditParts {
   readonly config: BrokerConfig;
   readonly store: MessageStore;
+  readonly retryOwners: RetryOwnersPort;
   readonly users: Users;
   readonly noteRefusal: NoteRefusal;
 }
@@ -47,6 +49,7 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
   const context = {
     clusterName,
     topicAt: (logOffset: number) => topicAt(store, logOffset),
+    retryOwners: parts.retryOwners,
     hasLightQueues: config.enableLmq,
     popsOldRetryTopics: () =>
       !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1,

@@ -6,7 +6,7 @@
  * and the average holds.
  */
 import type { Quota, RATE_QUOTAS } from '../../protocol/bodies/mod.ts';
-import { Failure } from '../../protocol/mod.ts';
+import { decodeRecords, Failure } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { Users } from './users.ts';
@@ -20,6 +20,14 @@ export interface RateQuotaParts {
   readonly clock: Clock;
   readonly users: Pick<Users, 'find'>;
   readonly noteRefusal: NoteRefusal;
+}
+
+/** Clients and brokers add properties to every message, so only unusually large ones count. */
+const FREE_PROPERTIES_BYTES = 1024;
+
+/** What a send takes from a quota. In a batch, each message gets the properties of the header. */
+export function sentBytes(bodyBytes: number, propertiesBytes: number, messages = 1): number {
+  return bodyBytes + messages * Math.max(0, propertiesBytes - FREE_PROPERTIES_BYTES);
 }
 
 class Credit {
@@ -60,6 +68,10 @@ export class RateQuotas {
     this.#bytes = `${direction}Bytes`;
   }
 
+  limits(userName: string): boolean {
+    return this.#ofUser(userName) !== undefined;
+  }
+
   hasCredit(topic: Limited, userName: string): boolean {
     return (
       (this.#findUsedUp(topic?.quota) ?? this.#findUsedUp(this.#ofUser(userName))) === undefined
@@ -75,6 +87,12 @@ export class RateQuotas {
   count(topic: Limited, userName: string, messages: number, bytes: number): void {
     this.#take(topic?.quota, messages, bytes);
     this.#take(this.#ofUser(userName), messages, bytes);
+  }
+
+  /** Counts stored messages, only for their user. */
+  countRecords(userName: string, records: Buffer): void {
+    const quota = this.#ofUser(userName);
+    if (quota !== undefined) this.#take(quota, [...decodeRecords(records)].length, records.length);
   }
 
   #ofUser(name: string): Quota | undefined {

@@ -150,7 +150,18 @@ export const popExperiments: Readonly<Record<string, Experiment>> = {
   popResponseReturnActualRetryTopic: retried('true', [1, false]),
   retrieveMessageFromPopRetryTopicV1: {
     given: ['enableRetryTopicV2=true'],
-    prepare: send20,
+    prepare: async (world) => {
+      await send20(world);
+      // As after earlier retries, the group has an offset in the topic.
+      await world.send({ topic: '%RETRY%g_orders' });
+      await world.ask('GET_SUBSCRIPTIONGROUP_CONFIG', { group: 'g' });
+      await world.ask('UPDATE_CONSUMER_OFFSET', {
+        consumerGroup: 'g',
+        topic: '%RETRY%g_orders',
+        queueId: 0,
+        commitOffset: 1,
+      });
+    },
     to: 'false',
     observe: async (world) => {
       await world.send({ topic: '%RETRY%g_orders' });

@@ -1,0 +1,64 @@
+/**
+ * Who owns a retry topic with a name in RocketMQ's first format. `%RETRY%a_b_c` could be that of group
+ * `a` for topic `b_c`, of `a_b` for `c`, or of the pulling group `a_b_c`.
+ *
+ * It belongs to the one of them that has offsets in it. Offsets are stored and replicated anyway, also
+ * by RocketMQ. Any other POP group gets a name in the second format, which cannot collide. A topic
+ * has several owners only if they shared it before, or if a user has the rights of both.
+ */
+import { isRetryTopic, popRetryTopicV1, realTopicOf, retryTopic } from '../../protocol/mod.ts';
+import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { Users } from '../users/users.ts';
+
+interface OwnerParts {
+  readonly config: BrokerConfig;
+  readonly groups: Pick<SubscriptionGroups, 'peek'>;
+  readonly offsets: Pick<ConsumerOffsets, 'isReading' | 'readersOf'>;
+  readonly users: Pick<Users, 'hasUserOfOnly'>;
+}
+
+export class RetryOwners {
+  readonly #parts: OwnerParts;
+
+  constructor(parts: OwnerParts) {
+    this.#parts = parts;
+  }
+
+  /** Tools may have offsets there too, so only groups that fit the name count. */
+  of(retries: string): string[] {
+    return [...this.#parts.offsets.readersOf(retries)].filter(
+      (group) => retries === retryTopic(group) || retries.startsWith(popRetryTopicV1(group, '')),
+    );
+  }
+
+  /** Whether the POP group owns the topic, or can take it because nobody else has a right to it. */
+  mayUse(retries: string, group: string): boolean {
+    const { offsets, users } = this.#parts;
+    if (offsets.isReading(retries, group)) return true;
+    if (this.isPulled(retries) || this.of(retries).length > 0) return false;
+    return !users.hasUserOfOnly(pullingGroupOf(retries), group);
+  }
+
+  /** Whether a pulling group may have its retries there. */
+  isPulled(retries: string): boolean {
+    const { groups, offsets } = this.#parts;
+    const pulling = pullingGroupOf(retries);
+    return groups.peek(pulling) !== undefined || offsets.isReading(retries, pulling);
+  }
+
+  /** The topic for new retries. A group leaves its topic as soon as another one needs that name. */
+  targetOf(topic: string, group: string): string {
+    const { config } = this.#parts;
+    if (config.enableRetryTopicV2 || isRetryTopic(topic)) return realTopicOf(topic, group, 2);
+    const retries = popRetryTopicV1(group, topic);
+    const isAlone =
+      this.mayUse(retries, group) && this.of(retries).length <= 1 && !this.isPulled(retries);
+    return isAlone ? retries : realTopicOf(topic, group, 2);
+  }
+}
+
+function pullingGroupOf(retries: string): string {
+  return retries.slice(retryTopic('').length);
+}

@@ -26,7 +26,7 @@ const leftOut = byForm({
     'broker/replication/compacted-copy.test.ts',
     'proxy/receiving/consumer-handlers.test.ts',
     'test/{closed-cluster,closed-compacted,closed-light-queues,closed-pulls,quotas,shared-users,survey}.test.ts',
-    'test/dashboard-teams.test.ts',
+    'dashboard/teams.test.ts',
     'simulation/life/versions.test.ts',
     'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',

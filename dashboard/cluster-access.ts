@@ -10,12 +10,12 @@ import { type DashboardConfig, tlsSettingsOf } from './config.ts';
 import { personFieldOf } from './login/broker-rules.ts';
 import { Person } from './login/person.ts';
 import type { Call, CallOf } from './routes/route.ts';
+import { Summaries } from './routes/summaries.ts';
 import { Collector } from './state/collector.ts';
 import { Managed } from './state/managed.ts';
 import { withKnownBrokers } from './state/masters.ts';
 import { PersonConnections } from './state/person-connections.ts';
 import { SharedReads } from './state/shared-reads.ts';
-import { Summaries } from './state/summaries.ts';
 
 export interface ClusterAccess {
   readonly callOf: CallOf;

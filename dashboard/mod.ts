@@ -1,5 +1,10 @@
+export { groupActions } from './actions/group-actions.ts';
 export { allRoutes } from './all-routes.ts';
+export { openCluster } from './cluster-access.ts';
 export { type DashboardConfig, dashboardSchema } from './config.ts';
+export { Audit } from './login/audit.ts';
 export { type RunningDashboard, startDashboard } from './main.ts';
 export { dashboardMetrics } from './metrics.ts';
 export { openApiOf } from './routes/open-api.ts';
+export type { Route } from './routes/route.ts';
+export { waitingRoutes } from './routes/waiting-routes.ts';

@@ -1,7 +1,7 @@
 /** Failed messages wait for their retry outside of the group's topics, where no action reaches them. */
 import type { Finding } from '../../admin/mod.ts';
 import { retryTopic } from '../../protocol/mod.ts';
-import type { Summaries } from '../state/summaries.ts';
+import type { Summaries } from '../routes/summaries.ts';
 import { note } from './notes.ts';
 
 /** For each delay level. A preview must not wait for the delayed messages of other topics. */

@@ -14,7 +14,7 @@ import type { Collector } from '../state/collector.ts';
 import type { Managed } from '../state/managed.ts';
 import { liveMasters } from '../state/masters.ts';
 import type { SharedReads } from '../state/shared-reads.ts';
-import type { Summaries } from '../state/summaries.ts';
+import type { Summaries } from './summaries.ts';
 
 /** One request of a person who has passed the checks of the route. */
 export interface Call {

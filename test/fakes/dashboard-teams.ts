@@ -1,8 +1,7 @@
 /** A simulated cluster with a dashboard, in which two teams have a message of every kind. */
 import { Admin } from '../../client/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
-import { openCluster } from '../../dashboard/cluster-access.ts';
-import { dashboardSchema } from '../../dashboard/mod.ts';
+import { dashboardSchema, openCluster } from '../../dashboard/mod.ts';
 import * as protocol from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { PopClient } from '../../simulation/mod.ts';

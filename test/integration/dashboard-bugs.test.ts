@@ -3,12 +3,14 @@ import { writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { Surveyor } from '../../admin/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
-import { groupActions } from '../../dashboard/actions/group-actions.ts';
-import { strict } from '../../dashboard/api/shapes.ts';
-import { Audit } from '../../dashboard/login/audit.ts';
-import { dashboardSchema, startDashboard } from '../../dashboard/mod.ts';
-import type { Route } from '../../dashboard/routes/route.ts';
-import { waitingRoutes } from '../../dashboard/routes/waiting-routes.ts';
+import {
+  Audit,
+  dashboardSchema,
+  groupActions,
+  type Route,
+  startDashboard,
+  waitingRoutes,
+} from '../../dashboard/mod.ts';
 import { formatAddress, InternalErrors } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { Api, ROUTES } from '../processes/dashboard.ts';
@@ -32,7 +34,8 @@ async function* failLater(): AsyncGenerator<string> {
 }
 
 function plantedRoutes(): Route[] {
-  const input = strict({});
+  // The overview takes no fields.
+  const { input } = ROUTES.find(({ path }) => path === '/overview') as Route;
   const stream = (path: string, more: object): Route => ({
     method: 'GET',
     path,

@@ -1,18 +1,24 @@
 /** Team A names what team B has, in every field of every route of the dashboard, with every role. */
 
 import { expect, test, vi } from 'vitest';
-import { Jobs } from '../dashboard/actions/jobs.ts';
-import { apiErrorOf } from '../dashboard/api/api-error.ts';
-import { ROLES } from '../dashboard/api/roles.ts';
-import { findMisfit } from '../dashboard/api/shapes.ts';
-import { Audit } from '../dashboard/login/audit.ts';
-import { type Grant, Person } from '../dashboard/login/person.ts';
-import { allRoutes } from '../dashboard/mod.ts';
-import { authorize } from '../dashboard/routes/authorize.ts';
-import type { Call, Download, Route } from '../dashboard/routes/route.ts';
 import { PROPERTY } from '../protocol/mod.ts';
-import { type Copy, commit, FEATURES, type Teams, withTeams } from './fakes/dashboard-teams.ts';
-import { byForm } from './form.ts';
+import {
+  type Copy,
+  commit,
+  FEATURES,
+  type Teams,
+  withTeams,
+} from '../test/fakes/dashboard-teams.ts';
+import { byForm } from '../test/form.ts';
+import { Jobs } from './actions/jobs.ts';
+import { apiErrorOf } from './api/api-error.ts';
+import { ROLES } from './api/roles.ts';
+import { findMisfit } from './api/shapes.ts';
+import { Audit } from './login/audit.ts';
+import { type Grant, Person } from './login/person.ts';
+import { allRoutes } from './mod.ts';
+import { authorize } from './routes/authorize.ts';
+import type { Call, Download, Route } from './routes/route.ts';
 
 type Input = Readonly<Record<string, unknown>>;
 
@@ -58,7 +64,9 @@ const USUAL: Input = {
 const HARMLESS = 'cluster keys messageGroup messageType sourceIps sql tag to'.split(' ');
 
 /** These tell names from the dashboard's memory, or from the list of all producers. */
-const LISTS = '/events /groups /overview /producers /search /topics /topics/:topic'.split(' ');
+const LISTS = '/events /groups /messages /overview /producers /search /topics /topics/:topic'.split(
+  ' ',
+);
 
 const TEAM = ROLES.map((role): Grant => ({ role, names: ['teama-*', 'R*', 'S*', 'r*'] }));
 /** For each route. */
@@ -193,7 +201,9 @@ async function tryAll(teams: Teams, trial: Trial) {
         [route, input],
       );
       const typed = `${JSON.stringify(input)} ${Buffer.from(String(input['handle']), 'base64').toString()}`;
-      const marks = (text.match(/teamb[\w-]*|teama-user-password/g) ?? []).filter((mark) => !typed.includes(mark));
+      const marks = (text.match(/teamb[\w-]*|teama-user-password/g) ?? []).filter(
+        (mark) => !typed.includes(mark),
+      );
       if (marks.length > 0) told.add(route.path);
       if (marks.some((mark) => /-(?:body|key|user)/.test(mark))) shown.add(route.path);
       if (isDone) done.add(route.path);

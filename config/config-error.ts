@@ -20,3 +20,6 @@ export class ConfigError extends Error {
     this.problems = problems;
   }
 }
+
+/** Reading ends after this many, because the hint for each unknown key takes time. */
+export const PROBLEMS_MAX = 200;

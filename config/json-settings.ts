@@ -2,35 +2,48 @@
 import { decodeFile } from './file-encoding.ts';
 import type { FileReading, SettingsFile } from './settings-file.ts';
 
-/** RocketMQ's parser allows comments, and a comma before the closing brace. */
-const COMMENTS = /("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[\s\S]*?\*\//g;
+/**
+ * RocketMQ's parser allows comments, and a comma before the closing brace. A text or a comment
+ * without an end matches too, or else the search would begin again at each character of it.
+ */
+const COMMENTS = /\/\/.*|\/\*[^]*?\*\/|("(?:[^"\\]|\\.)*"?|\/\*[^]*)/g;
 const LAST_COMMA = /,(?=\s*\}\s*$)/;
+const TOKENS = /"(?:[^"\\]|\\.)*"?|[\n[\]{}]/g;
+/** `JSON.stringify` is recursive. */
+const DEPTH_MAX = 100;
 
 export function readJsonSettings({ name, text }: SettingsFile): FileReading {
   const source = (typeof text === 'string' ? text : decodeFile(text).text)
     .replace(COMMENTS, (comment, quoted?: string) => quoted ?? comment.replace(/[^\n]/g, ' '))
     .replace(LAST_COMMA, ' ');
-  const parsed = parseObject(source);
+  const lines = findLines(source);
+  const parsed = lines ? parseObject(source) : `it is nested deeper than ${DEPTH_MAX} levels`;
   if (typeof parsed === 'string') {
     const message = `${parsed}; expected a JSON object, such as {"namesrvAddr": "127.0.0.1:9876"}`;
     return { settings: [], problems: [{ place: name, message }], notes: [] };
   }
-  const lines = source.split('\n');
-  const placeOf = (key: string): string =>
-    `${name}:${
-      Math.max(
-        0,
-        lines.findIndex((line) => line.includes(`"${key}"`)),
-      ) + 1
-    }`;
   const settings = Object.entries<unknown>(parsed)
     .filter(([, value]) => value !== null)
     .map(([key, value]) => ({
       key,
       raw: typeof value === 'string' ? value : JSON.stringify(value),
-      place: placeOf(key),
+      place: `${name}:${lines?.get(`"${key}"`) ?? 1}`,
     }));
   return { settings, problems: [], notes: [] };
+}
+
+/** The first line of each text in quotes; undefined if the file is nested too deep. */
+function findLines(source: string): Map<string, number> | undefined {
+  const lines = new Map<string, number>();
+  let [line, depth] = [1, 0];
+  for (const [token] of source.matchAll(TOKENS)) {
+    if (token === '\n') line++;
+    else if ('[{'.includes(token)) depth++;
+    else if (']}'.includes(token)) depth--;
+    else if (!lines.has(token)) lines.set(token, line);
+    if (depth > DEPTH_MAX) return undefined;
+  }
+  return lines;
 }
 
 /** The object, or why there is none. */

@@ -5,7 +5,7 @@
  * places.
  */
 
-import { ConfigError, type Problem } from './config-error.ts';
+import { ConfigError, PROBLEMS_MAX, type Problem } from './config-error.ts';
 import { readJsonSettings } from './json-settings.ts';
 import { findNearest } from './nearest.ts';
 import {
@@ -67,13 +67,7 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
   );
   given.push(...variables);
 
-  const remarks = new Remarks();
-  for (const { key, raw, place } of given) {
-    const setting = readSetting(schema, key, raw);
-    if (setting.kind === 'value') values.set(key, setting.value);
-    if (setting.kind === 'wrong') problems.push({ place, message: setting.message });
-    else remarks.add(key, setting);
-  }
+  const remarks = readAll(schema, given, values, problems);
   if (problems.length > 0) throw new ConfigError(schema.role, problems);
 
   return {
@@ -87,6 +81,24 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
       ...notesOnRepeats(given),
     ],
   };
+}
+
+/** Adds to `values` and `problems`. */
+function readAll<T extends Options>(
+  schema: Schema<T>,
+  given: readonly Setting[],
+  values: Map<string, unknown>,
+  problems: Problem[],
+): Remarks {
+  const remarks = new Remarks();
+  for (const { key, raw, place } of given) {
+    if (problems.length >= PROBLEMS_MAX) break;
+    const setting = readSetting(schema, key, raw);
+    if (setting.kind === 'value') values.set(key, setting.value);
+    if (setting.kind === 'wrong') problems.push({ place, message: setting.message });
+    else remarks.add(key, setting);
+  }
+  return remarks;
 }
 
 function inheritedValues({ inherited = {} }: Sources): Map<string, unknown> {
@@ -204,7 +216,9 @@ function notesOnRepeats(given: readonly Setting[]): Note[] {
     // One source may override another, but a repeated key in one source is probably a mistake.
     const source = place.replace(/[:\s][^:\s]*$/, '');
     const name = `${source} ${key}`;
-    places.set(name, [...(places.get(name) ?? []), place]);
+    const known = places.get(name) ?? [];
+    known.push(place);
+    places.set(name, known);
   }
   return [...places]
     .filter(([, at]) => at.length > 1)

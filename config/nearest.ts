@@ -6,7 +6,8 @@ export function findNearest(name: string, names: Iterable<string>): string | und
   let nearest: string | undefined;
   let best = Math.max(1, Math.floor(name.length / 4)) + 1;
   for (const candidate of names) {
-    const distance = editDistance(wanted, candidate.toLowerCase());
+    if (Math.abs(candidate.length - wanted.length) >= best) continue;
+    const distance = editDistance(wanted, candidate.toLowerCase(), best);
     if (distance < best) {
       best = distance;
       nearest = candidate;
@@ -17,8 +18,9 @@ export function findNearest(name: string, names: Iterable<string>): string | und
 
 /**
  * Number of letters to insert, remove, change or swap with a neighbour to get from `from` to `to`.
+ * It may stop counting at `limit`.
  */
-function editDistance(from: string, to: string): number {
+function editDistance(from: string, to: string, limit: number): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let row = 1; row <= from.length; row++) {
@@ -33,6 +35,7 @@ function editDistance(from: string, to: string): number {
         swapped ? (beforeLast[column - 2] ?? 0) + 1 : Number.POSITIVE_INFINITY,
       );
     }
+    if (current.every((distance) => distance >= limit)) return limit;
     beforeLast = last;
     last = current;
   }

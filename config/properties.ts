@@ -24,6 +24,7 @@ interface LogicalLine {
   readonly next: number;
 }
 
+const ESCAPE = /\\(?:u([\da-fA-F]{4})|([^]))/g;
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
 export function parseProperties(text: string): Parsed {
@@ -31,8 +32,8 @@ export function parseProperties(text: string): Parsed {
   const malformed: { line: number; message: string }[] = [];
   for (const { text: joined, line } of logicalLines(text)) {
     const { key, value } = splitEntry(joined);
-    for (const escape of `${key} ${value}`.match(/(?<=(?<!\\)(?:\\\\)*)\\u(?![\da-fA-F]{4})/g) ??
-      []) {
+    for (const [escape] of `${key} ${value}`.matchAll(ESCAPE)) {
+      if (escape !== '\\u') continue;
       malformed.push({ line, message: `${escape} is not followed by four hexadecimal digits` });
     }
     entries.push({ key: unescape(key), value: unescape(value), line });
@@ -65,18 +66,23 @@ export function editProperties(text: string, changes: ReadonlyMap<string, string
     key: unescape(splitEntry(entry.text).key),
   }));
   const places = new Map(entries.map(({ key, line }) => [key, line]));
-  const kept: string[] = [];
+  const kept: (string | string[])[] = [];
   let copied = 0;
   for (const { key, line, next } of entries) {
     const value = changes.get(key);
     if (value === undefined) continue;
-    kept.push(...physical.slice(copied, line - 1));
+    kept.push(physical.slice(copied, line - 1));
     if (places.get(key) === line) kept.push(`${escapeKey(key)}=${escapeValue(value)}`);
     copied = next - 1;
   }
-  kept.push(...physical.slice(copied));
+  kept.push(physical.slice(copied));
   const added = [...changes].filter(([key]) => !places.has(key));
-  return kept.map((line) => `${line}\n`).join('') + formatProperties(added);
+  return (
+    kept
+      .flat()
+      .map((line) => `${line}\n`)
+      .join('') + formatProperties(added)
+  );
 }
 
 /** Joins continued lines, and skips blank lines and comments. */
@@ -85,13 +91,14 @@ function* logicalLines(text: string): Generator<LogicalLine> {
   let index = 0;
   while (index < physical.length) {
     const line = index + 1;
-    let joined = (physical[index++] ?? '').replace(/^[ \t\f]+/, '');
-    if (joined === '' || joined.startsWith('#') || joined.startsWith('!')) continue;
-    while (/(?<!\\)(?:\\\\)*\\$/.test(joined)) {
-      joined = joined.slice(0, -1);
-      if (index === physical.length) break;
-      joined += (physical[index++] ?? '').replace(/^[ \t\f]+/, '');
+    let last = (physical[index++] ?? '').replace(/^[ \t\f]+/, '');
+    if (last.startsWith('#') || last.startsWith('!')) continue;
+    let joined = '';
+    while (/(?<!\\)(?:\\\\)*\\$/.test(last)) {
+      joined += last.slice(0, -1);
+      last = index === physical.length ? '' : (physical[index++] ?? '').replace(/^[ \t\f]+/, '');
     }
+    joined += last;
     // A continued line that contains only blanks is not an entry.
     if (joined !== '') yield { text: joined, line, next: index + 1 };
   }
@@ -108,12 +115,10 @@ function splitEntry(joined: string): { key: string; value: string } {
 }
 
 function unescape(escaped: string): string {
-  return escaped.replace(
-    /\\(?:u([\da-fA-F]{4})|([^]))/g,
-    (_whole, hex: string | undefined, letter: string | undefined) =>
-      hex === undefined
-        ? (ESCAPES[letter ?? ''] ?? letter ?? '')
-        : String.fromCharCode(Number.parseInt(hex, 16)),
+  return escaped.replace(ESCAPE, (_whole, hex: string | undefined, letter: string | undefined) =>
+    hex === undefined
+      ? (ESCAPES[letter ?? ''] ?? letter ?? '')
+      : String.fromCharCode(Number.parseInt(hex, 16)),
   );
 }
 

@@ -52,7 +52,11 @@ export function isKnown(
   { options, elsewhere }: Pick<Schema<Options>, 'options' | 'elsewhere'>,
   key: string,
 ): boolean {
-  return namesOf(options, elsewhere).includes(key);
+  const { refused, unsupported = {}, ignored } = elsewhere;
+  return (
+    [options, refused, unsupported].some((table) => Object.hasOwn(table, key)) ||
+    ignored.includes(key)
+  );
 }
 
 export function ownMember<V>(table: Readonly<Record<string, V>>, name: string): V | undefined {

@@ -43,7 +43,7 @@ export function readSettingsFile(
   const uncertain = settings.filter(({ key, value }) => isUncertain(key + value));
   return {
     settings: settings
-      .filter((entry) => !uncertain.includes(entry))
+      .filter(({ key, value }) => !isUncertain(key + value))
       .map(({ key, value, line }) => ({ key, raw: value, place: place(line) })),
     problems: [
       ...malformed.map(({ line, message }) => ({ place: place(line), message })),

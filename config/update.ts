@@ -2,7 +2,7 @@
  * Changes and prints a configuration while the process runs, for UPDATE_BROKER_CONFIG,
  * GET_BROKER_CONFIG and similar requests. Either all changes are made or none.
  */
-import { ConfigError, type Problem } from './config-error.ts';
+import { ConfigError, PROBLEMS_MAX, type Problem } from './config-error.ts';
 import type { ConfigOf, Option, Options } from './options.ts';
 import { readSetting, type SettingReading } from './read-setting.ts';
 import { type Note, Remarks } from './remarks.ts';
@@ -29,6 +29,7 @@ export function updateConfig<T extends Options>(
   const remarks = new Remarks();
   const next = new Map<string, unknown>();
   for (const [key, raw] of changes) {
+    if (problems.length >= PROBLEMS_MAX) break;
     const reading = readSetting(schema, key, raw.trim());
     const message =
       reading.kind === 'wrong' ? reading.message : whyFixed(schema, config, key, reading);

@@ -64,22 +64,23 @@ export function digestOf(password: string): Buffer {
 }
 
 function parseAccounts(text: string): AccountsFile {
-  // With this schema every value is a string, so that a password may look like a number.
-  const document = parseDocument(text, { schema: 'failsafe' });
-  const [error] = document.errors;
-  if (error !== undefined) {
-    throw new WrongContents(`line ${error.linePos?.[0].line ?? 1} is not valid YAML`);
-  }
-  const value: unknown = toValue(document) || {};
+  const value: unknown = parseYaml(text) || {};
   const misfit = findMisfit(accountsFile, value);
   if (misfit !== undefined) throw new WrongContents(misfit);
   return value as AccountsFile;
 }
 
-function toValue(document: ReturnType<typeof parseDocument>): unknown {
+function parseYaml(text: string): unknown {
   try {
+    // With this schema every value is a string, so that a password may look like a number.
+    const document = parseDocument(text, { schema: 'failsafe', stringKeys: true });
+    const [error] = document.errors;
+    if (error !== undefined) {
+      throw new WrongContents(`line ${error.linePos?.[0].line ?? 1} is not valid YAML`);
+    }
     return document.toJS();
   } catch (error) {
+    if (error instanceof RangeError) throw new WrongContents('it is nested too deep');
     if (!(error instanceof ReferenceError)) throw error;
     throw new WrongContents('a value begins with *: put it in quotes');
   }

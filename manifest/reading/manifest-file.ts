@@ -3,7 +3,7 @@
  * into its components. The result has all defaults, and only fields that have an effect: others are
  * refused.
  */
-import { type Document, LineCounter, parseAllDocuments } from 'yaml';
+import { type Document, isCollection, isMap, LineCounter, parseAllDocuments, visit } from 'yaml';
 import { findNearest } from '../../config/mod.ts';
 import type { Reference } from '../fields/references.ts';
 import type { BrokerSet } from '../kinds/broker-set.ts';
@@ -13,6 +13,7 @@ import type { ComponentManifest, KindName } from '../kinds/kinds.ts';
 import type { NameServer } from '../kinds/name-server.ts';
 import { type Proxy, proxyNameServers } from '../kinds/proxy.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
+import { isTooDeep, LEVELS_MAX } from '../schema/depth.ts';
 import type { Problem } from '../schema/problem.ts';
 import { type KeyChecks, settingsProblems } from './config-keys.ts';
 import { type Place, placeOf } from './line-and-column.ts';
@@ -38,11 +39,7 @@ export interface Reading {
 /** Throws a `ManifestError` with every problem in `text`. */
 export function readManifest(text: string, { file, name, keyChecks }: Reading): Components {
   const lines = new LineCounter();
-  // YAML takes a single CR for a line end, but the library does not.
-  const documents = parseAllDocuments(text.replaceAll(/\r(?!\n)/g, '\n'), {
-    lineCounter: lines,
-    prettyErrors: false,
-  });
+  const documents = parseYaml(text, file, lines);
   const written = 'empty' in documents ? [] : documents.filter(({ contents }) => contents !== null);
   if (written.length === 0) {
     throw new ManifestError(file, [
@@ -68,6 +65,20 @@ export function readManifest(text: string, { file, name, keyChecks }: Reading): 
   };
 }
 
+function parseYaml(text: string, file: string, lines: LineCounter) {
+  try {
+    // YAML takes a single CR for a line end, but the library does not.
+    return parseAllDocuments(text.replaceAll(/\r(?!\n)/g, '\n'), {
+      lineCounter: lines,
+      prettyErrors: false,
+    });
+  } catch (error) {
+    // The library is recursive, and has no limit of its own.
+    if (!(error instanceof RangeError)) throw error;
+    throw new ManifestError(file, [{ place: file, path: '', message: TOO_DEEP }]);
+  }
+}
+
 interface Found extends Place {
   readonly path: string;
   readonly message: string;
@@ -78,9 +89,14 @@ function readWritten(
   lines: LineCounter,
   { name, keyChecks }: Pick<Reading, 'name' | 'keyChecks'>,
 ): Opened & { readonly problems: readonly Found[] } {
-  const syntax = document.errors.map(({ pos, message }): Found => {
+  const syntax = document.errors.map(({ code, pos, message }): Found => {
     const { line, col } = lines.linePos(pos[0]);
-    return { line, column: col, path: '', message };
+    return {
+      line,
+      column: col,
+      path: '',
+      message: code === 'RESOURCE_EXHAUSTION' ? TOO_DEEP : message,
+    };
   });
   if (syntax.length > 0) return { ...NONE, problems: syntax };
   // By position and message: a problem in an inherited field is reported once.
@@ -89,8 +105,8 @@ function readWritten(
     const place = placeOf(document, lines, path, atKey);
     problems.set(`${place.line}:${place.column} ${message}`, { ...place, path, message });
   };
-  const value = valueOf(document, name);
-  const opened = readDocument(value, report);
+  const value = findValue(document, name, report);
+  const opened = value === undefined ? NONE : readDocument(value, report);
   if (keyChecks !== undefined) settingsProblems(value, keyChecks).forEach(report);
   return { ...opened, problems: [...problems.values()] };
 }
@@ -110,6 +126,7 @@ interface Opened {
 
 type Report = (problem: Problem) => void;
 
+const TOO_DEEP = `this is nested deeper than the ${LEVELS_MAX} levels that it may have`;
 const NONE: Opened = { clusters: [], components: [] };
 
 function readDocument(value: unknown, report: Report): Opened {
@@ -149,11 +166,30 @@ function readCluster(value: unknown, report: Report): Opened {
   };
 }
 
-function valueOf(document: Document.Parsed, name: string | undefined): unknown {
-  if (name !== undefined && document.get('kind') === 'RocketMQCluster') {
+/** Undefined if a problem is reported. */
+function findValue(document: Document.Parsed, name: string | undefined, report: Report): unknown {
+  const canBeNamed = !document.has('metadata') || isMap(document.get('metadata'));
+  if (name !== undefined && canBeNamed && document.get('kind') === 'RocketMQCluster') {
     document.setIn(['metadata', 'name'], name);
   }
-  return document.toJS();
+  try {
+    visit(document, { Pair: (_, { key }) => requirePlainKey(key) });
+    const value: unknown = document.toJS();
+    if (!isTooDeep(value)) return value;
+    report({ path: '', message: TOO_DEEP });
+  } catch (error) {
+    // The library also throws, for aliases and merges that it cannot resolve.
+    report({
+      path: '',
+      message: error instanceof RangeError ? TOO_DEEP : (error as Error).message,
+    });
+  }
+  return undefined;
+}
+
+/** The library would turn it into a text, whose length doubles with each key inside a key. */
+function requirePlainKey(key: unknown): void {
+  if (isCollection(key)) throw new Error('a key is a list or a block: put a text with { in quotes');
 }
 
 function wrongKind(value: unknown, kind: unknown): Problem {
@@ -181,6 +217,7 @@ const NOT_LOCAL: Readonly<Record<string, string>> = {
 
 /** Checks the whole file: names must be unique, and references must exist. */
 function unresolved(file: string, components: readonly ComponentManifest[]): ManifestProblem[] {
+  const all = new Set(components.map(({ kind, metadata }) => idOf(kind, metadata)));
   const seen = new Set<string>();
   return components.flatMap((component) => {
     const { kind, metadata } = component;
@@ -193,9 +230,7 @@ function unresolved(file: string, components: readonly ComponentManifest[]): Man
     seen.add(id);
     for (const [target, reference] of Object.entries(referencesOf(component))) {
       const name = reference?.ref?.name;
-      const wanted = name && idOf(target, { ...metadata, name });
-      const isThere = components.some((one) => idOf(one.kind, one.metadata) === wanted);
-      if (name === undefined || isThere) continue;
+      if (name === undefined || all.has(idOf(target, { ...metadata, name }))) continue;
       const message = `${kind} "${metadata.name}" refers to ${target} "${name}", which is not in this file`;
       problems.push({ place: file, path: '', message });
     }

@@ -401,7 +401,8 @@ export class IndexFile {
       this.#file.read(block.subarray(0, count * ENTRY_BYTES), this.#entryAt(number));
       for (let index = 0; index < count; index++, number++) {
         const hash = block.readInt32BE(index * ENTRY_BYTES);
-        this.slots.set(hash % this.#size.slots, number);
+        if (hash < 0) this.isDamaged = true;
+        else this.slots.set(hash % this.#size.slots, number);
       }
     }
   }

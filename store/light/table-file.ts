@@ -91,11 +91,21 @@ export function readTable(file: OpenFile): { header: TableHeader; pages: TablePa
     if (memory.length < pageBytes) memory = Buffer.alloc(2 * pageBytes);
     const bytes = memory.subarray(0, pageBytes);
     position += file.read(bytes, position);
-    if (!isIntact(bytes)) return undefined;
-    pages.set(bytes.readInt32LE(PAGE_HEAD_BYTES), decodePage(bytes));
+    const page = findPage(bytes);
+    if (page === undefined) return undefined;
+    pages.set(bytes.readInt32LE(PAGE_HEAD_BYTES), page);
   }
   const sorted = [...pages].sort(([one], [other]) => one - other);
   return { header, pages: sorted.map(([, page]) => page) };
+}
+
+function findPage(bytes: Buffer): TablePage | undefined {
+  try {
+    return isIntact(bytes) ? decodePage(bytes) : undefined;
+  } catch (error) {
+    if (error instanceof RangeError || error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }
 
 function decodePage(bytes: Buffer): TablePage {

@@ -129,8 +129,9 @@ export class ScannedRecord {
     this.logOffset = readViewLong(view, position + RECORD.logOffset);
     this.storeTimestamp = readViewLong(view, position + storeTimestampAt(this.sysFlag));
     const bodyStart = position + bodyAt(this.sysFlag);
-    const bodyEnd = bodyStart + view.getInt32(bodyStart - 4);
     const end = position + size;
+    if (bodyStart > end) return NOT_A_RECORD;
+    const bodyEnd = bodyStart + view.getInt32(bodyStart - 4);
     if (bodyEnd < bodyStart || bodyEnd + 3 > end) return NOT_A_RECORD;
     if (!this.#findParts(view, bodyEnd, end, magic)) return NOT_A_RECORD;
     const crc = view.getInt32(position + RECORD.bodyCrc);

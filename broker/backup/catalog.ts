@@ -12,6 +12,8 @@
  */
 import { createHash, type Hash } from 'node:crypto';
 import type { Bucket } from '../../bucket/mod.ts';
+import { backupManifest } from '../../protocol/bodies/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
 import { type CompactedOffer, StoreError } from '../../store/mod.ts';
 
 /** Whose backups they are. */
@@ -58,7 +60,7 @@ export interface Manifest {
   readonly takenBy: string;
   readonly role: 'master' | 'replica';
   /** Absent if no compacted topic has messages before the start of the log. */
-  readonly compacted?: readonly CompactedQueue[];
+  readonly compacted?: readonly CompactedQueue[] | undefined;
 }
 
 /** `objects` have its records, each up to the queue offset `end`; see `compacted.ts`. */
@@ -70,7 +72,7 @@ export const NO_LINK = '0'.repeat(16);
 const FORMAT_VERSION = 1;
 const PART_NAME = /^(\d{20})_(\d{20})_([\da-f]{16})_([\da-f]{64})$/;
 const BACKUP_KEY =
-  /^([^/]+)\/backups\/([^/]+)\/([^/]+)\/(\d+)_(\d+)_(\d+)_(\d+)_([\da-f]{16})_(\d+)_([\da-f]{16})\.json$/;
+  /^([^/]+)\/backups\/([^/]+)\/([^/]+)\/(\d{1,15})_(\d{1,15})_(\d+)_(\d+)_([\da-f]{16})_(\d+)_([\da-f]{16})\.json$/;
 
 export function linkOf({ sum }: Part): string {
   return sum.slice(0, NO_LINK.length);
@@ -135,12 +137,24 @@ export async function requireManifest(bucket: Bucket, backup: Backup): Promise<M
   if (bytes === undefined || manifestSum(backup, bytes) !== backup.sum) {
     throw unusableObject(key, bytes);
   }
-  const manifest = JSON.parse(bytes.toString()) as Manifest & { readonly formatVersion: number };
+  const manifest = decodeManifest(key, bytes);
   if (manifest.formatVersion <= FORMAT_VERSION) return manifest;
   throw new StoreError(
     'Backup',
     `the backup has format ${manifest.formatVersion}, this program knows formats up to ${FORMAT_VERSION}. Use the version that wrote it or a newer one`,
   );
+}
+
+function decodeManifest(key: string, bytes: Buffer): Manifest & { readonly formatVersion: number } {
+  try {
+    return backupManifest.decode(bytes);
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    throw new StoreError(
+      'Backup',
+      `the object ${key} is no manifest that this version can read. ${error.message}`,
+    );
+  }
 }
 
 export async function requirePart(bucket: Bucket, origin: Origin, part: Part): Promise<Buffer> {
@@ -171,7 +185,7 @@ function factsOf({ timeMs, followsMs, start, end, head, addedBytes }: Omit<Backu
   return [timeMs, followsMs, start, end, head, addedBytes].join('_');
 }
 
-function manifestSum(backup: Omit<Backup, 'sum'>, bytes: Buffer): string {
+export function manifestSum(backup: Omit<Backup, 'sum'>, bytes: Buffer): string {
   return beginSum(factsOf(backup)).update(bytes).digest('hex').slice(0, NO_LINK.length);
 }
 

@@ -38,7 +38,9 @@ export class DelayTopic {
 
   /** The delay of a level. For a level that no longer exists, the longest delay. */
   delayMs(level: number): number {
-    return this.#delaysMs()[level - 1] ?? Math.max(...this.#delaysMs());
+    return (
+      this.#delaysMs()[level - 1] ?? this.#delaysMs().reduce((one, other) => Math.max(one, other))
+    );
   }
 
   /**

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { PropertyList, readExpression } from '../../protocol/mod.ts';
+import { QueueQuery, QueueRead } from '../../store/mod.ts';
+import { DrivenStore } from '../../test/stores/driven-store.ts';
 import { recordFilter } from './record-filter.ts';
 
 function passes(expression: string, properties: string | undefined): boolean {
@@ -22,4 +24,21 @@ test.each([
 
 test('a damaged record passes, since the queue is repaired when it is sent', () => {
   expect(passes('a > 5', undefined)).toBe(true);
+});
+
+test('a read examines fewer messages if the filter is long', async () => {
+  const driven = new DrivenStore();
+  const store = await driven.open();
+  driven.turn(Array.from({ length: 100 }, () => ({})));
+  const examinedWith = (terms: number): number => {
+    const [query, read] = [new QueueQuery(), new QueueRead()];
+    query.queue = store.topic('orders').queue(0);
+    query.accepts = recordFilter(
+      store.properties,
+      readExpression(Array(terms).fill('a = 1').join(' OR ')),
+    );
+    store.read(query, read);
+    return read.nextOffset;
+  };
+  expect([examinedWith(10), examinedWith(1000)]).toEqual([100, 50]);
 });

@@ -19,3 +19,8 @@ test('the refusal says what is wrong with the expression', () => {
     'cannot read the filter "a >": expected a property or a value at position 3, found the end',
   );
 });
+
+test('the refusal of a long expression is short', () => {
+  const stated = { expression: `a IS ${'b'.repeat(10_000)}`, expressionType: 'SQL92' };
+  expect(() => requireExpression(enabled, stated)).toThrow(/^.{1,1100}$/);
+});

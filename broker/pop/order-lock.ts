@@ -3,7 +3,7 @@
  * nothing more from the queue until each popped message is acknowledged or visible again. Pure.
  */
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
-import { bitsOf, offsetsIn } from './message-bits.ts';
+import { bitsOf, offsetsIn, POP_MESSAGES_MAX } from './message-bits.ts';
 
 const NO_COUNTS: ReadonlyMap<number, number> = new Map();
 
@@ -70,7 +70,10 @@ export function lockedUntilMs(lock: OrderInfo): number {
 
 export function offsetsOf({ o }: OrderInfo): number[] {
   const [first = 0] = o;
-  return o.map((distance, index) => (index === 0 ? first : first + distance));
+  // Only a damaged file has more.
+  return o
+    .slice(0, POP_MESSAGES_MAX)
+    .map((distance, index) => (index === 0 ? first : first + distance));
 }
 
 export function unackedOf(lock: OrderInfo): number[] {

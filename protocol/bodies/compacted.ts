@@ -1,17 +1,24 @@
 /** Only in Gantry: the compacted queues of a store, for a replica or a backup. See `store/compaction/transfer.ts`. */
-import { body, bool, listOf, text, whole } from '../codecs/body.ts';
+import { body, bool, listOf, maybe, oneOf, text, whole } from '../codecs/body.ts';
 
-export const compactedOffer = body({
-  logOffset: whole,
-  queues: listOf(
-    body({
-      topic: text,
-      queueId: whole,
-      logStart: whole,
-      copiedEnd: whole,
-      cleanEnd: whole,
-      reliedEnd: whole,
-      lacksKeys: bool,
-    }),
-  ),
+const queue = {
+  topic: text,
+  queueId: whole,
+  logStart: whole,
+  copiedEnd: whole,
+  cleanEnd: whole,
+  reliedEnd: whole,
+  lacksKeys: bool,
+};
+
+export const compactedOffer = body({ logOffset: whole, queues: listOf(body(queue)) });
+
+/** See `broker/backup/catalog.ts`. */
+export const backupManifest = body({
+  formatVersion: whole,
+  mappedFileSizeCommitLog: whole,
+  timerPrecisionMs: whole,
+  takenBy: text,
+  role: oneOf(['master', 'replica']),
+  compacted: maybe(listOf(body({ ...queue, objects: listOf(body({ end: whole, sum: text })) }))),
 });

@@ -38,6 +38,11 @@ export const bodySamples = [
     bodies.compactedOffer,
     '{"logOffset":9,"queues":[{"cleanEnd":3,"copiedEnd":4,"lacksKeys":false,"logStart":1,"queueId":0,"reliedEnd":2,"topic":"T"}]}',
   ],
+  [
+    'backupManifest',
+    bodies.backupManifest,
+    '{"compacted":[],"formatVersion":1,"mappedFileSizeCommitLog":4096,"role":"master","takenBy":"a","timerPrecisionMs":1000}',
+  ],
   ['groupDeletions', bodies.groupDeletions, '{"cleanOffset":true,"groupNameList":["g"]}'],
   [
     'liteSubscriptions',

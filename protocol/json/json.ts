@@ -323,7 +323,7 @@ function print(value: Printable, form: Form): string {
 function printDouble(value: number): string {
   // JSON has no word for infinity.
   if (!Number.isFinite(value)) return 'null';
-  return Number.isInteger(value) ? `${value}.0` : String(value);
+  return String(value).replace(/^-?\d+$/, '$&.0');
 }
 
 /** Sorts the members of objects, as Java does, but those of maps only if `form` says so. */

@@ -81,7 +81,8 @@ export function parseTrace(body: Buffer): TraceRecord[] {
   const records = body.toString().split('\u0002');
   return records.flatMap((record) => {
     const fields = record.split('\u0001');
-    const row = KINDS[fields[0] ?? ''];
+    const [kind = ''] = fields;
+    const row = Object.hasOwn(KINDS, kind) ? KINDS[kind] : undefined;
     return row === undefined || fields.length < row.fields ? [] : [row.read(fields)];
   });
 }

@@ -6,7 +6,7 @@ STAMP := node_modules/.current
 PAGE := dist/dashboard/index.html
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare chaos test-kubernetes campaign check bench bench-smoke image
+.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare fuzz chaos test-kubernetes campaign check bench bench-smoke image
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -73,6 +73,9 @@ test-browser: $(STAMP) ## the dashboard in Chromium, on real clusters with real 
 compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (SEED=n, PEER=5.3.3, ANSWERS=n)
 	@test/java/install
 	@GANTRY_COMPARE_SEED=$(or $(SEED),1) GANTRY_COMPARE_PEER=$(or $(PEER),5.5.1) GANTRY_COMPARE_ANSWERS=$(ANSWERS) npm run compare
+
+fuzz: $(STAMP) ## every parser, guided by coverage (about three hours; ARGS='--seconds 60 json')
+	@npm run -s fuzz -- $(ARGS)
 
 chaos: $(STAMP) ## a broker group with controllers under every fault (about two hours; STRIKES=n)
 	@test/java/install

@@ -79,7 +79,7 @@ export async function startDashboard(
 }
 
 /** Throws if a file is wrong. */
-function makeParts(runtime: Runtime, config: DashboardConfig) {
+export function makeParts(runtime: Runtime, config: DashboardConfig) {
   const accounts = new Accounts(runtime, config);
   const sessions = new Sessions(runtime, accounts);
   return {

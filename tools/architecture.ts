@@ -70,6 +70,9 @@ export const beside: readonly string[] = ['simulation', 'test', 'bench', 'tools'
 /** Programs are run, not imported: they have no door. Tests of whole programs import files. */
 export const programs: readonly string[] = ['cli'];
 
+/** Fuzzing calls parsers that no door exports, so it may import any file. */
+export const fuzzing = 'test/fuzz/';
+
 /** The only places that may use the machine without a `Runtime`, because they compose programs. */
 export const machineUsers = [
   'runtime/node/',

@@ -1,6 +1,7 @@
 /** Checks the imports of a source file against the tables in `architecture.ts` and `parts.ts`. */
 import {
   beside,
+  fuzzing,
   httpFiles,
   machineUsers,
   mayImport,
@@ -56,13 +57,17 @@ function mayUseMachine(path: string, target: string): boolean {
 function wrongPlace(path: string, target: string): string[] {
   const resolved = new URL(target, `file:///${path}`).pathname.slice(1);
   const isTest = path.endsWith('.test.ts');
-  if (isFixture(resolved) && !isTest && !isFixture(path)) {
+  if (isFixture(resolved) && !isTest && !isFixture(path) && !path.startsWith(fuzzing)) {
     return [`${path} imports ${resolved}, which is for tests`];
   }
   const component = path.split('/')[0] ?? '';
   if (resolved.split('/')[0] !== component) return wrongNeighbour(path, target, resolved);
   // A test may import every part of its component.
   return isTest ? [] : wrongPart(path, resolved);
+}
+
+function isOpen(path: string, target: string, component: string): boolean {
+  return target.endsWith('/mod.ts') || programs.includes(component) || path.startsWith(fuzzing);
 }
 
 function isFixture(path: string): boolean {
@@ -96,6 +101,5 @@ function wrongNeighbour(path: string, target: string, resolved: string): string[
   if (allowed !== undefined && !allowed.includes(other)) {
     return [`${path} imports ${other}/, which is not below ${module}/`];
   }
-  const isOpen = target.endsWith('/mod.ts') || programs.includes(other);
-  return isOpen ? [] : [`${path} imports ${target}: use the door, mod.ts`];
+  return isOpen(path, target, other) ? [] : [`${path} imports ${target}: use the door, mod.ts`];
 }

@@ -65,7 +65,7 @@ async function exchange(
 }
 
 /** The name servers, or what is wrong with the answer. */
-function readAnswer(answer: string): Address[] | string {
+export function readAnswer(answer: string): Address[] | string {
   const [, head = '', status = 'missing', body = ''] =
     /^(HTTP\/1\.\d (\d{3}).*?)\r\n\r\n(.*)$/s.exec(answer) ?? [];
   if (status !== '200') return `its status is ${status}, expected 200`;

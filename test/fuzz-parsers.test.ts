@@ -1,0 +1,86 @@
+import { globSync } from 'node:fs';
+import { runInNewContext } from 'node:vm';
+import { expect, test } from 'vitest';
+import { Prng } from '../simulation/mod.ts';
+import { byForm, firstSeed, form } from './form.ts';
+import { mutate, tryEnlarged } from './fuzz/mutations.ts';
+import { type Outcome, type Parser, samplesOf, textParser, tryInput } from './fuzz/parser.ts';
+import { Probes } from './fuzz/probes.ts';
+import { type Finding, Search } from './fuzz/search.ts';
+import { requireTarget, targets } from './fuzz/targets.ts';
+
+/** For each parser, divided by its slowness. */
+const CHANGED = byForm({ quick: 40, gate: 100, long: 5000 });
+const ENLARGED = byForm({ quick: 4, gate: 16, long: 500 });
+const LARGE_BYTES = 60_000;
+const names =
+  form === 'quick'
+    ? ['frames', 'filters', 'properties', 'batches', 'hpack', 'protobuf']
+    : Object.keys(targets);
+
+async function tryMany(parser: Parser, enlarged = ENLARGED): Promise<void> {
+  const { slowness = 1 } = parser;
+  const random = new Prng(firstSeed);
+  const inputs = samplesOf(parser);
+  const attempt = (input: Buffer): Promise<Outcome> => tryInput(parser, input);
+  for (let left = CHANGED / slowness; left > 0; left--) {
+    await attempt(mutate(random.pick(inputs), { random, inputs, words: [] }));
+  }
+  for (let left = enlarged / slowness; left > 0; left--) {
+    await tryEnlarged(attempt, random.pick(inputs), LARGE_BYTES, random);
+  }
+}
+
+async function acceptsSample(parser: Parser): Promise<boolean> {
+  for (const sample of samplesOf(parser)) {
+    if ((await tryInput(parser, sample)) === 'result') return true;
+  }
+  return false;
+}
+
+test.each(names)('%s: changed, long and deep inputs get a result or a refusal', async (target) => {
+  for (const [name, parser] of Object.entries((await requireTarget(target).load()).parsers)) {
+    expect(await acceptsSample(parser), name).toBe(true);
+    await expect(tryMany(parser), name).resolves.toBeUndefined();
+  }
+});
+
+test('the sources of all targets exist', () => {
+  const starts = Object.values(targets).flatMap(({ sources }) => sources);
+  expect(starts.filter((start) => globSync(`${start}*`).length === 0)).toEqual([]);
+});
+
+test('recursion without a limit is found, even if its error is of a class for refusals', async () => {
+  const depthOf = (value: unknown): number => (Array.isArray(value) ? 1 + depthOf(value[0]) : 0);
+  const parser = textParser(
+    (text) => depthOf(JSON.parse(text)),
+    ['[[1]]'],
+    SyntaxError,
+    RangeError,
+  );
+  await expect(tryMany(parser, 200)).rejects.toThrow('Maximum call stack');
+});
+
+test('memory for a claimed length is found', async () => {
+  const parser = textParser((text) => Buffer.allocUnsafeSlow(Number(text)), []);
+  await expect(tryInput(parser, Buffer.from('2000000000'))).rejects.toThrow('Too much memory');
+});
+
+test('coverage leads the search to a bug that chance would not find', async () => {
+  const probes = new Probes();
+  const source = `(input) => {
+    if (input[0] === 1 && input[1] === 2 && input[2] === 4 && input[3] === 8) throw new Error('bug');
+  }`;
+  const read = runInNewContext(probes.addTo('planted', source), {
+    fuzzCounts: probes.counts,
+  }) as Parser['read'];
+  const search = new Search(
+    { planted: { samples: [Buffer.alloc(4)], refusals: [], read } },
+    probes,
+    new Prng(1),
+  );
+  const findings: Finding[] = [];
+  search.onFinding = (finding) => findings.push(finding);
+  await search.run(() => findings.length > 0 || search.executions > 1_000_000);
+  expect(findings.map(({ input }) => [...input.subarray(0, 4)])).toEqual([[1, 2, 4, 8]]);
+});

@@ -1,0 +1,200 @@
+/** All parsers that we wrote, in groups. A new parser gets a place in one of them. */
+import type { Parser, Parsers } from './parser.ts';
+
+export interface Target {
+  readonly load: () => Promise<{ readonly parsers: Parsers }>;
+  /** How the paths of the sources begin that guide the search, and whose coverage is reported. */
+  readonly sources: readonly string[];
+}
+
+export const targets: Readonly<Record<string, Target>> = {
+  frames: {
+    load: () => import('./targets/frames.ts'),
+    sources: [
+      'protocol/frames/command',
+      'protocol/frames/header-',
+      'protocol/scanning/',
+      'protocol/json/json-unescape.ts',
+      'protocol/codecs/header.ts',
+      'protocol/codecs/fields.ts',
+      'remoting/frame-cutter.ts',
+    ],
+  },
+  json: {
+    load: () => import('./targets/json.ts'),
+    sources: [
+      'protocol/json/json.ts',
+      'protocol/json/json-split.ts',
+      'protocol/codecs/body.ts',
+      'protocol/bodies/registration.ts',
+      'protocol/bodies/survey.ts',
+    ],
+  },
+  properties: {
+    load: () => import('./targets/properties.ts'),
+    sources: [
+      'protocol/properties/properties.ts',
+      'protocol/properties/property-list.ts',
+      'protocol/properties/property-scan',
+    ],
+  },
+  batches: {
+    load: () => import('./targets/batches.ts'),
+    sources: [
+      'protocol/messages/batch.ts',
+      'protocol/messages/record.ts',
+      'protocol/messages/lz4-frame.ts',
+      'client/messages/message-decoding.ts',
+    ],
+  },
+  filters: {
+    load: () => import('./targets/filters.ts'),
+    sources: ['protocol/filters/', 'protocol/messages/tag-expression.ts'],
+  },
+  http2: {
+    load: () => import('./targets/http2.ts'),
+    sources: [
+      'grpc/frame-reader.ts',
+      'grpc/session.ts',
+      'grpc/stream',
+      'grpc/receiver.ts',
+      'grpc/settings.ts',
+      'grpc/gzip.ts',
+      'grpc/byte-queue.ts',
+      'grpc/sender.ts',
+    ],
+  },
+  hpack: {
+    load: () => import('./targets/hpack.ts'),
+    sources: [
+      'grpc/header-',
+      'grpc/huffman.ts',
+      'grpc/literal-cache.ts',
+      'grpc/request-headers.ts',
+      'grpc/timeout.ts',
+    ],
+  },
+  protobuf: {
+    load: () => import('./targets/protobuf.ts'),
+    sources: ['proxy/api/protobuf'],
+  },
+  'proxy-headers': {
+    load: () => import('./targets/proxy-headers.ts'),
+    sources: ['remoting/proxy-header.ts', 'remoting/first-bytes.ts'],
+  },
+  raft: {
+    load: () => import('./targets/raft.ts'),
+    sources: ['raft/codec.ts', 'raft/storage.ts'],
+  },
+  'dashboard-bodies': {
+    load: () => import('./targets/dashboard-bodies.ts'),
+    sources: ['dashboard/bodies/'],
+  },
+  replication: {
+    load: () => import('./targets/replication.ts'),
+    sources: [
+      'broker/replication/epoch-protocol.ts',
+      'broker/replication/plain-protocol.ts',
+      'broker/replication/frame-buffer.ts',
+      'broker/replication/received-log.ts',
+      'store/appending/record-copier.ts',
+      'store/dispatch/replay.ts',
+    ],
+  },
+  store: {
+    load: () => import('./targets/store.ts'),
+    sources: [
+      'store/log/log-scan.ts',
+      'store/recovery/recovery.ts',
+      'store/checkpoint/checkpoint.ts',
+      'store/queues/',
+      'store/index/',
+      'store/light/table-file.ts',
+      'store/light/light-entries.ts',
+      'store/compaction/file-pairs.ts',
+      'broker/metadata/metadata-file.ts',
+      'broker/timers/timer-check.ts',
+      'broker/timers/timer-log.ts',
+    ],
+  },
+  journals: {
+    load: () => import('./targets/journals.ts'),
+    sources: [
+      'broker/journal/reader.ts',
+      'broker/journal/records.ts',
+      'broker/journal/tables.ts',
+      'broker/journal/queue-changes.ts',
+      'broker/pop/journal',
+      'broker/pop/state',
+      'store/light/light-changes.ts',
+    ],
+  },
+  backups: {
+    load: () => import('./targets/backups.ts'),
+    sources: [
+      'broker/backup/tar.ts',
+      'broker/backup/restore.ts',
+      'broker/backup/catalog.ts',
+      'broker/backup/choice.ts',
+      'broker/backup/download.ts',
+    ],
+  },
+  configuration: {
+    load: () => import('./targets/configuration.ts'),
+    sources: [
+      'config/properties.ts',
+      'config/json-settings.ts',
+      'config/file-encoding.ts',
+      'config/settings-file.ts',
+      'config/load.ts',
+      'config/read-setting.ts',
+      'config/options.ts',
+      'config/nearest.ts',
+    ],
+  },
+  manifests: {
+    load: () => import('./targets/manifests.ts'),
+    sources: ['manifest/reading/', 'manifest/schema/', 'manifest/fields/', 'manifest/kinds/'],
+  },
+  'dashboard-api': {
+    load: () => import('./targets/dashboard-api.ts'),
+    sources: [
+      'dashboard/http/api-routes.ts',
+      'dashboard/http/gate.ts',
+      'dashboard/http/login-routes.ts',
+      'dashboard/api/',
+      'dashboard/routes/',
+      'dashboard/actions/',
+      'dashboard/login/accounts.ts',
+    ],
+  },
+  texts: {
+    load: () => import('./targets/texts.ts'),
+    sources: [
+      'access/address-range.ts',
+      'admin/users/plain-acl.ts',
+      'broker/options/times.ts',
+      'cli/admin/times.ts',
+      'client/messages/trace-records.ts',
+      'protocol/messages/host.ts',
+      'protocol/messages/recall-handle.ts',
+      'protocol/messages/receipt-handle.ts',
+      'protocol/messages/search-key.ts',
+      'proxy/api/transaction-id.ts',
+      'proxy/receiving/receipt-handle.ts',
+    ],
+  },
+};
+
+/** `name` is `target.parser`. */
+export async function requireParser(name: string): Promise<Parser> {
+  const [target = '', own = ''] = name.split('.');
+  const { parsers } = await requireTarget(target).load();
+  if (Object.hasOwn(parsers, own)) return parsers[own] as Parser;
+  throw new Error(`Cannot fuzz "${name}": ${target} has ${Object.keys(parsers).join(', ')}`);
+}
+
+export function requireTarget(name: string): Target {
+  if (Object.hasOwn(targets, name)) return targets[name] as Target;
+  throw new Error(`Cannot fuzz "${name}": the targets are ${Object.keys(targets).join(', ')}`);
+}

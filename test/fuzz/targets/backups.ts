@@ -1,0 +1,138 @@
+/** A backup as an archive, and the keys and manifests of backups in a bucket. */
+import { Readable } from 'node:stream';
+import {
+  backupKey,
+  beginSum,
+  linkOf,
+  listBackups,
+  manifestSum,
+  NO_LINK,
+  partKey,
+  requireManifest,
+} from '../../../broker/backup/catalog.ts';
+import { choose } from '../../../broker/backup/choice.ts';
+import { offerOf } from '../../../broker/backup/compacted.ts';
+import { download } from '../../../broker/backup/download.ts';
+import { restore } from '../../../broker/backup/restore.ts';
+import { BLOCK_BYTES, tarHeader } from '../../../broker/backup/tar.ts';
+import type { Bucket } from '../../../bucket/mod.ts';
+import { DiskError, type Runtime } from '../../../runtime/mod.ts';
+import { Simulation } from '../../../simulation/mod.ts';
+import { StoreError } from '../../../store/mod.ts';
+import { MemoryBucket } from '../../s3/memory-bucket.ts';
+import type { Parsers } from '../parser.ts';
+import { sampleRecord } from '../sample-record.ts';
+
+const origin = { cluster: 'c', id: 'i', group: 'g0' };
+const record = sampleRecord();
+const partAfter = (previous: string, start: number) => ({
+  start,
+  end: start + record.length,
+  previous,
+  sum: beginSum(previous).update(record).digest('hex'),
+});
+const firstPart = partAfter(NO_LINK, 0);
+const lastPart = partAfter(linkOf(firstPart), firstPart.end);
+const first = {
+  ...origin,
+  timeMs: 1000,
+  followsMs: 0,
+  start: 0,
+  end: firstPart.end,
+  head: linkOf(firstPart),
+  addedBytes: 1,
+  sum: NO_LINK,
+};
+const last = { ...first, timeMs: 3000, followsMs: 1000, end: lastPart.end, head: linkOf(lastPart) };
+const queue = { topic: 'T', queueId: 0, logStart: 1, objects: [{ end: 1, sum: 'ab' }] };
+
+function withBucket(
+  keys: readonly string[],
+  bytes: Buffer,
+  use: (bucket: Bucket, runtime: Runtime) => Promise<unknown>,
+) {
+  const simulation = new Simulation(1, { eventsATurn: 4 });
+  const runtime = simulation.host('broker').boot();
+  const memory = new MemoryBucket();
+  for (const key of keys) memory.objects.set(key, { bytes, writtenMs: 0 });
+  return simulation.settle(use(memory.openedBy('broker', runtime.clock), runtime));
+}
+
+function repairChecksums(archive: Buffer): void {
+  for (let at = 0; at + BLOCK_BYTES <= archive.length; at += BLOCK_BYTES) {
+    if (archive[at] === 0) continue;
+    const block = archive.subarray(at, at + BLOCK_BYTES).fill(' ', 148, 156);
+    const sum = block.reduce((total, byte) => total + byte, 0);
+    block.write(`${sum.toString(8).padStart(6, '0')}\0`, 148);
+  }
+}
+
+export const parsers: Parsers = {
+  archive: {
+    samples: [
+      Buffer.concat(
+        [tarHeader({ name: 'gantry.json', bytes: 0 }), tarHeader({ name: 'config/a', bytes: 2 })],
+        4 * BLOCK_BYTES,
+      ),
+    ],
+    refusals: [StoreError, DiskError],
+    slowness: 2,
+    read(input) {
+      repairChecksums(input);
+      return withBucket([], input, (_, { disk }) =>
+        restore(disk, '/data/store', Readable.from([input])),
+      );
+    },
+  },
+  // The time to restore, then one key in each line.
+  keys: {
+    samples: ['', '1970-01-01T00:00:02Z'].map((until) =>
+      [
+        until,
+        backupKey(first),
+        backupKey(last),
+        partKey(origin, firstPart),
+        partKey(origin, lastPart),
+      ].join('\n'),
+    ),
+    refusals: [StoreError],
+    read(input) {
+      // A key in S3 has at most 1024 bytes.
+      const [until = '', ...keys] = input
+        .toString()
+        .split('\n')
+        .map((key) => key.slice(0, 1024));
+      return withBucket(keys, record, async (bucket, runtime) => {
+        const chosen = choose(await listBackups(bucket, 'c'), {
+          ...origin,
+          id: '',
+          until,
+          setGroups: ['g0'],
+        });
+        runtime.disk.makeFolder('/log');
+        await download({ runtime, bucket, folder: '/log', fileBytes: 4096 }, chosen);
+      });
+    },
+  },
+  manifest: {
+    samples: [
+      JSON.stringify({
+        formatVersion: 1,
+        mappedFileSizeCommitLog: 4096,
+        timerPrecisionMs: 1000,
+        takenBy: 'a',
+        role: 'master',
+        compacted: [queue],
+      }),
+    ],
+    refusals: [StoreError],
+    read(input) {
+      const backup = { ...first, sum: manifestSum(first, input) };
+      return withBucket([backupKey(backup)], input, async (bucket) => {
+        const { compacted = [] } = await requireManifest(bucket, backup);
+        const [{ queues }, source] = offerOf(bucket, backup, compacted);
+        for (const one of queues) await source.fetch(one, 1);
+      });
+    },
+  },
+};

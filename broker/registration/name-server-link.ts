@@ -66,7 +66,8 @@ export class NameServerLink {
 
   /** Called when topics are new or changed. */
   changed(topics: Iterable<string>): void {
-    if (this.#pending !== 'all') this.#pending = new Set([...(this.#pending ?? []), ...topics]);
+    const pending = (this.#pending ??= new Set<string>());
+    if (pending !== 'all') for (const topic of topics) pending.add(topic);
     // After a failure, the retry registers all topics.
     if (this.#failures === 0) this.#attempt();
   }

@@ -139,7 +139,7 @@ export class Topics {
   /** Creates or changes the topic, and tells the listeners also if its settings stay the same. */
   announce(config: TopicConfig): void {
     const topic = this.#byName.get(config.topicName);
-    if (!this.put(config) && topic !== undefined) this.#moved([topic], []);
+    if (!this.put(config) && topic !== undefined) changeState(() => this.#moved([topic], []));
   }
 
   /** Creates a topic that does not exist yet. */

@@ -27,6 +27,8 @@ const leftOut = byForm({
     'proxy/receiving/consumer-handlers.test.ts',
     'test/{closed-cluster,closed-compacted,closed-light-queues,closed-pulls,quotas,shared-users,survey}.test.ts',
     'dashboard/teams.test.ts',
+    'test/{closed-retries,closed-teams,counted-requests}.test.ts',
+    'test/servers/*.test.ts',
     'simulation/life/versions.test.ts',
     'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',
@@ -106,7 +108,7 @@ export default defineConfig({
         test: {
           ...inProcess,
           name: 'architecture',
-          include: ['test/*.test.ts', 'test/{contract,wire}/**/*.test.ts'],
+          include: ['test/*.test.ts', 'test/{contract,servers,wire}/**/*.test.ts'],
         },
       },
       {

@@ -38,7 +38,7 @@ export async function tryClosedCluster(cwd: string, env: Record<string, string>)
     expect.poll(() => gantry(`admin send --topic Hello --body ${body}`), PATIENCE).toBeDefined();
   writeFileSync(join(cwd, 'closed.yaml'), MANIFEST);
   try {
-    const shown = await gantry('up -f closed.yaml --nameserver 127.0.67.2:9876');
+    const shown = await gantry('up -f closed.yaml --nameserver 127.0.69.2:9876');
     const find = (pattern: RegExp): string => pattern.exec(shown)?.[1] ?? '';
     await expect.poll(() => gantry('status'), PATIENCE).toMatch(/(?: yes\n.*){3}/s);
     await gantry('admin topic create Hello');

@@ -28,6 +28,7 @@ const findings: readonly (readonly [parser: string, what: string, Outcome, Input
     replacing('\x03\0\0\0\0\0\0\0\x05', '\x03\0\0\0\0\0\0\0\x01'),
   ],
   ['texts.trace', 'a member of all objects as the kind', 'result', 'constructor'],
+  ['texts.plainAcl', 'a deep address', 'result', `{"globalWhiteRemoteAddresses":${DEEP}}`],
   ['texts.ip', 'many zones', 'refusal', `:${'%'.repeat(5 * MANY)}\n`],
   ['backups.manifest', 'no object', 'refusal', 'null'],
   [

@@ -125,7 +125,8 @@ function entryOf(resource: string, actions: readonly string[]): PolicyEntry {
 }
 
 function whiteListRemark(pattern: unknown): string {
-  return `${JSON.stringify(pattern)} is left out. Clients there now need a password and rules too`;
+  const shown = typeof pattern === 'string' ? JSON.stringify(pattern) : 'an entry that is no text';
+  return `${shown} is left out. Clients there now need a password and rules too`;
 }
 
 /** A mistyped line such as `secretKey:abc:` has its password in the key. */

@@ -6,7 +6,7 @@
  * the log loses a copy, the message is delivered again.
  */
 
-import { HALF_TOPIC, PROPERTY, type PropertyList } from '../../protocol/mod.ts';
+import { type PropertyList } from '../../protocol/mod.ts';
 import {
   type Clock,
   continueSoon,
@@ -17,6 +17,7 @@ import {
 import { type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
+import { findRealQueue } from '../storing/real-queue.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
 import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -217,9 +218,9 @@ export class DelayedQueue {
   /** Undefined if the message does not name its real topic. */
   readonly #destinationOf: Route = (properties) => {
     const { topics } = this.#parts;
-    const name = properties.get(PROPERTY.REAL_TOPIC);
-    const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID));
-    if (name === undefined || name === HALF_TOPIC || !(queueId >= 0)) return undefined;
+    const real = findRealQueue(properties);
+    if (real === undefined) return undefined;
+    const { name, queueId } = real;
     const topic = topics.forDelivery(name);
     if (topic.unsupported === undefined) return { topic, queueId, properties: properties.bytes() };
     // The message keeps waiting for a broker that supports this type of queue.

@@ -5,7 +5,6 @@
 
 import {
   type DecodedRecord,
-  HALF_TOPIC,
   PROPERTY,
   type PropertyList,
   TIMER_TOPIC,
@@ -15,6 +14,7 @@ import type { AppendStatus, MessageStore } from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
+import { findRealQueue } from '../storing/real-queue.ts';
 import { copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
@@ -114,12 +114,12 @@ export class Delivery {
     if (escaped.hasTimed(timed.dueMs, record.logOffset) && mayEscape(timed, precisionMs)) {
       return 'delivered';
     }
-    const name = properties.get(PROPERTY.REAL_TOPIC) as string;
-    const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID));
-    if (name === HALF_TOPIC || !(queueId >= 0)) {
+    const real = findRealQueue(properties);
+    if (real === undefined) {
       log.warn('Skipped a timed message that names no queue', { logOffset: record.logOffset });
       return 'lost';
     }
+    const { name, queueId } = real;
     const topic = topics.forDelivery(name);
     if (topic.unsupported !== undefined) return this.#postpone(record, properties);
     properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(timed.storedMs));

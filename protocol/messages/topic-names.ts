@@ -56,6 +56,7 @@ const journalTopics = [METADATA_JOURNAL_TOPIC, POP_JOURNAL_TOPIC, LIGHT_JOURNAL_
 const closedTopics: ReadonlySet<string> = new Set([
   ...journalTopics,
   ...rocksDbTopics,
+  TIMER_TOPIC,
   SCHEDULE_TOPIC,
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,

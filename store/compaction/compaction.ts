@@ -5,6 +5,7 @@
  * Two jobs run at a time: one copies, and one rewrites files. A store without such a topic has no
  * timer and no file for this.
  */
+
 import {
   type BackgroundDisk,
   findFirst,
@@ -19,6 +20,7 @@ import { requireDiskError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
+import { topicFolder } from '../queues/topic-folder.ts';
 import type { Repairs } from '../repair/repairs.ts';
 import type { RetentionHold } from '../retention/retention.ts';
 import type { CompactedQueue, QueueParts } from './compacted-queue.ts';
@@ -282,5 +284,5 @@ export class Compaction {
 }
 
 function hasOwnState({ disk }: StoreRuntime, root: string, topic: string): boolean {
-  return disk.exists(`${root}/gantry/${topic}`);
+  return disk.exists(topicFolder(`${root}/gantry`, topic));
 }

@@ -3,6 +3,7 @@
  * that a store with thousands of queues opens quickly. If the extents know it, or its topic is new,
  * that needs no disk.
  */
+
 import { isLightName } from '../../protocol/mod.ts';
 import type { FileRange, Log } from '../../runtime/mod.ts';
 import { folderRange } from '../files/cold-files.ts';
@@ -19,6 +20,7 @@ import type { QueueMemory } from './queue-memory.ts';
 import type { QueueTable } from './queue-table.ts';
 import { SimpleQueue, type Unchecked } from './simple-queue.ts';
 import { StoredTopic } from './stored-topic.ts';
+import { topicFolder } from './topic-folder.ts';
 
 const QUEUE_NAME = /^\d{1,10}$/;
 
@@ -266,12 +268,12 @@ export class Queues implements Unchecked {
   }
 
   #folderOf(topic: string): string {
-    return `${this.hasBatches(topic) ? this.#batchFolder : this.#options.folder}/${topic}`;
+    return topicFolder(this.hasBatches(topic) ? this.#batchFolder : this.#options.folder, topic);
   }
 
   #removeFolder(parent: string, name: string, remover: FileRemover): void {
     const { files, unsyncedFolders } = this.#deps;
-    const folder = `${parent}/${name}`;
+    const folder = topicFolder(parent, name);
     this.#topicFolders.delete(folder);
     if (!files.disk.exists(folder)) return;
     files.closeIn(folder);
@@ -301,12 +303,12 @@ export class Queues implements Unchecked {
   }
 
   #filesOf(topic: string, queueId: number): QueueFiles {
-    const folder = `${this.#options.folder}/${topic}/${queueId}`;
+    const folder = `${topicFolder(this.#options.folder, topic)}/${queueId}`;
     return new QueueFiles(new Segments(this.#deps, folder, this.#options.fileBytes), this.#memory);
   }
 
   #makeBatch(identity: QueueIdentity): ConsumeQueue {
-    const folder = `${this.#batchFolder}/${identity.topic.name}/${identity.queueId}`;
+    const folder = `${topicFolder(this.#batchFolder, identity.topic.name)}/${identity.queueId}`;
     const deps = { ...this.#deps, remover: this.#deps.batchRemover };
     const segments = new Segments(deps, folder, this.#options.batchFileBytes);
     return new BatchQueue(identity, new BatchFiles(segments, this.#memory, this.#unitPage));

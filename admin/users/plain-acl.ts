@@ -47,7 +47,7 @@ export function usersOfPlainAcl(file: unknown): FoundUsers {
   const users = listOf(top, 'accounts', 'the file').flatMap((one, at) => {
     const account = mappingOf(one, `account ${at + 1}`);
     const name = textOf(account, 'accessKey', `account ${at + 1}`);
-    const place = name === '' ? `account ${at + 1}` : `account ${name}`;
+    const place = isQuotable(name) ? `account ${name}` : `account ${at + 1}`;
     const remark: Remark = (text) => remarks.push(`A${place.slice(1)}: ${text}`);
     const password = textOf(account, 'secretKey', place);
     if (name !== '' && password.trim() !== '') {
@@ -114,7 +114,9 @@ function rulesOfKind(
 function actionsOf(permission: string, of: string, remark: Remark): readonly string[] {
   const actions = PERMISSIONS.get(permission);
   if (actions !== undefined) return actions;
-  remark(`"${permission}" for ${of} counts as DENY, as in ACL 1.0: it is not PUB, SUB or PUB|SUB`);
+  remark(
+    `${quoted(permission)} for ${of} counts as DENY, as in ACL 1.0: it is not PUB, SUB or PUB|SUB`,
+  );
   return [];
 }
 
@@ -125,14 +127,24 @@ function entryOf(resource: string, actions: readonly string[]): PolicyEntry {
 }
 
 function whiteListRemark(pattern: unknown): string {
-  const shown = typeof pattern === 'string' ? JSON.stringify(pattern) : 'an entry that is no text';
-  return `${shown} is left out. Clients there now need a password and rules too`;
+  return `${quoted(pattern)} is left out. Clients there now need a password and rules too`;
+}
+
+/** After a missing comma or a wrong indent, a value goes on with a space and perhaps a password. */
+function isQuotable(value: unknown): boolean {
+  return typeof value === 'string' && /^\S+$/.test(value) && !value.includes('secretKey');
+}
+
+function quoted(value: unknown): string {
+  return isQuotable(value) ? JSON.stringify(value) : 'the value';
 }
 
 /** A mistyped line such as `secretKey:abc:` has its password in the key. */
 function remarkUnknownKeys(mapping: Mapping, known: readonly string[], remark: Remark): void {
-  for (const key of Object.keys(mapping).filter((one) => !known.includes(one))) {
-    remark(`the unknown key "${/^[\w-]*/.exec(key)?.[0] ?? ''}" is left out`);
+  for (const [at, key] of Object.keys(mapping).entries()) {
+    if (!known.includes(key)) {
+      remark(`key ${at + 1} is left out: expected one of ${known.join(', ')}`);
+    }
   }
 }
 

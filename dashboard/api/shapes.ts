@@ -41,14 +41,24 @@ export function dictionary<T extends TSchema>(value: T) {
   return Type.Record(Type.String(), value);
 }
 
-/** What is wrong with a value, and what would be right. It never repeats the value. */
-export function findMisfit(schema: TSchema, value: unknown): string | undefined {
+/**
+ * What is wrong with a value, and what would be right. It never repeats the value, and with `hasSecrets`
+ * no unknown key: after a typing mistake, a password is part of one.
+ */
+export function findMisfit(
+  schema: TSchema,
+  value: unknown,
+  { hasSecrets = false } = {},
+): string | undefined {
   if (Value.Check(schema, value)) return undefined;
   const errors = Value.Errors(schema, value);
   const error = errors.find(({ keyword }) => keyword === 'additionalProperties') ?? errors[0];
   if (error === undefined) return 'it is not valid';
   const place = error.instancePath.slice(1).replaceAll('/', '.') || 'it';
   if (error.keyword === 'additionalProperties') {
+    if (hasSecrets) {
+      return `${place} has an unknown field: check the spelling, and the space after each colon`;
+    }
     return `${place} has the unknown field ${error.params.additionalProperties[0]?.slice(0, 60)}`;
   }
   if (error.keyword !== 'enum') return `${place} ${error.message}`;

@@ -65,7 +65,7 @@ export function digestOf(password: string): Buffer {
 
 function parseAccounts(text: string): AccountsFile {
   const value: unknown = parseYaml(text) || {};
-  const misfit = findMisfit(accountsFile, value);
+  const misfit = findMisfit(accountsFile, value, { hasSecrets: true });
   if (misfit !== undefined) throw new WrongContents(misfit);
   return value as AccountsFile;
 }

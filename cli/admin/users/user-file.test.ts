@@ -34,7 +34,7 @@ test.each([
   [`${ACCOUNT}  whiteRemoteAddress: 10.0.0.1-9`, 'whiteRemoteAddress: "10.0.0.1-9" is left out'],
   [`${ACCOUNT}  topicPerms: [order*=PUB]`, 'order* is left out'],
   [`${ACCOUNT}  topicPerms: ["%RETRY%g=DENY"]`, 'the rule of its group decides'],
-  [`${ACCOUNT}  topicPerm: [a=DENY]`, 'Account shop: the unknown key "topicPerm"'],
+  [`${ACCOUNT}  topicPerm: [a=DENY]`, 'Account shop: key 3 is left out: expected one of'],
   [`${ACCOUNT}  defaultTopicPerm: PUB,SUB`, '"PUB,SUB" for defaultTopicPerm counts as DENY'],
   [`${ACCOUNT}  admin: true\n  topicPerms: [a=DENY]`, 'it becomes a Super user'],
   [withPassword('null'), 'Account shop: left out'],
@@ -60,4 +60,13 @@ test.each([
 ])('an error names the place, but no password: %#', (text, place) => {
   expect(() => read(text)).toThrow(place);
   expect(() => read(text)).not.toThrow('hidden');
+});
+
+test.each([
+  'accounts: [{ accessKey: shop, secretKey: not,hidden }]',
+  'accounts: [{ accessKey: shop secretKey:hidden }]',
+  `${ACCOUNT}  defaultTopicPerm: PUB\n    secretKey:hidden`,
+  'globalWhiteRemoteAddresses:\n- accessKey: shop\n  secretKey: hidden',
+])('a remark about a typing mistake has no password: %#', (text) => {
+  expect(read(text).remarks).toEqual([expect.not.stringContaining('hidden')]);
 });

@@ -35,7 +35,12 @@ function exportedUsers(text: string): FoundUsers {
 function parseAsTexts(text: string): { data: unknown; lineRemarks: string[] } {
   const lineCounter = new LineCounter();
   const lineAt = (offset = 0) => `line ${lineCounter.linePos(offset).line}`;
-  const document = parseDocument(text, { version: '1.1', lineCounter, prettyErrors: false });
+  const document = parseDocument(text, {
+    version: '1.1',
+    lineCounter,
+    prettyErrors: false,
+    logLevel: 'error',
+  });
   const [problem] = [...document.errors, ...document.warnings];
   if (problem !== undefined) {
     const kind = problem.code.toLowerCase().replaceAll('_', ' ');

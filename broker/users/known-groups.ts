@@ -1,6 +1,7 @@
 /**
  * The other broker groups of the cluster, also those that are down: name servers forget them at once.
- * A forgotten group keeps its entry, so that no other group brings it back.
+ * A forgotten group keeps its entry, so that no other group brings it back. A group has an entry for
+ * itself only while it is new.
  */
 import type { KnownGroup } from '../../protocol/bodies/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -19,6 +20,17 @@ export class KnownGroups {
     this.#table = table;
   }
 
+  /** This group began empty, and has not yet taken the users without versions. */
+  get isNew(): boolean {
+    return this.#find(this.#config.brokerName)?.version === 0;
+  }
+
+  set isNew(isNew: boolean) {
+    const { brokerClusterName: cluster, brokerName } = this.#config;
+    // No other group takes an entry with the version 0.
+    this.#table.set(brokerName, isNew ? { cluster, isForgotten: false, version: 0 } : undefined);
+  }
+
   /** Sorted. */
   names(): string[] {
     const isOther = (name: string) => name !== this.#config.brokerName;
@@ -29,12 +41,13 @@ export class KnownGroups {
   note(name: string, state: 'present' | 'forgotten'): void {
     const before = this.#find(name);
     const isForgotten = state === 'forgotten';
-    if (name === this.#config.brokerName || isForgotten === (before?.isForgotten ?? true)) return;
+    if (isForgotten === (before?.isForgotten ?? true)) return;
     const version = (before?.version ?? 0) + 1;
     this.merge(name, { cluster: this.#config.brokerClusterName, isForgotten, version });
   }
 
   merge(name: string, group: KnownGroup): void {
+    if (name === this.#config.brokerName) return;
     const { entries } = this.#table;
     const fits = entries.has(name) || (entries.size < GROUPS_MAX && name.length <= NAME_LENGTH_MAX);
     if (!fits || group.cluster !== this.#config.brokerClusterName) return;

@@ -21,7 +21,14 @@ import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { UserSharing } from './user-sharing.ts';
 import type { Users } from './users.ts';
-import { afterChange, hasHadRules, partNames, rulePart } from './versions.ts';
+import {
+  afterChange,
+  hasHadRules,
+  initialState,
+  isSameUser,
+  partNames,
+  rulePart,
+} from './versions.ts';
 
 export interface UserParts {
   readonly config: BrokerConfig;
@@ -103,9 +110,9 @@ export function userHandlers(parts: UserParts): UserHandlers {
 function created(parts: UserParts, name: string, settings: UserInfo): Change {
   const { users } = parts;
   const copy = users.stored.get(name);
-  if (copy !== undefined && mayHaveCopies(parts) && copy.password === settings.password) {
-    return { user: changed(copy, settings) };
-  }
+  const isRepeated =
+    copy !== undefined && mayHaveCopies(parts) && copy.password === settings.password;
+  if (isRepeated && isSameUser(copy, changed(copy, settings))) return { user: copy };
   if (users.find(name)) refuse(`create user ${name}`, 'the user is existed');
   if (users.stored.size >= USERS_MAX) refuse('create the user', `there are ${USERS_MAX}`);
   const blank = { password: '', userType: 'Normal', userStatus: 'enable', policies: [] };
@@ -180,13 +187,21 @@ async function save(
   decide: () => Change,
 ): Promise<Record<string, never>> {
   const { clock, config, metadata, sharing, users } = parts;
+  // The copy of this very change may come now, and must not get it refused.
+  const atArrival = {
+    isBySuper: mayChangeSuperUsers(parts, command),
+    isStored: users.stored.has(name),
+  };
   await sharing.catchUp('change');
   const { user, named = [] } = decide();
-  requireChangeable(parts, command, name, user);
+  requireChangeable(parts, atArrival, name, user);
+  const stored = users.stateOf(name);
+  const initial = stored.user === undefined && stored.deleted === 0 && users.findInitial(name);
+  const before = initial ? initialState(initial) : stored;
   // Anybody may change the users of an open broker. Without versions, no other group takes them.
   const state =
     config.authenticationEnabled && (users.find(name) !== undefined || NAME.test(name))
-      ? afterChange(users.stateOf(name), user, named, clock.wallMs())
+      ? afterChange(before, user, named, clock.wallMs())
       : { deleted: 0, user: user && { ...user, versions: undefined } };
   users.set(name, state);
   await metadata.saved();
@@ -195,7 +210,7 @@ async function save(
 
 function requireChangeable(
   parts: UserParts,
-  command: Command,
+  { isBySuper, isStored }: { readonly isBySuper: boolean; readonly isStored: boolean },
   name: string,
   user: StoredUser | undefined,
 ): void {
@@ -203,13 +218,10 @@ function requireChangeable(
   const what = `change user ${name}`;
   const before = users.find(name);
   if (before?.fixedBy !== undefined) refuse(what, `${before.fixedBy} defines it`);
-  if (user === undefined && before !== undefined && !users.stored.has(name)) {
+  if (user === undefined && before !== undefined && !isStored && !users.stored.has(name)) {
     refuse(what, 'initAuthenticationUser defines it. Disable it, or remove that option');
   }
-  if (
-    !mayChangeSuperUsers(parts, command) &&
-    [before?.userType, user?.userType].includes('Super')
-  ) {
+  if (!isBySuper && [before?.userType, user?.userType].includes('Super')) {
     refuse(what, 'only a Super user may create, change or delete a Super user');
   }
 }

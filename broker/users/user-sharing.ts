@@ -5,8 +5,8 @@
  */
 import {
   clusterInfo,
-  type StoredUser,
   type UserChanges,
+  type UserState,
   userChanges,
 } from '../../protocol/bodies/mod.ts';
 import {
@@ -55,7 +55,7 @@ interface Source {
   last?: Pick<UserChanges, 'process' | 'position' | 'hasMore' | 'isNew'>;
   hasFailed: boolean;
   /** While this group is new: the users there that have parts without versions. */
-  readonly older: Map<string, StoredUser>;
+  readonly older: Map<string, UserState>;
 }
 
 export class UserSharing {
@@ -64,8 +64,6 @@ export class UserSharing {
   readonly #sources = new Map<string, Source>();
   /** Positions in the list of changes are valid only for one process. */
   #process: string | undefined;
-  /** The group began empty, and has not yet taken the users without versions. */
-  #isNew: boolean;
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -73,7 +71,9 @@ export class UserSharing {
     const { config, users } = parts;
     this.#parts = parts;
     this.groups = new KnownGroups(config, users.tables.brokerGroups);
-    this.#isNew = parts.hasEmptyLog && users.stored.size === 0;
+    const isEmpty = Object.values(users.tables).every(({ entries }) => entries.size === 0);
+    if (!config.authenticationEnabled) this.groups.isNew = false;
+    else if (parts.hasEmptyLog && isEmpty) this.groups.isNew = true;
     // The journal may undo what a slave has fetched.
     users.onJournalChange = () => this.#sources.clear();
   }
@@ -100,6 +100,7 @@ export class UserSharing {
     });
     await Promise.race([this.#fetchAll(), late]);
     timer?.cancel();
+    if (before === 'start') this.#endRound();
   }
 
   /** The body of the answer to another group. */
@@ -114,7 +115,7 @@ export class UserSharing {
     const changes = {
       ...users.changesAfter(asked.process === process ? asked.position : 0),
       brokerGroups: users.tables.brokerGroups.entries,
-      isNew: this.#isNew,
+      isNew: this.groups.isNew,
       process,
     };
     return encrypt(key, userChanges.encode(changes, 'standard'), runtime.random);
@@ -132,6 +133,19 @@ export class UserSharing {
     };
     const addresses = (await nameServers.find().catch(this.#passOver)) ?? [];
     await Promise.all(addresses.map((one) => fetchBy(one).catch(this.#passOver)));
+    this.#endRound();
+  }
+
+  #endRound(): void {
+    const { metadata, users } = this.#parts;
+    if (this.#isStopped) return;
+    try {
+      if (this.groups.isNew) this.#takeOlderUsers();
+    } catch (error) {
+      this.#passOver(error);
+    }
+    // A failed save is logged and repeated.
+    if (users.isUnsaved) void metadata.saved().catch(this.#passOver);
   }
 
   /** The groups to ask, each with its master, or else a slave. */
@@ -144,7 +158,6 @@ export class UserSharing {
     const all = clusterInfo.decode(body).brokerAddrTable;
     const isSlave = this.#timer !== undefined && !role.isMaster;
     const isFollowing = isSlave && all.get(config.brokerName)?.brokerAddrs.has(MASTER_ID) === true;
-    this.#isNew &&= !isFollowing;
     if (isFollowing) return [];
     return [...all].flatMap(([name, { brokerAddrs, cluster }]) => {
       const address = brokerAddrs.get(MASTER_ID) ?? [...brokerAddrs.values()][0];
@@ -165,7 +178,6 @@ export class UserSharing {
         this.#take(group, source, changes);
       } while (source.last?.hasMore === true);
       source.hasFailed = false;
-      if (this.#isNew) this.#takeOlderUsers();
     } catch (error) {
       this.#passOver(error);
       if (this.#isStopped) return;
@@ -205,7 +217,7 @@ export class UserSharing {
       users.set(name, merged);
       source.older.delete(name);
       if (theirs.user === undefined || merged.deleted > 0 || !isOlder(theirs.user)) continue;
-      if (this.#isNew) source.older.set(name, theirs.user);
+      if (this.groups.isNew) source.older.set(name, theirs);
       else if (!isSameUser(merged.user, merge(theirs, merged).user)) differing.push(name);
     }
     source.last = last;
@@ -217,18 +229,24 @@ export class UserSharing {
     });
   }
 
-  /** Only those that are the same in all groups: one that is missing anywhere may have been deleted. */
+  /**
+   * Those that are the same in all groups that have answered: one that is missing anywhere may have
+   * been deleted. The initial user is always taken, or its initial password would be valid here.
+   */
   #takeOlderUsers(): void {
     const { users } = this.#parts;
-    const all = this.groups.names().map((name) => this.#sources.get(name));
-    if (all.some((source) => source?.last?.hasMore !== false)) return;
-    const [first, ...others] = all.filter((source) => source?.last?.isNew === false);
-    if (first === undefined) return;
-    for (const [name, user] of first.older) {
-      if (!others.every((other) => isSameUser(user, other?.older.get(name)))) continue;
-      users.set(name, merge({ user, deleted: 0 }, users.stateOf(name)));
+    const all = [...this.#sources.values()].filter(
+      ({ last }) => last?.isNew === false && !last.hasMore,
+    );
+    if (all.length === 0) return;
+    for (const name of new Set(all.flatMap(({ older }) => [...older.keys()]))) {
+      const found = all.flatMap(({ older }) => older.get(name) ?? []);
+      const newest = [...found, users.stateOf(name)].reduce((one, other) => merge(one, other));
+      // A group that only lacks a recent change does not differ.
+      const same = found.filter((one) => isSameUser(merge(one, newest).user, newest.user));
+      if (same.length === all.length || users.findInitial(name)) users.set(name, newest);
     }
-    this.#isNew = false;
+    this.groups.isNew = false;
     this.#sources.clear();
   }
 

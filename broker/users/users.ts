@@ -65,6 +65,12 @@ export class Users {
     return configured?.fixedBy === undefined ? (this.#stored.get(name) ?? configured) : configured;
   }
 
+  /** The user of `initAuthenticationUser`, which counts while none of its name is stored. */
+  findInitial(name: string): KnownUser | undefined {
+    const configured = this.#configured.find(name);
+    return configured?.fixedBy === undefined ? configured : undefined;
+  }
+
   /** Checks the signature itself, because authentication may be off or may only log. */
   findSigner(command: Command): KnownUser | undefined {
     const user = this.find(command.fields[ACCESS_KEY] ?? '');

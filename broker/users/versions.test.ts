@@ -28,9 +28,10 @@ test('a later change of a deleted user neither brings it back nor reaches a new 
   expect(merge(change(deleted, 0, {}), stale).user).toMatchObject(PLAIN);
 });
 
-test('creating a user elsewhere does not change an older user of its name', () => {
-  const user = { ...PLAIN, userStatus: 'disable' };
-  expect(merge({ deleted: 0, user }, change(NONE, 1, { password: 'q' })).user).toMatchObject(user);
+test('creating a user elsewhere replaces both passwords of an older user of its name', () => {
+  const older = { deleted: 0, user: { ...PLAIN, otherPassword: 'o' } };
+  const { user } = merge(older, change(NONE, 1, { password: 'q' }));
+  expect([user?.password, user?.otherPassword]).toEqual(['q', undefined]);
 });
 
 test('three groups agree after any changes and merges, with any clocks', () => {

@@ -16,6 +16,8 @@ type Parts = Map<string, unknown>;
 
 /** A part without a value. The user exists if its version is higher than that of the deletion. */
 const CREATED = 'created';
+/** The version of a value from `initAuthenticationUser`. It replaces no stored value. */
+const INITIAL = 0;
 const SETTINGS = ['otherPassword', 'password', 'userStatus', 'userType'] as const;
 /** For the names of a user's removed rules: twice what its rules may take. The oldest are dropped. */
 const REMOVED_BYTES_MAX = 512 * 1024;
@@ -33,7 +35,9 @@ export function afterChange(
   for (const seen of versions.values()) version = Math.max(version, seen + 1);
   if (user === undefined) return { deleted: version + 1 };
   const [old, parts] = [partsOf(before.user), partsOf(user)];
-  if (before.user === undefined) versions.set(CREATED, version);
+  if (before.user === undefined) {
+    for (const part of [CREATED, ...SETTINGS]) versions.set(part, version);
+  }
   for (const part of [...old.keys(), ...parts.keys()]) {
     if (textOf(old, part) !== textOf(parts, part)) versions.set(part, version);
   }
@@ -41,11 +45,17 @@ export function afterChange(
   return { deleted: before.deleted, user: { ...user, versions: bounded(versions, parts) } };
 }
 
+/** The state of the user of `initAuthenticationUser` before its first change. */
+export function initialState(user: StoredUser): UserState {
+  const versions = new Map([CREATED, ...partNames(user)].map((part) => [part, INITIAL]));
+  return { deleted: 0, user: { ...user, versions } };
+}
+
 /** `ours` with all that is newer in `theirs`. */
 export function merge(ours: UserState, theirs: UserState): UserState {
   const deleted = Math.max(ours.deleted, theirs.deleted);
   const [own, other] = [ours.user, theirs.user].map((user) => afterDeletion(user, deleted));
-  if (other === undefined || (own === undefined && createdOf(other) === 0)) {
+  if (other === undefined || (own === undefined && other.versions?.has(CREATED) !== true)) {
     return { deleted, user: own };
   }
   return { deleted, user: mergeParts(own, other) };
@@ -54,12 +64,10 @@ export function merge(ours: UserState, theirs: UserState): UserState {
 function mergeParts(own: StoredUser | undefined, other: StoredUser): StoredUser {
   const [parts, offered] = [partsOf(own), partsOf(other)];
   const versions = new Map(own?.versions);
-  // Creating an older user in a group that lacked it does not change it in the others.
-  const skipped = own !== undefined && createdOf(own) === 0 ? createdOf(other) : 0;
   for (const [part, version] of other.versions ?? []) {
     const lead = version - (versions.get(part) ?? 0);
     const wins = lead === 0 ? textOf(offered, part) < textOf(parts, part) : lead > 0;
-    if (!wins || version === skipped) continue;
+    if (version === INITIAL ? own !== undefined : !wins) continue;
     versions.set(part, version);
     parts.set(part, offered.get(part));
   }

@@ -183,9 +183,15 @@ export {
   type TransactionCount,
   type TransactionState,
 } from './transactions/open-transactions.ts';
-export { changeUsers, forgetBrokerGroup, requireAllGroups } from './users/changes.ts';
+export { changeUsers, forgetBrokerGroup, isRefused } from './users/changes.ts';
 export { type FoundUsers, usersOfPlainAcl } from './users/plain-acl.ts';
-export { applyImport, type ImportedUser, previewImport, readUsers } from './users/take-over.ts';
+export {
+  applyImport,
+  type ImportedUser,
+  previewImport,
+  readUsers,
+  requireAllGroups,
+} from './users/take-over.ts';
 export {
   type AccessVerdict,
   checkAccess,

@@ -1,5 +1,9 @@
 /** A change of users or rules reaches every broker group. */
+import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { changeUsers, lookUpMasters } from '../admin/mod.ts';
+import { withConnection } from '../cli/admin/connection.ts';
+import { importUsers } from '../cli/admin/users/take-over.ts';
 import * as commands from '../cli/admin/users/users.ts';
 import { UserAdmin } from '../client/mod.ts';
 import { liveAccess } from '../operator/admin/mod.ts';
@@ -11,7 +15,9 @@ import type { Host } from '../simulation/host.ts';
 import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 import { byForm, firstSeed } from './form.ts';
+import { Scratch } from './processes/scratch.ts';
 
+const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 1 };
 const agree = () => Promise.resolve();
 const terminalOf = (it: ClosedCluster) => new FakeInvocation(it.runtimeOf(ADMIN), NAME_SERVER);
 const addressOf = ({ name }: Host) => `${name}:10911`;
@@ -21,8 +27,7 @@ const allow = (resource: string) => [
 
 /** For each user its password, then the resources of its rules. */
 async function usersAt(it: ClosedCluster, host: Host): Promise<Record<string, string[]>> {
-  const limits = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 1 };
-  await using users = UserAdmin.start(it.runtimeOf(SERVERS), limits);
+  await using users = UserAdmin.start(it.runtimeOf(SERVERS), LIMITS);
   const all: Record<string, string[]> = {};
   for (const { username = '', userType } of await users.users(addressOf(host))) {
     const user = userType === 'Normal' && (await users.findUser(addressOf(host), username));
@@ -31,6 +36,27 @@ async function usersAt(it: ClosedCluster, host: Host): Promise<Record<string, st
     all[username] = [user.password, ...rules.sort()];
   }
   return all;
+}
+
+const OLD = ['brokerClusterName=old'];
+const older = (resource: string) => ({
+  password: 'p',
+  policies: allow(resource),
+  userStatus: 'enable',
+  userType: 'Normal',
+});
+const CHANGED_ADMIN = { ...older('*'), userType: 'Super' };
+
+/** Restarts the groups with users as 0.2.0 has stored them. */
+async function upgrade(it: ClosedCluster, hosts: Host[], usersOf: (host: Host) => object) {
+  for (const host of hosts) {
+    host.kill();
+    const text = JSON.stringify({ users: usersOf(host) });
+    replaceFile(host.boot().disk, `${STORE}/config/gantry-users.json`, text);
+    host.kill();
+  }
+  for (const host of hosts) host.restart();
+  await it.sleep(5000);
 }
 
 test('a command names the group that is down, which never admits the deleted user again', () =>
@@ -89,6 +115,8 @@ test('a script may repeat each change on each group', () =>
     await expect(users.createUser(it.master, 'shop', { password: 'two' })).rejects.toThrow(
       'existed',
     );
+    const promoted = { password: 'one', userType: 'Super' };
+    await expect(users.createUser(it.master, 'shop', promoted)).rejects.toThrow('existed');
     for (const at of addresses) await users.putRules(at, 'shop', allow('Topic:a'));
     for (const at of addresses) await users.deleteRules(at, 'shop');
     for (const at of addresses) await users.deleteUser(at, 'shop');
@@ -134,33 +162,68 @@ test('a broker that checks less, or is of another cluster, neither gives nor get
 
 test('an upgrade neither spreads nor loses users that differ, and a new group gets the others', () =>
   ClosedCluster.run({}, async (it) => {
-    const cluster = ['brokerClusterName=old'];
-    const [x, y] = [await it.addGroup('x', cluster), await it.addGroup('y', cluster)];
-    const user = (resource: string) => ({
-      password: 'p',
-      policies: allow(resource),
-      userStatus: 'enable',
-      userType: 'Normal',
-    });
-    for (const host of [x, y]) {
-      host.kill();
-      const users = {
-        same: user('*'),
-        differs: user(`Topic:${host.name}`),
-        [host.name]: user('*'),
-      };
-      replaceFile(host.boot().disk, `${STORE}/config/gantry-users.json`, JSON.stringify({ users }));
-      host.kill();
-    }
-    for (const host of [x, y]) host.restart();
-    await it.sleep(5000);
+    const [x, y] = [await it.addGroup('x', OLD), await it.addGroup('y', OLD)];
+    await upgrade(it, [x, y], ({ name }) => ({
+      same: older('*'),
+      differs: older(`Topic:${name}`),
+      [name]: older('*'),
+    }));
     await it.users.updateUser(addressOf(x), 'differs', { password: 'q' });
-    expect(await usersAt(it, await it.addGroup('z', cluster))).toEqual({ same: ['p', '*'] });
+    const z = await it.addGroup('z', OLD);
+    await using operator = liveAccess(it.plain);
+    const signed = operator.as({ credentials: SERVERS });
+    expect(await signed.copyMetadata({ from: addressOf(x), to: addressOf(z) })).toHaveProperty(
+      'topics',
+    );
+    using scratch = new Scratch();
+    const file = `${scratch.path}/users.json`;
+    writeFileSync(file, JSON.stringify({ users: { differs: older('*') } }));
+    await importUsers(terminalOf(it), { files: [file], cluster: 'old' }, agree);
+    const again = { user: 'differs', passwordFile: file, cluster: 'old' };
+    await expect(commands.create(terminalOf(it), again)).rejects.toThrow('exists already');
+    await it.sleep(3000);
+    expect(await usersAt(it, z)).toEqual({ same: ['p', '*'] });
     for (const host of [x, y]) {
       const own = { differs: ['q', `Topic:${host.name}`], [host.name]: ['p', '*'] };
       expect(await usersAt(it, host)).toEqual({ same: ['p', '*'], ...own });
     }
     expect(JSON.stringify(it.simulation.history.lines)).toContain('older users that differ');
+    y.kill();
+    await it.sleep(1000);
+    writeFileSync(file, JSON.stringify({ users: { y: older('Topic:more') } }));
+    const importing = importUsers(terminalOf(it), { files: [file], cluster: 'old' }, agree);
+    await expect(importing).rejects.toThrow('Cannot import');
+    await it.users.createUser(addressOf(x), 'y', { password: 'new' });
+    y.restart();
+    await it.sleep(3000);
+    expect(await usersAt(it, y)).toMatchObject({ y: ['new', '*'] });
+  }));
+
+test('the initial password does not come back from a group that has missed its change', () =>
+  ClosedCluster.run({}, async (it) => {
+    const [x, y] = [await it.addGroup('x', OLD), await it.addGroup('y', OLD)];
+    await upgrade(it, [x, y], (host) =>
+      host === y ? { admin: CHANGED_ADMIN } : { a: older('*') },
+    );
+    await it.users.updateUser(addressOf(x), 'admin', { quota: { connections: 99 } });
+    for (const host of [y, await it.addGroup('z', OLD)]) {
+      await expect(it.users.users(addressOf(host))).rejects.toThrow('Cannot sign in');
+    }
+  }));
+
+test('a user changes its own password, also if the copy comes before the command', () =>
+  ClosedCluster.run({}, async (it) => {
+    await it.addGroup('other');
+    const reached = await withConnection(terminalOf(it), async (connection) =>
+      changeUsers(await lookUpMasters(connection), async (address) => {
+        if (address !== it.master) await it.sleep(3000);
+        await connection.users.updateUser(address, 'admin', { password: 'next' });
+      }),
+    );
+    expect(reached).toEqual(['group', 'other']);
+    const terminal = new FakeInvocation(it.runtimeOf({ ...ADMIN, secretKey: 'next' }), NAME_SERVER);
+    await commands.update(terminal, { user: 'admin', type: 'Normal' });
+    expect(terminal.noted).toEqual(['Changed user admin on group, other']);
   }));
 
 const seeds = Array.from(
@@ -207,6 +270,45 @@ test.each(seeds)('groups agree after crashes, restores, new disks and failovers:
   }),
 );
 
+test.each(seeds)('older users reach groups that begin while others are down: seed %i', (seed) =>
+  ClosedCluster.run({}, async (it) => {
+    const prng = new Prng(seed);
+    const hosts = [await it.addGroup('g0', OLD), await it.addGroup('g1', OLD)];
+    await upgrade(it, hosts, () => ({
+      admin: CHANGED_ADMIN,
+      kept: older('*'),
+      user0: older('Topic:t0'),
+    }));
+    const expected = { kept: ['p', '*'], user0: ['p', 'Topic:t0'] };
+    const check = async (host: Host) => {
+      expect(await usersAt(it, host), host.name).toEqual(expected);
+      await expect(it.users.users(addressOf(host))).rejects.toThrow('Cannot sign in');
+    };
+    for (let step = byForm({ quick: 2, gate: 6, long: 10 }); step > 0; step--) {
+      const down = prng.below(3) === 0 ? [...hosts] : [prng.pick(hosts)];
+      for (const host of down) host.crash();
+      const added = await it.addGroup(`g${hosts.length}`, OLD);
+      if (down.length < hosts.length) await check(added);
+      hosts.push(added);
+      await it.send(SERVERS, 'orders', addressOf(added));
+      added.kill();
+      for (const host of [added, ...down]) host.restart();
+      await it.sleep(8000);
+      const emptied = prng.pick(hosts);
+      replaceDisk(emptied);
+      await changeAny(
+        it,
+        addressOf(prng.pick(hosts.filter((one) => one !== emptied))),
+        prng,
+        expected,
+      );
+      emptied.restart();
+      await it.sleep(5000);
+      for (const host of hosts) await check(host);
+    }
+  }),
+);
+
 function replaceDisk(host: Host, backup?: ReturnType<Host['snapshot']>): void {
   host.crash();
   host.replaceDisk(backup);
@@ -218,7 +320,7 @@ async function changeAny(
   prng: Prng,
   expected: Record<string, string[]>,
 ): Promise<void> {
-  await using users = it.users;
+  await using users = UserAdmin.start(it.runtimeOf(SERVERS), LIMITS);
   const name = `user${prng.below(3)}`;
   const resource = `Topic:t${prng.below(3)}`;
   const password = `p${prng.below(1000)}`;

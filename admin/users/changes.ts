@@ -2,19 +2,31 @@
  * Changes users on every master, and names the broker groups that were not reached. Gantry's brokers
  * also copy changes from each other, but RocketMQ's do not, and only an answer shows that a group has it.
  */
+import { RemoteRefusal } from '../../client/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 
+/** For each master that has answered, the other groups that it knows. */
+type GroupLists = ReadonlyMap<string, readonly string[]>;
+
 /**
- * Calls `change` for each of `chosen`; the other masters do not need it. Throws `GroupsMissing` if the
- * change is made, but not in all groups.
+ * Calls `change` for each of `chosen`; the other masters do not need it. Returns the groups that were
+ * reached. Throws `GroupsMissing` if the change is made, but not in all groups.
  */
 export async function changeUsers(
   masters: Masters,
   change: (address: string) => Promise<void>,
   chosen: readonly BrokerProcess[] = masters.all,
-): Promise<void> {
+): Promise<string[]> {
+  // Before the change, which may end the caller's own access.
+  const lists = new Map<string, readonly string[]>();
+  await Promise.allSettled(
+    masters.all.map(async ({ address, brokerName }) =>
+      lists.set(brokerName, await masters.users.brokerGroups(address)),
+    ),
+  );
+  const absent = await groupsWithoutMaster(masters, lists);
   const failures = new Map<string, Error>();
   await Promise.all(
     chosen.map(({ address, brokerName }) =>
@@ -22,30 +34,66 @@ export async function changeUsers(
     ),
   );
   const [first] = failures.values();
-  if (first !== undefined && failures.size === chosen.length) throw first;
-  await requireAllGroups(masters, failures);
+  const changed = chosen.find(({ brokerName }) => !failures.has(brokerName));
+  if (first !== undefined && changed === undefined) throw first;
+  const hasEndedAccess = async ({ address, brokerName }: BrokerProcess) =>
+    lists.has(brokerName) &&
+    (await masters.users.brokerGroups(address).then(() => false, isDenial));
+  // If the change has ended the caller's access, a group that now denies it too has the copy.
+  for (const master of chosen.filter(({ brokerName }) => isDenial(failures.get(brokerName)))) {
+    const hasCopy = changed && (await hasEndedAccess(changed)) && (await hasEndedAccess(master));
+    if (hasCopy) failures.delete(master.brokerName);
+  }
+  const having = masters.all
+    .map(({ brokerName }) => brokerName)
+    .filter((name) => !failures.has(name));
+  const names = [...failures.keys(), ...absent].sort();
+  if (names.length === 0) return having;
+  const missing = names.map((name) => `${name} (${failures.get(name)?.message ?? 'no master'})`);
+  const message = `The change is made on ${having.join(', ')}, but is missing on ${missing.join(', ')}`;
+  throw new AdminError('GroupsMissing', message, { names });
 }
 
-/** Throws `GroupsMissing` if a group of these clusters has no master, or is among the `failures`. */
-export async function requireAllGroups(
+/** Whether the broker has surely not made the change. */
+export function isRefused(error: unknown): boolean {
+  return (
+    isDenial(error) || (error instanceof RemoteRefusal && error.failure === 'InvalidParameter')
+  );
+}
+
+function isDenial(error: unknown): boolean {
+  return error instanceof RemoteRefusal && error.failure === 'NoPermission';
+}
+
+export async function readGroupLists(masters: Masters): Promise<GroupLists> {
+  return new Map(
+    await masters.askAll(
+      async ({ address, brokerName }) =>
+        [brokerName, await masters.users.brokerGroups(address)] as const,
+    ),
+  );
+}
+
+/** Where a user can be created without changing it in the groups that are `having` it. */
+export function mastersToFill(
   masters: Masters,
-  failures: ReadonlyMap<string, Error> = new Map(),
-): Promise<void> {
-  const reached = masters.all.filter(({ brokerName }) => !failures.has(brokerName));
+  lists: GroupLists,
+  having: readonly string[],
+): BrokerProcess[] {
+  const knows = (one: string, other: string) => lists.get(one)?.includes(other) === true;
+  return masters.all.filter(
+    ({ brokerName: name }) =>
+      !having.some((one) => one === name || (knows(one, name) && knows(name, one))),
+  );
+}
+
+export async function groupsWithoutMaster(masters: Masters, lists: GroupLists): Promise<string[]> {
   const { brokers } = await masters.admin.clusterInfo();
   const routed = [...brokers.values()]
     .filter(({ cluster }) => masters.all.some((master) => master.cluster === cluster))
     .map(({ brokerName }) => brokerName);
-  const known = await Promise.all(
-    reached.map(({ address }) => masters.users.brokerGroups(address)),
-  );
-  const having = reached.map(({ brokerName }) => brokerName);
-  const all = new Set([...failures.keys(), ...routed, ...known.flat()]);
-  const names = [...all].filter((name) => !having.includes(name)).sort();
-  if (names.length === 0) return;
-  const missing = names.map((name) => `${name} (${failures.get(name)?.message ?? 'no master'})`);
-  const message = `The change is made on ${having.join(', ')}, but is missing on ${missing.join(', ')}`;
-  throw new AdminError('GroupsMissing', message, { names });
+  const all = new Set([routed, ...lists.values()].flat());
+  return [...all].filter((name) => !masters.all.some(({ brokerName }) => brokerName === name));
 }
 
 /** Changes of users no longer wait for this group. If it comes back, they do again. */

@@ -2,9 +2,11 @@
 import { rulesOf } from '../../access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
+import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import { groupsWithoutMaster, mastersToFill, readGroupLists } from './changes.ts';
 import type { FoundUsers } from './plain-acl.ts';
 import { listUsers } from './users.ts';
 
@@ -19,7 +21,7 @@ export interface ImportedUser {
   readonly user: StoredUser;
   /** Whether a master has a user of this name. */
   readonly exists?: boolean;
-  /** The masters that lack it. */
+  /** The masters that lack it, and share no users with one that has it. */
   readonly masters: readonly BrokerProcess[];
 }
 
@@ -40,6 +42,7 @@ export async function readUsers(connection: Connection, address: string): Promis
 
 export async function previewImport(masters: Masters, found: FoundUsers): Promise<ImportPreview> {
   const present = Map.groupBy(await listUsers(masters), ({ user }) => user);
+  const lists = await readGroupLists(masters);
   const remarks = [...found.remarks];
   const users: ImportedUser[] = [];
   const seen = new Set<string>();
@@ -52,10 +55,23 @@ export async function previewImport(masters: Masters, found: FoundUsers): Promis
     }
     remarks.push(...orderRemarks(name, user));
     const having = (present.get(name) ?? []).flatMap(({ brokers }) => brokers);
-    const lacking = masters.all.filter(({ brokerName }) => !having.includes(brokerName));
+    const lacking = mastersToFill(masters, lists, having);
+    if (having.length + lacking.length < masters.all.length) {
+      remarks.push(
+        `User ${name}: it exists only on ${having.join(', ')}. To replace it in all groups, delete it first`,
+      );
+    }
     users.push({ name, user, exists: having.length > 0, masters: lacking });
   }
   return { users, remarks };
+}
+
+/** An import would change the users that only an absent group has. */
+export async function requireAllGroups(masters: Masters): Promise<void> {
+  const names = await groupsWithoutMaster(masters, await readGroupLists(masters));
+  if (names.length === 0) return;
+  const message = `Cannot import: expected a master in ${names.join(', ')}, which may have these users already. Repeat this when it is back, or use \`user forget-group\` if it is gone for good`;
+  throw new AdminError('NotFound', message, { names });
 }
 
 /** After a failure, a new preview has the users that are still missing. */

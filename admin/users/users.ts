@@ -1,10 +1,10 @@
 /** Users and access rules, as each master has them. */
 import { findRule, needOf, rulesOf } from '../../access/mod.ts';
-import { RemoteRefusal, type UserSettings } from '../../client/mod.ts';
+import type { UserSettings } from '../../client/mod.ts';
 import type { Policy, PolicyEntry, Quota } from '../../protocol/bodies/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
-import { changeUsers } from './changes.ts';
+import { changeUsers, mastersToFill, readGroupLists } from './changes.ts';
 
 export interface UserRow {
   readonly user: string;
@@ -62,7 +62,7 @@ export async function listRules(masters: Masters, user?: string): Promise<RuleRo
 
 /**
  * Creates the user where it is missing, so that it can be repeated after a failure or a scale-out.
- * Groups that copy users from each other also accept a user that they have with this password.
+ * Groups that share their users count as one.
  */
 export async function createUser(
   masters: Masters,
@@ -72,19 +72,16 @@ export async function createUser(
   const having = (await listUsers(masters)).flatMap((row) =>
     row.user === user ? row.brokers : [],
   );
-  const lacking = masters.all.filter(({ brokerName }) => !having.includes(brokerName));
-  const chosen = lacking.length === 0 ? masters.all : lacking;
-  try {
-    await changeUsers(
-      masters,
-      (address) => masters.users.createUser(address, user, settings),
-      chosen,
-    );
-  } catch (error) {
-    if (lacking.length > 0 || !(error instanceof RemoteRefusal)) throw error;
+  const lacking = mastersToFill(masters, await readGroupLists(masters), having);
+  if (lacking.length === 0) {
     throw new AdminError('UserExists', `User "${user}" exists already`, { names: [user] });
   }
-  return chosen.map(({ brokerName }) => brokerName);
+  await changeUsers(
+    masters,
+    (address) => masters.users.createUser(address, user, settings),
+    lacking,
+  );
+  return lacking.map(({ brokerName }) => brokerName);
 }
 
 /** What each broker group decides while it enforces the rules. */

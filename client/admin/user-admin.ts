@@ -159,12 +159,24 @@ export class UserAdmin implements AsyncDisposable {
 
   /** The other groups that this one knows, also those that are down. RocketMQ's brokers know none. */
   async brokerGroups(address: string): Promise<readonly string[]> {
+    return (await this.#findBrokerGroups(address)) ?? [];
+  }
+
+  /** For two groups of one cluster: whether `to` fetches the users of `from` by itself. */
+  async sharesUsers(from: string, to: string): Promise<boolean> {
+    const known = await this.brokerGroups(from);
+    return known.length > 0 && (await this.#findBrokerGroups(to)) !== undefined;
+  }
+
+  async #findBrokerGroups(address: string): Promise<readonly string[] | undefined> {
     const request = { what: 'list the broker groups', header: {} };
     try {
       const row = brokerRequests.AUTH_LIST_BROKER_GROUPS;
       return brokerGroupList.decode((await this.#calls.ask(address, row, request)).body);
     } catch (error) {
-      if (error instanceof RemoteRefusal && error.failure === 'RequestNotSupported') return [];
+      if (error instanceof RemoteRefusal && error.failure === 'RequestNotSupported') {
+        return undefined;
+      }
       throw error;
     }
   }

@@ -337,7 +337,9 @@ class LiveAccess implements ClusterAccess {
   ): Promise<Copied | Refused | undefined> {
     return ask(signal, async () => {
       try {
-        if (this.#signs) await this.#users.copyUsers(from, to, signal);
+        // Among groups that share users, a copy would count as a change, and reach them all.
+        const needsUsers = this.#signs && !(await this.#users.sharesUsers(from, to));
+        if (needsUsers) await this.#users.copyUsers(from, to, signal);
         // Groups first: consumers rebalance as soon as there is a route to the new topic.
         const groups = await copyGroups(this.#admin, { from, to }, signal);
         const topics = await this.#userTopics(from, signal);

@@ -17,6 +17,7 @@ let kube: KubeContext;
 let stored: TopicContents['queues'];
 let settings: Map<string, Record<string, string>>;
 let isRouted: boolean;
+let forgotten: string[];
 
 const access = {
   brokerFacts: (address: string) =>
@@ -42,6 +43,10 @@ const access = {
     Promise.resolve(
       isRouted ? [{ brokerName: 'it-0', clusterName: 'c', addresses: new Map([[0, OWN]]) }] : [],
     ),
+  forgetBrokerGroup: (address: string, group: string) => {
+    forgotten.push(`${group} at ${address}`);
+    return Promise.resolve('done' as const);
+  },
   topics: () => Promise.resolve([]),
   contents: () => Promise.resolve([{ topic: 't', kind: 'user' as const, queues: stored }]),
 };
@@ -92,6 +97,7 @@ const conditionOf = ({ conditions = [] }: BrokerSetStatus, type: string) =>
 beforeEach(() => {
   kube = new KubeContext(access);
   stored = [];
+  forgotten = [];
   isRouted = true;
   settings = new Map([
     [OWN, { brokerPermission: '6', traceOn: 'true' }],
@@ -131,7 +137,9 @@ describe('a set that is deleted while its cluster lives', () => {
     expect(kube.find(resources.statefulSets, 'it-0')?.spec).toMatchObject({ replicas: 0 });
     kube.delete(resources.pods, 'it-0-0');
     isRouted = false;
+    expect(forgotten).toEqual([]);
     for (let count = 0; count < 2; count++) await reconcileOnce();
+    expect(forgotten).toEqual([`it-0 at ${OTHER}`]);
     expect(findSet()).toBeDefined();
     expect(kube.find(resources.configMaps, 'it-0')).toBeUndefined();
     await reconcileOnce();

@@ -84,7 +84,7 @@ test('a rule that may allow more than it did in RocketMQ is named', () =>
     await importUsers(terminal, { files: [file] }, agree);
     expect(terminal.noted).toEqual([
       expect.stringContaining('User shop: Allow on Topic:orders wins over Deny on Topic:o*.'),
-      'Created 1 user',
+      'Created 1 user on broker-a, broker-b',
     ]);
   }));
 

@@ -69,20 +69,20 @@ export async function importUsers(
   }
   await withConnection(invocation, async (connection) => {
     const masters = await admin.lookUpMasters(connection, options);
+    if (options.dryRun !== true) await admin.requireAllGroups(masters);
     const preview = await admin.previewImport(masters, { users, remarks });
     invocation.print(rowsText(invocation.form, preview.users.map(rowOf), columns));
     for (const remark of preview.remarks) invocation.note(remark);
     const missing = preview.users.filter((one) => one.masters.length > 0);
     if (options.dryRun === true || missing.length === 0) {
       invocation.note('Nothing was changed');
-      if (options.dryRun !== true) await admin.requireAllGroups(masters);
       return;
     }
     invocation.stopWaiting();
     await consent(`create ${countOf(missing)}`);
     await admin.applyImport(connection, preview);
-    invocation.note(`Created ${countOf(missing)}`);
-    await admin.requireAllGroups(masters);
+    const reached = new Set(missing.flatMap((one) => rowOf(one).newOn));
+    invocation.note(`Created ${countOf(missing)} on ${[...reached].join(', ')}`);
   });
 }
 

@@ -81,7 +81,9 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
     try {
       return await admin.createUser(masters, user, { password, userType, quota });
     } catch (error) {
-      if (error instanceof admin.AdminError && error.code === 'GroupsMissing') showPassword();
+      // After any other failure, such as a timeout, the user may exist with this password.
+      const exists = error instanceof admin.AdminError && error.code === 'UserExists';
+      if (!exists && !admin.isRefused(error)) showPassword();
       throw error;
     }
   });
@@ -94,8 +96,10 @@ export async function update(invocation: Invocation, options: UserOptions): Prom
   const password = readPassword(options.passwordFile);
   const otherPassword = dropOtherPassword === true ? '' : readPassword(options.otherPasswordFile);
   const settings = { userType, userStatus, password, otherPassword, quota: options.quota };
-  await onAll(invocation, options, (users, address) => users.updateUser(address, user, settings));
-  invocation.note(`Changed user ${user}`);
+  const reached = await onAll(invocation, options, (users, address) =>
+    users.updateUser(address, user, settings),
+  );
+  invocation.note(`Changed user ${user} on ${reached.join(', ')}`);
 }
 
 export async function remove(
@@ -104,8 +108,10 @@ export async function remove(
   consent: Consent,
 ): Promise<void> {
   await consent(`Delete user ${options.user} and its rules`);
-  await onAll(invocation, options, (users, address) => users.deleteUser(address, options.user));
-  invocation.note(`Deleted user ${options.user}`);
+  const reached = await onAll(invocation, options, (users, address) =>
+    users.deleteUser(address, options.user),
+  );
+  invocation.note(`Deleted user ${options.user} on ${reached.join(', ')}`);
 }
 
 export async function forgetGroup(
@@ -133,8 +139,10 @@ export async function putRule(
   const entry = { decision, resource, actions: actions.split(','), sourceIps: from?.split(',') };
   const policies = [{ policyType: policyTypeOf(options), entries: [entry] }];
   const before = await withMasters(invocation, options, (it) => admin.listRules(it, user));
-  await onAll(invocation, options, (users, address) => users.putRules(address, user, policies));
-  invocation.note(`Saved the rule of ${user} for ${resource}`);
+  const reached = await onAll(invocation, options, (users, address) =>
+    users.putRules(address, user, policies),
+  );
+  invocation.note(`Saved the rule of ${user} for ${resource} on ${reached.join(', ')}`);
   for (const old of before) {
     const isSameKind = old.policyType === policyTypeOf(options);
     if (!isSameKind || old.resource !== admin.resourceOf(resource)) continue;
@@ -145,7 +153,7 @@ export async function putRule(
 export async function removeRule(invocation: Invocation, options: RuleOptions): Promise<void> {
   const { user, resource } = options;
   const which = { resource, policyType: policyTypeOf(options) };
-  await withMasters(invocation, options, async (masters) => {
+  const reached = await withMasters(invocation, options, async (masters) => {
     const rules = await admin.listRules(masters, user);
     const found = rules.filter(
       (one) => one.resource === resource && one.policyType === which.policyType,
@@ -157,13 +165,13 @@ export async function removeRule(invocation: Invocation, options: RuleOptions): 
     const having = masters.all.filter(({ brokerName }) =>
       found.some(({ brokers }) => brokers.includes(brokerName)),
     );
-    await admin.changeUsers(
+    return admin.changeUsers(
       masters,
       (address) => masters.users.deleteRules(address, user, which),
       having,
     );
   });
-  invocation.note(`Deleted the rule of ${user} for ${resource}`);
+  invocation.note(`Deleted the rule of ${user} for ${resource} on ${reached.join(', ')}`);
 }
 
 export async function check(
@@ -190,12 +198,12 @@ function withMasters<T>(
   return withConnection(invocation, async (it) => body(await admin.lookUpMasters(it, selection)));
 }
 
-async function onAll(
+function onAll(
   invocation: Invocation,
   selection: Selection,
   change: (users: admin.Masters['users'], address: string) => Promise<void>,
-): Promise<void> {
-  await withMasters(invocation, selection, (masters) =>
+): Promise<string[]> {
+  return withMasters(invocation, selection, (masters) =>
     admin.changeUsers(masters, (address) => change(masters.users, address)),
   );
 }

@@ -91,6 +91,17 @@ test('the part of a static topic that another broker has counts too', () =>
     expect((await application.ask('PULL_MESSAGE')).code).toBe(FLOW_CONTROL);
   }));
 
+test('replies that are under way count already', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const application = new Application(cluster, await addTeam(cluster, 'alpha'), 'plain');
+    await application.start();
+    await limit(cluster, { sendMessages: 2 });
+    const answers = await Promise.all(
+      Array.from({ length: 10 }, () => application.ask('SEND_REPLY_MESSAGE')),
+    );
+    expect(answers.filter(({ code }) => code === SUCCESS)).toHaveLength(2);
+  }));
+
 test('large properties count like a body', () =>
   ClosedCluster.run({}, async (cluster) => {
     const application = await new Application(

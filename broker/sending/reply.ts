@@ -16,6 +16,7 @@ import { type Clock, DiskError, formatAddress, NetworkError } from '../../runtim
 import type { Producers } from '../clients/producers.ts';
 import type { Topic } from '../topics/topic.ts';
 import { sentBytes } from '../users/rate-quotas.ts';
+import { STRIPPED, withoutProperty } from './reserved-properties.ts';
 import { requireTopic } from './send.ts';
 import { fillRequest, type SlowSendParts, takeUniqueKey } from './send-request.ts';
 
@@ -42,14 +43,16 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
   const topic = requireTopic(parts, request);
   const { userName } = request.connection;
   parts.quotas.requireCredit(topic, userName);
+  const { properties = '', queueId } = request.header;
+  const bytes = sentBytes(request.body.length, Buffer.byteLength(properties));
+  // Further replies arrive while this one waits. A refused one gets its credit back.
+  parts.quotas.count(topic, userName, 1, bytes);
   const outcome = await push(parts, request);
   const stored = parts.config.storeReplyMessageEnable
     ? await store(parts, request, topic)
     : undefined;
   const isTaken = stored !== undefined || outcome.code === undefined;
-  const { properties = '', queueId } = request.header;
-  const bytes = sentBytes(request.body.length, Buffer.byteLength(properties));
-  if (isTaken) parts.quotas.count(topic, userName, 1, bytes);
+  if (!isTaken) parts.quotas.count(topic, userName, -1, -bytes);
   const { regionId, traceOn } = parts.config;
   return {
     ...outcome,
@@ -115,7 +118,7 @@ async function store(parts: ReplyParts, request: ReplyRequest, topic: Topic) {
   const { intake, answer, metadata } = parts;
   const { header, body } = request;
   if (body.length === 0 || !(await isSaved(topic, metadata))) return undefined;
-  const properties = Buffer.from(header.properties ?? '');
+  const properties = Buffer.from(withoutProperty(header.properties ?? '', STRIPPED));
   fillRequest(parts, request, { topic, queueId: Math.max(0, header.queueId), properties });
   const { input, output } = intake;
   // Nothing has checked the body as a batch.

@@ -5,9 +5,11 @@
 import {
   DELAY_PROPERTIES,
   Failure,
+  formatProperties,
   PROPERTY,
   type PropertyLookup,
   PropertyNames,
+  parseProperties,
 } from '../../protocol/mod.ts';
 
 /**
@@ -39,4 +41,13 @@ export function requireNoBatch(properties: PropertyLookup): void {
     'IllegalMessage',
     `Cannot store the message: the property ${PROPERTY.INNER_NUM}=${count} is for batches, and its system flags are those of a plain message`,
   );
+}
+
+export function withoutProperty<T extends string | Buffer>(
+  properties: T,
+  name: string,
+): T | string {
+  if (!properties.includes(name)) return properties;
+  const others = parseProperties(properties);
+  return others.delete(name) ? formatProperties(others) : properties;
 }

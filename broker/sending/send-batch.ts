@@ -6,8 +6,8 @@
 import {
   BatchCursor,
   decodeBatch,
+  encodeBatch,
   Failure,
-  formatProperties,
   hasAnyProperty,
   isDeadLetterTopic,
   isOneway,
@@ -32,7 +32,12 @@ import { timeRequest } from '../timers/timed-message.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { SendParts } from './fast-send.ts';
 import { requireKey } from './required-key.ts';
-import { featureProperties, requireNoBatch } from './reserved-properties.ts';
+import {
+  featureProperties,
+  requireNoBatch,
+  STRIPPED,
+  withoutProperty,
+} from './reserved-properties.ts';
 import {
   addedPropertiesOf,
   fillRequest,
@@ -46,7 +51,8 @@ import { sendWholeBatch } from './send-whole-batch.ts';
 
 const VALUE_END = 2;
 
-export function sendBatch(parts: SlowSendParts, request: SendRequest, target: SendTarget): void {
+export function sendBatch(parts: SlowSendParts, sent: SendRequest, target: SendTarget): void {
+  const request = withoutHandles(sent, parts.config.maxMessageSize);
   const { topic, queueId } = target;
   const { intake, config } = parts;
   const { body, command, connection } = request;
@@ -57,7 +63,10 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
       `Cannot store the batch: it has ${body.length} bytes, maxMessageSize is ${config.maxMessageSize}`,
     );
   }
-  const shared = closed(Buffer.from(uncounted(request.header.properties)));
+  // A client may have counted the messages of a batch, but that is done here.
+  const shared = closed(
+    Buffer.from(withoutProperty(request.header.properties ?? '', PROPERTY.INNER_NUM)),
+  );
   const sharedProperties = parseProperties(shared);
   requireBatchable(parts, sharedProperties);
   const extra = Buffer.concat([shared, addedPropertiesOf(parts, topic.name)]);
@@ -203,6 +212,10 @@ export function requireStorable(
 
 function requireBatchable(parts: SendParts, properties: Properties): void {
   requireNoBatch(properties);
+  // This makes the fast path leave the batch to `sendBatch`, which removes the property.
+  if (properties.has(STRIPPED)) {
+    throw new Failure('IllegalMessage', `Cannot store the batch: a message has ${STRIPPED}`);
+  }
   if (asksForLightQueues(parts, properties)) {
     throw new Failure(
       'IllegalMessage',
@@ -227,12 +240,19 @@ function isStoredWhole(topic: Topic, key: string | undefined): key is string {
   return key !== undefined && topic.stored.hasBatches;
 }
 
-/** A client may have counted the messages of a batch, but that is done here. */
-function uncounted(properties = ''): string {
-  if (!properties.includes(PROPERTY.INNER_NUM)) return properties;
-  const others = parseProperties(properties);
-  others.delete(PROPERTY.INNER_NUM);
-  return formatProperties(others);
+/** Removes receipt handles. A body above `bytesMax` will be refused, so it is not decoded. */
+function withoutHandles(request: SendRequest, bytesMax: number): SendRequest {
+  const { body } = request;
+  const header = {
+    ...request.header,
+    properties: withoutProperty(request.header.properties ?? '', STRIPPED),
+  };
+  if (body.length > bytesMax || !body.includes(STRIPPED)) return { ...request, header };
+  const items = decodeBatch(body).map((item) => ({
+    ...item,
+    properties: withoutProperty(item.properties, STRIPPED),
+  }));
+  return { ...request, header, body: encodeBatch(items) };
 }
 
 function closed(properties: Buffer): Buffer {

@@ -133,10 +133,8 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
 
 const SEEING: readonly Action[] = ['sub', 'get', 'create', 'update'];
 
-/** These give no message away, whichever group a retry topic belongs to. */
+/** These tell nothing about messages, whichever group a retry topic belongs to. */
 const WITHOUT_MESSAGES: ReadonlySet<string> = new Set([
-  'ACK_MESSAGE',
-  'CHANGE_MESSAGE_INVISIBLETIME',
   'HEART_BEAT',
   'QUERY_ASSIGNMENT',
 ] satisfies (keyof typeof brokerRequests)[]);

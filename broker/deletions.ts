@@ -60,7 +60,11 @@ export async function forgetGroup(
     offsets.forgetPulls(name);
     return;
   }
-  for (const topic of offsets.topicsOf(name)) removePopRetries(parts, name, topic);
+  const prefix = popRetryTopicV1(name, '');
+  for (const topic of offsets.topicsOf(name)) {
+    // The group may have an offset only in the retry topic.
+    removePopRetries(parts, name, topic.startsWith(prefix) ? topic.slice(prefix.length) : topic);
+  }
   offsets.forgetGroup(name);
   if ((await pop.restart(({ group }) => group === name)) && !hasLightOffsets) return;
   throw new Failure(
@@ -70,15 +74,17 @@ export async function forgetGroup(
 }
 
 function removePopRetries(parts: BrokerParts, group: string, topic: string): void {
-  const { groups, offsets, topics } = parts.tables;
-  // A name with `_` may also be that of another group's retry topic.
-  const isShared = groups.peek(`${group}_${topic}`) !== undefined;
-  for (const name of [
-    popRetryTopic(group, topic),
-    ...(isShared ? [] : [popRetryTopicV1(group, topic)]),
-  ]) {
+  const { groups, offsets, retryOwners, topics } = parts.tables;
+  const ambiguous = popRetryTopicV1(group, topic);
+  for (const name of [popRetryTopic(group, topic), ambiguous]) {
     const retries = topics.find(name);
-    if (retries === undefined || offsets.hasOthers(name, group)) continue;
+    // A name with `_` may also be that of another group's retry topic.
+    const isShared =
+      offsets.hasOthers(name, group) ||
+      (name === ambiguous && groups.peek(`${group}_${topic}`) !== undefined);
+    // Without its owner, the topic would be open to the pulling group of that name.
+    const wouldLeak = parts.config.authorizationEnabled && retryOwners.isOnlyOwner(name, group);
+    if (retries === undefined || (isShared && !wouldLeak)) continue;
     topics.remove(name);
     forgetTopic(parts, retries);
   }

@@ -77,7 +77,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
     locks,
     metadata,
     offsetLimit,
-    retryOwners: new RetryOwners({ config, groups, offsets, users }),
+    retryOwners: new RetryOwners({ config, groups, offsets }),
     sendQuotas: new RateQuotas({ clock, users, noteRefusal }, 'send'),
     receiveQuotas: new RateQuotas({ clock, users, noteRefusal }, 'receive'),
     delayTopic: new DelayTopic(topics, delayLevelsOf(config)),

@@ -3,8 +3,14 @@
  * of an administrator, and the name may be from a client: a consumer can send anything to its retry
  * topic, and RocketMQ and earlier versions keep what a producer has set.
  */
-import type { ReceivedMessage } from '../../client/mod.ts';
-import { deadLetterTopic, Failure, isDerivedTopic, PROPERTY } from '../../protocol/mod.ts';
+import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
+import {
+  deadLetterTopic,
+  Failure,
+  isDerivedTopic,
+  PROPERTY,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import type { Masters } from '../brokers/masters.ts';
 import { originOf } from '../messages/origin.ts';
 
@@ -12,14 +18,21 @@ import { originOf } from '../messages/origin.ts';
 export async function requireOriginal(
   masters: Masters,
   letter: ReceivedMessage,
+  trustedOrigin: string | undefined,
 ): Promise<ReceivedMessage> {
   const topic = originOf(letter);
   const isFromClient = letter.properties.has(PROPERTY.ORIGIN_UNCHECKED);
   const original = await findOriginal(masters, topic, letter);
   if (original !== undefined) return isFromClient ? original : letter;
-  const doubt = isFromClient ? 'a client wrote the letter' : await findDoubt(masters, letter);
+  if (topic === trustedOrigin) return letter;
+  const doubt = isFromClient
+    ? 'only a client says that it came from there'
+    : await findDoubt(masters, letter);
   if (doubt === undefined) return letter;
-  throw new Failure('IllegalMessage', `"${topic}" does not have its original, and ${doubt}`);
+  throw new Failure(
+    'IllegalMessage',
+    `"${topic}" does not have its original, and ${doubt}. If you trust the letter, use gantry admin dead-letter send with --trust-origin ${topic}`,
+  );
 }
 
 async function findOriginal(
@@ -28,9 +41,15 @@ async function findOriginal(
   { body, messageId }: ReceivedMessage,
 ): Promise<ReceivedMessage | undefined> {
   const found = await masters.askAll((master) =>
-    masters.inspector.findCopies(master, topic, messageId),
+    masters.inspector.findCopies(master, topic, messageId).catch(noneIfForbidden),
   );
   return found.flat().find((message) => message.body.equals(body));
+}
+
+/** The group may also consume topics that the caller may not read. */
+function noneIfForbidden(error: unknown): ReceivedMessage[] {
+  if (error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION) return [];
+  throw error;
 }
 
 /** An original expires before its dead letter, so its absence alone proves nothing. */

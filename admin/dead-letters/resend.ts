@@ -6,6 +6,7 @@
  * is never retried: if its answer is lost, the resend stops, and the search of the next resend shows
  * what happened. Gantry's brokers also store a copy only once if two resends run at the same time.
  */
+import { createHash } from 'node:crypto';
 import {
   type OutgoingMessage,
   Producer,
@@ -32,7 +33,10 @@ import { isResent, requireByIds, requireDeadLetterQueues } from './dead-letter.t
 import { requireOriginal } from './original.ts';
 
 /** Message ids or offset ids, or a filter. An empty filter selects all dead letters of the group. */
-export type DeadLetterSelection = { readonly ids: readonly string[] } | DeadLetterFilter;
+export type DeadLetterSelection = ({ readonly ids: readonly string[] } | DeadLetterFilter) & {
+  /** Letters that name this topic are sent even if nothing proves that they came from it. */
+  readonly trustedOrigin?: string | undefined;
+};
 
 export interface DeadLetterFilter {
   /** When the messages became dead letters. */
@@ -52,6 +56,7 @@ export interface ResendPreview {
   readonly topic: string | undefined;
   /** The topics that the letters name, sorted. The resend writes to no other. */
   readonly topics: readonly string[];
+  readonly trustedOrigin?: string | undefined;
   readonly masters: readonly BrokerProcess[];
 }
 
@@ -95,6 +100,7 @@ export async function previewResend(
 ): Promise<ResendPreview> {
   const masters = await lookUpMasters(connection);
   const queues = await requireDeadLetterQueues(masters, group);
+  const { trustedOrigin } = selection;
   if ('ids' in selection) {
     const byId = new Map<string, ReceivedMessage>();
     for (const id of selection.ids) {
@@ -109,6 +115,7 @@ export async function previewResend(
       ranges: [],
       topic: undefined,
       topics: [...new Set(letters.map(originOf))].sort(),
+      trustedOrigin,
       masters: masters.all,
     };
   }
@@ -125,7 +132,7 @@ export async function previewResend(
   }
   const { topic } = selection;
   const topics = topic === undefined ? await readOrigins(masters, ranges) : [topic];
-  return { countMax, letters: [], ranges, topic, topics, masters: masters.all };
+  return { countMax, letters: [], ranges, topic, topics, trustedOrigin, masters: masters.all };
 }
 
 /** Resends one letter after another and yields each result. `signal` stops it between two letters. */
@@ -137,11 +144,13 @@ export async function* applyResend(
   const { nameServers, runtime } = connection;
   const masters = withMasters(connection, preview.masters);
   await using producer = Producer.start(runtime, { nameServers, idempotent: true, triesMax: 1 });
+  const { trustedOrigin } = preview;
+  const originals = new Set<string>();
   let sent = 0;
   for await (const letter of readLetters(masters, preview)) {
     if (signal?.aborted === true) return;
     if (preview.topic !== undefined && preview.topic !== originOf(letter)) continue;
-    const result = await resend({ masters, producer, sent }, letter);
+    const result = await resend({ masters, originals, producer, sent, trustedOrigin }, letter);
     yield result;
     if (result.outcome !== 'sent') continue;
     if (sent === 0) await requireIndexed(masters, letter);
@@ -175,13 +184,23 @@ interface Sender {
   readonly producer: Producer;
   /** How many copies were sent so far; spreads them over the queues. */
   readonly sent: number;
+  /** The results of `originalKeyOf` for the letters that were sent or skipped. */
+  readonly originals: Set<string>;
+  readonly trustedOrigin: string | undefined;
 }
 
 async function resend(sender: Sender, letter: ReceivedMessage): Promise<ResendResult> {
   const subject = { messageId: letter.messageId, topic: originOf(letter) };
+  const key = originalKeyOf(letter);
+  if (key !== undefined && sender.originals.has(key)) return { ...subject, outcome: 'skipped' };
   try {
-    if (await isResent(sender.masters, letter)) return { ...subject, outcome: 'skipped' };
-    return { ...subject, outcome: 'sent', copy: await sendCopy(sender, letter) };
+    const copy = (await isResent(sender.masters, letter))
+      ? undefined
+      : await sendCopy(sender, letter);
+    if (key !== undefined) sender.originals.add(key);
+    return copy === undefined
+      ? { ...subject, outcome: 'skipped' }
+      : { ...subject, outcome: 'sent', copy };
   } catch (error) {
     if (error instanceof NetworkError) {
       throw new AdminError('ResendUnconfirmed', error.message, { cause: error });
@@ -191,9 +210,16 @@ async function resend(sender: Sender, letter: ReceivedMessage): Promise<ResendRe
   }
 }
 
+/** A client can write many letters for one original. Undefined for a letter that a broker wrote. */
+function originalKeyOf(letter: ReceivedMessage): string | undefined {
+  if (!letter.properties.has(PROPERTY.ORIGIN_UNCHECKED)) return undefined;
+  const hash = createHash('sha256').update(JSON.stringify([originOf(letter), letter.messageId]));
+  return hash.update(letter.body).digest('base64');
+}
+
 /** Prefers the broker that has the letter, so that every resend of it reaches the same index. */
 async function sendCopy(
-  { masters, producer, sent }: Sender,
+  { masters, producer, sent, trustedOrigin }: Sender,
   letter: ReceivedMessage,
 ): Promise<SendResult> {
   const topic = originOf(letter);
@@ -207,7 +233,7 @@ async function sendCopy(
   if ((await masters.admin.findRoute(topic)) === undefined) {
     throw new Failure('TopicNotFound', `there is no topic "${topic}" any more`);
   }
-  const original = await requireOriginal(masters, letter);
+  const original = await requireOriginal(masters, letter, trustedOrigin);
   const all = await producer.queues(topic);
   const local = all.filter(({ brokerName }) => brokerName === letter.brokerName);
   const queues = local.length > 0 ? local : all;

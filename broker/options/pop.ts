@@ -23,7 +23,7 @@ export const popping = {
   enableRetryTopicV2: flag({
     fallback: false,
     live: true,
-    doc: 'Whether all POP retry topics are named `%RETRY%group+topic`. Otherwise they are named `%RETRY%group_topic`, unless another group needs that name.',
+    doc: 'Whether all POP retry topics are named `%RETRY%group+topic`. Otherwise they are named `%RETRY%group_topic`, unless `authorizationEnabled` is set or another group needs that name.',
   }),
   retrieveMessageFromPopRetryTopicV1: flag({
     fallback: true,

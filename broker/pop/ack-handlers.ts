@@ -6,6 +6,7 @@ import { batchAck, decodeAckBits } from '../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
   Failure,
+  findPopHandle,
   ORDERED_REVIVE_QUEUE,
   type PopHandle,
   parsePopHandle,
@@ -83,7 +84,8 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
 
 /** For the offset after the last message, RocketMQ accepts an acknowledgement but no change. */
 function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Target {
-  const { consumerGroup, offset, queueId, topic } = header;
+  const { consumerGroup, offset, queueId } = header;
+  const topic = storedTopicOf(header);
   const { queuesMax, stored } = requireTopic(parts, topic);
   if (queueId < 0 || queueId >= queuesMax) {
     throw new Failure('IllegalMessage', `queueId is ${queueId}, expected 0 to ${queuesMax - 1}`);
@@ -107,6 +109,11 @@ function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Ta
     );
   }
   return { queue, startOffset, popMs, reviveQueueId };
+}
+
+/** A client that does not know the second format of retry topics names the topic that it has popped. */
+function storedTopicOf({ consumerGroup, extraInfo, topic }: OneMessage): string {
+  return findPopHandle(extraInfo)?.retry === 2 ? realTopicOf(topic, consumerGroup, 2) : topic;
 }
 
 function requireRetryFlag(text: string): RetryFlag {

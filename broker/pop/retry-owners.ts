@@ -5,18 +5,18 @@
  * It belongs to the one of them that has offsets in it. Offsets are stored and replicated anyway, also
  * by RocketMQ. Any other POP group gets a name in the second format, which cannot collide. A topic
  * has several owners only if they shared it before, or if a user has the rights of both.
+ *
+ * With access rules, no POP group takes such a name. It only finishes the retries that it has there.
  */
 import { isRetryTopic, popRetryTopicV1, realTopicOf, retryTopic } from '../../protocol/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import type { Users } from '../users/users.ts';
 
 interface OwnerParts {
   readonly config: BrokerConfig;
   readonly groups: Pick<SubscriptionGroups, 'peek'>;
   readonly offsets: Pick<ConsumerOffsets, 'isReading' | 'readersOf'>;
-  readonly users: Pick<Users, 'hasUserOfOnly'>;
 }
 
 export class RetryOwners {
@@ -33,12 +33,16 @@ export class RetryOwners {
     );
   }
 
-  /** Whether the POP group owns the topic, or can take it because nobody else has a right to it. */
+  isOnlyOwner(retries: string, group: string): boolean {
+    const owners = this.of(retries);
+    return owners.length === 1 && owners[0] === group;
+  }
+
+  /** Whether the POP group owns the topic, or can take it. */
   mayUse(retries: string, group: string): boolean {
-    const { offsets, users } = this.#parts;
+    const { config, offsets } = this.#parts;
     if (offsets.isReading(retries, group)) return true;
-    if (this.isPulled(retries) || this.of(retries).length > 0) return false;
-    return !users.hasUserOfOnly(pullingGroupOf(retries), group);
+    return !config.authorizationEnabled && !this.isPulled(retries) && this.of(retries).length === 0;
   }
 
   /** Whether a pulling group may have its retries there. */
@@ -51,7 +55,9 @@ export class RetryOwners {
   /** The topic for new retries. A group leaves its topic as soon as another one needs that name. */
   targetOf(topic: string, group: string): string {
     const { config } = this.#parts;
-    if (config.enableRetryTopicV2 || isRetryTopic(topic)) return realTopicOf(topic, group, 2);
+    if (config.enableRetryTopicV2 || config.authorizationEnabled || isRetryTopic(topic)) {
+      return realTopicOf(topic, group, 2);
+    }
     const retries = popRetryTopicV1(group, topic);
     const isAlone =
       this.mayUse(retries, group) && this.of(retries).length <= 1 && !this.isPulled(retries);

@@ -18,6 +18,7 @@ import {
   PROPERTY,
   PropertyList,
   parseProperties,
+  popRetryTopicV1,
   retryTopic,
 } from '../../protocol/mod.ts';
 import { type Answer, type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
@@ -55,7 +56,10 @@ export interface SendBackParts {
   readonly metrics: BrokerMeter;
   readonly admission: Pick<Admission, 'requireOnline'>;
   /** Port to `pop/`: the groups that own a retry topic. */
-  readonly retryOwners: { of(retries: string): readonly string[] };
+  readonly retryOwners: {
+    of(retries: string): readonly string[];
+    isOnlyOwner(retries: string, group: string): boolean;
+  };
   readonly quotas: RateQuotas;
   readonly intake: Intake;
   readonly delayTopic: DelayTopic;
@@ -150,7 +154,7 @@ function appendCopy(
   requireOwner(parts, target.topic.name, header.group);
   // After a refusal, the consumer keeps the message and tries again.
   quotas.requireCredit(target.topic, userName);
-  const firstTopic = storeCopy(parts, message, target, delay);
+  const firstTopic = storeCopy(parts, message, target, { ...delay, group: header.group });
   quotas.count(
     target.topic,
     userName,
@@ -196,12 +200,13 @@ function messageIn(record: DecodedRecord, key: string | undefined): DecodedRecor
 
 /** Returns the topic to which the message was first sent. */
 function storeCopy(
-  { config, delayTopic, intake, timerTopic }: SendBackParts,
+  parts: SendBackParts,
   message: DecodedRecord,
   target: Target,
-  { delayLevel, delayMs }: Delay,
+  { delayLevel, delayMs, group }: Delay & { readonly group: string },
 ): string {
-  const properties = propertiesOf(message).set(PROPERTY.DELAY, String(delayLevel));
+  const { config, delayTopic, intake, timerTopic } = parts;
+  const properties = propertiesOf(parts, message, group).set(PROPERTY.DELAY, String(delayLevel));
   const list = PropertyList.of(properties);
   const timed = delayMs === undefined ? undefined : timerTopic.routeAfter(delayMs, target, list);
   const status = storeMessage(intake, {
@@ -226,7 +231,7 @@ function requireRetryTopic(
   throw new Failure('NoPermission', `the topic[${topic.name}] sending message is forbidden`);
 }
 
-/** A POP group may have taken the name before this group existed, and could read the copy. */
+/** A POP group may have the name from a time without access rules, or from an earlier version. */
 function requireOwner({ config, retryOwners }: SendBackParts, topic: string, group: string): void {
   const owners = config.authorizationEnabled ? retryOwners.of(topic) : [];
   if (owners.length === 0 || owners.includes(group)) return;
@@ -237,7 +242,11 @@ function requireOwner({ config, retryOwners }: SendBackParts, topic: string, gro
 }
 
 /** The properties of the copy: those of the message, plus its original topic and message id. */
-function propertiesOf(message: DecodedRecord): Map<string, string> {
+function propertiesOf(
+  { retryOwners }: SendBackParts,
+  message: DecodedRecord,
+  group: string,
+): Map<string, string> {
   const properties = parseProperties(message.properties).set(PROPERTY.WAIT, 'false');
   if (!isDerivedTopic(message.topic)) for (const name of ORIGIN_PROPERTIES) properties.delete(name);
   const origin = properties.get(PROPERTY.ORIGIN_MESSAGE_ID) ?? '';
@@ -245,6 +254,10 @@ function propertiesOf(message: DecodedRecord): Map<string, string> {
     const id = offsetMessageId(message.storeHost, message.logOffset);
     properties.set(PROPERTY.ORIGIN_MESSAGE_ID, id);
   }
-  if (!properties.has(PROPERTY.RETRY_TOPIC)) properties.set(PROPERTY.RETRY_TOPIC, message.topic);
-  return properties;
+  const from = properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
+  // A resend takes the rest of such a name for the topic. That is right only for its owner.
+  if (from.startsWith(popRetryTopicV1(group, '')) && !retryOwners.isOnlyOwner(from, group)) {
+    properties.set(PROPERTY.ORIGIN_UNCHECKED, 'true');
+  }
+  return properties.set(PROPERTY.RETRY_TOPIC, from);
 }

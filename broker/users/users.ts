@@ -86,13 +86,6 @@ export class Users {
     return isEverPermitted(user, topicNeed(topic, ['pub']));
   }
 
-  /** Whether some user may consume in `group`, but not in `other`. */
-  hasUserOfOnly(group: string, other: string): boolean {
-    const mayUse = (user: StoredUser, name: string): boolean =>
-      isEverPermitted(user, { type: 'Group', name, actions: ['sub'] });
-    return [...this.#stored.values()].some((user) => mayUse(user, group) && !mayUse(user, other));
-  }
-
   /** Sorted. */
   names(): string[] {
     return [...new Set([...this.#configured.names(), ...this.#stored.keys()])].sort();

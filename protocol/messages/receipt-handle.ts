@@ -25,6 +25,7 @@ export interface PopHandle {
   readonly offset: number;
 }
 
+const HANDLE_LENGTH_MAX = 512;
 const HANDLE =
   /^(\d{1,15}) (\d{1,15}) (\d{1,15}) (\d{1,9}) ([012]) (\S+) (\d{1,9}) (\d{1,15})(?: |$)/;
 
@@ -52,6 +53,11 @@ export function parsePopHandle(text: string): PopHandle {
     queueId: Number(fields[7]),
     offset: Number(fields[8]),
   };
+}
+
+/** Undefined if the text is no handle. */
+export function findPopHandle(text = ''): PopHandle | undefined {
+  return text.length <= HANDLE_LENGTH_MAX && HANDLE.test(text) ? parsePopHandle(text) : undefined;
 }
 
 /** The topic that holds a message which `group` received as one of `topic`. */

@@ -2,6 +2,7 @@
 import {
   type brokerRequests,
   type DecodedRecord,
+  findPopHandle,
   type PopHandle,
   PROPERTY,
   type Properties,
@@ -10,7 +11,7 @@ import {
   type ResponseHeader,
   retryFlagOf,
 } from '../../protocol/mod.ts';
-import { findPopHandle, type ReceiptHandle } from './receipt-handle.ts';
+import type { ReceiptHandle } from './receipt-handle.ts';
 
 export interface Popped {
   readonly record: DecodedRecord;

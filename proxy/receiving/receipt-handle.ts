@@ -2,7 +2,7 @@
  * The format of a receipt handle: the broker's POP handle, a space, and the message's log offset. For
  * a message of a lite topic its name follows, because not all clients send it back.
  */
-import { Failure, formatPopHandle, type PopHandle, parsePopHandle } from '../../protocol/mod.ts';
+import { findPopHandle, formatPopHandle, type PopHandle } from '../../protocol/mod.ts';
 import { quoted, StatusError } from '../api/status.ts';
 
 /** Identifies one delivery of a message. */
@@ -14,7 +14,6 @@ export interface ReceiptHandle {
   readonly liteTopic?: string | undefined;
 }
 
-const HANDLE_LENGTH_MAX = 512;
 const POP_FIELDS = 8;
 
 export function formatReceiptHandle({ handle, logOffset, liteTopic }: ReceiptHandle): string {
@@ -41,16 +40,6 @@ export function parseReceiptHandle(
     'INVALID_RECEIPT_HANDLE',
     `INVALID_RECEIPT_HANDLE: expected the receipt handle that came with the message, is ${quoted(text)}`,
   );
-}
-
-export function findPopHandle(text: string | undefined): PopHandle | undefined {
-  if (text === undefined || text.length > HANDLE_LENGTH_MAX) return undefined;
-  try {
-    return parsePopHandle(text);
-  } catch (error) {
-    if (error instanceof Failure) return undefined;
-    throw error;
-  }
 }
 
 /** The time at which the message is delivered again. */

@@ -9,7 +9,7 @@ import {
   isOneway,
   liteQueueOf,
   parseOffsetMessageId,
-  popRetryTopicV1,
+  popRetryTopic,
   type RequestRow,
   retryTopic,
 } from '../../protocol/mod.ts';
@@ -70,7 +70,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   dead: { queue: ({ group }) => deadLetterTopic(group), copiedBy: ['CONSUMER_SEND_MSG_BACK', {}] },
   pop: {
-    queue: ({ group, topic }) => popRetryTopicV1(group, topic),
+    queue: ({ group, topic }) => popRetryTopic(group, topic),
     copiedBy: ['POP_MESSAGE', { invisibleTime: 0 }],
   },
   priority: {

@@ -48,6 +48,10 @@ export const deadLetterCommands: CommandTable = {
       topic: word('-t, --topic <topic>', 'those that came from this topic'),
       from: option('--from <time>', 'those given up at this time or later', timeArgument),
       to: option('--to <time>', 'those given up before', timeArgument),
+      trustOrigin: word(
+        '--trust-origin <topic>',
+        'send letters that name this topic even if nothing proves that they came from it',
+      ),
     },
     asks: true,
     run: async (it, { group: name, ...selection }, consent) => {

@@ -11,6 +11,7 @@ import { type Columns, RowStream } from '../rows.ts';
 export interface Selection extends admin.DeadLetterFilter {
   readonly ids: readonly string[];
   readonly all?: boolean | undefined;
+  readonly trustOrigin?: string | undefined;
 }
 
 const CONTINUE_ADVICE = 'The same command goes on from there, and sends none twice';
@@ -28,7 +29,7 @@ export async function sendDeadLetters(
   options: Selection,
   consent: Consent,
 ): Promise<void> {
-  const selection = requireSelection(options);
+  const selection = { ...requireSelection(options), trustedOrigin: options.trustOrigin };
   await withConnection(invocation, async (connection) => {
     const preview = await admin.previewResend(connection, group, selection);
     invocation.stopWaiting();

@@ -42,3 +42,12 @@ test('a read examines fewer messages if the filter is long', async () => {
   };
   expect([examinedWith(10), examinedWith(1000)]).toEqual([100, 50]);
 });
+
+test('long properties count as work, and too much work for one message is refused', () => {
+  const find = () => new Map([['a', 'x'.repeat(30_000)]]);
+  const filterOf = (terms: number) =>
+    recordFilter({ find }, readExpression(Array(terms).fill("a = 'y'").join(' OR ')));
+  const filter = filterOf(100);
+  expect([filter(0, 100), filter.endsRead?.(), filter.endsRead?.()]).toEqual([false, true, false]);
+  expect(() => filterOf(1000)(0, 100)).toThrow('Cannot apply the filter');
+});

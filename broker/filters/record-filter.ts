@@ -1,23 +1,46 @@
 /** Evaluates a filter expression on messages in the log. */
 
-import type { Evaluate } from '../../protocol/mod.ts';
+import { type Evaluate, Failure, type PropertyLookup } from '../../protocol/mod.ts';
 import type { PropertyReader, QueueQuery } from '../../store/mod.ts';
 
 export type RecordFilter = NonNullable<QueueQuery['accepts']>;
 
-/** One read evaluates about this many values, which takes some milliseconds. */
-const VALUES_PER_READ = 100_000;
+/** Work is counted in the characters of properties that a filter reads. Each value counts too. */
+const WORK_OF_VALUE = 20;
+/** About ten milliseconds, and a tenth of a second. */
+const WORK_MAX = { ofRead: 2_000_000, ofMessage: 20_000_000 };
 
 /** Passes messages for which `evaluate` is true. */
 export function recordFilter(
   properties: Pick<PropertyReader, 'find'>,
   evaluate: Evaluate,
 ): RecordFilter {
-  const accepts = (logOffset: number, size: number): boolean => {
-    const found = properties.find(logOffset, size);
-    // A damaged record is found, and the queue repaired, when it is to be sent.
-    return found === undefined || evaluate(found) === true;
+  let found: PropertyLookup | undefined;
+  let [ofRead, ofMessage] = [0, 0];
+  const counting: PropertyLookup = {
+    has: (name) => found?.has(name) === true,
+    get(name) {
+      const value = found?.get(name);
+      ofMessage += value?.length ?? 0;
+      if (ofMessage <= WORK_MAX.ofMessage) return value;
+      throw new Failure(
+        'SubscriptionUnparsable',
+        `Cannot apply the filter: it reads more than ${WORK_MAX.ofMessage} characters of one message. Name long properties less often, or use IN`,
+      );
+    },
   };
-  accepts.examinedMax = Math.ceil(VALUES_PER_READ / (evaluate.valueCount ?? 1));
+  const accepts = (logOffset: number, size: number): boolean => {
+    found = properties.find(logOffset, size);
+    ofMessage = WORK_OF_VALUE * (evaluate.valueCount ?? 1);
+    // A damaged record is found, and the queue repaired, when it is to be sent.
+    const isAccepted = found === undefined || evaluate(counting) === true;
+    ofRead += ofMessage;
+    return isAccepted;
+  };
+  accepts.endsRead = (): boolean => {
+    if (ofRead < WORK_MAX.ofRead) return false;
+    ofRead = 0;
+    return true;
+  };
   return accepts;
 }

@@ -196,7 +196,7 @@ export class LightPulls {
       bytesMax: Math.min(bytesMax, header.maxMsgBytes ?? bytesMax),
       keptMs: topics.find(splitLiteQueue(name)?.[0] ?? '')?.keptMs,
       matches: (byTags ?? byProperties) && matches,
-      examinedMax: byProperties?.examinedMax,
+      endsRead: byProperties?.endsRead,
     };
   }
 

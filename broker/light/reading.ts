@@ -21,8 +21,8 @@ export interface LightQuery {
   /** A lite topic has the retention time of its parent. */
   readonly keptMs: number | undefined;
   readonly matches?: ((entry: LightEntry) => boolean) | undefined;
-  /** The limit of a slow filter. */
-  readonly examinedMax?: number | undefined;
+  /** Of a filter by properties. */
+  readonly endsRead?: (() => boolean) | undefined;
 }
 
 export interface LightMessages {
@@ -35,14 +35,8 @@ export interface LightMessages {
 }
 
 /** How many entries a query looks at. */
-export function examinedBy({
-  examinedMax = Number.POSITIVE_INFINITY,
-  matches,
-  messagesMax,
-}: LightQuery): number {
-  return matches === undefined
-    ? messagesMax
-    : Math.min(examinedMax, Math.max(messagesMax, EXAMINED_MAX));
+export function examinedBy({ matches, messagesMax }: LightQuery): number {
+  return matches === undefined ? messagesMax : Math.max(messagesMax, EXAMINED_MAX);
 }
 
 /** Stops at a damaged message that another broker may repair. Throws `DiskError`. */
@@ -64,7 +58,7 @@ export function readMessages(
   let nextOffset = entries.length === 0 ? Math.max(offset, queue.maxOffset) : offset;
   for (const entry of entries) {
     const { logOffset, queueOffset, size } = entry;
-    if (isFull(query, records.length, bytes + size)) break;
+    if (isFull(query, records.length, bytes + size, nextOffset > offset)) break;
     if (matches?.(entry) !== false) {
       const record = store.findRecord(logOffset);
       if (record?.length === size) {
@@ -102,9 +96,11 @@ function skipExpired(
 }
 
 function isFull(
-  { bytesMax, mayBeEmpty, messagesMax }: LightQuery,
+  { bytesMax, endsRead, mayBeEmpty, messagesMax }: LightQuery,
   count: number,
   bytes: number,
+  hasBegun: boolean,
 ): boolean {
+  if (hasBegun && endsRead?.() === true) return true;
   return count >= messagesMax || (bytes > bytesMax && (count > 0 || mayBeEmpty === true));
 }

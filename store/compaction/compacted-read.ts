@@ -45,12 +45,13 @@ export function readCompacted(
   const bytesMax = Math.min(query.bytesMax, limits.bytesOnDisk);
   const isFiltered = query.matches !== undefined || query.accepts !== undefined;
   const found = compacted.read(query.offset, isFiltered ? undefined : messagesMax);
-  const examined = found && examinedOf(found, end, query);
+  const examined = found?.filter((record) => offsetOf(record) < end);
   const taken: Buffer[] = [];
   let next = examined?.length === 0 ? end : query.offset;
   result.clear();
   const fits = ({ length }: Buffer): boolean =>
-    taken.length === 0 || (taken.length < messagesMax && result.bytes + length <= bytesMax);
+    (next === query.offset || query.accepts?.endsRead?.() !== true) &&
+    (taken.length === 0 || (taken.length < messagesMax && result.bytes + length <= bytesMax));
   for (const record of examined ?? []) {
     if (!fits(record)) break;
     next = offsetOf(record) + 1;
@@ -88,10 +89,6 @@ export function placeOf(logOffset: number): { queueId: number; offset: number } 
 function beyondLog(queueId: number, offset: number): number {
   if (offset >= OFFSETS_PER_QUEUE) return NOWHERE;
   return Math.min(BEYOND_LOG + queueId * OFFSETS_PER_QUEUE + offset, NOWHERE);
-}
-
-function examinedOf(found: readonly Buffer[], end: number, { accepts }: QueueQuery): Buffer[] {
-  return found.filter((record) => offsetOf(record) < end).slice(0, accepts?.examinedMax);
 }
 
 function isBelow(offset: number, end: number): boolean {

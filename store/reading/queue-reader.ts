@@ -50,8 +50,8 @@ export class QueueQuery {
 
 interface MessageFilter {
   (logOffset: number, size: number): boolean;
-  /** A slow filter limits the entries that one read examines. */
-  readonly examinedMax?: number;
+  /** Asked between two messages. True, once, when the filter has done enough work for one read. */
+  readonly endsRead?: () => boolean;
 }
 
 /**
@@ -181,8 +181,7 @@ export class QueueReader {
     const examinedMax = Math.ceil(
       Math.max(filterBytes, query.messagesMax * entryBytes) / entryBytes,
     );
-    const entriesMax = Math.min(query.entriesMax, query.accepts?.examinedMax ?? examinedMax);
-    const end = Math.min(queue.maxOffset, query.offset + Math.min(examinedMax, entriesMax));
+    const end = Math.min(queue.maxOffset, query.offset + Math.min(examinedMax, query.entriesMax));
     const run = this.#run;
     result.queueId = queue.queueId;
     result.firstOffset = queue.firstOfRecord(query.offset);
@@ -211,7 +210,7 @@ export class QueueReader {
     for (let index = 0; index < run.count; index++) {
       const start = run.logOffset(index);
       const size = run.size(index);
-      if (start < this.#lastLogOffset) return true;
+      if (this.#endsBefore(start, query)) return true;
       const isMessage = start >= min && start + size <= max && run.isMessage(index);
       if (!isMessage && !run.isGone(index, min)) return true;
       if (result.messages > 0 && this.#isFull(result, start, size)) return true;
@@ -230,7 +229,7 @@ export class QueueReader {
       const start = run.logOffset(index);
       const size = run.size(index);
       const messages = run.messages[index] as number;
-      if (start < this.#lastLogOffset) return true;
+      if (this.#endsBefore(start, query)) return true;
       const isMessage = start >= min && start + size <= max && run.isMessage(index);
       if (!isMessage && !run.isGone(index, min)) return true;
       const isTooMuch = result.messages + messages > query.messagesMax;
@@ -241,6 +240,11 @@ export class QueueReader {
       else if (isWantedBatch(run, index, query)) result.addBatch(start, size, messages);
     }
     return false;
+  }
+
+  #endsBefore(start: number, { accepts, offset }: QueueQuery): boolean {
+    if (start < this.#lastLogOffset) return true;
+    return accepts !== undefined && this.#next > offset && accepts.endsRead?.() === true;
   }
 
   #isFull({ messages, bytes }: QueueRead, start: number, size: number): boolean {

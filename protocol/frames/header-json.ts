@@ -4,7 +4,7 @@
  * numbers.
  */
 
-import { DEPTH_MAX, isTooDeep } from '../json/json.ts';
+import { DEPTH_MAX, isTooDeep, type Json, parseLenient, printJson } from '../json/json.ts';
 import { quoteJson } from '../json/json-quote.ts';
 import {
   type CommandHeader,
@@ -52,9 +52,7 @@ function printFields(fields: WireFields): string {
 }
 
 function parse(text: string): Record<string, unknown> {
-  if (text.length > SHORT_CHARACTERS && isTooDeep(text)) {
-    throw new MalformedFrame(`Header is nested deeper than ${DEPTH_MAX} levels`);
-  }
+  if (text.length > SHORT_CHARACTERS && isTooDeep(text)) throw tooDeep();
   try {
     const json: unknown = JSON.parse(text);
     if (isObject(json)) return json;
@@ -62,6 +60,10 @@ function parse(text: string): Record<string, unknown> {
     throw new MalformedFrame('Header is not JSON', { cause: error });
   }
   throw new MalformedFrame('Header is not a JSON object');
+}
+
+function tooDeep(): MalformedFrame {
+  return new MalformedFrame(`Header is nested deeper than ${DEPTH_MAX} levels`);
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {
@@ -107,15 +109,14 @@ function isInexact(value: unknown): boolean {
   return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
 }
 
-/** Parses the header's fields again, and keeps the original digits of numbers. */
+/** Parses the header's fields again, and keeps the digits of large integers. */
 function parseKeepingDigits(text: string): Record<string, unknown> {
-  const keep = (_key: string, value: unknown, context?: { source?: string }): unknown =>
-    typeof value === 'number' ? (context?.source ?? value) : value;
-  const json: unknown = JSON.parse(text, keep);
+  if (isTooDeep(text)) throw tooDeep();
+  const json = parseLenient(text);
   const fields = isObject(json) ? json['extFields'] : undefined;
   return isObject(fields) ? fields : {};
 }
 
 function asText(value: unknown): string {
-  return typeof value === 'string' ? value : JSON.stringify(value);
+  return typeof value === 'string' ? value : printJson(value as Json);
 }

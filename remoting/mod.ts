@@ -61,7 +61,7 @@ export {
   type ServerOptions,
   type ServerParts,
 } from './server.ts';
-export type { ListenerOptions, ServerConnection } from './server-connection.ts';
+export { type ListenerOptions, ServerConnection } from './server-connection.ts';
 export { clientTls, type TlsOptions } from './tls-client.ts';
 export { type ServerTls, serveTls } from './tls-server.ts';
 export { clientTlsOf, serverTlsOf } from './tls-settings.ts';

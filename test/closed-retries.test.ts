@@ -102,7 +102,8 @@ test('teams with colliding names can retry, and read only their own messages, in
   const property = fc.asyncProperty(fc.array(step, { minLength: 14, maxLength: 14 }), (steps) =>
     ClosedCluster.run({}, async (cluster) => {
       const teams = new Map<string, Application>();
-      for (const [[group, topic], name] of steps) {
+      // One team has retries before the others exist.
+      for (const [[group, topic], name] of [[TEAMS[0], 'pop'] as const, ...steps]) {
         const team = teams.get(group) ?? (await join(cluster, group, topic));
         teams.set(group, team);
         await STEPS[name]?.(cluster, team);

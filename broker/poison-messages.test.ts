@@ -19,7 +19,7 @@ class Group {
     this.cluster = cluster;
     for (const host of cluster.brokerHosts) {
       host.onContained = (error) => {
-        expect(error).toMatchObject({ message: PLANTED });
+        if (!String(error).includes(PLANTED)) throw error;
         this.survivors.add(host.name);
       };
     }
@@ -53,7 +53,8 @@ class Group {
   }
 
   async handOver(): Promise<void> {
-    expect(await this.ask('HAND_OVER', {})).toMatchObject({ code: 0 });
+    const { code, remark } = await this.ask('HAND_OVER', {});
+    if (code !== 0) throw new Error(remark);
     await this.cluster.sleep(8000);
   }
 

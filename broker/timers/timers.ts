@@ -102,7 +102,7 @@ export class Timers {
   onDelivered: () => void = () => undefined;
 
   constructor(parts: TimersParts) {
-    const { config, escaped, intake, runtime, store, timerCounts, topics } = parts;
+    const { config, runtime, store, timerCounts } = parts;
     const { clock, disk, log } = runtime;
     const { mappedFileSizeTimerLog: fileBytes, storePathRootDir: folder } = config;
     const precisionMs = config.timerPrecisionMs;
@@ -149,18 +149,6 @@ export class Timers {
       },
       this.#saved?.counter ?? 0,
     );
-    const { internalErrors } = parts.runtime;
-    const delivering = {
-      clock,
-      internalErrors,
-      log,
-      store,
-      topics,
-      intake,
-      timerCounts,
-      precisionMs,
-      escaped,
-    };
     this.#delivery = new SlotDelivery({
       clock,
       store,
@@ -170,7 +158,7 @@ export class Timers {
       timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: new Delivery(delivering),
+      delivery: createDelivery(parts, precisionMs),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;
@@ -478,4 +466,22 @@ export class Timers {
     this.#cleanedMs = nowMs;
     this.#timerLog.removeExpired(this.#parts.store.minOffset);
   }
+}
+
+function createDelivery(
+  { runtime, store, topics, intake, timerCounts, escaped }: TimersParts,
+  precisionMs: number,
+): Delivery {
+  const { clock, internalErrors, log } = runtime;
+  return new Delivery({
+    clock,
+    internalErrors,
+    log,
+    store,
+    topics,
+    intake,
+    timerCounts,
+    precisionMs,
+    escaped,
+  });
 }

@@ -107,7 +107,7 @@ class Run {
   async age(): Promise<void> {
     const { cluster } = this;
     for (const host of cluster.brokerHosts) host.wallClock.offsetMs += WAIT_MS;
-    for (const host of [...cluster.brokerHosts]) {
+    for (const host of cluster.brokerHosts) {
       await cluster.sleep(15_000);
       for (const { registry } of cluster.brokers.values()) metricsPageOf(registry);
       host.kill();

@@ -51,21 +51,14 @@ const FILTERS = [
 ];
 
 const SHORT_TEXTS = [
-  ...['', ' ', 'true', 'NaN', 'Infinity', '1.5', '1e30', '__proto__', 'constructor', '../..', '\0'],
-  ...[
-    'a@b',
-    'a\nb',
-    '"\\',
-    '\x01\x02',
-    '%',
-    '%RETRY%',
-    '%DLQ%',
-    '%LMQ%',
-    '%LMQ%$a$',
-    '[::1]:0',
-    'a:99999',
-  ],
-  ...[HALF_TOPIC, METADATA_JOURNAL_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC],
+  ...'| |true|NaN|Infinity|1.5|1e30|__proto__|constructor|../..|\0|a@b|a\nb|"\\|\x01\x02'.split(
+    '|',
+  ),
+  ...'% %RETRY% %DLQ% %LMQ% %LMQ%$a$ [::1]:0 a:99999'.split(' '),
+  HALF_TOPIC,
+  METADATA_JOURNAL_TOPIC,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
   ...[120, 127, 128, 255, 256].map((length) => 'x'.repeat(length)),
   '😀'.repeat(100),
 ];

@@ -92,8 +92,9 @@ test('a list with more items than a call has room for is served or refused', asy
   const cases: [Served, string][] = [];
   await ClosedCluster.run({ brokers: BROKER_SETTINGS }, async (cluster) => {
     const [plain, lite] = [await connect(cluster, ''), await connect(cluster, 'LITE')];
-    for (const served of REQUESTS)
+    for (const served of REQUESTS) {
       cases.push([served, (served.name.includes('LITE') ? lite : plain).bodyOf(served)]);
+    }
   });
   for (const [served, body] of cases.filter(
     ([{ name }]) => isLong || name === 'CONTROLLER_GET_SYNC_STATE_DATA',
@@ -108,9 +109,9 @@ test('a list with more items than a call has room for is served or refused', asy
           const { ask } = await connect(cluster, served.name);
           await cluster.send(ADMIN, 'bystander');
           // A notice for another group closes its connection.
-          await ask(served, long).catch(() =>
-            expect(served.name).toBe('NOTIFY_BROKER_ROLE_CHANGED'),
-          );
+          await ask(served, long).catch((error: unknown) => {
+            if (served.name !== 'NOTIFY_BROKER_ROLE_CHANGED') throw error;
+          });
           await cluster.sleep(1000);
           expect(await cluster.send(ADMIN, 'bystander')).toMatchObject({ code: 0 });
         },

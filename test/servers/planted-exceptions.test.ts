@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as bodies from '../../protocol/bodies/mod.ts';
+import { type Command } from '../../protocol/mod.ts';
 import { type CallName, calls, codeName } from '../../proxy/mod.ts';
 import { INTERNAL_ERROR, ServerConnection } from '../../remoting/mod.ts';
 import { FatalError, InternalErrors } from '../../runtime/mod.ts';
@@ -94,7 +95,10 @@ class Trial {
     const request = usualRequest(served, application);
     const attempt: { host?: Host; hit?: string; isFatal?: boolean } = (this.#attempt = {});
     const asked = cluster.call(server === 'proxy' ? ADMIN : SERVERS, request, address);
-    const answer = await Promise.race([asked.catch(() => undefined), cluster.sleep(1000)]);
+    const answer = await Promise.race([
+      asked.catch(() => undefined),
+      cluster.sleep(1000).then(() => undefined),
+    ]);
     this.#attempt = undefined;
     const { hit, host } = attempt;
     if (hit === undefined) return false;
@@ -106,9 +110,8 @@ class Trial {
       host?.restart();
       await cluster.sleep(8000);
     } else if (MUST_END.includes(hit)) this.problems.push(`${name} went on after ${hit}`);
-    // The answer may be complete before the exception, as when a pull is counted.
-    else if (answer?.remark === INTERNAL_ERROR.remark || answer?.code === 0) this.contained++;
-    else this.problems.push(`${name} after ${hit}: ${answer?.code} ${answer?.remark}`);
+    else if (isAnswered(answer)) this.contained++;
+    else this.problems.push(`${name} after ${hit}: ${JSON.stringify(answer)}`);
     return true;
   }
 
@@ -145,8 +148,9 @@ async function listMethods(): Promise<[name: string, owner: object, method: stri
       if (prototype !== undefined) owners.set(prototype, name);
     }
   }
-  for (const { row } of SERVED)
+  for (const { row } of SERVED) {
     owners.set(row.request, 'codec of header').set(row.response, 'codec of header');
+  }
   for (const [name, codec] of Object.entries(bodies)) {
     if (typeof codec === 'object' && 'decode' in codec) owners.set(codec, `codec ${name}`);
   }
@@ -166,6 +170,11 @@ function allowPlantedBugs({ hosts }: ClosedCluster): void {
     const fail = host.onContained;
     host.onContained = (error) => (String(error).includes(PLANTED) ? undefined : fail(error));
   }
+}
+
+/** The answer may be complete before the exception, as when a pull is counted. */
+function isAnswered(answer: Command | undefined): boolean {
+  return answer?.remark === INTERNAL_ERROR.remark || answer?.code === 0;
 }
 
 function featureOf(name: string): string {
@@ -190,8 +199,9 @@ test('an exception fails its request, and ends the server only in a change of st
       if (served.name === 'HAND_OVER') await cluster.sleep(8000);
     }
     const ends = [...trial.ended.values()].flat().length;
-    if (isLong)
+    if (isLong) {
       console.log(`${SERVED.length} handlers: ${trial.contained} contained, ${ends} fatal`);
+    }
     expect(trial.contained).toBeGreaterThan(2 * SERVED.length);
     expect(trial.problems).toEqual([]);
     expect([...trial.ended.keys()].filter((name) => !MAY_END.includes(name))).toEqual([]);

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { showAccessMetrics } from '../access/mod.ts';
-import { MetricsRegistry } from '../metrics/mod.ts';
+import { MetricsRegistry, showInternalErrors } from '../metrics/mod.ts';
 import { ONEWAY_FLAG } from '../protocol/mod.ts';
 import { observeLimits, timeRequests } from '../remoting/mod.ts';
+import { InternalErrors } from '../runtime/mod.ts';
 import { nameServerMeter, nameServerMetrics, observe } from './metrics.ts';
 import { Routes } from './routes.ts';
 
@@ -19,6 +20,7 @@ test('every metric of the table is shown, with what it counted', () => {
   showAccessMetrics(shown);
   observeLimits(shown, { bufferBytes: 0, dropped: { connections: 0, memory: 0 } });
   observe(shown, new Routes({ deleteTopicWithBrokerRegistration: false }), { counts });
+  showInternalErrors({ internalErrors: new InternalErrors(console) }, shown);
   const onDone = timeRequests(shown);
   onDone('GET_ROUTEINFO_BY_TOPIC', 17, 4, { flag: 0, fields: {} });
   onDone('BROKER_HEARTBEAT', 0, 4, { flag: ONEWAY_FLAG, fields: {} });

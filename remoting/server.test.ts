@@ -1,7 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { encodeCommand, Failure, isOneway, nameServerRequests } from '../protocol/mod.ts';
-import { AssertionError, DiskError, sleep } from '../runtime/mod.ts';
+import {
+  AssertionError,
+  changeState,
+  DiskError,
+  FatalError,
+  InternalErrors,
+  sleep,
+} from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
+import { INTERNAL_ERROR } from './answer.ts';
 import { toCommand } from './command-to-send.ts';
 import { dispatcher } from './dispatcher.ts';
 import { listen, moment, Peer } from './fixtures/peer.ts';
@@ -87,17 +95,30 @@ describe('RemotingServer', () => {
     new AssertionError('a bug'),
     new TypeError('undefined is no function'),
     new RangeError('stack'),
-  ])('a bug in a handler is not an answer: it gets out (%s)', (bug) =>
-    simulated(4, async (runtime) => {
-      const table = dispatcher(runtime, nameServerRequests, {
-        GET_BROKER_CLUSTER_INFO: () => {
-          throw bug;
-        },
-      });
-      const connection = { serves: () => true, openRequests: 0 } as unknown as ServerConnection;
+  ])('a bug in a handler is answered, but gets out of a change of state (%s)', (bug) =>
+    simulated(4, async (machine) => {
+      const runtime = { ...machine, internalErrors: new InternalErrors(machine.log) };
+      const fail = (): never => {
+        throw bug;
+      };
+      const sent: unknown[] = [];
+      const connection = {
+        serves: () => true,
+        openRequests: 0,
+        send: (answer: unknown) => sent.push(answer),
+      } as unknown as ServerConnection;
       const command = toCommand({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0);
-      expect(() => table.dispatch(command, connection)).toThrow(bug);
+      const dispatchTo = (handler: () => Promise<never>) =>
+        dispatcher(runtime, nameServerRequests, { GET_BROKER_CLUSTER_INFO: handler }).dispatch(
+          command,
+          connection,
+        );
+      dispatchTo(fail);
+      dispatchTo(() => Promise.reject(bug));
+      expect(() => dispatchTo(() => changeState(fail))).toThrow(FatalError);
       await moment(runtime);
+      expect(sent).toMatchObject([INTERNAL_ERROR, INTERNAL_ERROR]);
+      expect(runtime.internalErrors.count).toBe(2);
     }),
   );
 

@@ -36,6 +36,10 @@ class Client {
     this.sent.push(command);
   }
 
+  refusalFor(work: string, error: unknown) {
+    return { code: 1, remark: `${work}: ${String(error)}` };
+  }
+
   reserve(): number {
     return this.outputEnd;
   }
@@ -163,7 +167,7 @@ describe.each([
   });
 });
 
-test('a bug in a held pull is not answered as a refusal', () => {
+test('a bug in a held pull is left to its connection to contain', () => {
   const { client, pull } = pullOf(
     {
       read: () => {
@@ -172,6 +176,6 @@ test('a bug in a held pull is not answered as a refusal', () => {
     },
     1,
   );
-  expect(() => pull.attempt()).toThrow('bug');
-  expect(client.sent).toEqual([]);
+  expect(pull.attempt()).toBe(true);
+  expect(client.sent).toMatchObject([{ opaque: 7, remark: 'a waiting pull: TypeError: bug' }]);
 });

@@ -50,14 +50,14 @@ describe('brokers', () => {
 
   test('show the settings that were named, and refuse names that none has', () =>
     world(2, async ({ table, json }) => {
-      await showConfig(table, ['path'], { broker: 'broker-b' });
-      expect(table.printed.at(-1)).toBe('broker-b:0  path     C\\x=y');
+      await showConfig(table, ['regionId'], { broker: 'broker-b' });
+      expect(table.printed.at(-1)).toBe('broker-b:0  regionId  C\\x=y');
       await showConfig(json, [], {});
       expect(json.json()).toMatchObject([
-        { brokerName: 'broker-a', config: { brokerName: 'a', path: 'C\\x=y' } },
+        { brokerName: 'broker-a', config: { brokerName: 'a', regionId: 'C\\x=y' } },
         { brokerName: 'broker-b' },
       ]);
-      const unknown = showConfig(table, ['path', 'pth'], {});
+      const unknown = showConfig(table, ['regionId', 'pth'], {});
       await expect(unknown).rejects.toMatchObject({
         exit: 'NotFound',
         message: expect.stringContaining('a setting pth:') as string,
@@ -72,15 +72,15 @@ describe('brokers', () => {
       const nowhere = changeConfig(table, { a: '1' }, { cluster: 'd' });
       await expect(nowhere).rejects.toThrow('clusters are c');
       const sends = cluster.brokers.map((broker) => broker.sends.length);
-      const changes = { brokerName: 'a', path: 'x', gone: '1' };
+      const changes = { brokerName: 'a', regionId: 'x', gone: '1' };
       await changeConfig(table, changes, { broker: '127.0.0.1:11011' });
       expect(cluster.brokers[0]?.sends).toHaveLength(sends[0] ?? -1);
       expect(cluster.brokers[1]?.sends.at(-1)?.body.toString()).toBe(
-        'brokerName=a\npath=x\ngone=1\n',
+        'brokerName=a\nregionId=x\ngone=1\n',
       );
       expect(table.printed).toEqual([
         'broker-b:0 has brokerName=a now',
-        'broker-b:0 has path=C\\x=y, where "x" was asked for',
+        'broker-b:0 has regionId=C\\x=y, where "x" was asked for',
         'broker-b:0 has no gone: nothing changed',
       ]);
     }));

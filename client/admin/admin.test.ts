@@ -107,7 +107,7 @@ describe('Admin', () => {
       expect(settings).toEqual(
         new Map([
           ['brokerName', 'a'],
-          ['path', 'C\\x=y'],
+          ['regionId', 'C\\x=y'],
         ]),
       );
       await admin.updateBrokerConfig('127.0.0.1:10911', { path: 'C\\x', other: '1' });

@@ -147,7 +147,7 @@ export class FakeBroker {
       GET_BROKER_RUNTIME_INFO: () => ({
         body: kvTable.encode({ table: new Map([['brokerVersionDesc', 'fake']]) }),
       }),
-      GET_BROKER_CONFIG: () => ({ body: Buffer.from('brokerName=a\npath=C\\x=y\n') }),
+      GET_BROKER_CONFIG: () => ({ body: Buffer.from('brokerName=a\nregionId=C\\x=y\n') }),
       UPDATE_BROKER_CONFIG: ({ command }) => {
         this.sends.push(command);
         return {};

@@ -58,7 +58,11 @@ export class PolledPair {
   }
 
   async startMaster(host = this.master, more: readonly string[] = []): Promise<void> {
-    host.start(brokerProgram(host, [...SETTINGS, ...more]));
+    // Like RocketMQ, it shows any record of its log, although nobody has said that it is a replica.
+    const showAll = ({ store }: Broker): void => {
+      store.findServedRecord = (offset) => store.findRecord(offset);
+    };
+    host.start(brokerProgram(host, [...SETTINGS, ...more], showAll));
     await this.simulation.run(1000);
   }
 

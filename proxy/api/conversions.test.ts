@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { compress, decodeRecord, encodeRecord, parseIp } from '../../protocol/mod.ts';
 import { filterOf } from './checks.ts';
 import { ENCODING, FILTER_TYPE } from './messages.ts';
-import { toApiMessage } from './stored-message.ts';
+import { INFLATED_BYTES_MAX, producedBytesOf, toApiMessage } from './stored-message.ts';
 import { formatTransactionId, parseTransactionId } from './transaction-id.ts';
 
 function deliver(stored: { body: Buffer; sysFlag: number }, roomBytes = 1000) {
@@ -50,6 +50,8 @@ test.each([
     body: stored.body,
     systemProperties: { bodyEncoding: ENCODING.GZIP },
   });
+  // So a receive lets other clients in before it tries the next one.
+  expect(producedBytesOf(deliver(stored, roomBytes))).toBe(INFLATED_BYTES_MAX);
 });
 
 test.each([

@@ -106,6 +106,13 @@ export function toApiMessage(
   };
 }
 
+/** The bytes that `toApiMessage` has made. A failed inflation may have made as many as it was allowed. */
+export function producedBytesOf({ body, systemProperties }: Written<ApiMessage>): number {
+  const hasFailed =
+    systemProperties?.bodyEncoding === ENCODING.GZIP && body?.[0] !== GZIP_FIRST_BYTE;
+  return hasFailed ? INFLATED_BYTES_MAX : (body?.length ?? 0);
+}
+
 /** Remoting producers compress with zlib, LZ4 or zstd, but the API only knows gzip. */
 function findPlainBody({ body, sysFlag }: DecodedRecord, roomBytes: number): Buffer | undefined {
   if ((sysFlag & SYS_FLAG.compressed) === 0) return body;

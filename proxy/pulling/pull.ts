@@ -20,7 +20,7 @@ import { type CallContext, calls, type Request, type Response, respond } from '.
 import { type Filter, filterOf, groupName } from '../api/checks.ts';
 import type { Status } from '../api/messages.ts';
 import { CODE, NO_MESSAGE, OK, StatusError } from '../api/status.ts';
-import { toApiMessage } from '../api/stored-message.ts';
+import { producedBytesOf, toApiMessage } from '../api/stored-message.ts';
 import { type PullParts, QueueCall, requireOffset } from './queue-call.ts';
 
 /** A checked request. */
@@ -182,7 +182,7 @@ function deliver(
     }
     const delivery = { topic: request.messageQueue.topic, attempt: record.reconsumeTimes + 1 };
     const message = toApiMessage(record, properties, delivery);
-    sentBytes += message.body?.length ?? 0;
+    sentBytes += producedBytesOf(message);
     respond(call, response, { message });
   }
   return { nextOffset };

@@ -10,7 +10,7 @@ import type { Call } from '../../grpc/mod.ts';
 import { ORDERED_REVIVE_QUEUE } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, type Runtime, type Timer } from '../../runtime/mod.ts';
-import { ignoreFailure, StatusError, statusFor } from '../api/status.ts';
+import { StatusError, statusFor } from '../api/status.ts';
 import type { Client } from '../clients/client.ts';
 import type { ProxyConfig } from '../config.ts';
 import { type ReceiptHandle, visibleMs } from './receipt-handle.ts';
@@ -153,9 +153,12 @@ export class ReceiptHandleRenewal {
   }
 
   #trackRequest<T>(lease: Lease, request: Promise<T>, onSuccess: (result: T) => void): Promise<T> {
-    lease.busy = request.then(onSuccess, ignoreFailure).then(() => {
-      lease.busy = undefined;
-    });
+    // The caller gets the error.
+    lease.busy = request
+      .then(onSuccess, () => undefined)
+      .then(() => {
+        lease.busy = undefined;
+      });
     return request;
   }
 

@@ -17,7 +17,7 @@ import type { CallLimit } from '../api/call-limit.ts';
 import { type CallContext, calls, type Request, type Response, respond } from '../api/calls.ts';
 import { type Filter, filterOf, groupName, topicName } from '../api/checks.ts';
 import { NO_MESSAGE, OK, StatusError } from '../api/status.ts';
-import { INFLATED_BYTES_MAX, toApiMessage } from '../api/stored-message.ts';
+import { INFLATED_BYTES_MAX, producedBytesOf, toApiMessage } from '../api/stored-message.ts';
 import type { Client } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -346,9 +346,8 @@ async function deliver(
       roomBytes,
     };
     const message = toApiMessage(record, properties, delivery);
-    const bytes = message.body?.length ?? 0;
-    roomBytes -= bytes;
-    addedBytes += bytes - record.body.length;
+    roomBytes -= message.body?.length ?? 0;
+    addedBytes += producedBytesOf(message) - record.body.length;
     respond(call, response, { message });
   }
   if (asked.isRenewed && call.isOpen) {

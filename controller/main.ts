@@ -152,6 +152,7 @@ function assemble(
   const propose = (command: Command): Promise<Outcome> => proposals.propose(command);
   const isLeader = (): boolean => node.isLeader;
   const elections = new MasterElection({
+    internalErrors: runtime.internalErrors,
     clock,
     log,
     config,

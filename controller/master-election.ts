@@ -6,7 +6,7 @@
 import { syncStateSet as syncStateSetBody } from '../protocol/bodies/mod.ts';
 import { brokerRequests, Failure } from '../protocol/mod.ts';
 import type { RemotingClient } from '../remoting/mod.ts';
-import { assert, type Clock, type Log } from '../runtime/mod.ts';
+import { assert, type Clock, type InternalErrors, type Log, sleep } from '../runtime/mod.ts';
 import type { BrokerGroups, Outcome } from './broker-groups.ts';
 import type { BrokerGroup, Cause } from './commands.ts';
 import type { ControllerConfig } from './config.ts';
@@ -31,12 +31,14 @@ import { StalledMasters } from './stalled-masters.ts';
 const GRACE_MS = 3000;
 /** A scan that is later than this shows that the controller itself did not run. */
 const PAUSE_MS_MIN = 200;
+const RETRY_MS = 3000;
 
 const { NOTIFY_BROKER_ROLE_CHANGED: notice } = brokerRequests;
 
 export interface MasterElectionParts {
   readonly clock: Clock;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly config: ControllerConfig;
   readonly client: Pick<RemotingClient, 'notify'>;
   readonly groups: BrokerGroups;
@@ -285,7 +287,10 @@ export class MasterElection {
     void this.hold(brokerName, occasion, decide)
       .catch((error: unknown) => {
         // This controller has lost the leadership: the next leader holds the election.
-        if (!(error instanceof Failure)) throw error;
+        if (error instanceof Failure) return undefined;
+        // Only Raft changes a group. The pause keeps repeated attempts from filling its log.
+        this.#parts.internalErrors.contain('an election', error, { brokerName });
+        return sleep(this.#parts.clock, RETRY_MS);
       })
       .then(() => this.#underWay.delete(brokerName));
   }

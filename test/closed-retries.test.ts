@@ -135,6 +135,10 @@ describe('groups that fit the same name of a retry topic', () => {
         const request = { header: { topic: SHARED, offset: 99 } };
         expect((await popping.ask(name, request)).code).toBe(NO_PERMISSION);
         expect((await owner.ask(name, request)).remark).toContain('offset is 99');
+        // As a proxy asks.
+        const header = { ...request.header, consumerGroup: popping.own.group };
+        const { remark } = await new Application(cluster, ADMIN, 'plain').ask(name, { header });
+        expect(remark).toContain('has received nothing');
       }
       await deleteGroup(owner);
       expect([await read(popping), await read(pulling, SHARED)]).toEqual(['', '']);

@@ -7,6 +7,7 @@ import {
   type brokerRequests,
   Failure,
   findPopHandle,
+  isRetryTopic,
   ORDERED_REVIVE_QUEUE,
   type PopHandle,
   parsePopHandle,
@@ -86,6 +87,7 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
 function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Target {
   const { consumerGroup, offset, queueId } = header;
   const topic = storedTopicOf(header);
+  requireOwnRetries(parts, topic, consumerGroup);
   const { queuesMax, stored } = requireTopic(parts, topic);
   if (queueId < 0 || queueId >= queuesMax) {
     throw new Failure('IllegalMessage', `queueId is ${queueId}, expected 0 to ${queuesMax - 1}`);
@@ -114,6 +116,13 @@ function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Ta
 /** A client that does not know the second format of retry topics names the topic that it has popped. */
 function storedTopicOf({ consumerGroup, extraInfo, topic }: OneMessage): string {
   return findPopHandle(extraInfo)?.retry === 2 ? realTopicOf(topic, consumerGroup, 2) : topic;
+}
+
+/** A proxy acknowledges with its own rights, and a receipt handle can lead to another group's retries. */
+function requireOwnRetries({ config, offsets }: PopParts, topic: string, group: string): void {
+  if (!config.authorizationEnabled || !isRetryTopic(topic) || offsets.isReading(topic, group))
+    return;
+  throw new Failure('MessageNotFound', `group ${group} has received nothing from this retry topic`);
 }
 
 function requireRetryFlag(text: string): RetryFlag {

@@ -47,9 +47,11 @@ export class PropertyReader {
   /** Applies a filter to a message that is not in the log: `find` gives it these properties. */
   showing(properties: PropertyLookup, accepts: (offset: number, size: number) => boolean): boolean {
     this.#shown = properties;
-    const isAccepted = accepts(-1, 0);
-    this.#shown = undefined;
-    return isAccepted;
+    try {
+      return accepts(-1, 0);
+    } finally {
+      this.#shown = undefined;
+    }
   }
 
   #findInFiles(offset: number, size: number): PropertyLookup | undefined {

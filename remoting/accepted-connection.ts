@@ -18,6 +18,7 @@ import type { ServerConnection } from './server-connection.ts';
 import { type ServerTls, serveTls, type TlsLimits } from './tls-server.ts';
 
 const OPENING_MS_MAX = 10_000;
+const AWAITED_BYTES_MAX = 4096;
 const TLS_ONLY = 'This server takes connections with TLS only, and this one has none';
 const NOTHING = Buffer.alloc(0);
 
@@ -141,10 +142,17 @@ export class AcceptedConnection implements ConnectionEvents {
   }
 
   #beginFrames(bytes: Buffer): void {
+    const isRefused = this.#parts.tls?.isEnforced === true && !this.#isSecure;
+    // Only a whole request can be answered with the reason.
+    const frameBytes = bytes.length < 4 ? 4 : 4 + bytes.readUInt32BE(0);
+    if (isRefused && bytes.length < frameBytes && frameBytes <= AWAITED_BYTES_MAX) {
+      this.#buffer(bytes);
+      return;
+    }
     this.#endWaiting();
     const { events } = this.#channel;
     this.#connection.handTo(events);
-    if (this.#parts.tls?.isEnforced === true && !this.#isSecure) this.#refusePlain(bytes);
+    if (isRefused) this.#refusePlain(bytes);
     else events.onData(bytes);
   }
 

@@ -140,6 +140,8 @@ export const figures = {
   ...bothShapes('sync', 'SYNC_FLUSH send'),
   ...bothShapes('tls', 'TLS: send'),
   ...bothShapes('auth', 'authentication: send'),
+  authPull: rate('authentication: pull of a backlog, 8 × 4'),
+  authPullCpu: cpu('  CPU a message'),
   ...bothShapes('authTls', 'authentication and TLS: send', '≥ 4×'),
   client64: rate('Java client 1 × 64'),
   client64P99: latency('  p99'),

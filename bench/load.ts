@@ -174,7 +174,10 @@ export function pullLoad(
   folder: string,
 ): Promise<Load> {
   const offsets = ['-k', String(PULL_MESSAGES), '-y', String(shape.first), '-z', String(shape.end)];
-  return generate(target, shape, [...frameFile(folder, 'pull', pullFrame(shape)), ...offsets]);
+  return generate(target, shape, [
+    ...frameFile(folder, 'pull', pullFrame({ ...shape, user: target.user })),
+    ...offsets,
+  ]);
 }
 
 function frameFile(folder: string, name: string, frame: Buffer): string[] {

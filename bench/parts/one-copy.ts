@@ -168,6 +168,16 @@ export const oneCopyParts = {
     needs: [SENDS],
     run: (run) => sendBothShapes(run, 'auth'),
   },
+  'auth-pull': {
+    session: 'users',
+    tier: 'long',
+    families: ROCKETMQ,
+    needs: [SENDS, BACKLOG, PULLS],
+    async run(run) {
+      const load = await run.system.read(closed(run, 8, 4));
+      return { authPull: load.messagesPerSecond, authPullCpu: load.brokerCpuUs };
+    },
+  },
   'auth-tls': {
     session: 'users',
     tier: 'long',

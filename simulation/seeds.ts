@@ -5,7 +5,7 @@
  * The seeds of one test run in slices, so that a slow machine reports progress and no test grows
  * with the number of seeds.
  */
-import { type ByForm, byForm, firstSeed } from '../test/form.ts';
+import { type ByForm, byForm, firstSeed, form } from '../test/form.ts';
 
 export function seeds(counts: ByForm<number>): number[] {
   const length = Number(process.env['SEEDS'] ?? byForm(counts));
@@ -23,5 +23,5 @@ export function slices(counts: ByForm<number>, size: number): [string, number[]]
 
 /** How to see a failure again. */
 export function replay(seed: number): string {
-  return `replay: SEED=${seed} SEEDS=1 npm run test:simulation`;
+  return `replay: GANTRY_FORM=${form} SEED=${seed} SEEDS=1 npm run test:simulation`;
 }

@@ -137,7 +137,7 @@ test('the offsets of a group in broadcast mode are not moved', async () => {
 
 test('the retries of a POP group are neither deleted with, nor shown to, a group of a similar name', async () => {
   await createTopic('stock');
-  for (const group of ['pickers', 'pickers_stock']) await act('create-group', { group });
+  await act('create-group', { group: 'pickers' });
   await send('stock', ['a']);
   using wire = await Wire.connect(broker);
   const times = { invisibleTime: 1000, pollTime: 0, bornTime: Date.now() };
@@ -154,6 +154,8 @@ test('the retries of a POP group are neither deleted with, nor shown to, a group
   });
   const retries = '/topics/%25RETRY%25pickers_stock/messages';
   await expect.poll(async () => (await api.call(retries)).messages).toHaveLength(1);
+  // If it had existed before, the retries would be in a topic of another name.
+  await act('create-group', { group: 'pickers_stock' });
   await act('delete-group', { group: 'pickers_stock', clean: true });
   const accounts = ['pickers', 'pickers_stock'].map((name) => ({
     name,

@@ -69,6 +69,7 @@ function withGroup(body: (group: Group) => Promise<void>): Promise<void> {
     'messageDelayLevel=2s 10m',
     'transactionCheckInterval=1000',
     'transactionTimeOut=1000',
+    'transactionCheckMax=100',
   ];
   return ClosedCluster.run({ brokers }, (cluster) => body(new Group(cluster)));
 }

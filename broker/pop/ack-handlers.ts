@@ -120,8 +120,9 @@ function storedTopicOf({ consumerGroup, extraInfo, topic }: OneMessage): string 
 
 /** A proxy acknowledges with its own rights, and a receipt handle can lead to another group's retries. */
 function requireOwnRetries({ config, offsets }: PopParts, topic: string, group: string): void {
-  if (!config.authorizationEnabled || !isRetryTopic(topic) || offsets.isReading(topic, group))
+  if (!config.authorizationEnabled || !isRetryTopic(topic) || offsets.isReading(topic, group)) {
     return;
+  }
   throw new Failure('MessageNotFound', `group ${group} has received nothing from this retry topic`);
 }
 

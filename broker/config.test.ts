@@ -101,3 +101,11 @@ describe('keys that earlier versions accepted with any value', () => {
     expect(() => load(...members, 'enableDLegerCommitLog=true')).toThrow('with ids such as n0');
   });
 });
+
+test('a path loses its last slashes, also after a long run of others', () => {
+  const long = `${'/'.repeat(1_000_000)}store`;
+  const paths = [`${long}//`, '///'].map(
+    (path) => load(`storePathRootDir=${path}`).storePathRootDir,
+  );
+  expect(paths).toEqual([long, '/']);
+});

@@ -96,7 +96,7 @@ async function makeStore(
   chosen: Chosen,
 ): Promise<void> {
   const { disk } = runtime;
-  const store = config.storePathRootDir.replace(/\/+$/, '');
+  const store = config.storePathRootDir.replace(/(?<!\/)\/+$/, '');
   const beside = `${store}.restoring`;
   const folder = `${beside}/commitlog`;
   if (disk.exists(beside)) await disk.remove(beside);

@@ -140,7 +140,7 @@ export function paths(row: Row<string>): Option<string> {
 
 function absolutePath(given: string, { homeFolder, workingFolder = homeFolder }: Host): string {
   // Behind a link, `..` does not lead to where the text suggests.
-  if (given.startsWith('/')) return given.replace(/(?<=.)\/+$/, '');
+  if (given.startsWith('/')) return given.replace(/(?<!\/)\/+$/, '') || '/';
   return posix.resolve(workingFolder, given);
 }
 

@@ -51,7 +51,7 @@ function logFoldersOf(options: LockOptions): Set<string> {
   const { dledgerDataFolder, dledgerId, moreLogFolders = [] } = options;
   const ofEntries = dledgerId === undefined ? [] : (dledgerDataFolder ?? []);
   const folders = [storeFolders(options).log, ...moreLogFolders].concat(ofEntries);
-  return new Set(folders.map((folder) => folder.replace(/\/+$/, '')));
+  return new Set(folders.map((folder) => folder.replace(/(?<!\/)\/+$/, '')));
 }
 
 /** The broker may have no right to write beside a mount point, and it must start on a full disk. */

@@ -97,7 +97,7 @@ function requireServer(config: KubeConfig, files: readonly string[]): string {
         'choose one with `kubectl config use-context`',
     );
   }
-  return server.replace(/\/+$/, '');
+  return server.replace(/(?<!\/)\/+$/, '');
 }
 
 function usesProxy(config: KubeConfig): boolean {

@@ -138,12 +138,15 @@ test.each(['areAllBusy', 'ask'] as const)('a transaction stays open after a bug 
     await group.cluster.sleep(8000);
     await group.handOver();
     expect(group.survivors.size).toBe(2);
-    await group.ask('END_TRANSACTION', {
+    // Between two checks, because a decision is put off while the copy of a check is not confirmed.
+    await group.cluster.sleep(500);
+    const ended = await group.ask('END_TRANSACTION', {
       producerGroup: 'producers',
       tranStateTableOffset: 0,
       commitLogOffset: Number.parseInt(fields['msgId']?.slice(-16) ?? '', 16),
       commitOrRollback: 8,
     });
+    expect([ended.code, ended.remark]).toEqual([0, undefined]);
     await group.cluster.sleep(100);
     expect(await group.has('bad')).toBe(true);
   }),

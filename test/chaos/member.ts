@@ -25,6 +25,8 @@ export class Member implements AsyncDisposable {
   readonly host: Host;
   readonly folder: string;
   readonly role: MemberParts['role'];
+  /** The version that it runs from its next start on; by default the present one. */
+  checkout: string | undefined;
   readonly #file: string;
   readonly #options: Options;
   readonly #runs: Running[] = [];
@@ -54,7 +56,7 @@ export class Member implements AsyncDisposable {
   start(): void {
     if (this.#run !== undefined) return;
     const { namespace } = this.host;
-    this.#runs.push(gantry([this.role, '-c', this.#file], { namespace }));
+    this.#runs.push(gantry([this.role, '-c', this.#file], { namespace }, this.checkout));
   }
 
   async kill(): Promise<void> {

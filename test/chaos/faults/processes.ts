@@ -1,6 +1,9 @@
 /** Servers that are killed, frozen or restarted, and planned changes of the master. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { brokerRequests } from '../../../protocol/mod.ts';
+import { checkOutEarlierRelease } from '../../processes/earlier-release.ts';
+import { Scratch } from '../../processes/scratch.ts';
 import { Wire } from '../../processes/wire.ts';
 import { addressOf, type Cluster } from '../cluster.ts';
 import { killAll, type Options } from '../member.ts';
@@ -75,6 +78,23 @@ export const processFaults: readonly Fault[] = [
       for (const member of cluster.members) {
         await member.restart();
         await cluster.heal();
+      }
+    },
+    lastsMs: 0,
+    isSlow: true,
+  },
+  {
+    name: 'rollback to 0.2.0 and upgrade, with a master killed after each broker',
+    begin: async (cluster) => {
+      using folder = new Scratch();
+      for (const checkout of [checkOutEarlierRelease(folder.path, '0.2.0'), undefined]) {
+        for (const member of cluster.members) {
+          member.checkout = checkout;
+          await member.restart();
+          await cluster.heal();
+          if (member.role === 'broker') await cluster.master.kill();
+          await cluster.heal();
+        }
       }
     },
     lastsMs: 0,

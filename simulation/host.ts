@@ -11,7 +11,7 @@ import type { Scheduler } from './core/scheduler.ts';
 import { SimulatedDisk } from './disk/disk.ts';
 import type { PageCache } from './disk/page-cache.ts';
 import { type DiskFaults, StoredDisk } from './disk/stored-disk.ts';
-import type { StoredFolder } from './disk/stored-folder.ts';
+import { StoredFolder } from './disk/stored-folder.ts';
 import { ROOT, type VolumeSizes } from './disk/volumes.ts';
 import { SimulatedNetwork } from './network/network.ts';
 import type { Machine, SharedNetwork } from './network/shared-network.ts';
@@ -50,6 +50,8 @@ export class Host {
   readonly address: string;
   /** May be changed while the host runs. */
   readonly wallClock: WallClock;
+  /** Processor time for what `metering.ts` counts; may be changed while the host runs. */
+  readonly prices = { recordUs: 0, keyUs: 0 };
   /** A contained error is still a bug, so by default it fails the simulation. */
   onContained = (error: unknown): void => this.#world.fail(error);
   readonly #world: World;
@@ -158,6 +160,43 @@ export class Host {
   pause(durationMs: number): void {
     this.#note(`pauses for ${durationMs} ms`);
     this.#process?.pause(durationMs * 1000);
+  }
+
+  /** The process is busy and silent for this long, and its clocks show that at once. */
+  work(durationUs: number): void {
+    this.#process?.work(durationUs);
+  }
+
+  /** Moves its wall clock; back if `byMs` is negative. */
+  jumpClock(byMs: number): void {
+    this.#note(`moves its clock by ${byMs} ms`);
+    this.wallClock.offsetMs += byMs;
+  }
+
+  /** The paths of all files in `folder` and below, sorted. */
+  filesIn(folder: string): string[] {
+    const node = this.#disk.find(folder);
+    if (!(node instanceof StoredFolder)) return node === undefined ? [] : [folder];
+    return node.list().flatMap(([name]) => this.filesIn(`${folder}/${name}`));
+  }
+
+  /** For a test: no fault affects it, and no process notices it. */
+  readFile(path: string): Buffer {
+    const file = this.#disk.requireFile(path);
+    const bytes = Buffer.alloc(file.bytes);
+    file.read(bytes, 0);
+    return bytes;
+  }
+
+  flipBit(path: string, position: number, bit = 0): void {
+    this.#note(`has a flipped bit at ${position} of ${path}`);
+    this.#disk.requireFile(path).flipBit(position, bit);
+  }
+
+  /** A read that touches these bytes fails, until they are written again. */
+  failReads(path: string, position: number, bytes: number): void {
+    this.#note(`cannot read ${bytes} bytes at ${position} of ${path}`);
+    this.#disk.requireFile(path).failReads(position, bytes);
   }
 
   #boot(): { runtime: Runtime; process: Process } {

@@ -1,6 +1,9 @@
 /**
  * A process on a simulated host, from its start to its end. After the end nothing of it runs: no
  * timer, no callback, no promise, no late write.
+ *
+ * Its code runs at one instant of the scheduler. Work that is charged puts its own time ahead: what
+ * it does afterwards takes effect that much later, and its events wait in the order they were due.
  */
 import { assert } from '../../runtime/mod.ts';
 import type { Prng } from './prng.ts';
@@ -13,6 +16,8 @@ export class Process {
   readonly #ends: (() => void)[] = [];
   #alive = true;
   #pausedUntilUs = 0;
+  #busyUntilUs = 0;
+  readonly #backlog: (() => void)[] = [];
   /** Called when code of the process throws. */
   onThrow: (error: unknown) => void = (error) => {
     throw error;
@@ -38,7 +43,7 @@ export class Process {
   }
 
   get nowUs(): number {
-    return this.#scheduler.nowUs;
+    return Math.max(this.#scheduler.nowUs, this.#busyUntilUs);
   }
 
   get isPaused(): boolean {
@@ -47,14 +52,42 @@ export class Process {
 
   /** Schedules code of this process. A pause delays it; the end of the process cancels it. */
   after(delayUs: number, run: () => void): Scheduled {
-    const event = { current: this.#scheduler.after(delayUs, () => step()) };
+    let isCancelled = false;
+    const onDue = (): void => this.whenFree(step);
     const step = (): void => {
-      if (!this.#alive) return;
+      if (!this.#alive || isCancelled) return;
       const restUs = this.#pausedUntilUs - this.#scheduler.nowUs;
-      if (restUs > 0) event.current = this.#scheduler.after(restUs, step);
+      if (restUs > 0) event = this.#scheduler.after(restUs, onDue);
       else this.run(run);
     };
-    return { cancel: () => event.current.cancel() };
+    let event = this.#scheduler.after(this.#aheadUs + delayUs, onDue);
+    return {
+      cancel() {
+        isCancelled = true;
+        event.cancel();
+      },
+    };
+  }
+
+  /** The code that runs now takes this long. */
+  work(durationUs: number): void {
+    this.#busyUntilUs = this.nowUs + Math.ceil(durationUs);
+  }
+
+  /** Runs `event` at once, or after the present work and the events that wait already. */
+  whenFree(event: () => void): void {
+    if (this.#aheadUs === 0 && this.#backlog.length === 0) event();
+    else if (this.#backlog.push(event) === 1) this.#scheduler.after(this.#aheadUs, this.#catchUp);
+  }
+
+  readonly #catchUp = (): void => {
+    const event = this.#aheadUs === 0 ? this.#backlog.shift() : undefined;
+    if (this.#backlog.length > 0) this.#scheduler.after(this.#aheadUs, this.#catchUp);
+    event?.();
+  };
+
+  get #aheadUs(): number {
+    return this.nowUs - this.#scheduler.nowUs;
   }
 
   /** Pauses the process. Afterwards its state may be out of date. */
@@ -70,6 +103,7 @@ export class Process {
   end(): void {
     if (!this.#alive) return;
     this.#alive = false;
+    this.#busyUntilUs = 0;
     for (const run of this.#ends) run();
   }
 

@@ -53,7 +53,9 @@ export class SimulatedBackground implements BackgroundDisk {
   }
 
   load(ranges: readonly FileRange[], done: () => void): void {
-    const { cache } = this.#stored;
+    const { bandwidth, cache } = this.#stored;
+    const bytes = ranges.reduce((sum, range) => sum + range.bytes, 0);
+    const transferUs = bandwidth.take(bytes, this.#process.nowUs);
     this.#later(() => {
       cache.inBackground(() => {
         for (const range of ranges) {
@@ -64,7 +66,7 @@ export class SimulatedBackground implements BackgroundDisk {
         }
       });
       done();
-    });
+    }, transferUs);
   }
 
   sync(unsynced: Unsynced, done: SyncDone): void {
@@ -75,9 +77,9 @@ export class SimulatedBackground implements BackgroundDisk {
     this.#isClosed = true;
   }
 
-  #later(run: () => void): void {
+  #later(run: () => void, transferUs = 0): void {
     const { faults, prng } = this.#stored;
-    this.#process.after(prng.between(faults.readUsMin, faults.readUsMax), () => {
+    this.#process.after(prng.between(faults.readUsMin, faults.readUsMax) + transferUs, () => {
       if (!this.#isClosed) run();
     });
   }

@@ -2,7 +2,7 @@
 import { assert, DiskError, type OpenFile, type ReadDone } from '../../runtime/mod.ts';
 import type { Process } from '../core/process.ts';
 import type { StoredDisk } from './stored-disk.ts';
-import type { StoredFile } from './stored-file.ts';
+import type { Snapshot, StoredFile } from './stored-file.ts';
 
 export interface SimulatedFileParts {
   readonly path: string;
@@ -45,6 +45,7 @@ export class SimulatedFile implements OpenFile {
   read(into: Buffer, position: number): number {
     this.#assertUsable();
     this.#disk.cache.read(this.#file, { path: this.path, position, bytes: into.length });
+    if (!this.#file.isReadable(position, into.length)) throw this.#failure('read');
     return this.#file.read(into, position);
   }
 
@@ -55,11 +56,13 @@ export class SimulatedFile implements OpenFile {
   readLater(into: Buffer, position: number, done: ReadDone): void {
     this.#assertUsable();
     const { prng, faults } = this.#disk;
-    this.#process.after(prng.between(faults.readUsMin, faults.readUsMax), () => {
+    const transferUs = this.#transfer(Math.min(into.length, this.#file.bytes));
+    this.#process.after(prng.between(faults.readUsMin, faults.readUsMax) + transferUs, () => {
       const { cache } = this.#disk;
       const range = { path: this.path, position, bytes: into.length };
       cache.inBackground(() => cache.read(this.#file, range));
-      done(undefined, this.#file.read(into, position));
+      if (!this.#file.isReadable(position, into.length)) done(this.#failure('read'));
+      else done(undefined, this.#file.read(into, position));
     });
   }
 
@@ -69,11 +72,12 @@ export class SimulatedFile implements OpenFile {
     this.#syncing = true;
     const { prng, faults } = this.#disk;
     const snapshot = faults.syncsNothing ? undefined : this.#file.beginSync();
-    this.#process.after(prng.between(faults.syncUsMin, faults.syncUsMax), () => {
+    const transferUs = this.#transfer(bytesOf(snapshot));
+    this.#process.after(prng.between(faults.syncUsMin, faults.syncUsMax) + transferUs, () => {
       this.#syncing = false;
       if (faults.syncFails) {
         if (snapshot !== undefined) this.#file.failSync(snapshot);
-        done(new DiskError('Other', `Cannot sync ${this.path}: input/output error`));
+        done(this.#failure('sync'));
         return;
       }
       if (snapshot !== undefined) this.#file.endSync(snapshot);
@@ -87,10 +91,11 @@ export class SimulatedFile implements OpenFile {
     const { syncFails, syncsNothing } = this.#disk.faults;
     if (!syncsNothing) {
       const snapshot = this.#file.beginSync();
+      this.#process.work(this.#transfer(bytesOf(snapshot)));
       if (syncFails) this.#file.failSync(snapshot);
       else this.#file.endSync(snapshot);
     }
-    if (syncFails) throw new DiskError('Other', `Cannot sync ${this.path}: input/output error`);
+    if (syncFails) throw this.#failure('sync');
   }
 
   resize(bytes: number): void {
@@ -109,8 +114,20 @@ export class SimulatedFile implements OpenFile {
     this.#closed = true;
   }
 
+  #transfer(bytes: number): number {
+    return this.#disk.bandwidth.take(bytes, this.#process.nowUs);
+  }
+
+  #failure(action: string): DiskError {
+    return new DiskError('Other', `Cannot ${action} ${this.path}: input/output error`);
+  }
+
   #assertUsable(): void {
     this.#process.assertAlive();
     assert(!this.#closed, 'a file that is open');
   }
+}
+
+function bytesOf(snapshot: Snapshot | undefined): number {
+  return snapshot?.parts.reduce((sum, { bytes }) => sum + bytes.length, 0) ?? 0;
 }

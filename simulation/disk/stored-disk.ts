@@ -3,10 +3,11 @@
  * power cut. Faults are set from outside and drawn from the seed.
  */
 import { DiskError, type DiskSpace } from '../../runtime/mod.ts';
+import { Bandwidth } from '../core/bandwidth.ts';
 import type { Prng } from '../core/prng.ts';
 import type { Process } from '../core/process.ts';
 import { PageCache } from './page-cache.ts';
-import { PAGE_BYTES, type Survival } from './stored-file.ts';
+import { PAGE_BYTES, StoredFile, type Survival } from './stored-file.ts';
 import { StoredFolder, type StoredNode } from './stored-folder.ts';
 import { ROOT, type Volume, type VolumeSizes, Volumes } from './volumes.ts';
 
@@ -22,6 +23,8 @@ export interface DiskFaults {
   /** Shortest and longest duration of an asynchronous read. */
   readUsMin: number;
   readUsMax: number;
+  /** The bandwidth that syncs and asynchronous reads share. Other calls use the page cache. */
+  bytesPerSecond: number;
   /** Syncs report success but do nothing. Used to show that a check can fail. */
   syncsNothing: boolean;
   /** Every sync fails, and what it covered is not durable. */
@@ -34,6 +37,7 @@ export interface DiskFaults {
 export class StoredDisk {
   readonly faults: DiskFaults;
   readonly prng: Prng;
+  readonly bandwidth: Bandwidth;
   readonly cache = new PageCache();
   readonly locks = new Map<StoredNode, Process>();
   #root = new StoredFolder();
@@ -52,11 +56,13 @@ export class StoredDisk {
       syncUsMax: 2_000,
       readUsMin: 50,
       readUsMax: 5_000,
+      bytesPerSecond: Infinity,
       syncsNothing: false,
       syncFails: false,
       survival: undefined,
       ...faults,
     };
+    this.bandwidth = new Bandwidth(this.faults);
   }
 
   get bootId(): string {
@@ -121,6 +127,12 @@ export class StoredDisk {
     for (const name of namesOf(path)) {
       node = node instanceof StoredFolder ? node.find(name) : undefined;
     }
+    return node;
+  }
+
+  requireFile(path: string): StoredFile {
+    const node = this.find(path);
+    if (!(node instanceof StoredFile)) throw notFound(`find the file ${path}`);
     return node;
   }
 

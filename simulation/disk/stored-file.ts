@@ -5,6 +5,7 @@
  *
  * Both are sparse: pages that were never written read as zeros and take no space.
  */
+import { assert } from '../../runtime/mod.ts';
 import type { Prng } from '../core/prng.ts';
 
 export const PAGE_BYTES = 4096;
@@ -41,6 +42,7 @@ export class StoredFile {
   #dirty = new Map<number, Span>();
   #cutAtBytes = Infinity;
   readonly #syncing = new Set<Snapshot>();
+  #unreadable: Span[] = [];
 
   get bytes(): number {
     return this.#bytes;
@@ -66,6 +68,35 @@ export class StoredFile {
     return copy;
   }
 
+  /** Changes the byte in the cache and, if its page is there, on the disk. */
+  flipBit(position: number, bit: number): void {
+    const index = Math.floor(position / PAGE_BYTES);
+    const at = position % PAGE_BYTES;
+    assert(this.hasPage(index), 'a byte that was written');
+    for (const page of [this.#cached.get(index), this.#durable.get(index)]) {
+      page?.writeUInt8(page.readUInt8(at) ^ (1 << bit), at);
+    }
+  }
+
+  /** Each of these bytes is unreadable until it is written again or cut off. */
+  failReads(position: number, bytes: number): void {
+    this.#unreadable.push({ from: position, to: position + bytes });
+  }
+
+  isReadable(position: number, bytes: number): boolean {
+    return this.#unreadable.every(({ from, to }) => to <= position || from >= position + bytes);
+  }
+
+  #makeReadable(start: number, end: number): void {
+    if (this.#unreadable.length === 0) return;
+    this.#unreadable = this.#unreadable
+      .flatMap(({ from, to }) => [
+        { from, to: Math.min(to, start) },
+        { from: Math.max(from, end), to },
+      ])
+      .filter(({ from, to }) => from < to);
+  }
+
   /** Writes; `mayGrow` is asked before each page that takes space, and may throw. */
   write(bytes: Buffer, position: number, mayGrow: () => void): void {
     let done = 0;
@@ -82,6 +113,7 @@ export class StoredFile {
       bytes.copy(page, from, done, done + count);
       this.#touch(index, from, from + count);
       done += count;
+      this.#makeReadable(position, position + done);
       this.#bytes = Math.max(this.#bytes, position + done);
     }
   }
@@ -107,6 +139,7 @@ export class StoredFile {
   }
 
   #cut(bytes: number): void {
+    this.#makeReadable(bytes, Infinity);
     for (const index of this.#cached.keys()) {
       if (index * PAGE_BYTES >= bytes) {
         this.#cached.delete(index);

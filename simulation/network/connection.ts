@@ -27,8 +27,8 @@ export function connect(
   near: End,
   far: End,
 ): [SimulatedConnection, SimulatedConnection] {
-  const out = new Pipe(network);
-  const back = new Pipe(network);
+  const out = new Pipe(network, near.process, far.process);
+  const back = new Pipe(network, far.process, near.process);
   const ours = new SimulatedConnection({
     network,
     here: near,

@@ -94,7 +94,7 @@ class Dial {
     process.after(caller.timeoutMs * 1000, () => {
       this.#fail(caller, 'TimedOut', `no answer within ${caller.timeoutMs} ms`);
     });
-    this.#attempt(caller, to);
+    process.whenFree(() => this.#attempt(caller, to));
   }
 
   #fail(caller: Caller, code: NetworkError['code'], reason: string): void {

@@ -4,12 +4,16 @@
  * in the sender's buffer, which must not change until it is sent.
  */
 import { assert } from '../../runtime/mod.ts';
+import { Bandwidth } from '../core/bandwidth.ts';
+import type { Process } from '../core/process.ts';
 import type { Scheduled } from '../core/scheduler.ts';
 import type { SharedNetwork } from './shared-network.ts';
 
 /** Bytes that the kernels and the network between them take before a sender must wait. */
 const WINDOW_BYTES = 128 * 1024;
 const DELIVERY_BYTES_MAX = 64 * 1024;
+/** With a limited bandwidth, a long write arrives in parts of this size. */
+const PACKET_BYTES = 4096;
 /** Lost bytes are sent again after about this long. */
 const RESEND_US = 100_000;
 /**
@@ -21,6 +25,7 @@ const borrowed = Buffer.alloc(DELIVERY_BYTES_MAX);
 interface Lent {
   readonly bytes: Buffer;
   readonly asWritten: Buffer;
+  readonly writtenUs: number;
 }
 
 interface Segment {
@@ -47,6 +52,9 @@ export interface Sender {
 
 export class Pipe {
   readonly #network: SharedNetwork;
+  readonly #from: Process;
+  readonly #to: Process;
+  readonly #bandwidth: Bandwidth;
   #sender: Sender | undefined;
   #receiver: Receiver | undefined;
   #lent: Lent[] = [];
@@ -59,8 +67,11 @@ export class Pipe {
   #delivery: Scheduled | undefined;
   #isAdvancing = false;
 
-  constructor(network: SharedNetwork) {
+  constructor(network: SharedNetwork, from: Process, to: Process) {
     this.#network = network;
+    this.#from = from;
+    this.#to = to;
+    this.#bandwidth = new Bandwidth(network.faults);
   }
 
   join(sender: Sender, receiver: Receiver): void {
@@ -84,10 +95,10 @@ export class Pipe {
     const copy = Buffer.from(bytes);
     const fits = this.#lentBytes === 0 && this.#segmentBytes + bytes.length <= WINDOW_BYTES;
     if (fits && !prng.chance(faults.lendPercent, 100)) {
-      this.#send(copy);
+      this.#send(copy, this.#from.nowUs);
       return true;
     }
-    this.#lent.push({ bytes, asWritten: copy });
+    this.#lent.push({ bytes, asWritten: copy, writtenUs: this.#from.nowUs });
     this.#lentBytes += bytes.length;
     this.#advanceSoon();
     return false;
@@ -126,8 +137,19 @@ export class Pipe {
     this.#deliverAt(this.#network.scheduler.nowUs);
   }
 
-  #send(bytes: Buffer): void {
-    const atUs = this.#arrivalUs();
+  #send(bytes: Buffer, nowUs: number): void {
+    if (!this.#bandwidth.isLimited) {
+      this.#sendPacket(bytes, nowUs);
+      return;
+    }
+    for (let at = 0; at < bytes.length; at += PACKET_BYTES) {
+      const packet = bytes.subarray(at, at + PACKET_BYTES);
+      this.#sendPacket(packet, nowUs + this.#bandwidth.take(packet.length, nowUs));
+    }
+  }
+
+  #sendPacket(bytes: Buffer, sentUs: number): void {
+    const atUs = this.#arrivalUs(sentUs);
     this.#lastAtUs = atUs;
     this.#segments.push({ bytes, atUs });
     this.#segmentBytes += bytes.length;
@@ -135,9 +157,8 @@ export class Pipe {
   }
 
   /** Later than all before it: TCP keeps order. */
-  #arrivalUs(): number {
-    const { scheduler } = this.#network;
-    return Math.max(this.#lastAtUs, scheduler.nowUs + this.#network.delayUs());
+  #arrivalUs(sentUs = this.#from.nowUs): number {
+    return Math.max(this.#lastAtUs, sentUs + this.#network.delayUs());
   }
 
   #advanceSoon(): void {
@@ -159,7 +180,7 @@ export class Pipe {
       const next = this.#lent.shift();
       if (next === undefined) break;
       this.#lentBytes -= next.asWritten.length;
-      this.#send(next.asWritten);
+      this.#send(next.asWritten, Math.max(next.writtenUs, this.#network.scheduler.nowUs));
     }
     if (this.#lent.length > 0) return;
     this.#sender?.left();
@@ -170,13 +191,13 @@ export class Pipe {
   #deliverAt(atUs: number): void {
     if (this.#isOver || this.#delivery !== undefined) return;
     const { scheduler } = this.#network;
-    this.#delivery = scheduler.after(Math.max(0, atUs - scheduler.nowUs), () => {
-      this.#delivery = undefined;
-      this.#deliver();
-    });
+    this.#delivery = scheduler.after(Math.max(0, atUs - scheduler.nowUs), this.#onDue);
   }
 
-  #deliver(): void {
+  readonly #onDue = (): void => this.#to.whenFree(this.#deliver);
+
+  readonly #deliver = (): void => {
+    this.#delivery = undefined;
     const receiver = this.#receiver;
     if (receiver === undefined || this.#isOver) return;
     const { scheduler, prng } = this.#network;
@@ -191,7 +212,7 @@ export class Pipe {
     } else if (!receiver.isPaused()) {
       this.#deliverBytes(receiver);
     }
-  }
+  };
 
   #deliverTail(receiver: Receiver): void {
     if (this.#tail === 'open' || this.#lent.length > 0) return;

@@ -13,7 +13,17 @@ export interface NetworkFaults {
   lendPercent: number;
   /** Percentage of deliveries that bring only a few bytes. */
   cutPercent: number;
+  /** The bandwidth of each connection, in each direction. */
+  bytesPerSecond: number;
 }
+
+const USUAL_FAULTS: NetworkFaults = {
+  delayUsMin: 50,
+  delayUsMax: 500,
+  lendPercent: 10,
+  cutPercent: 10,
+  bytesPerSecond: Infinity,
+};
 
 /** A machine on the network: up or down, and the process that runs on it now. */
 export interface Machine {
@@ -59,7 +69,7 @@ export class SharedNetwork {
   constructor(scheduler: Scheduler, prng: Prng, faults: Partial<NetworkFaults>) {
     this.scheduler = scheduler;
     this.prng = prng;
-    this.faults = { delayUsMin: 50, delayUsMax: 500, lendPercent: 10, cutPercent: 10, ...faults };
+    this.faults = { ...USUAL_FAULTS, ...faults };
   }
 
   addMachine(name: string): Machine {

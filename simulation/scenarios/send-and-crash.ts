@@ -96,7 +96,7 @@ function drawLoad(prng: Prng) {
   };
 }
 
-function drawNetwork(prng: Prng): NetworkFaults {
+function drawNetwork(prng: Prng): Partial<NetworkFaults> {
   return {
     delayUsMin: prng.between(20, 200),
     delayUsMax: prng.pick([300, 3_000, 30_000]),

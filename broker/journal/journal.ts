@@ -23,6 +23,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { RoleService } from '../role.ts';
 import type { Intake } from '../storing/intake.ts';
+import { logOffsetFrom } from '../storing/message-reader.ts';
 import { QueueChanges } from './queue-changes.ts';
 import { Reader } from './reader.ts';
 import { Records } from './records.ts';
@@ -227,6 +228,17 @@ export class MetadataJournal {
   /** Whether this broker must ask its master for a snapshot. */
   get needsSnapshot(): boolean {
     return this.#snapshotEnd === undefined;
+  }
+
+  /** False while a replica has not applied the snapshot that it expects, or lacks another table. */
+  get isInstalled(): boolean {
+    if (this.#isMaster || !this.isOn) return true;
+    const { compactedTransfer, confirmOffset } = this.#parts.store;
+    const appliedEnd = Math.min(
+      confirmOffset,
+      logOffsetFrom(this.#records.queue, this.#doneOffset),
+    );
+    return appliedEnd >= (this.#snapshotEnd ?? 0) && !compactedTransfer.awaitsOffer;
   }
 
   /** The master has written a snapshot. Resolves when a restart would apply it too. */

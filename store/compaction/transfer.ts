@@ -50,6 +50,8 @@ export class CompactedTransfer {
   /** The start of the log whose offer this store has taken whole. */
   takenFor: number | undefined;
   readonly #parts: TransferParts;
+  /** The queues that still lacked messages after the last offer. */
+  #unfilled = new WeakSet<CompactedQueue>();
 
   constructor(parts: TransferParts) {
     this.#parts = parts;
@@ -86,7 +88,16 @@ export class CompactedTransfer {
 
   /** Whether `complete` has something to do. */
   get isLacking(): boolean {
-    return this.#parts.compaction.all.some(({ state }) => state.lacksKeys);
+    return this.#lacking.length > 0;
+  }
+
+  /** Whether a queue lacks messages that an offer may have. */
+  get awaitsOffer(): boolean {
+    return this.#lacking.some((queue) => !this.#unfilled.has(queue));
+  }
+
+  get #lacking(): CompactedQueue[] {
+    return this.#parts.compaction.all.filter(({ state }) => state.lacksKeys);
   }
 
   /** For a store with an empty log: replaces all compacted queues with the offered ones. */
@@ -100,6 +111,7 @@ export class CompactedTransfer {
       await this.#take(compaction.use(offer.topic).queueOf(queue), offer, source, offer.logStart);
     }
     this.takenFor = logOffset;
+    this.#unfilled = new WeakSet(this.#lacking);
   }
 
   /** Throws `StoreError` if messages lie between the taken records and a log that begins there. */
@@ -118,6 +130,7 @@ export class CompactedTransfer {
       if (compacted?.state.lacksKeys !== true || compacted.logStart > offer.copiedEnd) continue;
       await this.#take(compacted, offer, source, compacted.logStart);
     }
+    this.#unfilled = new WeakSet(this.#lacking);
   }
 
   /** Rejects with `DiskError`, `StoreError`, or an error of `source`. */

@@ -270,12 +270,12 @@ export function body<M extends Members>(members: M): BodyCodec<ObjectOf<M>> {
     read,
     write(value) {
       const from = value as Readonly<Record<string, unknown>>;
-      return Object.fromEntries(
-        shapes.map(([name, shape]) => [
-          name,
-          from[name] === undefined ? undefined : shape.write(from[name]),
-        ]),
-      );
+      const written: Record<string, Printable> = {};
+      for (const [name, shape] of shapes) {
+        const member = from[name];
+        written[name] = member === undefined ? undefined : shape.write(member);
+      }
+      return written;
     },
   });
 }

@@ -67,11 +67,20 @@ export function decodeCommand(frame: Buffer): Command {
   // An empty view would keep the frame's memory alive for as long as a long poll waits.
   const body = headerEnd === frame.length ? NO_BODY : frame.subarray(headerEnd);
   const type = frame[4];
-  if (type === JSON_TYPE) return { ...decodeJsonHeader(header), body, serialization: 'JSON' };
-  if (type === BINARY_TYPE) {
-    return { ...decodeBinaryHeader(header), body, serialization: 'ROCKETMQ' };
-  }
+  if (type === JSON_TYPE) return commandOf(decodeJsonHeader(header), body, 'JSON');
+  if (type === BINARY_TYPE) return commandOf(decodeBinaryHeader(header), body, 'ROCKETMQ');
   throw new MalformedFrame(`Serialization of the header is ${type}, known are 0 (JSON) and 1`);
+}
+
+/** Names each member, because a spread with further members is much slower. */
+function commandOf(
+  { code, language, version, opaque, flag, remark, fields }: CommandHeader,
+  body: Buffer,
+  serialization: Command['serialization'],
+): Command {
+  return remark === undefined
+    ? { code, language, version, opaque, flag, fields, body, serialization }
+    : { code, language, version, opaque, flag, remark, fields, body, serialization };
 }
 
 /** Writes a complete frame. Throws `MalformedFrame` if the header does not fit its format. */

@@ -21,15 +21,16 @@ export function decodeJsonHeader(header: Buffer): CommandHeader {
   const text = header.toString('utf8');
   const json = parse(text);
   const { remark } = json;
-  return {
-    code: integer(json, 'code'),
+  const decoded: { -readonly [K in keyof CommandHeader]: CommandHeader[K] } = {
+    code: integer(json['code'], 'code'),
     language: language(json['language']),
-    version: integer(json, 'version'),
-    opaque: integer(json, 'opaque'),
-    flag: integer(json, 'flag'),
-    ...(remark === undefined || remark === null ? {} : { remark: asText(remark) }),
+    version: integer(json['version'], 'version'),
+    opaque: integer(json['opaque'], 'opaque'),
+    flag: integer(json['flag'], 'flag'),
     fields: readFields(json['extFields'], text),
   };
+  if (remark !== undefined && remark !== null) decoded.remark = asText(remark);
+  return decoded;
 }
 
 export function encodeJsonHeader(command: CommandHeader): string {
@@ -71,8 +72,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
 }
 
 /** A 32-bit member that may be missing or written as text. */
-function integer(json: Record<string, unknown>, name: string): number {
-  const value = json[name];
+function integer(value: unknown, name: string): number {
   if (value === undefined || value === null) return 0;
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
   if (typeof number === 'number' && (number | 0) === number) return number | 0;

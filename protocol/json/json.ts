@@ -317,7 +317,8 @@ function print(value: Printable, form: Form): string {
   if (Array.isArray(value) || value instanceof PrintedList) {
     return `[${[...value].map((item) => print(item, form)).join(',')}]`;
   }
-  return `{${members(value, form).join(',')}}`;
+  if (value instanceof Map || value instanceof PrintedTable) return printTable(value, form);
+  return printObject(value as Readonly<Record<string, Printable>>, form);
 }
 
 function printDouble(value: number): string {
@@ -326,27 +327,25 @@ function printDouble(value: number): string {
   return String(value).replace(/^-?\d+$/, '$&.0');
 }
 
-/** Sorts the members of objects, as Java does, but those of maps only if `form` says so. */
-function members(value: object, form: Form): string[] {
-  if (value instanceof Map || value instanceof PrintedTable) {
-    const entries = value as Iterable<[string | number | object, Printable]>;
-    const texts: string[] = [];
-    for (const [key, item] of entries) texts.push(`${form.key(key)}:${print(item, form)}`);
-    return form.isSorted ? texts.toSorted() : texts;
-  }
-  return membersOf(value).map(([key, item]) => `${form.quote(key)}:${print(item, form)}`);
+function printTable(
+  entries: Iterable<readonly [string | number | object, Printable]>,
+  form: Form,
+): string {
+  const texts: string[] = [];
+  for (const [key, item] of entries) texts.push(`${form.key(key)}:${print(item, form)}`);
+  if (form.isSorted) texts.sort();
+  return `{${texts.join(',')}}`;
 }
 
-function membersOf(object: object): [string, Printable][] {
-  const found: [string, Printable][] = [];
+/** Sorts the members, as Java does. */
+function printObject(object: Readonly<Record<string, Printable>>, form: Form): string {
+  const names = Object.keys(object);
   // Most objects already declare their members in this order.
-  let isSorted = true;
-  let before = '';
-  for (const [name, value] of Object.entries(object) as [string, Printable][]) {
-    if (value === undefined) continue;
-    found.push([name, value]);
-    isSorted &&= before <= name;
-    before = name;
+  if (names.some((name, at) => at > 0 && name < (names[at - 1] as string))) names.sort();
+  const texts: string[] = [];
+  for (const name of names) {
+    const member = object[name];
+    if (member !== undefined) texts.push(`${form.quote(name)}:${print(member, form)}`);
   }
-  return isSorted ? found : found.sort(([a], [b]) => (a < b ? -1 : 1));
+  return `{${texts.join(',')}}`;
 }

@@ -77,9 +77,10 @@ export class Acknowledgements {
   readonly #parts: AcknowledgementParts;
   readonly #answer: SendAnswer;
   readonly #mask: number;
-  readonly #connections: (Answered | undefined)[];
-  readonly #extras: Extra[];
-  readonly #recallHandles: string[];
+  /** Slots are used in ascending order, so these three arrays get only as long as needed. */
+  readonly #connections: (Answered | undefined)[] = [undefined];
+  readonly #extras: Extra[] = [undefined];
+  readonly #recallHandles: string[] = [''];
   /** Four numbers per entry: log offset, log end, queue offset, time of entry. */
   readonly #numbers: Float64Array;
   /** Four numbers per entry: opaque, queue id, 1 for binary, size of the key. */
@@ -99,12 +100,9 @@ export class Acknowledgements {
     this.#parts = parts;
     this.#answer = parts.answer;
     this.#mask = capacity - 1;
-    this.#connections = Array<Answered | undefined>(capacity).fill(undefined);
-    this.#extras = Array<Extra>(capacity).fill(undefined);
-    this.#recallHandles = Array<string>(capacity).fill('');
     this.#numbers = new Float64Array(4 * capacity);
     this.#ints = new Int32Array(4 * capacity);
-    this.#keys = Buffer.alloc(KEY_BYTES_MAX * capacity);
+    this.#keys = Buffer.allocUnsafeSlow(KEY_BYTES_MAX * capacity);
     this.#keysView = viewOf(this.#keys);
     this.#sent = {
       opaque: 0,

@@ -123,8 +123,12 @@ export class StoredDisk {
   }
 
   find(path: string): StoredNode | undefined {
+    return this.#follow(namesOf(path));
+  }
+
+  #follow(names: readonly string[]): StoredNode | undefined {
     let node: StoredNode | undefined = this.#root;
-    for (const name of namesOf(path)) {
+    for (const name of names) {
       node = node instanceof StoredFolder ? node.find(name) : undefined;
     }
     return node;
@@ -139,8 +143,8 @@ export class StoredDisk {
   /** The folder that holds `path`, and what `path` is called there. */
   requireParent(path: string, action: string): { folder: StoredFolder; name: string } {
     const names = namesOf(path);
-    const name = names.pop();
-    const folder = this.find(names.join('/'));
+    const name = names.at(-1);
+    const folder = this.#follow(names.slice(0, -1));
     if (!(folder instanceof StoredFolder) || name === undefined) {
       throw notFound(action);
     }
@@ -163,8 +167,18 @@ export class StoredDisk {
   }
 }
 
-function namesOf(path: string): string[] {
-  return path.split('/').filter((name) => name !== '' && name !== '.');
+/** The same few paths are used again and again. It is emptied when it is full. */
+const splitPaths = new Map<string, readonly string[]>();
+const SPLIT_PATHS_MAX = 4096;
+
+function namesOf(path: string): readonly string[] {
+  let names = splitPaths.get(path);
+  if (names === undefined) {
+    if (splitPaths.size === SPLIT_PATHS_MAX) splitPaths.clear();
+    names = path.split('/').filter((name) => name !== '' && name !== '.');
+    splitPaths.set(path, names);
+  }
+  return names;
 }
 
 export function notFound(action: string): DiskError {

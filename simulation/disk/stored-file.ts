@@ -12,6 +12,8 @@ export const PAGE_BYTES = 4096;
 /** The size that a disk writes atomically. */
 const SECTOR_BYTES = 512;
 
+let sparePages = Buffer.alloc(0);
+
 type Pages = Map<number, Buffer>;
 
 interface Span {
@@ -107,7 +109,7 @@ export class StoredFile {
       let page = this.#cached.get(index);
       if (page === undefined) {
         mayGrow();
-        page = Buffer.alloc(PAGE_BYTES);
+        page = newPage();
         this.#cached.set(index, page);
       }
       bytes.copy(page, from, done, done + count);
@@ -120,14 +122,13 @@ export class StoredFile {
 
   read(into: Buffer, position: number): number {
     const count = Math.max(0, Math.min(into.length, this.#bytes - position));
+    into.fill(0, 0, count);
     let done = 0;
     while (done < count) {
       const index = Math.floor((position + done) / PAGE_BYTES);
       const from = position + done - index * PAGE_BYTES;
       const length = Math.min(PAGE_BYTES - from, count - done);
-      const page = this.#cached.get(index);
-      if (page === undefined) into.fill(0, done, done + length);
-      else page.copy(into, done, from, from + length);
+      this.#cached.get(index)?.copy(into, done, from, from + length);
       done += length;
     }
     return count;
@@ -228,19 +229,28 @@ export class StoredFile {
   #makeDurable(index: number, from: number, bytes: Buffer): void {
     let page = this.#durable.get(index);
     if (page === undefined) {
-      page = Buffer.alloc(PAGE_BYTES);
+      page = newPage();
       this.#durable.set(index, page);
     }
     bytes.copy(page, from);
   }
 
   #cutDurable(bytes: number): void {
+    if (bytes === Infinity) return;
     for (const [index, page] of this.#durable) {
       const start = index * PAGE_BYTES;
       if (start >= bytes) this.#durable.delete(index);
       else if (start + PAGE_BYTES > bytes) page.fill(0, bytes - start);
     }
   }
+}
+
+/** An allocation costs much more than a write of a page, so several pages share one. */
+function newPage(): Buffer {
+  if (sparePages.length === 0) sparePages = Buffer.alloc(16 * PAGE_BYTES);
+  const page = sparePages.subarray(0, PAGE_BYTES);
+  sparePages = sparePages.subarray(PAGE_BYTES);
+  return page;
 }
 
 /** The sectors that a span of a page touches, cut to the span. */

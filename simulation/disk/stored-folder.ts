@@ -92,7 +92,9 @@ export class StoredFolder {
 
   /** Pages in use, here and below. */
   get pages(): number {
-    return [...this.#entries.values()].reduce((sum, node) => sum + node.pages, 0);
+    let pages = 0;
+    for (const node of this.#entries.values()) pages += node.pages;
+    return pages;
   }
 }
 

@@ -227,7 +227,8 @@ export class Pipe {
     const count = this.#takeArrived(this.#deliveryBytes());
     if (count > 0) {
       receiver.input(borrowed.subarray(0, count));
-      borrowed.fill(OVERWRITTEN, 0, count);
+      // The method of `Buffer` checks its arguments for longer than this takes.
+      Uint8Array.prototype.fill.call(borrowed, OVERWRITTEN, 0, count);
       this.#advanceSoon();
     }
     const next = this.#segments[0];
@@ -248,7 +249,8 @@ export class Pipe {
     for (const segment of this.#segments) {
       if (segment.atUs > nowUs || count === limit) break;
       const taken = Math.min(segment.bytes.length, limit - count);
-      segment.bytes.copy(borrowed, count, 0, taken);
+      if (taken === segment.bytes.length) borrowed.set(segment.bytes, count);
+      else segment.bytes.copy(borrowed, count, 0, taken);
       count += taken;
       if (taken < segment.bytes.length) {
         segment.bytes = segment.bytes.subarray(taken);

@@ -100,6 +100,7 @@ export class SharedNetwork {
 
   /** Whether bytes get through now; those that do not are sent again until they do. */
   reaches(from: Machine, to: Machine): boolean {
+    if (this.#cuts.size === 0) return to.isUp;
     return to.isUp && (this.#cuts.get(`${from.name}>${to.name}`) ?? 0) === 0;
   }
 

@@ -1,0 +1,105 @@
+/** What the death of a master costs a group with large tables. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { nodeRuntime } from '../../runtime/node/mod.ts';
+import type { BrokerProcess } from '../../test/processes/broker-process.ts';
+import { cpuSecondsOf, memoryOf } from '../machine.ts';
+import { Caller } from './caller.ts';
+import { fill, ORDERS, OTHERS } from './filling.ts';
+import { countElections, type Group, modes } from './group.ts';
+
+const USAGE = 'usage: node bench/failover/main.ts [SIZE] [controllers,dledger] [CHECKOUT]';
+const PROBE_MS = 10;
+const OUTAGE_MS_MAX = 120_000;
+/** Sends go on for this long after everything works, to show a later stall or election. */
+const WATCH_MS = 5000;
+const IDLE = { ms: 1000, cpuSeconds: 0.3, roundsMax: 60 };
+
+type Probe = (caller: Caller) => Promise<unknown>;
+
+async function main([size = '1000000', names = 'controllers,dledger', checkout]: string[]) {
+  const chosen = Object.entries(modes).filter(([name]) => names.split(',').includes(name));
+  if (!/^[1-9]\d*$/.test(size) || chosen.length < names.split(',').length) {
+    console.error(USAGE);
+    process.exit(2);
+  }
+  for (const [name, start] of chosen) {
+    console.log(`${name}, size ${size}`);
+    await using stack = new AsyncDisposableStack();
+    const group = await start(stack, checkout);
+    const client = stack.use(new RemotingClient(nodeRuntime(), { callTimeoutMs: 30_000 }));
+    await fill(group, client, Number(size));
+    await untilIdle(group);
+    console.log(await killMaster(group, client));
+  }
+}
+
+async function untilIdle({ brokers }: Group): Promise<void> {
+  for (let round = 0; round < IDLE.roundsMax; round++) {
+    const before = sumCpuSeconds(brokers);
+    await sleep(IDLE.ms);
+    if (sumCpuSeconds(brokers) - before < IDLE.cpuSeconds) return;
+  }
+  console.log('  The brokers are still busy: the figures include other work');
+}
+
+async function killMaster(group: Group, client: RemotingClient): Promise<object> {
+  const address = await group.master();
+  const master = group.brokers.find((broker) => broker.address === address) as BrokerProcess;
+  const replicas = group.brokers.filter((broker) => broker !== master);
+  const memory = { masterMiB: mibOf(master), replicasMiB: replicas.map(mibOf) };
+  const [elections, cpuSeconds] = [countElections(group), sumCpuSeconds(replicas)];
+  void master.process.stop('SIGKILL');
+  const times = await timeOutage(replicas.map((one) => new Caller(client, one.address)));
+  return {
+    ...times,
+    elections: countElections(group) - elections,
+    electionsWhileFilling: elections - 1,
+    replicasCpuMs: Math.round((sumCpuSeconds(replicas) - cpuSeconds) * 1000),
+    ...memory,
+    replicasAfterMiB: replicas.map(mibOf),
+  };
+}
+
+/** Each broker has its own loops, so that one that blocks does not delay the others. */
+async function timeOutage(callers: readonly Caller[]): Promise<object> {
+  const killedMs = performance.now();
+  const elapsedMs = (): number => Math.round(performance.now() - killedMs);
+  const limit = { ms: OUTAGE_MS_MAX };
+  const timeSuccesses = async (probe: Probe, countMax: number): Promise<number[]> => {
+    const timesMs: number[] = [];
+    const loop = async (caller: Caller): Promise<void> => {
+      for (; timesMs.length < countMax && elapsedMs() < limit.ms; await sleep(PROBE_MS)) {
+        const answer = await probe(caller).catch(() => undefined);
+        if (answer !== undefined) timesMs.push(elapsedMs());
+      }
+    };
+    await Promise.all(callers.map(loop));
+    if (timesMs.length === 0) process.exitCode = 1;
+    return timesMs;
+  };
+  const sending = timeSuccesses((caller) => caller.send(OTHERS), Infinity);
+  const [pops, commits] = await Promise.all([
+    timeSuccesses((caller) => caller.pop(ORDERS), 1),
+    timeSuccesses(async (caller) => caller.commit(await caller.begin(OTHERS)), 1),
+  ]);
+  limit.ms = elapsedMs() + WATCH_MS;
+  const sends = await sending;
+  const pausesMs = sends.map((atMs, index) => (sends[index + 1] ?? limit.ms) - atMs);
+  return {
+    firstSendMs: sends[0] ?? 'never',
+    longestLaterPauseMs: pausesMs.reduce((most, ms) => Math.max(most, ms), 0),
+    firstPopMs: pops[0] ?? 'never',
+    firstTransactionMs: commits[0] ?? 'never',
+  };
+}
+
+function sumCpuSeconds(brokers: readonly BrokerProcess[]): number {
+  return brokers.reduce((sum, { process }) => sum + cpuSecondsOf(process.pid), 0);
+}
+
+function mibOf({ process }: BrokerProcess): number {
+  return Math.round(memoryOf(process.pid).anonymousMiB);
+}
+
+await main(process.argv.slice(2));

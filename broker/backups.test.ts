@@ -1,6 +1,5 @@
 /** Brokers take backups in a bucket; see `restoring.test.ts` for what comes back from there. */
 import { expect, test } from 'vitest';
-import { expire } from '../simulation/life/events.ts';
 import type { Host } from '../simulation/mod.ts';
 import { metricsPageOf } from '../test/fakes/metrics-page.ts';
 import { BACKED_UP, BackupWorld } from '../test/s3/backup-world.ts';
@@ -119,7 +118,8 @@ test('a replica that keeps older files continues the backups of one that has rem
   await fill(world, world.master, 'old');
   await world.backUp(...world.brokers);
   const writer = world.brokers.find(({ name }) => name === world.bucket.writes.at(-1)?.by) as Host;
-  await expire(world, [writer], 0);
+  await world.simulation.run(11_000);
+  world.brokerOn(writer)?.store.retention.removeBefore(Number.POSITIVE_INFINITY);
   await world.backUp(...world.brokers);
   await world.handOverTo(writer);
   await world.backUp(...world.brokers);

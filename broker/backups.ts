@@ -73,11 +73,10 @@ export function bucketOf(config: BrokerConfig, use: 'backup' | 'restore'): Bucke
   };
 }
 
-function keepRestored({ runtime, config, store }: Sources): void {
+function keepRestored({ config, store }: Sources): void {
   const startMs = parseTime(config.retentionStartsAt);
   if (startMs === undefined) return;
-  const isKept = (): boolean =>
-    runtime.clock.wallMs() < startMs + config.fileReservedTime * HOUR_MS;
+  const isKept = (): boolean => store.expiry.cutoffMs(config.fileReservedTime * HOUR_MS) < startMs;
   store.keepFor({
     name: 'retentionStartsAt',
     neededFrom: () => (isKept() ? 0 : Number.POSITIVE_INFINITY),

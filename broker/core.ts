@@ -20,6 +20,7 @@ import type { BrokerMeter } from './metrics.ts';
 import { NameServerList } from './name-server-list.ts';
 import { LostOffsets } from './offsets/lost-offsets.ts';
 import { OtherBrokers } from './other-brokers.ts';
+import { Removals } from './removals.ts';
 import type { CopiedTables } from './replication/copied-tables.ts';
 import type { Replication } from './replication/replication.ts';
 import type { ReplicaGroup, ReplicationMode } from './replication-mode.ts';
@@ -116,6 +117,7 @@ export function createCore(base: Base, mode: ReplicationMode, ports: CorePorts):
     tables: {
       ...copied,
       users: tables.users,
+      removals: new Removals({ clock, store, group, hasJournal: () => journal.isOn }),
       timers: new TimerTable(timers),
       locks: replication.hasElections ? clients.locks : undefined,
     },

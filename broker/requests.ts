@@ -280,6 +280,8 @@ function brokerAdminHandlers(
       state: () => stateOf(parts),
       onConfigChanged: (names) => followSettings(parts, registration, names),
       removeUnusedTopics: () => {
+        // A replica may have messages of a topic before it has the topic.
+        if (!parts.group.role.isMaster) return;
         for (const name of store.topicNames) {
           if (!topics.find(name) && !isSystemTopic(name)) parts.journal.removeQueues(name);
         }

@@ -151,7 +151,7 @@ test('a restart does not restore again', async () => {
 
 test.each([
   [true, 10],
-  [false, 2],
+  [false, 10],
 ])('with retentionStartsAt (%s), %i old messages stay', async (isSet, count) => {
   const { world } = await backedUp();
   const copy = world.newHost();

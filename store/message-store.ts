@@ -22,7 +22,7 @@ import { RawLog } from './raw-log.ts';
 import { clear, truncate } from './recovery/truncation.ts';
 import type { StoreDisks } from './retention/disk-guard.ts';
 import { Housekeeping } from './retention/housekeeping.ts';
-import type { RetentionHold } from './retention/retention.ts';
+import type { Retention, RetentionHold } from './retention/retention.ts';
 import type { StoreOptions } from './store-options.ts';
 import { StoredMessages } from './stored-messages.ts';
 
@@ -53,10 +53,8 @@ export interface StoreFacts {
   readonly wasOurs: boolean;
   /** The file was missing at the start: the store is new, or somebody has removed it. */
   readonly lacksCheckpoint: boolean;
-  /** The first files of the log were missing at the start, and the retention had not removed them. */
-  readonly lacksFirstFiles: boolean;
-  /** At the start the log began above 0, and no checkpoint told whether that is right. */
-  readonly hasUnknownStart: boolean;
+  /** At the start the log lacked first files that no master had given up, or may have. */
+  readonly lacksStart: boolean;
   /** The last files of the log were missing at the start. */
   readonly lacksLastFiles: boolean;
 }
@@ -195,6 +193,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     const { dispatch, log } = this.parts;
     assert(log.appendedEnd === 0, 'an empty log');
     this.compactedTransfer.requireStart(offset);
+    this.parts.logStart.note(offset);
     log.beginAt(offset);
     dispatch.rewindTo(offset, -1);
     this.#confirmOffset = offset;
@@ -349,7 +348,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   facts(): StoreFacts {
-    const { dispatch, guard, lacksFirstFiles, log, wasCrash, wasOwnCrash, wasOurs } = this.parts;
+    const { dispatch, guard, log, logStart, wasCrash, wasOwnCrash, wasOurs } = this.parts;
     return {
       minOffset: log.minOffset,
       maxOffset: log.writtenEnd,
@@ -358,21 +357,20 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       dispatchBehindBytes: Math.max(0, this.#confirmOffset - dispatch.end),
       earliestStoreTimestamp: this.records.storeTimeOf(log.minOffset),
       diskRatio: guard.ratio,
-      cleanFailures: this.#housekeeping.failures,
+      cleanFailures: this.retention.failures,
       isWritable: this.isWritable,
       wasCrash,
       wasOwnCrash,
       wasOurs,
       lacksCheckpoint: this.parts.lacksCheckpoint,
-      lacksFirstFiles,
-      hasUnknownStart: this.parts.hasUnknownStart,
+      lacksStart: logStart.wasMissing,
       lacksLastFiles: this.parts.filesEnd.lacksFiles,
     };
   }
 
   /** Keeps expired messages that `user` needs, as long as the disk has space. */
   keepFor(user: RetentionHold): void {
-    this.#housekeeping.addUser(user);
+    this.retention.addUser(user);
   }
 
   /** The used share of the disk above which files are removed early. */
@@ -385,9 +383,8 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return this.parts.guard.levels.refuseRatio;
   }
 
-  /** While the disk fills up, files are removed early only before the offset that `limit` returns. */
-  limitForcedCleaning(limit: () => number): void {
-    this.#housekeeping.limitForcedCleaning(limit);
+  get retention(): Retention {
+    return this.#housekeeping.retention;
   }
 
   /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */

@@ -42,6 +42,6 @@ export { findUnsupportedParts, hasRocketmqCrashed } from './recovery/unsupported
 export type { RecordSource } from './repair/log-repair.ts';
 export type { StoreDisk, StoreDisks } from './retention/disk-guard.ts';
 export { type DiskLevels } from './retention/disk-guard.ts';
-export type { RetentionHold } from './retention/retention.ts';
+export type { RemovalProposal, RetentionHold } from './retention/retention.ts';
 export { defaultStoreOptions, type StoreOptions } from './store-options.ts';
 export type { CleanupRule } from './stored-messages.ts';

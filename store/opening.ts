@@ -60,6 +60,8 @@ import { hasRocketmqCrashed, requireSupported } from './recovery/unsupported-par
 import { IndexBuild } from './repair/index-build.ts';
 import { Repairs } from './repair/repairs.ts';
 import { DiskGuard } from './retention/disk-guard.ts';
+import { ExpiryClock } from './retention/expiry-clock.ts';
+import { LogStart } from './retention/log-start.ts';
 import { requireValidOptions, type StoreOptions } from './store-options.ts';
 
 export type StoreRuntime = Pick<Runtime, 'clock' | 'disk' | 'log'>;
@@ -99,8 +101,8 @@ export interface StoreParts {
   readonly wasOwnCrash: boolean;
   readonly wasOurs: boolean;
   readonly lacksCheckpoint: boolean;
-  readonly lacksFirstFiles: boolean;
-  readonly hasUnknownStart: boolean;
+  readonly logStart: LogStart;
+  readonly expiry: ExpiryClock;
   readonly filesEnd: FilesEnd;
   readonly recovered: Recovered;
   /** The confirm offset when the store was last used, as far as it is known. */
@@ -169,7 +171,8 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   // Reports wrong settings at the start, not at the first message.
   queues.openFirst();
   const writer = new RecordWriter(options.storeHost, options.bodyBytesMax);
-  const appender = new Appender({ ...derived, clock, log, writer }, lastTimestamp);
+  const expiry = new ExpiryClock(runtime, folder, () => dispatch.lastTimestamp);
+  const appender = new Appender({ ...derived, clock: expiry, log, writer }, lastTimestamp);
   derived.light.start(log, (name) => queues.remove(name));
   if (queues.removeMisplaced() && checkpoint.point !== undefined) {
     checkpoint.setPoint({ ...checkpoint.point, topics: queues.countFolders() });
@@ -205,6 +208,8 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
     repair,
     compaction,
     sweep: new QueueSweep(runtime, queues, derived.cold),
+    logStart: new LogStart(disk, folder, found),
+    expiry,
     indexBuild,
     log,
     writer,
@@ -291,18 +296,12 @@ function openFiles(
     wasTheirCrash: hasRocketmqCrashed(disk, folder),
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
     lacksCheckpoint,
-    lacksFirstFiles: extents.lacksFirstFiles(segments.start),
-    hasUnknownStart: hasUnknownStart(segments, checkpoint),
     removers: [remover, batchRemover, segments.remover],
     truncationArchive: new TruncationArchive(disk, folder),
     indexGap: new IndexGap(disk, folder, remover),
     deps,
     folders,
   };
-}
-
-function hasUnknownStart({ start }: Segments, checkpoint: Checkpoint): boolean {
-  return start > 0 && !checkpoint.isWhole;
 }
 
 function openFilesEnd(

@@ -45,6 +45,7 @@ export class StoredMessages {
   /** Loads what `read` needs in the background. */
   readonly coldReader: ColdReader;
   readonly compactedTransfer: CompactedTransfer;
+  readonly expiry: StoreParts['expiry'];
   protected readonly parts: StoreParts;
   protected readonly topicRetentions: TopicRetentions;
   protected readonly records: RecordReader;
@@ -68,6 +69,7 @@ export class StoredMessages {
     });
     this.#reader = new QueueReader(options.readLimits);
     this.#spans = new SpanReader(log, parts.repair.log);
+    this.expiry = parts.expiry;
     this.coldReader = new ColdReader(parts);
     this.compactedTransfer = new CompactedTransfer(parts);
     const { storeTimeOf } = this.records;

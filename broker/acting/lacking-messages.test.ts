@@ -6,23 +6,24 @@ import { STORE } from '../../simulation/clusters/servers.ts';
 import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
 
 const READING = [...ACTING, 'slaveReadEnable=true'];
-const SHORT_RETENTION = [
-  'fileReservedTime=0',
-  `deleteWhen=${Array.from({ length: 24 }, (_, hour) => hour).join(';')}`,
-  'cleanResourceInterval=1000',
-];
+
+/** A configured slave makes room by itself. */
+async function fillSlave(world: ActingWorld): Promise<void> {
+  await world.sleep(15_000);
+  world.slave.diskFaults.full = true;
+  await world.sleep(11_000);
+  world.slave.diskFaults.full = false;
+  await world.sleep(11_000);
+}
 
 /** The group is at offset 2, and the slave has removed the file with that message. */
 function withShorterLog(body: (world: ActingWorld) => Promise<void>): Promise<void> {
   return ActingWorld.run({ both: READING }, async (world) => {
-    world.slave.kill();
-    const slave = ['brokerName=a', 'brokerRole=SLAVE', 'brokerId=1'];
-    world.startBroker(world.slave, [...slave, ...READING, ...SHORT_RETENTION]);
     const group = JSON.stringify({ groupName: QUEUE.consumerGroup, brokerId: 1 });
     await world.ask(MASTER, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group);
     for (let count = 0; count < 30; count++) await world.send(`${count}`.padEnd(15_000));
     await world.commit(MASTER, 2);
-    await world.sleep(15_000);
+    await fillSlave(world);
     const { fields } = await world.ask(SLAVE, 'GET_MIN_OFFSET', QUEUE);
     expect(Number(fields['offset'])).toBeGreaterThan(2);
     await body(world);
@@ -81,7 +82,7 @@ test('a new group does not start at the end of a queue that only the slave has r
     for (let count = 0; count < 30; count++) {
       await world.send('filler'.padEnd(15_000), {}, { topic: 'filler' });
     }
-    await world.sleep(15_000);
+    await fillSlave(world);
     expect((await world.ask(SLAVE, 'GET_MIN_OFFSET', QUEUE)).fields['offset']).toBe('30');
     const asked = { consumerGroup: 'newcomers', setZeroIfNotFound: true };
     expect(await world.committed(MASTER, asked)).toBe(0);

@@ -37,7 +37,7 @@ export class DledgerMembership implements GroupMembership {
   readonly #parts: DledgerMembershipParts;
   readonly #client: RemotingClient;
   readonly #elections: Elections;
-  readonly #forcedCleaning: ForcedCleaning;
+  readonly forcedCleaning: ForcedCleaning;
   readonly #noMaster: SampledWarning;
   #leadership: Leadership | undefined;
   /** The term of the leader that this broker is or follows; undefined without one. */
@@ -62,7 +62,7 @@ export class DledgerMembership implements GroupMembership {
       takeRole: () => this.#takeRole(),
       onTick: () => this.#check(),
     });
-    this.#forcedCleaning = new ForcedCleaning({ clock, store, replication, client, findOthers });
+    this.forcedCleaning = new ForcedCleaning({ clock, store, replication, client, findOthers });
     store.rawLog.repairFrom(
       recordSource({
         clock,
@@ -119,7 +119,7 @@ export class DledgerMembership implements GroupMembership {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#forcedCleaning.follow(undefined);
+    this.forcedCleaning.follow();
     await Promise.all([this.#elections.stop(), this.#client.close()]);
     await this.#parts.replication.replicas.releasePort();
   }
@@ -198,14 +198,14 @@ export class DledgerMembership implements GroupMembership {
     role.become(replication.ownId);
     this.master = addresses?.master;
     replication.follow(term, addresses);
-    this.#forcedCleaning.follow(this.master);
+    this.forcedCleaning.follow();
   }
 
   /** Returns false if the disk refuses. */
   #lead(term: number): boolean {
     const { admission, config, journal, replication, role, runtime, store, topics } = this.#parts;
     // First, because a full disk may refuse the new term.
-    this.#forcedCleaning.lead();
+    this.forcedCleaning.lead();
     try {
       if (!replication.lead(term)) return false;
     } catch (error) {

@@ -145,7 +145,7 @@ test('files that expired before a power cut, or before a first copy, are not mis
   replaced.kill();
   await group.heal();
   const stores = [old, replaced].map((host) => group.brokerOn(host)?.store.facts());
-  expect(stores).toMatchObject([{ lacksFirstFiles: false }, { lacksFirstFiles: false }]);
+  expect(stores).toMatchObject([{ lacksStart: false }, { lacksStart: false }]);
 });
 
 test('a killed replica that has lost log files and its checkpoint is not elected', async () => {

@@ -1,16 +1,11 @@
 /**
- * Decides how much of its log a broker in a group with elections may remove early, when its disk
- * fills up. Any member may be elected, so one full disk must remove nothing:
- *
- * - A master removes files only if the other disks are filling up too. Otherwise it hands over when
- *   it is full (`membership.ts`).
- * - A replica keeps whatever its master has. Without room for that, it stops copying.
+ * Tells an elected master whether it may remove files early. One full disk must remove nothing, so it
+ * may only if the other disks are filling up too. Otherwise it hands over when it is full.
  */
-import { kvTable } from '../../protocol/bodies/mod.ts';
-import { brokerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
-import type { Address, Clock } from '../../runtime/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import { askForFacts } from '../replication/broker-facts.ts';
 import { requireExpected } from './controllers.ts';
 import type { FindOthers, OtherBroker } from './group-membership.ts';
 
@@ -25,12 +20,7 @@ export interface ForcedCleaningParts {
   readonly clock: Clock;
   readonly store: Pick<
     MessageStore,
-    | 'clean'
-    | 'forcedCleaningRatio'
-    | 'limitForcedCleaning'
-    | 'minOffset'
-    | 'refuseRatio'
-    | 'writtenEnd'
+    'forcedCleaningRatio' | 'minOffset' | 'refuseRatio' | 'writtenEnd'
   >;
   readonly replication: { readonly requiredCopies: number };
   readonly client: RemotingClient;
@@ -39,32 +29,27 @@ export interface ForcedCleaningParts {
 
 export class ForcedCleaning {
   readonly #parts: ForcedCleaningParts;
-  /** Finds the limit for the present role. It is replaced when the role changes. */
-  #findLimit: (() => Promise<number>) | undefined;
-  /** The log before this offset may be removed early. It is 0 except during one pass. */
-  #limit = 0;
-  #isAsking = false;
+  /** True from the election on, also while a full disk keeps this broker from taking its role. */
+  isElected = false;
   /** As they were last known. */
   #others: readonly OtherBroker[] | undefined;
   #away = { addresses: '', sinceMs: 0, seenMs: 0 };
 
   constructor(parts: ForcedCleaningParts) {
     this.#parts = parts;
-    parts.store.limitForcedCleaning(() => {
-      if (!this.#isAsking) void this.#ask();
-      return this.#limit;
-    });
   }
 
   lead(): void {
-    this.#findLimit = async () =>
-      (await this.#countDisks())?.isGroupFull === true ? Number.POSITIVE_INFINITY : 0;
+    this.isElected = true;
   }
 
-  follow(master: Address | undefined): void {
+  follow(): void {
+    this.isElected = false;
     this.#others = undefined;
-    this.#findLimit =
-      master && (async () => Number((await this.#factsOf(master)).get('commitLogMinOffset')));
+  }
+
+  async isGroupFull(): Promise<boolean> {
+    return (await this.#countDisks())?.isGroupFull === true;
   }
 
   /** Whether enough other brokers have room for a send, or may return with room. */
@@ -72,23 +57,6 @@ export class ForcedCleaning {
     const disks = await this.#countDisks();
     const needed = Math.max(1, this.#parts.replication.requiredCopies);
     return disks === undefined || (!disks.isGroupFull && disks.notFull >= needed);
-  }
-
-  /** After a failure, the next check of the disk asks again. */
-  async #ask(): Promise<void> {
-    const findLimit = this.#findLimit;
-    if (findLimit === undefined) return;
-    this.#isAsking = true;
-    const limit = await findLimit().catch((error: unknown) => {
-      requireExpected(error);
-      return 0;
-    });
-    if (limit > 0 && findLimit === this.#findLimit) {
-      this.#limit = limit;
-      this.#parts.store.clean();
-      this.#limit = 0;
-    }
-    this.#isAsking = false;
   }
 
   /** A group is full if the disks of all brokers that answer are filling up, and enough answer for a send. */
@@ -126,9 +94,9 @@ export class ForcedCleaning {
 
   /** The part of this log that the other broker has removed, or not copied yet, counts as used. */
   async #diskOf(broker: string): Promise<'away' | 'fillsUp' | 'hasRoom' | 'isFull'> {
-    const { store } = this.#parts;
+    const { client, store } = this.#parts;
     try {
-      const facts = await this.#factsOf(broker);
+      const facts = await askForFacts(client, broker);
       const start = Math.max(Number(facts.get('commitLogMinOffset')), store.minOffset);
       const sharedBytes = Math.max(0, Number(facts.get('commitLogMaxOffset')) - start);
       const missingRatio = (store.writtenEnd - store.minOffset - sharedBytes) / totalBytesOf(facts);
@@ -142,12 +110,6 @@ export class ForcedCleaning {
       requireExpected(error);
       return 'away';
     }
-  }
-
-  async #factsOf(broker: Address | string): Promise<ReadonlyMap<string, string>> {
-    const { GET_BROKER_RUNTIME_INFO: row } = brokerRequests;
-    const { body } = await this.#parts.client.request(broker, row, { header: {} });
-    return kvTable.decode(body).table;
   }
 }
 

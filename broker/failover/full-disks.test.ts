@@ -40,14 +40,14 @@ test.each([
   [[1, 87, 1], 'none'],
   [[87, 87, 79], 'none'],
   [[95, 1, 1], 'none'],
-  [[87, 87, 81], 'the first two'],
+  [[87, 87, 81], 'all'],
 ])('with disks at %j percent, %s remove files early', async (percents, who) => {
   const { group, starts, fill } = await groupWithFiles();
   fill(...percents);
   await group.simulation.run(80_000);
   const [first] = starts();
   expect(first !== 0).toBe(who !== 'none');
-  expect(starts()).toEqual([first, first, 0]);
+  expect(starts()).toEqual([first, first, first]);
   expect(await group.send('orders')).toBe(20);
 });
 

@@ -15,6 +15,7 @@ export type OpenPort = (
 
 export interface GroupMembership {
   readonly hasRole: boolean;
+  readonly forcedCleaning: { readonly isElected: boolean; isGroupFull(): Promise<boolean> };
   /** Whether this process has not had the whole log of the group yet. */
   readonly isCatchingUp: boolean;
   /** On a master, the brokers that are in sync, including itself. */

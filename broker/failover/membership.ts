@@ -66,7 +66,7 @@ export class Membership implements GroupMembership {
   readonly #registration: ControllerRegistration;
   readonly #master: FollowedMaster;
   readonly #syncStateSetUpdater: SyncStateSetUpdater;
-  readonly #forcedCleaning: ForcedCleaning;
+  readonly forcedCleaning: ForcedCleaning;
   /** The last epoch for which this broker was elected while too few brokers had room. */
   #fullEpoch: number | undefined;
   readonly #handOver: HandOver;
@@ -138,7 +138,7 @@ export class Membership implements GroupMembership {
         isStopped: () => this.#isStopped,
       }),
     );
-    this.#forcedCleaning = new ForcedCleaning({
+    this.forcedCleaning = new ForcedCleaning({
       clock: runtime.clock,
       store,
       replication,
@@ -201,7 +201,7 @@ export class Membership implements GroupMembership {
     this.#isStopped = true;
     for (const timer of this.#timers) timer.cancel();
     this.#master.stop();
-    this.#forcedCleaning.follow(undefined);
+    this.forcedCleaning.follow();
     await Promise.all([this.#client.close(), this.#steadyClient.close()]);
   }
 
@@ -258,7 +258,7 @@ export class Membership implements GroupMembership {
     const { replication, runtime } = this.#parts;
     this.#master.follow(undefined);
     // First, because a full disk may refuse the new epoch.
-    this.#forcedCleaning.lead();
+    this.forcedCleaning.lead();
     try {
       replication.lead(masterEpoch, this.#fullEpoch === masterEpoch);
       return true;
@@ -272,7 +272,7 @@ export class Membership implements GroupMembership {
 
   /** If the others could take no sends either, consumers need this broker as their master. */
   async #leadIfNoneIsBetter(masterEpoch: number): Promise<void> {
-    if (await this.#forcedCleaning.mayOthersServe()) return;
+    if (await this.forcedCleaning.mayOthersServe()) return;
     this.#fullEpoch = masterEpoch;
     this.#syncWithControllers();
   }
@@ -304,7 +304,7 @@ export class Membership implements GroupMembership {
     this.#master.follow(
       masterId === replication.ownId ? undefined : parseAddress(masterAddress ?? ''),
     );
-    this.#forcedCleaning.follow(this.#master.address);
+    this.forcedCleaning.follow();
     this.#parts.ports.onMaster();
   }
 

@@ -25,6 +25,7 @@ export const tableNames = [
   'deletedUsers',
   'users',
   'brokerGroups',
+  'removals',
 ] as const;
 export type TableName = (typeof tableNames)[number];
 
@@ -49,6 +50,7 @@ export interface TableParts {
   readonly users: Users;
   readonly offsets: ConsumerOffsets;
   readonly delays: DelayProgress;
+  readonly removals: Tables['removals'];
   readonly timers: TimerTable;
   /** Undefined if no other broker can become the master. */
   readonly locks: QueueLocks | undefined;
@@ -62,6 +64,7 @@ export function tablesOf(parts: TableParts): Tables {
   const { groups, offsets, delays, timers, users } = parts;
   return {
     timers,
+    removals: parts.removals,
     topics: topicsTable(parts),
     modes: modesTable(parts),
     locks: locksTable(parts),

@@ -85,12 +85,12 @@ function withOffset(record: Buffer, name: string, offset: number): Buffer {
 }
 
 function skipExpired(
-  { clock, store }: LightParts,
+  { store }: LightParts,
   queue: LightQueue,
   { keptMs, offset }: LightQuery,
 ): number {
   if (keptMs === undefined) return offset;
-  const oldestMs = clock.wallMs() - keptMs;
+  const oldestMs = store.expiry.cutoffMs(keptMs);
   const hasExpired = (store.lightStoreTimeOf(queue, offset) ?? oldestMs) < oldestMs;
   return hasExpired ? Math.max(offset, store.lightOffsetByTime(queue, oldestMs, 'LOWER')) : offset;
 }

@@ -101,11 +101,12 @@ export class Upkeep {
   }
 
   #hasExpired(queue: LightQueue, parent: string): boolean {
-    const { clock, config, topics } = this.#parts;
+    const { clock, config, store, topics } = this.#parts;
     const topic = topics.find(parent);
     if (topic === undefined || !queue.hasMessages) return true;
     const minutes = liteExpirationOf(topic.config.attributes) ?? 0;
     if (minutes <= 0 || clock.monotonicMs() - this.#startMs < config.minLiteTTl) return false;
-    return clock.wallMs() - queue.lastStoreMs > Math.max(minutes * MINUTE_MS, config.minLiteTTl);
+    const idleMs = Math.max(minutes * MINUTE_MS, config.minLiteTTl);
+    return queue.lastStoreMs < store.expiry.cutoffMs(idleMs);
   }
 }

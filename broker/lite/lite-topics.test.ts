@@ -4,6 +4,7 @@ import { type Command, clientRequests, PROPERTY, responseCodes } from '../../pro
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readBytes, sleep } from '../../runtime/mod.ts';
 import { LiteClient, type LiteMessage } from '../../simulation/mod.ts';
+import { age } from '../../test/fakes/aging.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -193,11 +194,11 @@ describe('subscriptions', () => {
 
 describe('the settings of the parent', () => {
   test('retention.hours hides the older messages of its lite topics', () =>
-    withLite({}, async ({ lite, send, wallClock }) => {
+    withLite({}, async ({ broker, lite, send, wallClock }) => {
       await lite.putTopic(',+retention.hours=1');
       await send('a', 'x'.repeat(40));
       await send('b', 'y');
-      wallClock.offsetMs += 3_700_000;
+      age({ wallClock }, broker.store, 3_700_000);
       await send('a', '12');
       await lite.change('PARTIAL_ADD', ['a', 'b']);
       expect(await lite.drain()).toBe('12');

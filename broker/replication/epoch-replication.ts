@@ -31,9 +31,7 @@ export abstract class EpochReplication extends MasterSlaveReplication {
     const { config, runtime, store } = parts;
     this.trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
     // Like a broker without tables, it is elected only if no other can be. It copies the log again.
-    const { hasUnknownStart, lacksFirstFiles } = store.facts();
-    // If the disk of the store's root is new, the old one may have had the first files of the log.
-    if (lacksFirstFiles || (hasUnknownStart && this.trust.isNew)) this.trust.noteLostTables();
+    if (store.facts().lacksStart) this.trust.noteLostTables();
   }
 
   /** Cuts from this log what the master does not have. Throws a `StoreError` if it must not follow. */

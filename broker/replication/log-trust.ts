@@ -25,8 +25,6 @@ export class LogTrust {
   #lacksTables: boolean;
   /** Such a log may lack even records that were synced. */
   readonly isRestored: boolean;
-  /** `gantry-boot` was missing or empty at this start. */
-  readonly isNew: boolean;
 
   constructor(disk: Disk, storeFolder: string, store: Pick<MessageStore, 'facts' | 'writtenEnd'>) {
     const { lacksLastFiles, wasCrash } = store.facts();
@@ -35,7 +33,6 @@ export class LogTrust {
     const saved = readText(disk, this.#path);
     const isKept =
       saved === syncedUpTo(store.writtenEnd) || (saved !== '' && saved === disk.bootId);
-    this.isNew = saved === '';
     this.#lacksTables = saved === TABLES;
     this.isRestored = saved === RESTORED || (wasCrash && saved === '') || lacksLastFiles;
     const hasShrunk = syncedEndOf(saved) > store.writtenEnd;

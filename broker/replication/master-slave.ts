@@ -24,6 +24,7 @@ import type { LogLoss } from '../offsets/lost-offsets.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import type { RoleService } from '../role.ts';
 import type { SendTimeout } from '../storing/intake.ts';
+import { askForFacts } from './broker-facts.ts';
 import { copyCompacted } from './compacted-copy.ts';
 import type { CopiedTables } from './copied-tables.ts';
 import { type Epoch, Epochs } from './epochs.ts';
@@ -192,6 +193,11 @@ export abstract class MasterSlaveReplication implements Replication {
 
   async askForSnapshot(): Promise<number | undefined> {
     return this.#master && (await this.#askMaster(this.#master, true))?.snapshotEnd;
+  }
+
+  async askForLogStart(): Promise<number> {
+    const facts = this.#master && (await askForFacts(this.client, this.#master));
+    return Number(facts?.get('commitLogMinOffset') ?? 0);
   }
 
   get sendTimeout(): SendTimeout {

@@ -47,6 +47,8 @@ export interface Replication {
   epochAt(offset: number): Epoch | undefined;
   /** On a slave: has the master write a snapshot, and resolves with its end if it does. */
   askForSnapshot(): Promise<number | undefined>;
+  /** On a slave: where the master's log begins; 0 without a master. */
+  askForLogStart(): Promise<number>;
   /** On a master, the state of each connected slave. */
   replicaFacts(): ReplicaFacts[];
   /** A name server has answered a registration with the master that it knows. */

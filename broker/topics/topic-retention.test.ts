@@ -2,15 +2,16 @@
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { age } from '../../test/fakes/aging.ts';
 import { type BrokerWorld, pullHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import { ALL_HOURS, put, readKeys, rollLog, setTopic } from '../../test/stores/compacted-world.ts';
 
 const QUEUE = { topic: 'orders', queueId: 0 };
 const settings = [ALL_HOURS, 'cleanResourceInterval=1000', 'mappedFileSizeCommitLog=65536'];
 
-async function passMinutes({ runtime, wallClock }: BrokerWorld, minutes: number): Promise<void> {
-  wallClock.offsetMs += minutes * 60_000;
-  await sleep(runtime.clock, 2000);
+async function passMinutes(world: BrokerWorld, minutes: number, store = world.broker.store) {
+  age(world, store, minutes * 60_000);
+  await sleep(world.runtime.clock, 2000);
 }
 
 test('a shorter time hides older messages from pulls, offsets and searches, also after a restart', async () => {
@@ -47,10 +48,10 @@ test('a longer time keeps the log until it has passed', async () => {
     await put(world, ['a=1']);
     await rollLog(world);
     const { store } = await world.restart();
-    await passMinutes(world, 170);
+    await passMinutes(world, 170, store);
     await rollLog(world);
     expect(await readKeys(world)).toEqual(['0 a=1']);
-    await passMinutes(world, 20);
+    await passMinutes(world, 20, store);
     await rollLog(world);
     expect(store.minOffset).toBeGreaterThan(0);
   });

@@ -65,7 +65,7 @@ export interface TransactionParts {
   readonly config: BrokerConfig;
   readonly store: Pick<
     MessageStore,
-    'awaitsRepair' | 'findRecord' | 'isMessage' | 'queuesOf' | 'rawLog' | 'topic'
+    'awaitsRepair' | 'expiry' | 'findRecord' | 'isMessage' | 'queuesOf' | 'rawLog' | 'topic'
   >;
   readonly topics: Topics;
   readonly offsets: ConsumerOffsets;
@@ -441,8 +441,9 @@ export class Transactions {
     if (checks === 0 && nowMs - half.storeTimestamp < immunityMs(properties)) return true;
     // The producer of a restored transaction has not been asked since the backup.
     const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
-    const ageMs = nowMs - Math.max(Number(message.bornTimestamp), restoredMs);
-    if (checks >= config.transactionCheckMax || ageMs > config.fileReservedTime * HOUR_MS) {
+    const bornMs = Math.max(Number(message.bornTimestamp), restoredMs);
+    const hasExpired = bornMs < store.expiry.cutoffMs(config.fileReservedTime * HOUR_MS);
+    if (checks >= config.transactionCheckMax || hasExpired) {
       log.warn('Gave up a transaction that its producer never decided', {
         ...factsOf(half),
         checks,

@@ -35,6 +35,16 @@ export type GroupOffsets = BodyOf<typeof groupOffsets>;
 export const lockOwners = body({ groups: tableOf(tableOf(body({ owner: text }))) });
 export type LockOwners = BodyOf<typeof lockOwners>;
 
+const removalsEntry = body({
+  /** The log before this offset may be removed, once the record at the log offset `at` is confirmed. */
+  logStart: whole,
+  at: whole,
+  /** The master's time, and the times before it that do not count as age. */
+  nowMs: whole,
+  gaps: listOf(body({ fromMs: whole, toMs: whole })),
+});
+export type RemovalsEntry = BodyOf<typeof removalsEntry>;
+
 /** The new values of some keys of a table. An entry without a value removes its key. */
 function entriesOf<T>(value: Shape<T>) {
   return maybe(listOf(body({ key: text, value: maybe(value) })));
@@ -64,6 +74,7 @@ export const journalRecord = body({
   deletedUsers: entriesOf(whole),
   users: entriesOf(storedUser),
   brokerGroups: entriesOf(knownGroup),
+  removals: entriesOf(removalsEntry),
   /** Only in snapshots: the next offset of each queue that has had messages, by topic. */
   queueEnds: maybe(tableOf(numberTableOf(whole))),
   endsSnapshot: maybe(bool),

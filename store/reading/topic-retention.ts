@@ -2,14 +2,15 @@
  * Retention times of single topics. All topics share the log, so a shorter time only hides messages,
  * and a longer one keeps the whole log.
  *
- * Nothing is stored: where a queue begins follows from the clock and the store times. So it is the
- * same on replicas and after a restart.
+ * Nothing is stored: where a queue begins follows from the time for expiry and the store times. So it
+ * is the same on replicas and after a restart.
  */
 import { MalformedFrame, RecordView } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { ConsumeQueue, TopicCleanup } from '../queues/consume-queue.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
+import { type ExpiryClock, JUMP_MS } from '../retention/expiry-clock.ts';
 import { firstStoredAt, type StoreTimeOf } from './time-search.ts';
 
 /** The start of a queue is searched again at most this often. */
@@ -17,6 +18,7 @@ const VALID_MS = 1000;
 
 export interface TopicRetentionParts {
   readonly clock: Clock;
+  readonly expiry: ExpiryClock;
   readonly queues: Queues;
   readonly storeTimeOf: StoreTimeOf;
 }
@@ -40,11 +42,11 @@ export class TopicRetentions {
 
   hasExpired(record: Buffer): boolean {
     if (this.#topics.size === 0) return false;
-    const { clock, queues } = this.#parts;
+    const { expiry, queues } = this.#parts;
     try {
       const { storeTimestamp, topic } = new RecordView().read(record);
       const cleanup = queues.names.has(topic) ? queues.topic(topic).cleanup : undefined;
-      return cleanup instanceof TopicRetention && storeTimestamp < clock.wallMs() - cleanup.keptMs;
+      return cleanup instanceof TopicRetention && storeTimestamp < expiry.cutoffMs(cleanup.keptMs);
     } catch (error) {
       if (error instanceof MalformedFrame) return false;
       throw error;
@@ -68,7 +70,7 @@ export class TopicRetentions {
 class TopicRetention implements TopicCleanup {
   readonly #parts: TopicRetentionParts;
   readonly keptMs: number;
-  readonly #starts = new Map<ConsumeQueue, { offset: number; foundMs: number }>();
+  readonly #starts = new Map<ConsumeQueue, { offset: number; foundMs: number; oldestMs: number }>();
 
   constructor(parts: TopicRetentionParts, keptMs: number) {
     this.#parts = parts;
@@ -76,13 +78,15 @@ class TopicRetention implements TopicCleanup {
   }
 
   servedFrom(queue: ConsumeQueue): number {
-    const { clock, storeTimeOf } = this.#parts;
+    const { clock, expiry, storeTimeOf } = this.#parts;
     const nowMs = clock.monotonicMs();
     let start = this.#starts.get(queue);
     if (start === undefined || nowMs - start.foundMs >= VALID_MS) {
-      const oldestMs = clock.wallMs() - this.keptMs;
+      const oldestMs = expiry.cutoffMs(this.keptMs);
+      // What another time has hidden comes back.
+      if (start !== undefined && oldestMs < start.oldestMs - JUMP_MS) start = undefined;
       const offset = firstStoredAt(queue, oldestMs, storeTimeOf, start?.offset);
-      start = { offset, foundMs: nowMs };
+      start = { offset, foundMs: nowMs, oldestMs };
       this.#starts.set(queue, start);
     }
     return Math.min(Math.max(start.offset, queue.minOffset), queue.maxOffset);

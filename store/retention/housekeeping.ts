@@ -6,12 +6,7 @@
 import type { Clock, DiskError, Runtime, Timer } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import type { QueueMemory } from '../queues/queue-memory.ts';
-import {
-  Retention,
-  type RetentionHold,
-  type RetentionOptions,
-  type RetentionParts,
-} from './retention.ts';
+import { Retention, type RetentionOptions, type RetentionParts } from './retention.ts';
 
 /** Time between two checks of a full disk. */
 const PROBE_INTERVAL_MS = 1000;
@@ -25,7 +20,7 @@ export interface HousekeepingParts extends Omit<RetentionParts, 'clock' | 'logge
 export class Housekeeping {
   readonly #parts: HousekeepingParts;
   readonly #clock: Clock;
-  readonly #retention: Retention;
+  readonly retention: Retention;
   readonly #cleaning: Timer;
   #probe: Timer | undefined;
 
@@ -35,27 +30,14 @@ export class Housekeeping {
     const { clock, log: logger } = runtime;
     this.#parts = parts;
     this.#clock = clock;
-    this.#retention = new Retention({ ...parts, clock, logger, keepFrom }, options);
+    this.retention = new Retention({ ...parts, clock, logger, keepFrom }, options);
     guard.check();
     this.#keepCached();
     this.#cleaning = clock.every(options.cleanIntervalMs, () => {
+      parts.expiry.save();
       this.clean();
       this.#keepCached();
     });
-  }
-
-  /** Number of failed attempts, since the start, to remove expired files. */
-  get failures(): number {
-    return this.#retention.failures;
-  }
-
-  /** Keeps expired messages that `user` needs, as long as the disk has space. */
-  addUser(user: RetentionHold): void {
-    this.#retention.addUser(user);
-  }
-
-  limitForcedCleaning(limit: () => number): void {
-    this.#retention.forcedLimit = limit;
   }
 
   /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */
@@ -64,7 +46,7 @@ export class Housekeeping {
     this.#parts.memory.pages.trim();
     try {
       this.#parts.guard.check();
-      this.#retention.run(isRequested);
+      this.retention.run(isRequested);
     } catch (error) {
       this.onFailure(requireDiskError(error));
     }
@@ -84,7 +66,8 @@ export class Housekeeping {
   stop(): void {
     this.#cleaning.cancel();
     this.#probe?.cancel();
-    this.#retention.stop();
+    this.retention.stop();
+    this.#parts.expiry.save();
   }
 
   /** After a quiet time, the system may have dropped the pages that the next message changes. */

@@ -8,13 +8,21 @@
  *
  * An expired file stays while somebody still needs its messages: delayed ones that are not yet due,
  * open transactions, replicas that are copying it. (RocketMQ removes it and loses them.) When the
- * disk fills up, the file is removed anyway, and a warning says who needed it. The owner of the
- * store may limit such forced removals.
+ * disk fills up, the file is removed anyway, and a warning says who needed it.
+ *
+ * A pass only proposes what to remove. The owner of the store decides (`onProposal`).
  *
  * If the disk refuses a removal, this is logged and counted, and the next pass tries again. Other
  * queues and new messages are not affected.
  */
-import { type Clock, DiskError, type FileRange, type Log, type Timer } from '../../runtime/mod.ts';
+import {
+  type Clock,
+  changeState,
+  DiskError,
+  type FileRange,
+  type Log,
+  type Timer,
+} from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { MessageIndex } from '../index/message-index.ts';
@@ -24,6 +32,8 @@ import type { TruncationArchive } from '../log/truncation-archive.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { QueuePlace, Queues } from '../queues/queues.ts';
 import type { DiskGuard } from './disk-guard.ts';
+import type { ExpiryClock } from './expiry-clock.ts';
+import type { LogStart } from './log-start.ts';
 
 const HOUR_MS = 3_600_000;
 /** Number of queues to update in one turn of the event loop. */
@@ -48,7 +58,17 @@ export interface RetentionHold {
   readonly neededFrom: () => number;
 }
 
+/** Where the log could begin. */
+export interface RemovalProposal {
+  /** The files before this offset have expired, and nobody needs them. */
+  readonly expiredEnd: number;
+  /** The files before this offset should go because the disk fills up; 0 if it does not. */
+  readonly forcedEnd: number;
+}
+
 export interface RetentionParts {
+  readonly expiry: ExpiryClock;
+  readonly logStart: LogStart;
   readonly clock: Clock;
   readonly logger: Log;
   readonly log: CommitLog;
@@ -69,8 +89,10 @@ export class Retention {
   /** Who needs the oldest file, which has expired. */
   #keptFor: RetentionHold | undefined;
   options: RetentionOptions;
-  /** A full disk is no reason to remove the log from this offset on. Asked only when it fills up. */
-  forcedLimit: () => number = () => Number.POSITIVE_INFINITY;
+  /** Called in each pass. A store by itself removes all that it proposes. */
+  onProposal = ({ expiredEnd, forcedEnd }: RemovalProposal): void =>
+    this.removeBefore(Math.max(expiredEnd, forcedEnd), forcedEnd > 0);
+  #isStopped = false;
   #isCorrecting = false;
   /** The current pass over the queues had a failure; the next pass repeats it. */
   #hasFailed = false;
@@ -104,32 +126,54 @@ export class Retention {
     const { cleanForciblyRatio, cleanRatio } = guard.levels;
     const isForcible = guard.cleaningRatio > cleanForciblyRatio && this.options.mayCleanForcibly;
     const isTime = isRequested || this.#isHour() || guard.ratio > cleanRatio || guard.isFull;
-    if (isForcible || isTime) {
-      const removed = this.#attempt(() => this.#removeArchived(isForcible)) ?? 0;
-      // Archived parts of the log go first. If that frees space, no message is removed yet.
-      if (!isForcible || removed === 0) this.#attempt(() => this.#removeFiles(isForcible));
-    }
-    this.#correctQueues();
+    const proposal =
+      isForcible || isTime ? this.#attempt(() => this.#propose(isForcible)) : undefined;
+    this.onProposal(proposal ?? { expiredEnd: 0, forcedEnd: 0 });
+  }
+
+  /** Removes some files before `end`. Those that somebody needs stay, unless it `isForcible`. */
+  removeBefore(end: number, isForcible = false): void {
+    if (this.#isStopped) return;
+    changeState(() => {
+      this.#attempt(() => this.#removeFiles(end, isForcible));
+      this.#correctQueues();
+    });
   }
 
   /** Stops the running pass over the queues. */
   stop(): void {
+    this.#isStopped = true;
     this.#timer?.cancel();
   }
 
+  #propose(isForcible: boolean): RemovalProposal | undefined {
+    const { cleaningRatio, levels } = this.#parts.guard;
+    const removed = this.#attempt(() => this.#removeArchived(isForcible)) ?? 0;
+    // Archived parts of the log go first. If that frees space, no message is removed yet.
+    if (isForcible && removed > 0) return undefined;
+    const isTight = cleaningRatio > Math.min(levels.cleanForciblyRatio, levels.refuseRatio);
+    return {
+      expiredEnd: this.#findEnd((next) => this.#hasExpired(next) && !this.#isKept(next, true)),
+      forcedEnd: isTight ? this.#findEnd((next) => isForcible || this.#hasExpired(next)) : 0,
+    };
+  }
+
   #removeArchived(isForcible: boolean): number {
-    const { clock, truncationArchive, log, logger } = this.#parts;
-    const before = isForcible ? Number.POSITIVE_INFINITY : clock.wallMs() - this.#reservedMs;
+    const { truncationArchive, log, logger } = this.#parts;
+    const before = isForcible ? Number.POSITIVE_INFINITY : this.#cutoffMs;
     const removed = truncationArchive.removeBefore(before, log.segments.remover);
     if (removed > 0) logger.info('Removed old parts that were cut off the log', { removed });
     return removed;
   }
 
-  #removeFiles(isForcible: boolean): void {
-    const { extents, log, logger } = this.#parts;
+  #removeFiles(limit: number, isForcible: boolean): void {
+    const { extents, log, logger, logStart } = this.#parts;
+    if (limit <= log.minOffset) return;
+    const end = this.#findEnd((next) => next <= limit && !this.#isKept(next, !isForcible));
     let removed = 0;
     try {
-      while (removed < FILES_MAX && this.#mayRemoveFirst(isForcible)) {
+      while (log.segments.start < end) {
+        logStart.note(end);
         // The removal goes on after a failure: it may be what makes room.
         this.#attempt(() => extents.noteLogStart(log.minOffset + log.segments.fileBytes));
         log.segments.removeFirst();
@@ -143,33 +187,33 @@ export class Retention {
     }
   }
 
-  #mayRemoveFirst(isForcible: boolean): boolean {
-    const { guard, keepFrom, log } = this.#parts;
-    const { segments } = log;
-    const next = segments.start + segments.fileBytes;
-    if (segments.count < 2 || next > Math.min(keepFrom(), log.flushedEnd)) return false;
-    const { cleanForciblyRatio, refuseRatio } = guard.levels;
-    const isTight = guard.cleaningRatio > Math.min(cleanForciblyRatio, refuseRatio);
-    const needsRoom = isTight && next <= this.forcedLimit();
-    return ((isForcible && needsRoom) || this.#hasExpired(next)) && !this.#isKept(next, !needsRoom);
+  /** The end of the first files that `mayGo`, which gets the end of each. */
+  #findEnd(mayGo: (next: number) => boolean): number {
+    const { keepFrom, log } = this.#parts;
+    let end = log.segments.start;
+    for (const next of log.segments.starts.slice(1, 1 + FILES_MAX)) {
+      if (next > Math.min(keepFrom(), log.flushedEnd) || !mayGo(next)) break;
+      end = next;
+    }
+    return end;
   }
 
   /** Whether all messages before `next`, the start of a file, are old enough. */
   #hasExpired(next: number): boolean {
     const finishedMs = this.#records.storeTimeOf(next);
     if (finishedMs === undefined) return false;
-    return finishedMs + this.#reservedMs <= this.#parts.clock.wallMs();
+    return finishedMs <= this.#cutoffMs;
   }
 
-  get #reservedMs(): number {
-    return this.options.reservedHours * HOUR_MS;
+  get #cutoffMs(): number {
+    return this.#parts.expiry.cutoffMs(this.options.reservedHours * HOUR_MS);
   }
 
   /** Whether the file before `next` is still needed. Logs that once. */
   #isKept(next: number, isRoom: boolean): boolean {
     const { logger } = this.#parts;
     const user = this.#users.find(({ neededFrom }) => neededFrom() < next);
-    if (user !== undefined && user !== this.#keptFor) {
+    if (user !== undefined && (user !== this.#keptFor || !isRoom)) {
       const facts = { neededBy: user.name, before: next };
       if (isRoom) logger.info('Expired messages stay, because they are still needed', facts);
       else logger.warn('The disk is full: messages that are still needed are removed', facts);

@@ -1,0 +1,151 @@
+/**
+ * The one rule for removing the oldest part of the log. The store only proposes. The master decides
+ * where the log begins and appends that to the journal, with its time for expiry. Every broker removes
+ * files when that record is confirmed.
+ *
+ * A master that needs room removes first, because a full group cannot store the record. A replica that
+ * gets no record, from such a master or an older one, asks where the master's log begins.
+ */
+import type { RemovalsEntry } from '../protocol/bodies/mod.ts';
+import type { Clock } from '../runtime/mod.ts';
+import type { MessageStore, RemovalProposal } from '../store/mod.ts';
+import { requireExpected } from './failover/controllers.ts';
+import type { OnChange } from './metadata/recent-changes.ts';
+import type { ReplicaGroup } from './replication-mode.ts';
+
+const KEY = 'log';
+
+type Decision = Pick<RemovalsEntry, 'at' | 'logStart'>;
+const NONE: Decision = { logStart: 0, at: 0 };
+
+export interface RemovalsParts {
+  readonly clock: Clock;
+  readonly store: MessageStore;
+  readonly group: ReplicaGroup;
+  readonly hasJournal: () => boolean;
+}
+
+/** It is also a table of the journal, with one key. */
+export class Removals {
+  readonly #parts: RemovalsParts;
+  #onChange: OnChange = () => undefined;
+  /** A start of the log is first decided, then appended, then confirmed. */
+  #decided = 0;
+  #appended = NONE;
+  #confirmed = NONE;
+  #isAsking = false;
+
+  constructor(parts: RemovalsParts) {
+    const { group, store } = parts;
+    this.#parts = parts;
+    store.expiry.isReplica = () => !group.role.isMaster;
+    store.expiry.onJump = () => this.#onChange(KEY, true);
+    store.retention.onProposal = (proposal) => {
+      if (this.#isLeading) this.#lead(proposal);
+      else this.#follow(proposal);
+    };
+    store.observe({ onWatermark: () => this.#confirm(), onLost: (from) => this.#onLost(from) });
+    group.role.onChange(() => (this.#decided = 0));
+  }
+
+  watch(onChange: OnChange): void {
+    this.#onChange = onChange;
+  }
+
+  keys(): string[] {
+    return [KEY];
+  }
+
+  /** The journal appends the result at once. */
+  get(): RemovalsEntry {
+    const { appendedEnd, expiry } = this.#parts.store;
+    this.#noteAppended({ logStart: this.#decided, at: appendedEnd });
+    return { ...this.#appended, ...expiry.read() };
+  }
+
+  set(_key: string, entry: RemovalsEntry | undefined): void {
+    if (entry === undefined) return;
+    this.#parts.store.expiry.adopt(entry);
+    this.#noteAppended(entry);
+    this.#confirm();
+  }
+
+  /** An elected broker may need room before it can take its role. */
+  get #isLeading(): boolean {
+    const { membership, role } = this.#parts.group;
+    return membership?.forcedCleaning.isElected ?? role.isMaster;
+  }
+
+  #lead({ expiredEnd, forcedEnd }: RemovalProposal): void {
+    const { group, hasJournal, store } = this.#parts;
+    const makeRoom = (): void => {
+      this.#decide(forcedEnd);
+      store.retention.removeBefore(forcedEnd, true);
+    };
+    if (forcedEnd > store.minOffset) {
+      const disks = group.membership?.forcedCleaning;
+      if (disks === undefined) makeRoom();
+      else {
+        void this.#ask(
+          () => disks.isGroupFull(),
+          (isFull) => isFull && makeRoom(),
+        );
+      }
+    }
+    this.#decide(expiredEnd);
+    const canRecord = hasJournal() && !store.isFull;
+    store.retention.removeBefore(Math.max(this.#confirmed.logStart, canRecord ? 0 : expiredEnd));
+  }
+
+  #follow({ expiredEnd, forcedEnd }: RemovalProposal): void {
+    const { group, store } = this.#parts;
+    const { logStart } = this.#confirmed;
+    const remove = (end: number): void => store.retention.removeBefore(end, forcedEnd > 0);
+    // Nobody elects a configured slave. It may keep more than its master, or have a smaller disk.
+    const isConfigured = group.membership === undefined;
+    remove(isConfigured ? Math.max(Math.min(logStart, expiredEnd), forcedEnd) : logStart);
+    const proposed = Math.max(expiredEnd, forcedEnd);
+    if (proposed <= Math.max(logStart, store.minOffset)) return;
+    void this.#ask(
+      () => group.replication.askForLogStart(),
+      (masterStart) => remove(Math.min(masterStart, proposed)),
+    );
+  }
+
+  /** After a failure or a change of the role, the next proposal asks again. */
+  async #ask<T>(question: () => Promise<T>, use: (answer: T) => unknown): Promise<void> {
+    if (this.#isAsking) return;
+    const { role } = this.#parts.group;
+    const [changes, wasLeading] = [role.changes, this.#isLeading];
+    this.#isAsking = true;
+    const answer = await question().catch((error: unknown) => void requireExpected(error));
+    this.#isAsking = false;
+    const isSameRole = changes === role.changes && wasLeading === this.#isLeading;
+    if (answer !== undefined && isSameRole) use(answer);
+  }
+
+  #decide(logStart: number): void {
+    if (logStart <= Math.max(this.#appended.logStart, this.#parts.store.minOffset)) return;
+    this.#decided = logStart;
+    this.#onChange(KEY, true);
+  }
+
+  #noteAppended({ at, logStart }: Decision): void {
+    if (logStart > this.#appended.logStart) this.#appended = { at, logStart };
+  }
+
+  #confirm(): void {
+    const { clock, group, store } = this.#parts;
+    if (this.#appended === this.#confirmed || store.confirmOffset <= this.#appended.at) return;
+    this.#confirmed = this.#appended;
+    if (group.membership === undefined && !group.role.isMaster) return;
+    // The caller may be reading the log.
+    clock.endOfTurn(() => store.retention.removeBefore(this.#confirmed.logStart));
+  }
+
+  #onLost(from: number): void {
+    if (from <= this.#confirmed.at) this.#confirmed = NONE;
+    if (from <= this.#appended.at) this.#appended = this.#confirmed;
+    if (from < this.#decided) this.#decided = 0;
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * Knows where the log must begin, so that a start notices first files that no master has given up.
+ * The extents say it, but only together with a checkpoint. `gantry-log-start` says it from the first
+ * moment, in 20 digits. The extents come first, because older versions update only those.
+ */
+import { type Disk, readText } from '../../runtime/mod.ts';
+import { requireDiskError } from '../files/store-error.ts';
+import { writeText } from '../files/store-files.ts';
+import type { Extents } from '../queues/extents.ts';
+
+interface FoundLog {
+  readonly segments: { readonly start: number };
+  readonly checkpoint: { readonly isWhole: boolean };
+  readonly extents: Extents;
+  readonly wasOwnCrash: boolean;
+}
+
+export class LogStart {
+  readonly #disk: Disk;
+  readonly #path: string;
+  #noted: number | undefined;
+  /** When the store was opened, its log began later than it should, or nothing told where. */
+  readonly wasMissing: boolean;
+
+  constructor(disk: Disk, folder: string, found: FoundLog) {
+    this.#disk = disk;
+    this.#path = `${folder}/gantry-log-start`;
+    const text = readText(disk, this.#path);
+    this.#noted = /^\d{20}$/.test(text) ? Number(text) : undefined;
+    this.wasMissing = this.#isMissing(found);
+    this.note(found.segments.start);
+  }
+
+  /** Call it before the log begins at `start`. */
+  note(start: number): void {
+    if (start === this.#noted) return;
+    try {
+      writeText(this.#disk, this.#path, String(start).padStart(20, '0'), start > 0);
+      this.#noted = start;
+    } catch (error) {
+      // A full disk must not prevent a removal.
+      requireDiskError(error);
+    }
+  }
+
+  #isMissing({ checkpoint, extents, segments: { start }, wasOwnCrash }: FoundLog): boolean {
+    const { log } = extents;
+    if (log !== undefined && log.end > log.start) return extents.lacksFirstFiles(start);
+    if (!checkpoint.isWhole) return start > (this.#noted ?? 0);
+    // Otherwise RocketMQ may have used the store since, with its own retention.
+    return wasOwnCrash && start > (this.#noted ?? start);
+  }
+}

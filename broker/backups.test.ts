@@ -221,7 +221,7 @@ test('retention frees the bucket, and leaves a cluster of the same name alone', 
   const others = world.bucket.keys('/other/');
   const host = await world.startAlone([...BACKED_UP, 'backupRetentionDays=1']);
   const backUpDaysLater = async (days: number): Promise<void> => {
-    host.wallClock.offsetMs += days * DAY_MS;
+    world.age(host, days * DAY_MS);
     const requestedAt = new Date(world.nowMs + host.wallClock.offsetMs).toISOString();
     await world.configure([host], [`backupRequestedAt=${requestedAt}`]);
     await world.simulation.run(40_000);
@@ -239,6 +239,16 @@ test('retention frees the bucket, and leaves a cluster of the same name alone', 
   await expect(world.startAlone(world.restoring())).rejects.toThrow(/name the id .*other \(/);
   const copy = await world.startAlone([...world.restoring(), 'restoreId=one']);
   expect(await world.bodiesOf(copy)).toEqual(await world.bodiesOf(host));
+});
+
+test('a clock that jumps ahead removes no backup', async () => {
+  const world = new BackupWorld();
+  const host = await world.startAlone([...BACKED_UP, 'backupRetentionDays=1']);
+  for (let count = 0; count < 2; count++) await world.backUp(host);
+  await world.configure([host], ['backupSchedule=0 0 * * *']);
+  host.jumpClock(40 * DAY_MS);
+  await world.simulation.run(10_000);
+  expect(await world.backups()).toHaveLength(3);
 });
 
 test('a part that has gone from the bucket is written again', async () => {

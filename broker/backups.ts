@@ -44,6 +44,7 @@ export function createBackups(
     log: runtime.log,
     config,
     origin: originOf(config),
+    cutoffMs: (ageMs) => store.expiry.cutoffMs(ageMs),
     open: (signal) => open(bucketOf(config, 'backup'), signal),
     isChosen: () => isChosen(group),
     take: takeFrom(sources, { group, journal }),

@@ -151,13 +151,14 @@ test('a restart does not restore again', async () => {
 
 test.each([
   [true, 10],
-  [false, 10],
+  [false, 2],
 ])('with retentionStartsAt (%s), %i old messages stay', async (isSet, count) => {
   const { world } = await backedUp();
   const copy = world.newHost();
-  copy.wallClock.offsetMs = 100 * 3_600_000;
-  const startsAt = isSet ? new Date(world.nowMs + copy.wallClock.offsetMs).toISOString() : '';
+  const laterMs = 100 * 3_600_000;
+  const startsAt = isSet ? new Date(world.nowMs + laterMs).toISOString() : '';
   await world.startAlone([...world.restoring(), `retentionStartsAt=${startsAt}`], copy);
+  world.age(copy, laterMs);
   await world.simulation.run(30_000);
   await world.call(copy, 'DELETE_EXPIRED_COMMITLOG', {});
   await world.simulation.run(1000);
@@ -276,7 +277,7 @@ test('a compacted topic has the keys that had left the log, and no value from la
   const before = countIn('compacted');
   await world.configure([host], ['backupSchedule=0 0 * * *']);
   for (let round = 0; round < 2; round++) {
-    host.wallClock.offsetMs += 40 * 86_400_000;
+    world.age(host, 40 * 86_400_000);
     await world.simulation.run(30_000);
   }
   expect([before, countIn('compacted')]).toEqual([4, 2]);

@@ -54,16 +54,18 @@ export function findSpan(backups: readonly Backup[], untilMs?: number): Span | u
 
 /**
  * What is not needed to restore the `days` before the last backup. They are counted from that backup
- * and not from the present, so nothing expires while backups fail.
+ * and not from the present, so nothing expires while backups fail. Nothing after `cutoffMs` expires,
+ * because the last backup may have the time of a wrong clock.
  */
 export function findExpired(
   backups: readonly Backup[],
   parts: readonly StoredPart[],
   days: number,
+  cutoffMs: (ageMs: number) => number = () => Number.POSITIVE_INFINITY,
 ): Expired {
   const last = backups.at(-1);
   if (last === undefined) return { backups: [], parts: [] };
-  const limitMs = last.timeMs - days * DAY_MS;
+  const limitMs = Math.min(last.timeMs - days * DAY_MS, cutoffMs(days * DAY_MS));
   const recent = backups.filter(({ timeMs }) => timeMs > limitMs);
   const bases = new Set(recent.map(({ followsMs }) => followsMs));
   // After a gap no recent backup needs the last older one, but it may be all that is left of a log.

@@ -30,6 +30,8 @@ export interface ScheduleParts {
     'backupRequestedAt' | 'backupRetentionDays' | 'backupSchedule' | 'backupSuspended'
   >;
   readonly origin: Origin;
+  /** What has a time before the result is older than `ageMs`. */
+  readonly cutoffMs: (ageMs: number) => number;
   readonly open: (signal: AbortSignal) => Promise<Bucket>;
   /** Port to the group: whether this broker is the one to take a backup now. */
   readonly isChosen: () => Promise<boolean>;
@@ -131,7 +133,7 @@ export class ScheduledBackups {
   }
 
   async #attempt(): Promise<void> {
-    const { config, isChosen, open, origin, take } = this.#parts;
+    const { config, cutoffMs, isChosen, open, origin, take } = this.#parts;
     const { signal } = this.#stopping;
     const bucket = await open(signal);
     const backups = await listBackups(bucket, origin);
@@ -145,7 +147,8 @@ export class ScheduledBackups {
       backups.push(backup);
       this.#note(backups.sort((one, other) => one.timeMs - other.timeMs));
     }
-    this.#note(await removeExpired(bucket, origin, { backups, days: config.backupRetentionDays }));
+    const days = config.backupRetentionDays;
+    this.#note(await removeExpired(bucket, origin, { backups, days }, cutoffMs));
   }
 
   #note(backups: readonly Backup[]): void {

@@ -91,8 +91,9 @@ export async function removeExpired(
   bucket: Bucket,
   origin: Origin,
   { backups, days }: { readonly backups: readonly Backup[]; readonly days: number },
+  cutoffMs: (ageMs: number) => number,
 ): Promise<Backup[]> {
-  const expired = findExpired(backups, await listParts(bucket, origin), days);
+  const expired = findExpired(backups, await listParts(bucket, origin), days, cutoffMs);
   for (const backup of expired.backups) await bucket.remove(backupKey(backup));
   for (const part of expired.parts) await bucket.remove(partKey(origin, part));
   const removed = new Set(expired.backups);

@@ -68,7 +68,7 @@ export async function restore(flags: RestoreFlags): Promise<void> {
   if (config.retentionStartsAt !== '') return;
   const now = new Date(runtime.clock.wallMs()).toISOString();
   print(
-    `Those older than ${config.fileReservedTime} hours expire soon. To keep them that long from now, set retentionStartsAt=${now} on all brokers of the group.`,
+    `They have the age that they had then, and expire at ${config.fileReservedTime} hours. To keep them that long from now, set retentionStartsAt=${now} on all brokers of the group.`,
   );
 }
 

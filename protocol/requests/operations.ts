@@ -87,7 +87,7 @@ export const operationRequests = {
   CLEAN_UNUSED_TOPIC: {
     ...bare,
     code: 316,
-    doc: 'Deletes queues of topics that are no more.',
+    doc: 'Deletes queues of topics that are no more. A slave does nothing.',
     actions: ['update'],
   },
   RESUME_CHECK_HALF_MESSAGE: {
@@ -101,7 +101,7 @@ export const operationRequests = {
   DELETE_EXPIRED_COMMITLOG: {
     ...bare,
     code: 329,
-    doc: 'Deletes commit log files that are past their time now.',
+    doc: 'Deletes commit log files that are past their time now. A slave deletes only what its master has given up.',
     actions: ['update'],
   },
   CHECK_ROCKSDB_CQ_WRITE_PROGRESS: {

@@ -1,5 +1,5 @@
 /** Simulated brokers that share a bucket, alone or as a group with controllers. */
-import { brokerSchema, listBackups, startBroker } from '../../broker/mod.ts';
+import { type Broker, brokerSchema, listBackups, startBroker } from '../../broker/mod.ts';
 import type { BucketSettings } from '../../bucket/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import { kvTable } from '../../protocol/bodies/mod.ts';
@@ -8,6 +8,7 @@ import { type brokerProgram, controllerProgram, STORE } from '../../simulation/c
 import { Cluster, LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
 import { type Fields, GroupClient } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
+import { age } from '../fakes/aging.ts';
 import { MemoryBucket } from './memory-bucket.ts';
 
 /** Backups are taken only on request. */
@@ -30,6 +31,7 @@ export class BackupWorld extends Cluster {
   #target = '';
   readonly #runtime = this.simulation.host('client').boot();
   readonly #client = new GroupClient(this.#runtime, () => [this.#target]);
+  readonly #alone = new Map<Host, Broker>();
   #hosts = 0;
 
   constructor(seed = 1) {
@@ -49,9 +51,14 @@ export class BackupWorld extends Cluster {
   async startAlone(settings: readonly string[], host = this.newHost()): Promise<Host> {
     // Clients notice that an earlier process has ended.
     await this.simulation.run(100);
-    const main = this.#program(host, [...ALONE, ...settings]);
+    const main = this.#program(host, [...ALONE, ...settings], (it) => this.#alone.set(host, it));
     await this.simulation.settle(Promise.resolve(main(host.boot())));
     return host;
+  }
+
+  /** Time passes for a broker without controllers. */
+  age(host: Host, byMs: number): void {
+    age(host, (this.#alone.get(host) as Broker).store, byMs);
   }
 
   newHost(): Host {

@@ -1,0 +1,103 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { readText, replaceFile } from '../../runtime/mod.ts';
+import { Simulation } from '../../simulation/mod.ts';
+import { ExpiryClock } from './expiry-clock.ts';
+
+const HOUR_MS = 3_600_000;
+const KEPT_HOURS = 72;
+
+/** A broker that only stamps messages, and whose clocks the test moves. */
+class World {
+  readonly runtime = new Simulation(1).host('broker').boot();
+  readonly messages: { stampMs: number; realMs: number }[] = [];
+  realMs = 0;
+  errorMs = 0;
+  expiry = this.#open();
+
+  store(): void {
+    const stampMs = Math.max(this.expiry.wallMs(), this.messages.at(-1)?.stampMs ?? 0);
+    this.messages.push({ stampMs, realMs: this.realMs });
+  }
+
+  run(hours: number): void {
+    this.realMs += hours * HOUR_MS;
+  }
+
+  jump(hours: number): void {
+    this.errorMs += hours * HOUR_MS;
+  }
+
+  restart(downHours: number, jumpHours = 0): void {
+    this.expiry.save();
+    this.run(downHours);
+    this.jump(jumpHours);
+    this.expiry = this.#open();
+  }
+
+  /** A new replica with another clock follows for some time, and is elected. */
+  elect(afterHours: number, jumpHours: number): void {
+    const time = this.expiry.read();
+    this.restart(0, jumpHours);
+    this.expiry.isReplica = () => true;
+    this.expiry.adopt(time);
+    this.run(afterHours);
+    this.messages.push({ stampMs: time.nowMs + afterHours * HOUR_MS, realMs: this.realMs });
+    this.expiry.read();
+    this.expiry.isReplica = () => false;
+  }
+
+  /** The real ages of the messages that have expired, in hours. */
+  get expired(): number[] {
+    const cutoffMs = this.expiry.cutoffMs(KEPT_HOURS * HOUR_MS);
+    const expired = this.messages.filter(({ stampMs }) => stampMs < cutoffMs);
+    return expired.map(({ realMs }) => (this.realMs - realMs) / HOUR_MS);
+  }
+
+  #open(): ExpiryClock {
+    const { clock, disk } = this.runtime;
+    clock.monotonicMs = () => this.realMs;
+    clock.wallMs = () => 2 ** 40 + this.realMs + this.errorMs;
+    disk.makeFolder('/store');
+    return new ExpiryClock(this.runtime, '/store', () => this.messages.at(-1)?.stampMs ?? 0);
+  }
+}
+
+test('whatever the clocks do, nothing expires early, and all expires in the end', () => {
+  const [hours, jump] = [fc.nat(100), fc.integer({ min: -200, max: 200 })];
+  const step = fc.tuple(fc.constantFrom('store', 'run', 'jump', 'restart', 'elect'), hours, jump);
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
+      const world = new World();
+      for (const [name, passed, jumped] of steps) {
+        if (name === 'jump') world.jump(jumped);
+        else world[name](passed, jumped);
+        expect(Math.min(...world.expired)).toBeGreaterThan(KEPT_HOURS);
+      }
+      world.run(KEPT_HOURS + 1 + 200 * steps.length);
+      expect(world.expired).toHaveLength(world.messages.length);
+    }),
+  );
+});
+
+test('a broker that is down most of the time counts the hours that it runs', () => {
+  const world = new World();
+  world.store();
+  for (let hours = 0; hours < 400; hours += 8) {
+    expect(world.expired).toHaveLength(hours > KEPT_HOURS ? 1 : 0);
+    world.run(8);
+    world.restart(100);
+  }
+  expect(world.expiry.read().gaps).toHaveLength(32);
+});
+
+test('with a damaged file, the time goes on from the newest record', () => {
+  const world = new World();
+  const { disk } = world.runtime;
+  world.store();
+  world.expiry.save();
+  const text = readText(disk, '/store/gantry-time');
+  world.expiry.save = () => replaceFile(disk, '/store/gantry-time', text.replace(' 1', ' 9'));
+  world.restart(0, 100);
+  expect(world.expired).toEqual([]);
+});

@@ -44,6 +44,7 @@ import { IndexGap } from './index/index-gap.ts';
 import { MessageIndex, type MessageIndexDeps } from './index/message-index.ts';
 import { LightQueues } from './light/light-queues.ts';
 import { CommitLog, type LogFiles } from './log/commit-log.ts';
+import { ExpiryClock } from './log/expiry-clock.ts';
 import { FilesEnd } from './log/files-end.ts';
 import { recordBefore } from './log/log-scan.ts';
 import { TruncationArchive } from './log/truncation-archive.ts';
@@ -60,7 +61,6 @@ import { hasRocketmqCrashed, requireSupported } from './recovery/unsupported-par
 import { IndexBuild } from './repair/index-build.ts';
 import { Repairs } from './repair/repairs.ts';
 import { DiskGuard } from './retention/disk-guard.ts';
-import { ExpiryClock } from './retention/expiry-clock.ts';
 import { LogStart } from './retention/log-start.ts';
 import { requireValidOptions, type StoreOptions } from './store-options.ts';
 

@@ -4,7 +4,6 @@ import { type Command, clientRequests, PROPERTY, responseCodes } from '../../pro
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readBytes, sleep } from '../../runtime/mod.ts';
 import { LiteClient, type LiteMessage } from '../../simulation/mod.ts';
-import { age } from '../../test/fakes/aging.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -13,6 +12,7 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
+import { age } from '../../test/stores/aging.ts';
 
 interface LiteWorld extends BrokerWorld {
   readonly lite: LiteClient;

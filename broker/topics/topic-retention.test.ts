@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { age } from '../../test/fakes/aging.ts';
 import { type BrokerWorld, pullHeader, withBroker } from '../../test/fakes/broker-world.ts';
+import { age } from '../../test/stores/aging.ts';
 import { ALL_HOURS, put, readKeys, rollLog, setTopic } from '../../test/stores/compacted-world.ts';
 
 const QUEUE = { topic: 'orders', queueId: 0 };

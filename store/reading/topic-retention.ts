@@ -7,10 +7,10 @@
  */
 import { MalformedFrame, RecordView } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
+import { type ExpiryClock, JUMP_MS } from '../log/expiry-clock.ts';
 import type { ConsumeQueue, TopicCleanup } from '../queues/consume-queue.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
-import { type ExpiryClock, JUMP_MS } from '../retention/expiry-clock.ts';
 import { firstStoredAt, type StoreTimeOf } from './time-search.ts';
 
 /** The start of a queue is searched again at most this often. */

@@ -27,12 +27,12 @@ import type { ColdFiles } from '../files/cold-files.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { MessageIndex } from '../index/message-index.ts';
 import type { CommitLog } from '../log/commit-log.ts';
+import type { ExpiryClock } from '../log/expiry-clock.ts';
 import { RecordReader } from '../log/record-reader.ts';
 import type { TruncationArchive } from '../log/truncation-archive.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { QueuePlace, Queues } from '../queues/queues.ts';
 import type { DiskGuard } from './disk-guard.ts';
-import type { ExpiryClock } from './expiry-clock.ts';
 import type { LogStart } from './log-start.ts';
 
 const HOUR_MS = 3_600_000;

@@ -8,7 +8,7 @@ import { type brokerProgram, controllerProgram, STORE } from '../../simulation/c
 import { Cluster, LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
 import { type Fields, GroupClient } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { age } from '../fakes/aging.ts';
+import { age } from '../stores/aging.ts';
 import { MemoryBucket } from './memory-bucket.ts';
 
 /** Backups are taken only on request. */

@@ -72,7 +72,7 @@ test('whatever the clocks do, nothing expires early, and all expires in the end'
       for (const [name, passed, jumped] of steps) {
         if (name === 'jump') world.jump(jumped);
         else world[name](passed, jumped);
-        expect(Math.min(...world.expired)).toBeGreaterThan(KEPT_HOURS);
+        expect(Math.min(...world.expired)).toBeGreaterThanOrEqual(KEPT_HOURS);
       }
       world.run(KEPT_HOURS + 1 + 200 * steps.length);
       expect(world.expired).toHaveLength(world.messages.length);

@@ -77,8 +77,9 @@ test.each(seeds)(
     await simulation.settle(
       client.ask('UPDATE_AND_CREATE_TOPIC', { topic: 'short', ...queues, ...rest }),
     );
-    for (let count = 0; count < 8; count++)
+    for (let count = 0; count < 8; count++) {
       await simulation.settle(client.send('orders', 'x'.repeat(30_000)));
+    }
     await simulation.settle(client.send('short', 'x'));
     await simulation.run(CHECKPOINT_MS);
     for (let round = 0; round < 4; round++) {

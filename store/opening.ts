@@ -186,10 +186,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   checkpoint.completeForRocketmq(recovered.start);
   writeAbort(disk, folder);
   for (const remover of found.removers) remover.prepare();
-  const [{ minOffset, writtenEnd: maxOffset }, { scannedBytes }] = [log, recovered];
-  const tookMs = Math.round(clock.monotonicMs() - startedMs);
-  logger.info('Opened the store', { folder, wasCrash, minOffset, maxOffset, scannedBytes, tookMs });
-  const indexBuild = index && new IndexBuild({ ...found, clock, logger, log, index, gap });
+  reportOpened(runtime, folder, { log, recovered, wasCrash }, startedMs);
   const replay = new Replay({ ...derived, log: logger, extents }, log.writtenEnd);
   const copier = new RecordCopier({
     log,
@@ -207,10 +204,10 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
     ...derived,
     repair,
     compaction,
+    indexBuild: index && new IndexBuild({ ...found, clock, logger, log, index, gap }),
     sweep: new QueueSweep(runtime, queues, derived.cold),
     logStart: new LogStart(disk, folder, found),
     expiry,
-    indexBuild,
     log,
     writer,
     appender,
@@ -220,6 +217,17 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
     confirmOffset:
       options.confirmBy === undefined ? log.writtenEnd : Math.min(log.writtenEnd, knownEnd),
   };
+}
+
+function reportOpened(
+  { clock, log: logger }: StoreRuntime,
+  folder: string,
+  { log, recovered, wasCrash }: Pick<StoreParts, 'log' | 'recovered' | 'wasCrash'>,
+  startedMs: number,
+): void {
+  const [{ minOffset, writtenEnd: maxOffset }, { scannedBytes }] = [log, recovered];
+  const tookMs = Math.round(clock.monotonicMs() - startedMs);
+  logger.info('Opened the store', { folder, wasCrash, minOffset, maxOffset, scannedBytes, tookMs });
 }
 
 /** Log offset of the last message before `end`. */

@@ -308,7 +308,6 @@ const legacy: Form = {
 
 function print(value: Printable, form: Form): string {
   if (typeof value === 'string') return form.quote(value);
-  if (typeof value === 'bigint') return String(value);
   if (typeof value === 'number') {
     return Number.isSafeInteger(value) ? printLong(value) : String(value);
   }

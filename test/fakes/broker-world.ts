@@ -51,7 +51,7 @@ export function withBroker<T>(
   seed = 1,
   prepare: (disk: Disk) => void | Promise<void> = () => undefined,
 ): Promise<T> {
-  const simulation = new Simulation(seed);
+  const simulation = new Simulation(seed, { eventsATurn: 64 });
   const host = simulation.host('broker');
   const run = async (runtime: Runtime): Promise<T> => {
     const config = brokerConfig(settings);

@@ -41,8 +41,9 @@ test('wherever the last batch is torn, all before it is there', async () => {
     await write(runtime);
     const whole = readBytes(runtime.disk, PATH);
     const last = whole.lastIndexOf('entry 2 of 2') - 33;
-    for (let end = last; end < whole.length; end++) {
-      replaceFile(runtime.disk, PATH, whole.subarray(0, end));
+    for (let end = last; end < last + 33 + 'entry 2 of 2'.length; end++) {
+      const reserve = Buffer.alloc(100 * (end % 2));
+      replaceFile(runtime.disk, PATH, Buffer.concat([whole.subarray(0, end), reserve]));
       const { storage, stored } = open(runtime);
       expect(stored.entries.map(({ term }) => term)).toEqual([1, 1, 1]);
       storage.close();

@@ -11,6 +11,8 @@
  * Only the last batch can be incomplete after a crash, because no batch is written before the one
  * before it is durable. So a bad record that is followed by a later batch means corruption, and the
  * node refuses to start: without that vote or entry it could break promises it has made.
+ *
+ * Zeros follow the records. They hold the space in which the node goes on when its disk is full.
  */
 import { crc32, readLong, writeLong } from '../protocol/mod.ts';
 import { type Disk, DiskError, type OpenFile, readBytes, replaceFile } from '../runtime/mod.ts';
@@ -19,6 +21,7 @@ import { decodeMembers, encodeMembers } from './members.ts';
 import type { Entry, EntryKind, Member, Snapshot, Vote } from './message.ts';
 
 const HEADER_BYTES = 33;
+const RESERVE_BYTES = 256 * 1024;
 const kinds = [
   'vote',
   'members',
@@ -47,6 +50,7 @@ export class RaftStorage {
   readonly #path: string;
   #file: OpenFile;
   #end: number;
+  #reservedEnd = 0;
 
   /** `members` are the initial members, used if there is no file yet. */
   static open(
@@ -56,12 +60,15 @@ export class RaftStorage {
   ): { readonly storage: RaftStorage; readonly stored: PersistentState } {
     const { vote, snapshot } = emptyState(members);
     if (!disk.exists(path)) replaceFile(disk, path, encodeFile(vote, snapshot, []));
-    const { rows, end } = readRows(readBytes(disk, path), path);
+    const bytes = readBytes(disk, path);
+    const { rows, end } = readRows(bytes, path);
     const stored = requireState(rows, path);
     const file = disk.open(path, 'existing');
-    // The bytes after `end` belong to a batch that was never acknowledged.
-    file.resize(end);
-    return { storage: new RaftStorage(disk, path, file, end), stored };
+    const storage = new RaftStorage(disk, path, file, end);
+    if (isZero(bytes.subarray(end))) storage.#reservedEnd = bytes.length;
+    // These bytes belong to a batch that was never acknowledged.
+    else file.resize(end);
+    return { storage, stored };
   }
 
   private constructor(disk: Disk, path: string, file: OpenFile, end: number) {
@@ -81,6 +88,7 @@ export class RaftStorage {
     const batch = rows.flatMap((row) => encode(row, this.#end));
     this.#file.writeAll(batch, this.#end);
     const bytes = batch.reduce((sum, { length }) => sum + length, 0);
+    this.#reserveAfter(this.#end + bytes);
     return new Promise((resolve, reject) => {
       this.#file.sync((error) => {
         if (error !== undefined) {
@@ -100,11 +108,28 @@ export class RaftStorage {
     this.#file.close();
     this.#file = this.#disk.open(this.#path, 'existing');
     this.#end = content.length;
+    this.#reservedEnd = 0;
+    this.#reserveAfter(this.#end);
   }
 
   close(): void {
     this.#file.close();
   }
+
+  #reserveAfter(end: number): void {
+    if (this.#reservedEnd - end >= RESERVE_BYTES / 2) return;
+    try {
+      this.#file.write(Buffer.alloc(RESERVE_BYTES), end);
+      this.#reservedEnd = end + RESERVE_BYTES;
+    } catch (error) {
+      // The next batch tries again.
+      if (!(error instanceof DiskError)) throw error;
+    }
+  }
+}
+
+function isZero(bytes: Buffer): boolean {
+  return bytes.equals(Buffer.alloc(bytes.length));
 }
 
 function encodeFile(
@@ -205,7 +230,7 @@ function readRows(bytes: Buffer, path: string): { rows: Row[]; end: number } {
     rows.push(read.row);
     end = read.end;
   }
-  const isDamaged = end === 0 || hasLaterBatch(bytes, end);
+  const isDamaged = end === 0 || (!isZero(bytes.subarray(end)) && hasLaterBatch(bytes, end));
   if (!isDamaged) return { rows, end };
   throw damaged(path, `at byte ${end}`);
 }

@@ -3,12 +3,13 @@
  * of each broker group. Every controller applies the same commands in the same order, and so
  * reaches the same state.
  */
-import { Failure, type FailureName } from '../protocol/mod.ts';
+import { Failure } from '../protocol/mod.ts';
 import { assert } from '../runtime/mod.ts';
 import type {
   AlterSyncStateSet,
   ApplyBrokerId,
   BrokerGroup,
+  Candidate,
   CleanBrokers,
   Command,
   ElectMaster,
@@ -16,12 +17,13 @@ import type {
   Replica,
 } from './commands.ts';
 import { withElection, withSetChange } from './election-history.ts';
-import { chooseMaster } from './master-choice.ts';
-import { safetyAfterChange } from './safety.ts';
+import { safetyAfterChange, safetyOf } from './safety.ts';
 import { findSyncStateSetRefusal, isSameSet } from './sync-state-set.ts';
 
 /** The id that the first broker of a group gets. */
-const FIRST_ID = 1;
+export const FIRST_ID = 1;
+export const UNKNOWN_GROUP = 'Broker metadata is not existed';
+export const NONE_ALIVE = 'No replica that is in sync is alive';
 
 /** The group after a command, or the reason why the command was refused. */
 export type Outcome = BrokerGroup | Failure;
@@ -75,13 +77,16 @@ export class BrokerGroups {
     assert(syncStateSetEpoch >= before.syncStateSetEpoch, 'a set epoch that does not fall');
     assert(!isNewMaster || syncStateSet.includes(masterId), 'a new master that is in sync');
     assert(nextBrokerId >= before.nextBrokerId, 'that no id is given twice');
+    const { eligible } = safetyOf(group);
+    assert(!syncStateSet.some((id) => !group.replicas.has(id)), 'only replicas in the set');
+    assert(!eligible.some((id) => syncStateSet.includes(id)), 'eligible brokers outside the set');
     this.#groups.set(group.brokerName, group);
     return group;
   }
 
   #alterSyncStateSet(command: AlterSyncStateSet): Outcome {
     const group = this.#groups.get(command.brokerName);
-    if (group === undefined) return refused('AlterSyncStateSetFailed', UNKNOWN_GROUP);
+    if (group === undefined) return new Failure('AlterSyncStateSetFailed', UNKNOWN_GROUP);
     const refusal = findSyncStateSetRefusal(group, command);
     if (refusal !== undefined) return refusal;
     const { syncStateSet, requiredCopies = 0 } = command;
@@ -94,12 +99,10 @@ export class BrokerGroups {
 
   #electMaster(command: ElectMaster): Outcome {
     const group = this.#groups.get(command.brokerName);
-    if (group === undefined) return refused('BrokerNotRegistered', UNKNOWN_GROUP);
-    const masterId = chooseMaster(group, command);
+    if (group === undefined) return new Failure('BrokerNotRegistered', UNKNOWN_GROUP);
+    const masterId = masterNamedBy(command, group);
     const stays = masterId !== undefined && masterId === group.masterId;
-    if (stays && command.hasRestarted !== true) {
-      return refused('MasterStillExists', `Broker ${masterId} is the master and alive`);
-    }
+    if (stays && command.hasRestarted !== true) return masterStays(group);
     // Brokers may know newer epochs than controllers that have lost their state.
     const epochs = command.candidates.map(({ epoch }) => epoch);
     const masterEpoch = Math.max(group.masterEpoch, ...epochs) + 1;
@@ -109,15 +112,13 @@ export class BrokerGroups {
       const safety = command.safety && { safety: { ...command.safety, syncStateSetEpoch } };
       return this.#put(withElection(group, { ...group, ...elected, ...safety }, command.cause));
     }
-    if (command.brokerId !== undefined) {
-      return refused('ElectMasterFailed', 'No replica that is in sync is alive');
-    }
+    if (command.brokerId !== undefined) return new Failure('ElectMasterFailed', NONE_ALIVE);
     const { masterId: lastMasterId } = group;
     if (lastMasterId !== undefined) {
       const ended = { ...group, masterId, masterEpoch, lastMasterId };
       this.#put(withElection(group, ended, command.cause));
     }
-    return refused('MasterNotAvailable', 'No replica that is in sync is alive');
+    return new Failure('MasterNotAvailable', NONE_ALIVE);
   }
 
   #applyBrokerId(command: ApplyBrokerId): Outcome {
@@ -126,7 +127,7 @@ export class BrokerGroups {
     const holder = group.replicas.get(brokerId);
     if (holder?.checkCode === checkCode) return group;
     if (holder !== undefined) {
-      return refused('BrokerIdInvalid', `Broker id ${brokerId} of "${brokerName}" is taken`);
+      return new Failure('BrokerIdInvalid', `Broker id ${brokerId} of "${brokerName}" is taken`);
     }
     const [address = ''] = checkCode.split(';');
     const replicas = new Map(group.replicas);
@@ -144,7 +145,7 @@ export class BrokerGroups {
     if (group === undefined || replica === undefined) {
       const problem = `Broker ${brokerId} of "${brokerName}" has no id yet`;
       const remedy = 'a broker of RocketMQ asks for one if its store has no file brokerIdentity';
-      return refused('BrokerNotRegistered', `${problem}; ${remedy}`);
+      return new Failure('BrokerNotRegistered', `${problem}; ${remedy}`);
     }
     const registered = { ...replica, address, startId, isReplaced: undefined };
     const replicas = new Map(group.replicas).set(brokerId, registered);
@@ -153,10 +154,10 @@ export class BrokerGroups {
 
   #cleanBrokers({ brokerName, brokerIds, alive, mayBeAlive }: CleanBrokers): Outcome {
     const group = this.#groups.get(brokerName);
-    if (group === undefined) return refused('InvalidBrokerCleaning', UNKNOWN_GROUP);
+    if (group === undefined) return new Failure('InvalidBrokerCleaning', UNKNOWN_GROUP);
     const living = (brokerIds ?? [...group.replicas.keys()]).filter((id) => alive.includes(id));
     if (living.length > 0 && !mayBeAlive) {
-      return refused('InvalidBrokerCleaning', `Brokers ${living.join(', ')} are alive`);
+      return new Failure('InvalidBrokerCleaning', `Brokers ${living.join(', ')} are alive`);
     }
     const isLeft = (id: number): boolean => brokerIds?.includes(id) === false;
     const left = [...group.replicas].filter(([id]) => isLeft(id));
@@ -178,10 +179,37 @@ type SavedGroup = Omit<BrokerGroup, 'replicas' | 'masterId'> & {
   readonly replicas: readonly (readonly [number, Replica])[];
 };
 
-const UNKNOWN_GROUP = 'Broker metadata is not existed';
+export function masterStays({ masterId }: BrokerGroup): Failure {
+  return new Failure('MasterStillExists', `Broker ${masterId} is the master and alive`);
+}
 
-function refused(name: FailureName, message: string): Failure {
-  return new Failure(name, message);
+/** The best first: the newest epoch, the longest log, the lowest priority number. */
+export function byProgress(one: Candidate, other: Candidate): number {
+  return (
+    other.epoch - one.epoch ||
+    other.maxOffset - one.maxOffset ||
+    one.priority - other.priority ||
+    one.brokerId - other.brokerId
+  );
+}
+
+/**
+ * The master that a command names. Commands of version 0.1, which Raft logs still have, list all live
+ * brokers instead. Then members of the SyncStateSet come first, and the present master may stay.
+ */
+function masterNamedBy(command: ElectMaster, group: BrokerGroup): number | undefined {
+  const { brokerId, candidates, hasRestarted = false, isDesignated, mayBeUnclean } = command;
+  const { masterId, syncStateSet } = group;
+  const [isNew, all] = [group.masterEpoch === 0, [...group.replicas.keys()]];
+  const alive = candidates.toSorted(byProgress).map((candidate) => candidate.brokerId);
+  const only = (wanted: number | undefined): number[] => alive.filter((id) => id === wanted);
+  const others = alive.filter((id) => id !== masterId);
+  const ranked = hasRestarted ? [...others, masterId] : [...only(masterId), ...others];
+  const firstIn = (pool: readonly (number | undefined)[]): number | undefined =>
+    (isDesignated ? only(brokerId) : ranked).find((id) => pool.includes(id));
+  // The first broker of a group asks before its first heartbeat has arrived.
+  const asker = all.find((id) => isNew && id === brokerId);
+  return firstIn(syncStateSet) ?? firstIn(isNew || mayBeUnclean ? all : []) ?? asker;
 }
 
 function newGroup(clusterName: string, brokerName: string): BrokerGroup {

@@ -8,7 +8,10 @@
  */
 
 /** The log that a broker had before it got its id: a past that the controllers do not know. */
-export type EarlierLog = Pick<Candidate, 'epoch' | 'maxOffset'>;
+export interface EarlierLog extends Pick<Candidate, 'epoch' | 'maxOffset'> {
+  /** Its store had an id in this group. A backup has none. */
+  readonly wasMember?: boolean | undefined;
+}
 
 export interface Replica {
   readonly address: string;
@@ -130,7 +133,7 @@ export interface CleanBrokers {
   readonly kind: 'clean-brokers';
   readonly brokerName: string;
   /** If absent, all brokers of the group. */
-  readonly brokerIds: readonly number[] | undefined;
+  readonly brokerIds?: readonly number[] | undefined;
   readonly alive: readonly number[];
   readonly mayBeAlive: boolean;
 }

@@ -17,6 +17,7 @@ import {
   text,
   tlsOptions,
 } from '../config/mod.ts';
+import type { Member } from '../raft/mod.ts';
 import { type Address, parseAddress } from '../runtime/mod.ts';
 import { checkJraft, defaultPeers, defaultSelfId, jraftOptions } from './jraft-options.ts';
 
@@ -117,20 +118,15 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
   ],
   // Only checked at the start: a running controller may be removed from the peers.
   checkAtStart: (config) => {
-    const { controllerDLegerPeers, controllerDLegerSelfId } = config;
-    const isKnown = peersOf(controllerDLegerPeers).some(({ id }) => id === controllerDLegerSelfId);
+    const { controllerDLegerSelfId } = config;
+    const isKnown = peersOf(config).some(({ id }) => id === controllerDLegerSelfId);
     const wrong = `controllerDLegerSelfId is "${controllerDLegerSelfId}", which is not in controllerDLegerPeers; expected one of its ids`;
     return [...checkJraft(config), ...(isKnown ? [] : [wrong])];
   },
 };
 
-export interface Peer {
-  readonly id: string;
-  readonly address: string;
-}
-
-export function peersOf(text: string): Peer[] {
-  return text
+export function peersOf(config: ControllerConfig): Member[] {
+  return config.controllerDLegerPeers
     .split(';')
     .filter((peer) => peer !== '')
     .map((peer) => {
@@ -141,8 +137,6 @@ export function peersOf(text: string): Peer[] {
 
 /** Where this controller listens. */
 export function ownAddress(config: ControllerConfig): Address {
-  const own = peersOf(config.controllerDLegerPeers).find(
-    ({ id }) => id === config.controllerDLegerSelfId,
-  );
+  const own = peersOf(config).find(({ id }) => id === config.controllerDLegerSelfId);
   return { host: config.bindAddress, port: parseAddress(own?.address ?? '')?.port ?? 0 };
 }

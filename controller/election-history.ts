@@ -11,6 +11,23 @@ import type { BrokerGroup, Cause, GroupEvent } from './commands.ts';
 
 const EVENTS_MAX = 32;
 
+/** Why an election is held. */
+export interface Occasion {
+  readonly why: Exclude<keyof typeof REASONS, 'first' | 'noMaster' | 'fellBehind' | 'replicaLost'>;
+  /** The broker that is wanted; otherwise the one that has asked, or has registered. */
+  readonly brokerId?: number | undefined;
+  /** The state in which that broker was chosen. */
+  readonly seen?: Pick<BrokerGroup, 'masterEpoch'>;
+}
+
+export function causeOf(group: BrokerGroup, { why }: Occasion, timestamp: number): Cause {
+  if (why === 'forced') return { timestamp, kind: 'forcedElection', reason: REASONS.forced };
+  // Without a master there is no hand-over and no loss, whatever has started the election.
+  const vacancy = group.masterEpoch === 0 ? REASONS.first : REASONS.noMaster;
+  if (group.masterId === undefined) return { timestamp, reason: vacancy };
+  return { timestamp, kind: why === 'requested' ? 'handedOver' : 'elected', reason: REASONS[why] };
+}
+
 /** `after` is the group after an election, or after its master was lost without a successor. */
 export function withElection(
   before: BrokerGroup,
@@ -46,7 +63,7 @@ export function withSetChange(
 }
 
 /** Tools show these sentences, and may translate them. */
-export const REASONS = {
+const REASONS = {
   first: 'The group is new',
   closed: 'The connection of the master was closed',
   silent: 'The master was silent',

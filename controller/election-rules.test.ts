@@ -15,6 +15,8 @@ function broker(brokerId: number, logState: LogState, maxOffset = 100, epoch = 3
     brokerId,
     address: `b${brokerId}`,
     startId: `s${brokerId}`,
+    setEpoch: undefined,
+    groupSize: undefined,
     ...log,
     ...rest,
   };

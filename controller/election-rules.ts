@@ -1,14 +1,15 @@
 /**
  * Which broker may become the master: one that has every confirmed record. If that is not certain,
- * the group waits for more brokers or for a person. These are pure functions, which only the leading
- * controller calls.
+ * the group waits for more brokers or for a person. `decide` is the rule of every election. All
+ * functions are pure, and only the leading controller calls them.
  */
 
-import { UNKNOWN_EPOCHS } from '../protocol/mod.ts';
+import { Failure, UNKNOWN_EPOCHS } from '../protocol/mod.ts';
 import { hasAny } from '../runtime/mod.ts';
-import type { BrokerGroup, ElectMaster, Safety } from './commands.ts';
-import type { Heartbeat } from './live-brokers.ts';
-import { byProgress } from './master-choice.ts';
+import { byProgress, masterStays, NONE_ALIVE } from './broker-groups.ts';
+import type { BrokerGroup, ElectMaster } from './commands.ts';
+import type { Occasion } from './election-history.ts';
+import { type Heartbeat, heartbeatOf, isMasterOf } from './live-brokers.ts';
 import { completeReplicas, safetyOf } from './safety.ts';
 
 /** How long controllers without a history listen for brokers, if no number of them is enough. */
@@ -21,7 +22,7 @@ const LAST_MASTER_MS = 10_000;
 
 const SKIPPED_EPOCHS_RANGE = 9000;
 
-const NONE_ALIVE = 'No replica that is in sync is alive';
+const CHANGED = 'Cannot force the election: the group has had another one since the preview';
 
 export interface Situation {
   readonly group: BrokerGroup;
@@ -39,7 +40,67 @@ export interface Choice {
   readonly acceptsLoss: boolean;
 }
 
-/** The next master, or why there is none yet. */
+/** The next master, or why there is no new one. With `mayBeUnclean`, any is better than none. */
+export function decide(
+  now: Situation,
+  occasion: Occasion,
+  mayBeUnclean: boolean,
+): Choice | Failure {
+  const { why, brokerId, seen } = occasion;
+  if (keepsMaster(now, occasion)) return masterStays(now.group);
+  if (seen && seen.masterEpoch !== now.group.masterEpoch)
+    return new Failure('ElectMasterFailed', CHANGED);
+  const isNamed = ['requested', 'stalled', 'forced'].includes(why);
+  const alive = isNamed
+    ? now.alive.filter((it) => it.brokerId === brokerId)
+    : withJavaBroker(now, occasion);
+  const safe = isNamed
+    ? (alive.find((broker) => mayBeNamed(now, broker, occasion)) ?? NONE_ALIVE)
+    : chooseSafely({ ...now, alive });
+  if (typeof safe !== 'string') return { master: safe, acceptsLoss: why === 'forced' };
+  const master = chooseBest(alive);
+  if (mayBeUnclean && master !== undefined) return { master, acceptsLoss: true };
+  return new Failure(isNamed ? 'ElectMasterFailed' : 'MasterNotAvailable', safe);
+}
+
+function keepsMaster({ group, alive }: Situation, { why, brokerId, seen }: Occasion): boolean {
+  if (why === 'forced') return false;
+  if (why === 'stalled') return seen !== group;
+  if (why === 'restarted' || why === 'betterLog') return !endsTerm(group, brokerId ?? 0);
+  const isWanted = why !== 'requested' || brokerId === group.masterId;
+  return isWanted && alive.some((broker) => isMasterOf(group, broker));
+}
+
+/** Whether the registration of a broker shows that the master is gone, or must not stay. */
+export function endsTerm(group: BrokerGroup, registeredId: number): boolean {
+  const { isBlank, masterStartId } = safetyOf(group);
+  const { earlierLog, startId } = group.replicas.get(registeredId) ?? {};
+  // RocketMQ's brokers have no start id, but register only when they start.
+  if (group.masterId === registeredId) return startId === undefined || startId !== masterStartId;
+  return group.masterId !== undefined && isBlank && earlierLog !== undefined;
+}
+
+/** `stalled-masters.ts` names only complete brokers, and a person may force any. */
+function mayBeNamed({ group, alive }: Situation, broker: Heartbeat, { why }: Occasion): boolean {
+  if (why !== 'requested' || isNew(group)) return true;
+  const isHandOver = alive.some((other) => isMasterOf(group, other));
+  const isWhole = broker.logState === 'complete' || (broker.logState === 'restarted' && isHandOver);
+  return isWhole && completeReplicas(group).includes(broker.brokerId);
+}
+
+/** RocketMQ's brokers ask before their first heartbeat, and do not say that they have restarted. */
+function withJavaBroker({ group, alive }: Situation, { why, brokerId }: Occasion) {
+  const replica = group.replicas.get(brokerId ?? Number.NaN);
+  const hasStarted = why === 'restarted' || (group.masterEpoch === 0 && alive.length === 0);
+  const heard = alive.find((broker) => broker.brokerId === brokerId);
+  if (!hasStarted || !replica || (heard ?? replica).startId !== undefined) return alive;
+  const { brokerName, clusterName } = group;
+  const header = { clusterName, brokerName, brokerId, brokerAddr: replica.address };
+  const broker = heard ?? heartbeatOf({ ...header, electionPriority: 0 });
+  return [...alive.filter((it) => it !== heard), { ...broker, logState: 'restarted' as const }];
+}
+
+/** A broker that surely has every confirmed record, or why none is known yet. */
 export function chooseSafely(situation: Situation): Heartbeat | string {
   return safetyOf(situation.group).isBlank ? withoutHistory(situation) : withHistory(situation);
 }
@@ -49,8 +110,12 @@ export function chooseBest(alive: readonly Heartbeat[]): Heartbeat | undefined {
   return alive.toSorted(byProgress)[0];
 }
 
+export function isNew(group: BrokerGroup): boolean {
+  return group.masterEpoch === 0 && !hasUnknownPast(group);
+}
+
 /** Whether brokers have logs from a time that the controllers know nothing of. */
-export function hasUnknownPast(group: BrokerGroup): boolean {
+function hasUnknownPast(group: BrokerGroup): boolean {
   return (
     safetyOf(group).isBlank &&
     hasAny(group.replicas.values(), ({ earlierLog }) => earlierLog !== undefined)
@@ -114,16 +179,13 @@ function preferLastMaster(situation: Situation, best: Heartbeat): Heartbeat | st
  * So after a while the best of too few logs wins. The group then stays blank: until it has enough
  * replicas to confirm a record, each further log causes a new election.
  */
-function withoutHistory({ group, alive, waitedMs }: Situation): Heartbeat | string {
+function withoutHistory(situation: Situation): Heartbeat | string {
+  const { group, alive, waitedMs } = situation;
   const logs = earlierLogsOf(group, alive);
   const best = chooseBest(hasUnknownPast(group) ? logs : alive);
   if (best === undefined) return NONE_ALIVE;
   // A log without epochs has never been in a group with elections.
-  if (
-    logs.length > 0 &&
-    best.epoch >= 0 &&
-    waitedMs < listenMsOf({ group, alive, waitedMs }, best)
-  ) {
+  if (logs.length > 0 && best.epoch >= 0 && waitedMs < listenMsOf(situation, best)) {
     return 'The controllers have no history of this group: waiting for more brokers with a log';
   }
   // The log of a master that has run all the time has grown since.
@@ -157,10 +219,19 @@ function listenMsOf({ group, alive }: Situation, { requiredCopies }: Heartbeat):
 /** The command that makes the choice the state of the group. */
 export function commandFor(situation: Situation, choice: Choice, wallMs: number): ElectMaster {
   const { group, alive } = situation;
-  const { brokerId, epoch, maxOffset, priority } = choice.master;
+  const { acceptsLoss, master } = choice;
+  const { brokerId, epoch, maxOffset, priority, requiredCopies, startId } = master;
   const known = alive.flatMap((broker) => [broker.epoch, broker.masterEpoch]);
-  const skipped = hasUnknownPast(group) && epoch >= 0 ? epochsToSkip(wallMs) : 0;
+  // The number depends on the time. So controllers that lose their data again give another epoch,
+  // and no two masters write different records under the same one.
+  const unknown = UNKNOWN_EPOCHS + (Math.floor(wallMs / 1000) % SKIPPED_EPOCHS_RANGE);
+  const skipped = hasUnknownPast(group) && epoch >= 0 ? unknown : 0;
   const lastEpoch = Math.max(group.masterEpoch, ...known) + skipped;
+  const before = safetyOf(group);
+  const wasWaiting = (before.isBlank ? requiredCopies : before.requiredCopies) > 0;
+  // RocketMQ's master does not know that it must wait while other brokers are eligible.
+  const keepsOthers = startId !== undefined && !acceptsLoss && !before.isBlank;
+  const hasTooFewLogs = requiredCopies > Math.max(1, earlierLogsOf(group, alive).length);
   return {
     ...commandWithoutMaster(group),
     brokerId,
@@ -168,38 +239,13 @@ export function commandFor(situation: Situation, choice: Choice, wallMs: number)
     mayBeUnclean: true,
     hasRestarted: true,
     candidates: [{ brokerId, epoch: lastEpoch, maxOffset, priority }],
-    safety: safetyAfterElection(situation, choice, lastEpoch + 1),
-  };
-}
-
-/**
- * The number depends on the time. So controllers that lose their data again give another epoch, and
- * no two masters write different records under the same one.
- */
-function epochsToSkip(wallMs: number): number {
-  return UNKNOWN_EPOCHS + (Math.floor(wallMs / 1000) % SKIPPED_EPOCHS_RANGE);
-}
-
-function safetyAfterElection(
-  { group, alive }: Situation,
-  choice: Choice,
-  masterEpoch: number,
-): Safety {
-  const { acceptsLoss } = choice;
-  const { brokerId, requiredCopies, startId } = choice.master;
-  const before = safetyOf(group);
-  const wasWaiting = (before.isBlank ? requiredCopies : before.requiredCopies) > 0;
-  // RocketMQ's master does not know that it must wait while other brokers are eligible.
-  const keepsOthers = startId !== undefined && !acceptsLoss && !before.isBlank;
-  return {
-    eligible: keepsOthers ? completeReplicas(group).filter((id) => id !== brokerId) : [],
-    requiredCopies,
-    masterStartId: startId,
-    lossEpoch: acceptsLoss || !wasWaiting ? masterEpoch : before.lossEpoch,
-    isBlank:
-      before.isBlank &&
-      !acceptsLoss &&
-      requiredCopies > Math.max(1, earlierLogsOf(group, alive).length),
+    safety: {
+      eligible: keepsOthers ? completeReplicas(group).filter((id) => id !== brokerId) : [],
+      requiredCopies,
+      masterStartId: startId,
+      lossEpoch: acceptsLoss || !wasWaiting ? lastEpoch + 1 : before.lossEpoch,
+      isBlank: before.isBlank && !acceptsLoss && hasTooFewLogs,
+    },
   };
 }
 

@@ -4,9 +4,15 @@
  *
  * Of several processes with the same id, only the one that registered last counts.
  */
-import type { LogState } from '../protocol/mod.ts';
+import {
+  type controllerRequests,
+  Failure,
+  logStates,
+  type RequestHeader,
+} from '../protocol/mod.ts';
+import type { Log } from '../runtime/mod.ts';
 import type { BrokerGroups } from './broker-groups.ts';
-import type { BrokerGroup, Candidate } from './commands.ts';
+import type { BrokerGroup } from './commands.ts';
 import { safetyOf } from './safety.ts';
 
 /** If brokers are silent again and again, their group gets up to this many times their timeout. */
@@ -15,18 +21,35 @@ const TIMEOUT_FACTOR_MAX = 8;
 const SILENCE_MEMORY_MS = 60_000;
 /** A silence of more than this many timeouts is an outage, not a lack of processor time. */
 const SHORT_SILENCE_TIMEOUTS = 3;
+/** RocketMQ's default, for brokers that send no timeout of their own. */
+const HEARTBEAT_TIMEOUT_MS = 10_000;
+const PRIORITY_LAST = 2 ** 31 - 1;
 
-/** RocketMQ's brokers send no `startId`, and the defaults of the fields after it. */
-export interface Heartbeat extends Candidate {
-  readonly brokerName: string;
-  readonly address: string;
-  readonly confirmOffset: number;
-  readonly timeoutMs: number;
-  readonly startId: string | undefined;
-  readonly logState: LogState;
-  readonly requiredCopies: number;
-  readonly masterEpoch: number;
-  readonly isMaster: boolean;
+export type Heartbeat = Readonly<ReturnType<typeof heartbeatOf>>;
+
+/** RocketMQ's brokers send no `startId`, and none of the fields after it. */
+export function heartbeatOf(header: RequestHeader<typeof controllerRequests, 'BROKER_HEARTBEAT'>) {
+  const { brokerName, brokerAddr: address, brokerId } = header;
+  if (brokerId === undefined) {
+    throw new Failure('InvalidControllerRequest', 'Cannot take the heartbeat: no broker id');
+  }
+  return {
+    brokerName,
+    brokerId,
+    address,
+    epoch: header.epoch ?? -1,
+    maxOffset: header.maxOffset ?? -1,
+    confirmOffset: header.confirmOffset ?? -1,
+    priority: header.electionPriority ?? PRIORITY_LAST,
+    timeoutMs: header.heartbeatTimeoutMills ?? HEARTBEAT_TIMEOUT_MS,
+    startId: header.startId,
+    logState: logStates.find((state) => state === header.logState) ?? 'complete',
+    requiredCopies: header.requiredCopies ?? 0,
+    masterEpoch: header.masterEpoch ?? -1,
+    isMaster: header.isMaster ?? false,
+    setEpoch: header.setEpoch,
+    groupSize: header.groupSize,
+  };
 }
 
 interface Process {
@@ -50,9 +73,10 @@ export class LiveBrokers {
   readonly #groups: Pick<BrokerGroups, 'find'>;
   /** By the name of their group. The last process of each id stays after its end. */
   readonly #processes = new Map<string, Process[]>();
-  onLongerTimeout: (brokerName: string, timeoutMs: number) => void = () => undefined;
+  readonly #log: Log | undefined;
 
-  constructor(groups: Pick<BrokerGroups, 'find'>) {
+  constructor(groups: Pick<BrokerGroups, 'find'>, log?: Log) {
+    this.#log = log;
     this.#groups = groups;
   }
 
@@ -125,8 +149,9 @@ export class LiveBrokers {
     return this.of(brokerName).map(({ brokerId }) => brokerId);
   }
 
-  isAlive(brokerName: string, brokerId: number): boolean {
-    return this.idsOf(brokerName).includes(brokerId);
+  /** The live brokers that have an id in the group. */
+  membersOf({ brokerName, replicas }: BrokerGroup): readonly Heartbeat[] {
+    return this.of(brokerName).filter(({ brokerId }) => replicas.has(brokerId));
   }
 
   /** Whether the process that was elected is alive. */
@@ -161,7 +186,9 @@ export class LiveBrokers {
       process.silenceMs = nowMs;
     }
     const timeoutMs = timeoutOf({ heartbeat, silences: silences + 1 });
-    if (timeoutMs > heartbeat.timeoutMs) this.onLongerTimeout(heartbeat.brokerName, timeoutMs);
+    if (timeoutMs <= heartbeat.timeoutMs) return;
+    const facts = { brokerName: heartbeat.brokerName, timeoutMs };
+    this.#log?.warn('Brokers are late again and again: they get more time', facts);
   }
 
   #all(): Process[] {
@@ -190,13 +217,17 @@ export class LiveBrokers {
     );
   }
 
-  /** The new process replaces the dead ones of its id, and one at its own address. */
+  /**
+   * The new process replaces the dead ones of its id, and one at its own address. The registered one
+   * stays, because this may be a late heartbeat of an earlier process.
+   */
   #add(heartbeat: Heartbeat, nowMs: number): Process {
     const { address, brokerId, brokerName } = heartbeat;
     const all = this.#processes.get(brokerName) ?? [];
+    const startId = this.#groups.find(brokerName)?.replicas.get(brokerId)?.startId ?? '';
+    const mayRun = (it: Heartbeat): boolean => it.address !== address || it.startId === startId;
     const others = all.filter(
-      ({ heartbeat: other, state }) =>
-        other.brokerId !== brokerId || (state === 'alive' && other.address !== address),
+      ({ heartbeat: it, state }) => it.brokerId !== brokerId || (state === 'alive' && mayRun(it)),
     );
     const process: Process = {
       heartbeat,

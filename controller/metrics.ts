@@ -9,6 +9,7 @@ import {
 } from '../metrics/mod.ts';
 import { limitMetrics, requestMetrics } from '../remoting/mod.ts';
 import type { BrokerGroup } from './commands.ts';
+import type { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
 
 export const controllerMetrics = {
@@ -40,15 +41,14 @@ export const controllerMetrics = {
   ),
 } as const;
 
-export function controllerMeter(registry: MetricsRegistry) {
-  return registry.add(meter(controllerMetrics));
-}
-
-export type ControllerMeter = ReturnType<typeof controllerMeter>;
-
 /** Values that other objects already keep are read at each scrape. */
-export function observe(metrics: ControllerMeter, parts: ControllerParts): void {
-  const { elections, groups, live, node } = parts;
+export function observe(
+  registry: MetricsRegistry,
+  parts: ControllerParts,
+  elections: MasterElection,
+) {
+  const { groups, live, node } = parts;
+  const metrics = registry.add(meter(controllerMetrics));
   const collector = (value: () => number) => () => [{ labels: {}, value: value() }];
   const withoutMaster = (): number => groups.all.filter((group) => !live.hasMaster(group)).length;
   metrics.gantry_controller_leader.observe(collector(() => (node.isLeader ? 1 : 0)));
@@ -61,11 +61,6 @@ export function observe(metrics: ControllerMeter, parts: ControllerParts): void 
   metrics.gantry_controller_in_quorum.observe(
     collector(() => Number(node.leader !== undefined && !node.isBehind)),
   );
-  observeGroups(metrics, parts);
-}
-
-function observeGroups(metrics: ControllerMeter, parts: ControllerParts): void {
-  const { elections, groups, live, node } = parts;
   // A follower may be cut off, and then its state is outdated.
   const ofLeader = (value: (group: BrokerGroup) => number) => () =>
     (node.isLeader ? groups.all : []).map((group) => ({
@@ -78,11 +73,12 @@ function observeGroups(metrics: ControllerMeter, parts: ControllerParts): void {
   metrics.gantry_controller_group_replicas.observe(ofLeader(({ replicas }) => replicas.size));
   // Followers show their zeros too: Prometheus does not count the first value of a series.
   metrics.gantry_controller_group_elections_total.observe(() =>
-    groups.all.flatMap(({ brokerName }) =>
-      Object.entries(elections.replacementsIn(brokerName)).map(([former, value]) => ({
-        labels: { broker_group: brokerName, former_master: former },
+    groups.all.flatMap((group) =>
+      Object.entries(elections.notesOn(group).replacements).map(([former, value]) => ({
+        labels: { broker_group: group.brokerName, former_master: former },
         value,
       })),
     ),
   );
+  return metrics;
 }

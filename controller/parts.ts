@@ -1,27 +1,53 @@
-/** The objects that the handlers of a controller share. */
-import type { RaftNode } from '../raft/mod.ts';
-import type { Clock, Disk, Log } from '../runtime/mod.ts';
-import type { BrokerGroups, Outcome } from './broker-groups.ts';
+/** The objects that the elections, the handlers and the metrics of a controller share. */
+import { type Credentials, controllerRequests, Failure } from '../protocol/mod.ts';
+import { encodeMessage, RaftNode } from '../raft/mod.ts';
+import { INTERNAL_ERROR, PeerSender, RemotingClient, signing } from '../remoting/mod.ts';
+import type { Runtime } from '../runtime/mod.ts';
+import { BrokerGroups } from './broker-groups.ts';
 import type { Command } from './commands.ts';
-import type { ControllerConfig } from './config.ts';
-import type { LiveBrokers } from './live-brokers.ts';
-import type { MasterElection } from './master-election.ts';
-import type { RaftMembership } from './raft-membership.ts';
-import type { RaftTransport } from './raft-transport.ts';
+import { type ControllerConfig, peersOf } from './config.ts';
+import { LiveBrokers } from './live-brokers.ts';
+import { Proposals } from './proposals.ts';
+import { Relay } from './relay.ts';
+import { STATE_FILE } from './state-folder.ts';
 
-export interface ControllerParts {
-  readonly clock: Clock;
-  readonly disk: Disk;
-  readonly log: Log;
-  readonly config: ControllerConfig;
-  readonly groups: BrokerGroups;
-  readonly live: LiveBrokers;
-  readonly elections: MasterElection;
-  readonly node: RaftNode;
-  readonly transport: RaftTransport;
-  readonly membership: RaftMembership;
-  /** Proposes a command to Raft. Rejects with a `Failure` if this controller is not the leader. */
-  readonly propose: (command: Command) => Promise<Outcome>;
-  /** The properties file of the controller, to which live changes are written. */
-  readonly configFile: string | undefined;
+export type ControllerParts = Readonly<ReturnType<typeof assemble>>;
+
+/** `runtime` does not sign. Only `client` does. */
+export function assemble(runtime: Runtime, config: ControllerConfig, own: Credentials | undefined) {
+  const { clock, internalErrors, log } = runtime;
+  const client = new RemotingClient(signing(runtime, own), { connectTimeoutMs: 500 });
+  const sender = new PeerSender(clock, client);
+  const groups = new BrokerGroups();
+  const live = new LiveBrokers(groups, log);
+  const machine = {
+    // A command changes its group in one step, at its end. So one that throws has changed nothing.
+    apply: (data: Buffer) =>
+      internalErrors.attempt('a command of the Raft log', () =>
+        groups.apply(JSON.parse(data.toString()) as Command),
+      ) ?? new Failure('InternalError', INTERNAL_ERROR.remark),
+    save: () => groups.save(),
+    load: (data: Buffer) => groups.load(data),
+  };
+  const { code, request } = controllerRequests.CONTROLLER_RAFT_MESSAGE;
+  const fields = request.encode({ group: config.controllerDLegerGroup });
+  const node: RaftNode = new RaftNode(runtime, machine, {
+    id: config.controllerDLegerSelfId,
+    path: `${config.controllerStorePath}/${STATE_FILE}`,
+    members: peersOf(config),
+    heartbeatMs: config.heartbeatMs,
+    electionMs: config.electionMs,
+    send: (message) => {
+      // A configured address counts before the one that the group has stored.
+      const member = [...peersOf(config), ...node.members].find(({ id }) => id === message.to);
+      if (member !== undefined) sender.send(member, { code, fields, body: encodeMessage(message) });
+    },
+    onChange: () => {
+      log.info('Another leader', { leader: node.leader?.id, term: node.term });
+      relay.close();
+    },
+  });
+  const relay: Relay = new Relay(runtime, node);
+  const proposals = new Proposals(node);
+  return { ...runtime, config, client, sender, groups, live, node, relay, proposals };
 }

@@ -56,17 +56,12 @@ const defects: readonly Defect[] = [
     found: 'a new master was in sync',
     seed: 6,
     plant: () =>
-      replace(
-        MasterElection.prototype,
-        'hold',
-        (hold) => (brokerName, occasion, decide) =>
-          hold(brokerName, occasion, (situation) => {
-            const choice = decide(situation);
-            const isNone = choice instanceof Failure && choice.name === 'MasterNotAvailable';
-            const [master] = situation.alive;
-            return isNone && master !== undefined ? { master, acceptsLoss: true } : choice;
-          }),
-      ),
+      replace(MasterElection.prototype, 'choose', (choose) => (situation, occasion) => {
+        const choice = choose(situation, occasion);
+        const isNone = choice instanceof Failure && choice.name === 'MasterNotAvailable';
+        const [master] = situation.alive;
+        return isNone && master !== undefined ? { master, acceptsLoss: true } : choice;
+      }),
   },
   {
     defect: 'a broker gets an id that another one has',

@@ -1,34 +1,38 @@
 /**
- * Proposes the commands of each broker group to Raft, one after another. So a decision that the
- * leader makes from the state of a group is applied to exactly that state.
+ * The leader's access to the replicated state. The commands of each broker group go to Raft one
+ * after another, so a decision is applied to exactly the state from which it was made.
+ *
+ * Every method rejects with a `Failure` if this controller is not the leader.
  */
-import type { RaftNode } from '../raft/mod.ts';
+import { Failure } from '../protocol/mod.ts';
+import { type RaftNode, RaftRefusal } from '../raft/mod.ts';
 import type { Outcome } from './broker-groups.ts';
-import type { Command } from './commands.ts';
-import { throwNotLeader } from './state-access.ts';
+import type { BrokerGroup, Command } from './commands.ts';
 
-/** Rejects with a `Failure` if this controller is not the leader. */
-export type Propose = (command: Command) => Promise<Outcome>;
+type Propose = (command: Command) => Promise<Outcome>;
 
 export class Proposals {
-  readonly #node: Pick<RaftNode, 'propose' | 'readBarrier'>;
+  readonly #node: RaftNode;
   /** The end of the last task, by the name of its group. */
   readonly #last = new Map<string, Promise<unknown>>();
 
-  constructor(node: Pick<RaftNode, 'propose' | 'readBarrier'>) {
+  constructor(node: RaftNode) {
     this.#node = node;
   }
 
-  propose(command: Command): Promise<Outcome> {
-    return this.#inTurn(command.brokerName, () => this.#propose(command));
+  /** Waits until this controller has applied every committed command. */
+  catchUp(): Promise<void> {
+    return this.#node.readBarrier().catch(throwNotLeader);
+  }
+
+  /** Also rejects if the command is refused. */
+  async propose(command: Command): Promise<BrokerGroup> {
+    return orThrow(await this.#inTurn(command.brokerName, () => this.#propose(command)));
   }
 
   /** Runs `decide` when the state of the group is current. It may propose one command, at once. */
-  decide<T>(brokerName: string, decide: (propose: Propose) => T | Promise<T>): Promise<T> {
-    return this.#inTurn(brokerName, async () => {
-      await this.#node.readBarrier().catch(throwNotLeader);
-      return decide(this.#propose);
-    });
+  decide(brokerName: string, decide: (propose: Propose) => Promise<Outcome>): Promise<Outcome> {
+    return this.#inTurn(brokerName, () => this.catchUp().then(() => decide(this.#propose)));
   }
 
   readonly #propose: Propose = async (command) => {
@@ -36,7 +40,7 @@ export class Proposals {
     return (await this.#node.propose(data).catch(throwNotLeader)) as Outcome;
   };
 
-  #inTurn<T>(brokerName: string, task: () => Promise<T>): Promise<T> {
+  #inTurn(brokerName: string, task: () => Promise<Outcome>): Promise<Outcome> {
     const result = this.#last.get(brokerName)?.then(task) ?? task();
     const forget = (): void => {
       if (this.#last.get(brokerName) === ended) this.#last.delete(brokerName);
@@ -45,4 +49,14 @@ export class Proposals {
     this.#last.set(brokerName, ended);
     return result;
   }
+}
+
+export function orThrow(outcome: Outcome): BrokerGroup {
+  if (outcome instanceof Failure) throw outcome;
+  return outcome;
+}
+
+function throwNotLeader(cause: unknown): never {
+  if (!(cause instanceof RaftRefusal)) throw cause;
+  throw new Failure('NotControllerLeader', 'The controller is not in leader state', { cause });
 }

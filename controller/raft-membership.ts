@@ -8,49 +8,34 @@
  * A list that the group has once matched is done. If the members change after that, another leader
  * had a newer list, and this controller does not undo it.
  */
-import { type Member, type RaftNode, RaftRefusal } from '../raft/mod.ts';
-import type { Log } from '../runtime/mod.ts';
-import type { Peer } from './config.ts';
-
-export interface RaftMembershipParts {
-  readonly log: Log;
-  readonly node: Pick<
-    RaftNode,
-    'changeMembers' | 'isBehind' | 'isCaughtUp' | 'isLeader' | 'leader' | 'members'
-  >;
-  readonly ownId: string;
-  readonly wanted: () => readonly Peer[];
-}
+import { type Member, RaftRefusal } from '../raft/mod.ts';
+import { peersOf } from './config.ts';
+import type { ControllerParts } from './parts.ts';
 
 export class RaftMembership {
-  readonly #parts: RaftMembershipParts;
-  #isChanging = false;
+  readonly #parts: ControllerParts;
   #list = '';
   #state: 'open' | 'done' | 'outdated' = 'open';
 
-  constructor(parts: RaftMembershipParts) {
+  constructor(parts: ControllerParts) {
     this.#parts = parts;
   }
 
   /** Call it regularly. */
   reconcile(): void {
-    const { node, ownId, wanted } = this.#parts;
+    const { config, node } = this.#parts;
     this.#compareLists();
-    if (!node.isLeader || this.#isChanging || this.#state !== 'open') return;
-    const next = nextMembers(node.members, wanted(), {
-      ownId,
+    if (!node.isLeader || this.#state !== 'open') return;
+    const next = nextMembers(node.members, peersOf(config), {
+      ownId: config.controllerDLegerSelfId,
       isCaughtUp: (id) => node.isCaughtUp(id),
     });
-    if (next === undefined) return;
-    this.#isChanging = true;
-    void this.#change(next).finally(() => {
-      this.#isChanging = false;
-    });
+    if (next !== undefined) void this.#change(next);
   }
 
   #compareLists(): void {
-    const { log, node, wanted } = this.#parts;
-    const [list, members] = [textOf(wanted()), textOf(node.members)];
+    const { config, log, node } = this.#parts;
+    const [list, members] = [textOf(peersOf(config)), textOf(node.members)];
     if (list !== this.#list) this.#state = 'open';
     this.#list = list;
     if (node.leader === undefined || node.isBehind) return;
@@ -90,7 +75,7 @@ interface LeaderView {
 /** The members after the next step towards `wanted`; undefined if no step is possible now. */
 export function nextMembers(
   members: readonly Member[],
-  wanted: readonly Peer[],
+  wanted: readonly Member[],
   { ownId, isCaughtUp }: LeaderView,
 ): readonly Member[] | undefined {
   const isWanted = ({ id }: Member): boolean => wanted.some((peer) => peer.id === id);

@@ -38,3 +38,12 @@ export function safetyAfterChange(
     isBlank: before.isBlank && isTooSmall,
   };
 }
+
+/** The header fields in which brokers learn the state of their group. */
+export function masterFieldsOf(group: BrokerGroup) {
+  const { masterEpoch, masterId: masterBrokerId, replicas, syncStateSetEpoch } = group;
+  const masterAddress = replicas.get(masterBrokerId ?? Number.NaN)?.address;
+  const { eligible, lossEpoch, masterStartId, requiredCopies } = safetyOf(group);
+  const master = { masterBrokerId, masterAddress, masterEpoch, masterStartId, syncStateSetEpoch };
+  return { ...master, requiredCopies, lossEpoch, hasEligibleReplicas: eligible.length > 0 };
+}

@@ -14,10 +14,7 @@ export function defaultStateFolder(disk: Pick<Disk, 'exists'>, config: Controlle
   if (disk.exists(subfolder)) return subfolder;
   if (disk.exists(`${folder}/${STATE_FILE}`)) return folder;
   const hosts = new Map(
-    peersOf(config.controllerDLegerPeers).map(({ id, address }) => [
-      id,
-      parseAddress(address)?.host,
-    ]),
+    peersOf(config).map(({ id, address }) => [id, parseAddress(address)?.host]),
   );
   const isAlone = [...hosts].every(([id, host]) => id === ownId || host !== hosts.get(ownId));
   return isAlone ? folder : subfolder;

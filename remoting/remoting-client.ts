@@ -62,6 +62,7 @@ export interface TypedRequest<Q> extends CallOptions {
   readonly body?: Buffer;
   /** Fields beside the header. */
   readonly fields?: Readonly<Record<string, string>> | undefined;
+  readonly remark?: string | undefined;
   /** Codes that are outcomes besides success; any other rejects with a `RemoteRefusal`. */
   readonly outcomes?: readonly number[];
   /** Completes "Cannot …" when it is refused. */
@@ -136,11 +137,21 @@ export class RemotingClient implements AsyncDisposable {
   async request<Q, A>(
     address: string | Address,
     row: TypedRow<Q, A>,
-    { header, body, fields, outcomes = [], what, binary = false, ...limits }: TypedRequest<Q>,
+    {
+      header,
+      body,
+      fields,
+      remark,
+      outcomes = [],
+      what,
+      binary = false,
+      ...limits
+    }: TypedRequest<Q>,
   ): Promise<Reply<A>> {
     const outgoing: Outgoing = {
       code: row.code,
       fields: { ...row.request.encode(header), ...fields },
+      remark,
       body,
       serialization: binary ? 'ROCKETMQ' : 'JSON',
     };

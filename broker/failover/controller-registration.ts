@@ -155,6 +155,8 @@ export class ControllerRegistration {
       maxOffset: end,
       confirmOffset: Math.min(store.confirmOffset, end),
       heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
+      groupSize: config.groupSize || config.totalReplicas,
+      setEpoch: replication.syncStateSet.epoch,
       electionPriority: config.brokerElectionPriority,
       startId: this.#startId,
       logState: replication.logState,

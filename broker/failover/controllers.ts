@@ -1,6 +1,9 @@
-/** The client for the controllers: finds their leader and sends requests to it. */
+/**
+ * The client for the controllers: finds their leader and sends requests to it. While the leader does
+ * not answer this broker, requests and heartbeats go to it through the other controllers.
+ */
 import { brokerNames, brokerReplicas } from '../../protocol/bodies/mod.ts';
-import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
+import { controllerRequests, FOR_LEADER, responseCodes } from '../../protocol/mod.ts';
 import {
   RemoteRefusal,
   type RemotingClient,
@@ -15,11 +18,19 @@ const ASK_MS = 1000;
 /** After this time, a request whose answer was lost can no longer take effect. */
 export const UNSURE_MS = 5000;
 
+interface Route {
+  readonly address: string;
+  /** Absent if the address is that of the leader. */
+  readonly remark?: typeof FOR_LEADER;
+}
+
 export class Controllers {
   readonly #client: RemotingClient;
   readonly #steadyClient: RemotingClient;
   readonly #addresses: () => readonly Address[];
-  #leader: string | undefined;
+  #route: Route | undefined;
+  /** The controllers that gave no answer since the leader last gave one directly. */
+  readonly #failed = new Set<string>();
 
   /**
    * `client` closes a connection whose answer is late, and controllers take a broker without
@@ -39,15 +50,20 @@ export class Controllers {
 
   /** Rejects with a `RemoteRefusal`, or with a `NetworkError` if no controller leads. */
   async ask<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>> {
-    const leader = (this.#leader ??= await this.#findLeader());
+    const { address, remark } = (this.#route ??= await this.#findRoute());
+    if (remark !== undefined) this.#returnToLeader(address).catch(requireExpected);
     try {
-      return await this.#client.request(leader, row, { timeoutMs: ASK_MS, ...request });
+      const options = { timeoutMs: ASK_MS, remark, ...request };
+      const reply = await this.#client.request(address, row, options);
+      if (remark === undefined) this.#failed.clear();
+      return reply;
     } catch (error) {
       const isOther =
         error instanceof RemoteRefusal && error.code === responseCodes.CONTROLLER_NOT_LEADER;
       // An old DNS record may have led to another controller.
-      if (isOther) this.#client.disconnect(leader);
-      if (isOther || error instanceof NetworkError) this.#leader = undefined;
+      if (isOther) this.#client.disconnect(address);
+      if (error instanceof NetworkError) this.#failed.add(address);
+      if (isOther || error instanceof NetworkError) this.#route = undefined;
       throw error;
     }
   }
@@ -74,33 +90,41 @@ export class Controllers {
     const fields = row.request.encode(header);
     const addresses = new Set(this.#addresses().map((address) => formatAddress(address)));
     // A controller that has just joined may lead before `controllerAddr` names it.
-    if (this.#leader !== undefined) addresses.add(this.#leader);
+    if (this.#route !== undefined) addresses.add(this.#route.address);
+    const remark = this.#failed.size > 0 ? FOR_LEADER : this.#route?.remark;
     for (const address of addresses) {
       for (const client of [this.#client, this.#steadyClient]) {
-        client.notify(address, { code: row.code, fields }).catch(() => undefined);
+        client.notify(address, { code: row.code, fields, remark }).catch(() => undefined);
       }
     }
   }
 
-  /** Uses the first answer that names a leader. An isolated controller names none, or is late. */
-  async #findLeader(): Promise<string> {
-    const { CONTROLLER_GET_METADATA_INFO: row } = controllerRequests;
-    const answers = this.#addresses().map(async (address) => {
-      const { header } = await this.#client.request(address, row, {
-        header: {},
-        timeoutMs: ASK_MS,
-      });
-      if (header.controllerLeaderAddress) return header.controllerLeaderAddress;
-      throw new NetworkError(
-        'Refused',
-        `The controller at ${formatAddress(address)} has no leader`,
-      );
+  /** Uses the first answer that shows a way. An isolated controller names no leader, or is late. */
+  async #findRoute(): Promise<Route> {
+    const answers = this.#addresses().map(async (controller): Promise<Route> => {
+      const address = formatAddress(controller);
+      const { controllerLeaderAddress: leader, isLeader, passesOn } = await this.#askWho(address);
+      if (!leader) throw new NetworkError('Refused', `The controller at ${address} has no leader`);
+      if (isLeader === true || !this.#failed.has(leader)) return { address: leader };
+      if (passesOn === true && !this.#failed.has(address)) return { address, remark: FOR_LEADER };
+      throw new NetworkError('Refused', `The controller at ${leader} does not answer`);
     });
     return Promise.any(answers).catch((error: unknown) => {
+      this.#failed.clear();
       const [first] = error instanceof AggregateError ? (error.errors as unknown[]) : [error];
       const reason = first instanceof Error ? first.message : 'controllerAddr names none';
       throw new NetworkError('Refused', `No controller leads: ${reason}`);
     });
+  }
+
+  async #returnToLeader(relay: string): Promise<void> {
+    const { controllerLeaderAddress: address } = await this.#askWho(relay);
+    if (address && (await this.#askWho(address)).isLeader === true) this.#route = { address };
+  }
+
+  async #askWho(address: string) {
+    const { CONTROLLER_GET_METADATA_INFO: row } = controllerRequests;
+    return (await this.#client.request(address, row, { header: {}, timeoutMs: ASK_MS })).header;
   }
 }
 

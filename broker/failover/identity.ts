@@ -37,6 +37,8 @@ export interface IdentityParts {
 
 export class Identity {
   readonly #parts: IdentityParts;
+  /** The store has had an id, even if it has given it up since. */
+  #wasMember = false;
 
   constructor(parts: IdentityParts) {
     this.#parts = parts;
@@ -48,6 +50,7 @@ export class Identity {
     const { brokerClusterName: clusterName, brokerName } = config;
     // None if the store belongs to another group.
     const known = this.#read(this.#path)?.brokerId;
+    this.#wasMember ||= known !== undefined;
     if (known !== undefined && !isUnknown) return known;
     const checkCode = `${address};${clock.wallMs()}`;
     let applied =
@@ -58,9 +61,10 @@ export class Identity {
       this.#write(this.#appliedPath, applied.brokerId, `#${checkCode}`);
     }
     const { brokerId: appliedBrokerId, checkCode: registerCheckCode } = applied;
+    const past = { ...log(), wasMember: this.#wasMember };
     try {
       await controllers.ask(apply, {
-        header: { clusterName, brokerName, appliedBrokerId, registerCheckCode, ...log() },
+        header: { clusterName, brokerName, appliedBrokerId, registerCheckCode, ...past },
       });
     } catch (error) {
       // Another broker has it.

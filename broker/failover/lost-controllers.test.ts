@@ -17,6 +17,19 @@ test('one restored store starts a group alone, and fills two empty ones', async 
   expect(await group.send('orders')).toBe(1);
 });
 
+test('a backup, which has no id, serves with as many brokers as a send needs', async () => {
+  const before = await Group.ofThree();
+  await before.send('orders');
+  const group = new Group(2);
+  const [restored] = group.machines as [Host];
+  restored.replaceDisk(before.master.snapshot());
+  await group.simulation.settle(restored.boot().disk.remove('/data/store/brokerIdentity'));
+  restored.kill();
+  group.grow(2);
+  await group.heal();
+  expect(await group.send('orders')).toBe(1);
+});
+
 test('an empty broker that was elected first follows one whose log begins later', async () => {
   const before = await Group.ofThree();
   await before.send('orders');
@@ -26,6 +39,8 @@ test('an empty broker that was elected first follows one whose log begins later'
   await group.heal();
   group.machines[1]?.replaceDisk(before.master.snapshot());
   group.grow(2);
+  await group.simulation.run(1000);
+  await group.configure(group.brokers, ['groupSize=2']);
   await group.heal();
   expect(await group.send('orders')).toBe(1);
 });
@@ -183,4 +198,74 @@ test.each([
   group.start(stale);
   await group.simulation.run(25_000);
   expect(await group.send('orders')).toBe(2);
+});
+
+test.each([0, 15_000])(
+  'a stale broker, and an empty one %i ms later, wait for the complete one',
+  async (pauseMs) => {
+    const group = await Group.ofThree();
+    const [, empty, stale] = group.roles;
+    await group.send('orders');
+    await group.stop(stale);
+    await group.simulation.run(3000);
+    expect(await group.send('orders')).toBe(1);
+    for (const host of group.brokers) host.kill();
+    empty.replaceDisk();
+    loseControllers(group);
+    group.start(stale);
+    await group.simulation.run(pauseMs);
+    group.start(empty);
+    await group.simulation.run(18_000 - pauseMs);
+    expect(await group.send('orders')).toBeUndefined();
+    await group.heal();
+    expect(await group.send('orders')).toBe(2);
+  },
+);
+
+test.each<[string, (group: Group) => Promise<void>]>([
+  ['a change of the set', (group) => group.stop(group.roles[1])],
+  [
+    'two changes of the set',
+    (group) =>
+      group
+        .stop(group.roles[1])
+        .then(() => group.simulation.run(500))
+        .then(() => group.heal()),
+  ],
+  ['a hand-over', (group) => group.handOverTo(group.roles[1])],
+  ['the end of a master', (group) => group.stop(group.master)],
+  ['restarts', (group) => group.restartInTurn()],
+])('controllers that are restored from before %s learn the group again', async (_, change) => {
+  const group = await Group.ofThree();
+  await group.send('orders');
+  const copies = group.controllers.map((host) => host.snapshot());
+  await change(group);
+  await group.simulation.run(3000);
+  expect(await group.send('orders')).toBe(1);
+  for (const [index, host] of group.controllers.entries()) {
+    host.kill();
+    host.replaceDisk(copies[index]);
+    host.restart();
+  }
+  await group.simulation.run(6000);
+  expect(await group.send('orders')).toBe(2);
+  await group.heal();
+  group.roles[1].kill();
+  await group.simulation.run(1000);
+  expect(await group.send('orders')).toBe(3);
+});
+
+test('controllers with full disks start and elect', async () => {
+  const group = await Group.ofThree();
+  for (const host of group.controllers) {
+    host.diskFaults.full = true;
+    host.kill();
+    host.restart();
+  }
+  await group.heal();
+  for (let count = 0; count < 6; count++) {
+    await group.handOverTo(group.roles[1]);
+    await group.heal();
+  }
+  expect(await group.send('orders')).toBe(0);
 });

@@ -4,6 +4,9 @@ import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
 import { brokerHeartbeat, groupSafety, nothing } from './shared-fields.ts';
 
+/** Only in Gantry: the remark of a broker's request that a controller shall pass on to the leader. */
+export const FOR_LEADER = 'for the leader';
+
 const servedBy = ['controller'] as const;
 const named = { clusterName: optional(text), brokerName: optional(text) };
 
@@ -97,6 +100,8 @@ export const controllerRequests = {
       peers: optional(text),
       /** Only in Gantry. */
       term: optional(long),
+      /** Whether it knows `FOR_LEADER`. */
+      passesOn: optional(flag),
     }),
   },
   CONTROLLER_GET_SYNC_STATE_DATA: {
@@ -158,6 +163,8 @@ export const controllerRequests = {
       /** Only in Gantry: the last epoch and the end of the log that it has already. */
       logEpoch: optional(int),
       logEnd: optional(long),
+      /** Whether its store has had an id in this group. */
+      wasMember: optional(flag),
     }),
     response: header(named),
   },

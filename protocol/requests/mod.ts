@@ -1,6 +1,6 @@
 export { brokerRequests } from './broker.ts';
 export { clientRequests } from './client.ts';
-export { controllerRequests } from './controller.ts';
+export { controllerRequests, FOR_LEADER } from './controller.ts';
 export { dledgerRequests } from './dledger.ts';
 export { nameServerRequests } from './nameserver.ts';
 export { containerRequests } from './operations.ts';

@@ -39,6 +39,9 @@ export const brokerHeartbeat = header({
   /** The newest master epoch that it has heard of. */
   masterEpoch: optional(int),
   isMaster: optional(flag),
+  /** The epoch of its SyncStateSet as the master. */
+  setEpoch: optional(int),
+  groupSize: optional(int),
 });
 
 /**

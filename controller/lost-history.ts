@@ -1,0 +1,45 @@
+/**
+ * What the brokers know counts for more than what the controllers have stored. An outdated state is
+ * treated like a lost one, and a group without a history confirms nothing while a better log may come.
+ */
+import { hasAny } from '../runtime/mod.ts';
+import type { AlterSyncStateSet, BrokerGroup } from './commands.ts';
+import type { Heartbeat } from './live-brokers.ts';
+import { completeReplicas, safetyOf } from './safety.ts';
+
+/** Whether the group has gone on after this state, which is then from an old copy. */
+export function isOutdated(group: BrokerGroup, alive: readonly Heartbeat[]): boolean {
+  const { masterEpoch, masterId, replicas, syncStateSetEpoch } = group;
+  const { isBlank, requiredCopies } = safetyOf(group);
+  // RocketMQ's brokers would not ask for their ids again.
+  if (isBlank || hasAny(replicas.values(), (it) => !it.startId && !it.isReplaced)) return false;
+  const master = alive.find((it) => it.brokerId === masterId);
+  const leads = master?.isMaster === true && master.masterEpoch === masterEpoch;
+  if (leads && (master.setEpoch ?? 0) > syncStateSetEpoch) return true;
+  // A store from elsewhere may have any epoch. It counts for nothing against a working group.
+  const agreeing = alive.filter(
+    (it) => it.logState === 'complete' && it.masterEpoch <= masterEpoch,
+  );
+  if (agreeing.length >= Math.max(1, requiredCopies)) return false;
+  const later = alive.filter((it) => (it === master ? it.masterEpoch : it.epoch) > masterEpoch);
+  const isMajority = requiredCopies > 1 && later.length >= requiredCopies;
+  return isMajority || later.some(({ brokerId }) => completeReplicas(group).includes(brokerId));
+}
+
+/**
+ * A master that was chosen among too few logs may lack confirmed records. A broker that has them does
+ * not follow it, so it gets a set that can confirm only when all brokers follow. This does not hold
+ * for a restored backup: a person has chosen it.
+ */
+export function findReasonToWait(
+  group: BrokerGroup,
+  { syncStateSet, requiredCopies = 0 }: Omit<AlterSyncStateSet, 'kind'>,
+  master: Heartbeat | undefined,
+): string | undefined {
+  const hasPast = hasAny(group.replicas.values(), (it) => it.earlierLog?.wasMember === true);
+  const total = master?.groupSize ?? 0;
+  const size = total >= requiredCopies ? total : 2 * requiredCopies - 1;
+  const isPart = requiredCopies > 1 && syncStateSet.length < size;
+  if (!safetyOf(group).isBlank || !hasPast || !isPart) return undefined;
+  return `The controllers have no history of this group, and a missing broker may have more messages: start all ${size} brokers, set groupSize if there are fewer, or see \`gantry admin broker force-election\``;
+}

@@ -1,0 +1,64 @@
+/**
+ * Passes requests on to the leader, for brokers that do not reach it. They ask for that with the
+ * remark `FOR_LEADER`. The remark is not passed on, so a request makes one hop.
+ *
+ * A request keeps the signature of its sender, and this controller adds none. So the leader allows
+ * only what it would allow the sender.
+ *
+ * Bound: one connection to the leader, and one more for each connection that brings heartbeats.
+ */
+import { type Command, FOR_LEADER } from '../protocol/mod.ts';
+import type { RaftNode } from '../raft/mod.ts';
+import { RemotingClient } from '../remoting/mod.ts';
+import { NetworkError, type Runtime } from '../runtime/mod.ts';
+
+const LIMITS = { connectTimeoutMs: 500, callTimeoutMs: 1000, idleMs: 10_000 };
+
+export class Relay {
+  readonly #runtime: Runtime;
+  readonly #node: RaftNode;
+  readonly #clients = new Map<object, RemotingClient>();
+
+  /** `runtime` must not sign. */
+  constructor(runtime: Runtime, node: RaftNode) {
+    this.#runtime = runtime;
+    this.#node = node;
+  }
+
+  isAsked({ remark }: Command): boolean {
+    return remark === FOR_LEADER && !this.#node.isLeader;
+  }
+
+  /** Resolves with the leader's answer; undefined if none has come. */
+  async ask({ code, fields, body }: Command, isLate: () => boolean): Promise<Command | undefined> {
+    const [client, leader] = [this.#clientFor(this), this.#node.leader];
+    if (leader === undefined) return undefined;
+    try {
+      await client.connect(leader.address);
+      return isLate() ? undefined : await client.call(leader.address, { code, fields, body });
+    } catch (error) {
+      if (!(error instanceof NetworkError)) throw error;
+      return undefined;
+    }
+  }
+
+  /** Its connection ends with that of the broker, so the leader learns of a death at once. */
+  passHeartbeat({ code, fields }: Command, connection: object): void {
+    const [client, leader] = [this.#clientFor(connection), this.#node.leader];
+    if (leader) client.notify(leader.address, { code, fields }).catch(() => undefined);
+  }
+
+  /** Closes what was opened for these connections; by default, everything. */
+  close(connections: Iterable<object> = this.#clients.keys()): void {
+    for (const connection of connections) {
+      void this.#clients.get(connection)?.close();
+      this.#clients.delete(connection);
+    }
+  }
+
+  #clientFor(owner: object): RemotingClient {
+    const client = this.#clients.get(owner) ?? new RemotingClient(this.#runtime, LIMITS);
+    this.#clients.set(owner, client);
+    return client;
+  }
+}

@@ -1,6 +1,10 @@
 /**
  * Applies the tables of a master without a journal to this slave's. Entries are added and changed at
  * once. They are removed in a step of its own, because that needs more than the master's word.
+ *
+ * An entry counts as deleted if it came from a master or from the files, and is not in the newest
+ * list. A new master may not have copied the last changes, and one whose table has gone back to an
+ * older version has lost some. Then nothing that this slave has so far counts as deleted.
  */
 import {
   type ConsumerOffsetTable,
@@ -26,9 +30,6 @@ import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
 import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
-import { CopiedKeys, type CopiedTableName } from './copied-keys.ts';
-import { DeletedTopics, type ListBounds } from './deleted-topics.ts';
-import { type PolledMaster, runFor } from './master-tables.ts';
 
 /** About a millisecond of work. */
 const ENTRIES_PER_SLICE = 256;
@@ -55,42 +56,47 @@ export interface TableCopyParts {
   readonly tables: CopiedTables;
 }
 
+type TableName = 'topics' | 'groups' | 'forbidden' | 'modes' | 'offsets';
+
 export class TableCopy {
   readonly #parts: TableCopyParts;
-  readonly #keys: CopiedKeys;
-  readonly #deletedTopics: DeletedTopics;
+  /** The keys that came from a master, and those that it has listed in this round. */
+  readonly #copied: Record<TableName, Set<string>>;
+  #listed: Partial<Record<TableName, Set<string>>> = {};
+  #versions: Partial<Record<TableName, DataVersion>>;
   /** The master's version of the groups that were copied last, and this table's changes until then. */
   #copiedGroups: { readonly version: DataVersion; readonly changes: number } | undefined;
   /** Not taken over yet, because this log lacks the pops that led to them. */
   #earlyOffsets: ConsumerOffsetTable | undefined;
 
   constructor(parts: TableCopyParts) {
-    const { log, store } = parts;
-    const { dropTopic, groups, modes, offsets, topics } = parts.tables;
+    const { groups, modes, offsets, topics } = parts.tables;
     this.#parts = parts;
-    this.#deletedTopics = new DeletedTopics({ log, store, dropTopic });
-    this.#keys = new CopiedKeys(log, {
-      topics: { keys: [...topics.toBody().topicConfigTable.keys()] },
-      groups: { keys: [...groups.names()], version: groups.version },
-      forbidden: { keys: [...groups.toBody().forbiddenTable.keys()] },
-      modes: { keys: [...modes.keys()] },
-      offsets: { keys: [...offsets.toBody().offsetTable.keys()], version: offsets.version },
-    });
+    this.#versions = { groups: groups.version, offsets: offsets.version };
+    this.#copied = {
+      topics: new Set(topics.toBody().topicConfigTable.keys()),
+      groups: new Set(groups.names()),
+      forbidden: new Set(groups.toBody().forbiddenTable.keys()),
+      modes: new Set(modes.keys()),
+      offsets: new Set(offsets.toBody().offsetTable.keys()),
+    };
   }
 
+  /** Earlier lists show no deletions from now on. */
   beginRound(): void {
-    this.#keys.beginRound();
+    this.#listed = {};
   }
 
   onOtherMaster(): void {
     this.#earlyOffsets = undefined;
-    this.#keys.onOtherMaster();
+    this.#versions = {};
+    this.#keepAll();
   }
 
   *copyTopics(pages: readonly TopicConfigTable[]): Slices {
     const { mappings, topics } = this.#parts.tables;
     for (const { dataVersion, topicConfigTable } of pages) {
-      this.#keys.noteVersion('topics', dataVersion);
+      this.#noteVersion('topics', dataVersion);
       for (const entries of inParts(topicConfigTable, ENTRIES_PER_SLICE)) {
         topics.putAll(entries.map(([topicName, config]) => ({ ...config, topicName })));
         yield 'pause';
@@ -98,7 +104,7 @@ export class TableCopy {
     }
     mappings.copy(pages);
     const names = flatMap(pages, (page) => page.topicConfigTable.keys());
-    yield* this.#keys.noteList('topics', names);
+    yield* this.#noteList('topics', names);
   }
 
   *copyGroups(pages: readonly SubscriptionGroupTable[]): Slices {
@@ -106,7 +112,7 @@ export class TableCopy {
     const { dataVersion: version } = pages[0] as SubscriptionGroupTable;
     const last = this.#copiedGroups;
     const isCopied = last?.changes === groups.changes.count && isSameVersion(last.version, version);
-    this.#keys.noteVersion('groups', version);
+    this.#noteVersion('groups', version);
     for (const { forbiddenTable, subscriptionGroupTable } of pages) {
       // RocketMQ clears these bits without a new version.
       yield* visitInSlices(forbiddenTable, ([group, bits]) => groups.copyForbidden(group, bits));
@@ -117,9 +123,9 @@ export class TableCopy {
     }
     this.#copiedGroups = { version, changes: groups.changes.count };
     const names = flatMap(pages, (page) => page.subscriptionGroupTable.keys());
-    yield* this.#keys.noteList('groups', names);
+    yield* this.#noteList('groups', names);
     const forbidden = flatMap(pages, (page) => page.forbiddenTable.keys());
-    yield* this.#keys.noteList('forbidden', forbidden);
+    yield* this.#noteList('forbidden', forbidden);
   }
 
   /** A POP group's offset is past its unacknowledged messages, which only the log knows about. */
@@ -131,10 +137,10 @@ export class TableCopy {
     if (usable !== undefined) this.#earlyOffsets = undefined;
     if (usable !== newest) this.#earlyOffsets ??= newest;
     if (usable === undefined) return;
-    this.#keys.noteVersion('offsets', usable.dataVersion);
+    this.#noteVersion('offsets', usable.dataVersion);
     offsets.load(usable);
     offsets.isUnsaved ||= usable.offsetTable.size > 0;
-    yield* this.#keys.noteList('offsets', usable.offsetTable.keys());
+    yield* this.#noteList('offsets', usable.offsetTable.keys());
   }
 
   *copyModes({ messageRequestModeMap }: RequestModeTable): Slices {
@@ -142,16 +148,45 @@ export class TableCopy {
     const settings = () => flatMap(messageRequestModeMap.values(), (groups) => groups.values());
     yield* visitInSlices(settings(), (setting) => modes.put(setting));
     const keys = flatMap(settings(), ({ topic, consumerGroup }) => [`${topic}@${consumerGroup}`]);
-    yield* this.#keys.noteList('modes', keys);
+    yield* this.#noteList('modes', keys);
   }
 
-  /** Removes what the lists of this round lack. */
-  async removeDeleted(master: PolledMaster, bounds: ListBounds): Promise<void> {
-    await runFor(master, this.#removeEntries());
-    const missing = await runFor(master, this.#findMissingTopics());
-    for (const name of await this.#deletedTopics.remove(master, missing, bounds)) {
-      this.#keys.forget('topics', name);
+  /** Removes what the lists of this round lack, except for topics. Returns those. */
+  *removeUnlisted(): Generator<'pause', Set<string>> {
+    const { groups, modes, offsets, ownTopics, topics } = this.#parts.tables;
+    const missing = new Set<string>();
+    const removals: Record<TableName, (key: string) => unknown> = {
+      groups: (group) => isSystemGroup(group) || groups.dropCopy(group),
+      forbidden: (group) => groups.copyForbidden(group, undefined),
+      modes: (key) => modes.remove(...halvesOf(key)),
+      offsets: (key) => isSystemTopic(halvesOf(key)[0]) || offsets.setEntry(key, undefined),
+      topics: (name) => isSystemTopic(name) || ownTopics.includes(name) || missing.add(name),
+    };
+    for (const table of Object.keys(removals) as TableName[]) {
+      yield* visitInSlices(this.#copied[table], (key) => {
+        if (this.#listed[table]?.has(key) !== false) return;
+        removals[table](key);
+        if (table !== 'topics') this.#copied[table].delete(key);
+      });
     }
+    // A topic that lived only between two lists has left queues without settings.
+    yield* visitInSlices(this.#parts.store.topicNames, (name) => {
+      if (!topics.find(name) && this.#listed.topics?.has(name) === false) removals.topics(name);
+    });
+    return missing;
+  }
+
+  /** Does nothing if the topic has messages from `logOffset` on: it may have been made again. */
+  removeTopic(topic: string, logOffset: number): void {
+    const { log, store, tables } = this.#parts;
+    if (logOffset > store.confirmOffset) return;
+    const older = store.misalignedQueues(topic, new Map(), logOffset - 1);
+    const used = store.queuesOf(topic).filter(({ nextOffset }) => nextOffset > 0);
+    if (older.length < used.length) return;
+    this.#copied.topics.delete(topic);
+    tables.dropTopic(topic);
+    store.removeTopic(topic);
+    log.info('Removed a topic that the master has deleted', { topic });
   }
 
   #hasPopsOf({ offsetTable }: ConsumerOffsetTable): boolean {
@@ -162,37 +197,26 @@ export class TableCopy {
     return journal.maxOffset > last && journal.logOffsetOf(last) < store.flushedEnd;
   }
 
-  *#removeEntries(): Slices {
-    const { groups, modes, offsets } = this.#parts.tables;
-    yield* this.#removeFrom('groups', (group) => {
-      if (!isSystemGroup(group)) groups.dropCopy(group);
-    });
-    yield* this.#removeFrom('forbidden', (group) => groups.copyForbidden(group, undefined));
-    yield* this.#removeFrom('modes', (key) => modes.remove(...halvesOf(key)));
-    yield* this.#removeFrom('offsets', (key) => {
-      if (!isSystemTopic(halvesOf(key)[0])) offsets.setEntry(key, undefined);
-    });
+  #noteVersion(table: TableName, version: DataVersion): void {
+    const former = this.#versions[table]?.counter ?? 0;
+    this.#versions[table] = version;
+    if (version.counter >= former) return;
+    const { log } = this.#parts;
+    log.warn("The master's table is older than this slave's: keeping what it lacks", { table });
+    this.#keepAll();
   }
 
-  #removeFrom(table: CopiedTableName, remove: (key: string) => void): Slices {
-    return this.#keys.visitDeleted(table, (key) => {
-      remove(key);
-      this.#keys.forget(table, key);
+  *#noteList(table: TableName, keys: Iterable<string>): Slices {
+    const listed = new Set<string>();
+    yield* visitInSlices(keys, (key) => {
+      listed.add(key);
+      this.#copied[table].add(key);
     });
+    this.#listed[table] = listed;
   }
 
-  *#findMissingTopics(): Generator<'pause', string[]> {
-    const { store } = this.#parts;
-    const { ownTopics, topics } = this.#parts.tables;
-    const names = new Set<string>();
-    const add = (name: string): void => {
-      if (!isSystemTopic(name) && !ownTopics.includes(name)) names.add(name);
-    };
-    yield* this.#keys.visitDeleted('topics', add);
-    // A topic that lived only between two lists has left queues without settings.
-    yield* visitInSlices(store.topicNames, (name) => {
-      if (topics.find(name) === undefined && this.#keys.isUnlisted('topics', name)) add(name);
-    });
-    return [...names];
+  #keepAll(): void {
+    this.#listed = {};
+    for (const keys of Object.values(this.#copied)) keys.clear();
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Removes topics that a master without a journal no longer lists. Its list alone is no proof: it may
+ * Finds out whether a master without a journal has deleted a topic. Its list alone is no proof: it may
  * have lost its file of topics, or have been elected before it had copied the topic.
  *
  * Invariant: messages are removed only if the master has the topic's last one in its log, but shows
@@ -9,8 +9,7 @@
  * when it is elected, and when it starts without its file.
  */
 import { brokerRequests } from '../../protocol/mod.ts';
-import type { Log } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { TableCopyParts } from './copied-tables.ts';
 import { isShared } from './log-comparison.ts';
 import { type PolledMaster, requireFollowed } from './master-tables.ts';
 
@@ -18,22 +17,6 @@ import { type PolledMaster, requireFollowed } from './master-tables.ts';
 const TOPICS_PER_LIST = 256;
 const RETRY_MS = 2000;
 const RETRY_MS_MAX = 600_000;
-const NO_ENDS: ReadonlyMap<number, number> = new Map();
-
-export interface DeletedTopicsParts {
-  readonly log: Log;
-  readonly store: MessageStore;
-  /** Port to all parts: removes the topic and what they keep for it, except for its queues. */
-  readonly dropTopic: (name: string) => void;
-}
-
-/** Two log offsets between which the master has made its list. */
-export interface ListBounds {
-  /** This slave's confirm offset before it asked. */
-  readonly confirmedBefore: number;
-  /** The end of the master's log afterwards. */
-  readonly masterEnd: number;
-}
 
 interface Missing {
   /** The topic's last messages may be anywhere before this log offset. */
@@ -44,77 +27,45 @@ interface Missing {
 }
 
 export class DeletedTopics {
-  readonly #parts: DeletedTopicsParts;
-  #missing = new Map<string, Missing>();
+  readonly #parts: TableCopyParts;
+  readonly #missing = new Map<string, Missing>();
 
-  constructor(parts: DeletedTopicsParts) {
+  constructor(parts: TableCopyParts) {
     this.#parts = parts;
   }
 
-  /** `names` are all topics that the newest list lacks. Returns those that were removed. */
-  async remove(
-    master: PolledMaster,
-    names: readonly string[],
-    { confirmedBefore, masterEnd }: ListBounds,
-  ): Promise<string[]> {
-    const former = this.#missing;
-    this.#missing = new Map(
-      names.map((name) => [name, former.get(name) ?? { logEnd: masterEnd, doubts: 0, retryMs: 0 }]),
-    );
+  /** Yields the deleted ones of all `unlisted` topics. The master's log then ended at `logEnd`. */
+  async *among(unlisted: ReadonlySet<string>, master: PolledMaster, logEnd: number) {
+    const { log, store } = this.#parts;
     const nowMs = master.clock.monotonicMs();
-    const due = [...this.#missing].filter(([, missing]) => {
-      missing.logEnd = Math.min(missing.logEnd, masterEnd);
-      return missing.retryMs <= nowMs && missing.logEnd <= this.#parts.store.confirmOffset;
-    });
-    const removed: string[] = [];
-    for (const [name, missing] of due.slice(0, TOPICS_PER_LIST)) {
-      const isDeleted = await this.#isDeleted(master, name);
+    for (const topic of this.#missing.keys()) if (!unlisted.has(topic)) this.#missing.delete(topic);
+    let askedCount = 0;
+    for (const topic of unlisted) {
+      const missing = this.#missing.get(topic) ?? { logEnd, doubts: 0, retryMs: 0 };
+      this.#missing.set(topic, missing);
+      missing.logEnd = Math.min(missing.logEnd, logEnd);
+      const isDue = missing.retryMs <= nowMs && missing.logEnd <= store.confirmOffset;
+      if (!isDue || askedCount++ >= TOPICS_PER_LIST) continue;
+      if (await this.#isDeleted(master, topic)) {
+        yield topic;
+        continue;
+      }
       requireFollowed(master);
-      if (!isDeleted) this.#doubt(name, missing, nowMs);
-      else if (this.#removeBefore(name, confirmedBefore)) removed.push(name);
+      missing.retryMs = nowMs + Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** missing.doubts);
+      // The first time, the master may be in the middle of the deletion.
+      if (++missing.doubts !== 2) continue;
+      log.warn('Keeps a topic that the master lacks but may not have deleted', { topic });
     }
-    return removed;
   }
 
-  async #isDeleted(master: PolledMaster, topic: string): Promise<boolean> {
-    const { address, client } = master;
+  async #isDeleted({ address, client }: PolledMaster, topic: string): Promise<boolean> {
     const { store } = this.#parts;
-    const last = findLastWritten(store.queuesOf(topic));
-    const { queueId = 0, lastRecord } = last ?? {};
+    const used = store.queuesOf(topic).filter((queue) => queue.minOffset < queue.maxOffset);
+    const { queueId = 0, lastRecord = -1 } =
+      used.toSorted((a, b) => b.lastRecord - a.lastRecord)[0] ?? {};
     const request = { header: { topic, queueId } };
     const { header } = await client.request(address, brokerRequests.GET_MAX_OFFSET, request);
     if (header.offset !== 0) return false;
-    return lastRecord === undefined || isShared({ client, store }, address, lastRecord);
+    return lastRecord < 0 || isShared({ client, store }, address, lastRecord);
   }
-
-  #doubt(topic: string, missing: Missing, nowMs: number): void {
-    missing.retryMs = nowMs + Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** missing.doubts);
-    // The first time, the master may be in the middle of the deletion.
-    if (++missing.doubts !== 2) return;
-    this.#parts.log.warn('Keeps a topic that the master lacks but may not have deleted', { topic });
-  }
-
-  /** Does nothing if the topic has messages from `logOffset` on: it may have been made again. */
-  #removeBefore(topic: string, logOffset: number): boolean {
-    const { dropTopic, log, store } = this.#parts;
-    if (logOffset > store.confirmOffset) return false;
-    const older = store.misalignedQueues(topic, NO_ENDS, logOffset - 1);
-    const used = store.queuesOf(topic).filter(({ nextOffset }) => nextOffset > 0);
-    if (older.length < used.length) return false;
-    dropTopic(topic);
-    store.removeTopic(topic);
-    log.info('Removed a topic that the master has deleted', { topic });
-    return true;
-  }
-}
-
-/** The queue with the newest message; undefined if none has a message. */
-function findLastWritten(queues: readonly ConsumeQueue[]): ConsumeQueue | undefined {
-  let last: ConsumeQueue | undefined;
-  for (const queue of queues) {
-    if (queue.minOffset < queue.maxOffset && queue.lastRecord > (last?.lastRecord ?? -1)) {
-      last = queue;
-    }
-  }
-  return last;
 }

@@ -6,13 +6,9 @@
  * a list of the changes since a cursor would not.
  */
 import {
-  type ConsumerOffsetTable,
-  consumerOffsetTable,
   type DataVersion,
   isSameVersion,
-  type SubscriptionGroupTable,
   subscriptionGroupTable,
-  type TopicConfigTable,
   topicConfigTable,
   versionText,
 } from '../../protocol/bodies/mod.ts';
@@ -24,7 +20,7 @@ import { type Address, type Clock, endOfTurn, NetworkError } from '../../runtime
 const PAGE_ENTRIES = 2000;
 /** For a table that comes in one answer: about 700,000 groups. A larger one is not copied. */
 export const TABLE_BYTES_MAX = 256 * 1024 * 1024;
-const TABLE_MS = 30_000;
+export const TABLE_MS = 30_000;
 
 /** A master, for as long as this broker follows it. */
 export interface PolledMaster {
@@ -32,12 +28,6 @@ export interface PolledMaster {
   readonly client: Pick<RemotingClient, 'request'>;
   readonly address: Address;
   readonly isFollowed: () => boolean;
-}
-
-interface PageRequest {
-  readonly first: number;
-  readonly count: number;
-  readonly dataVersion: string;
 }
 
 interface Page<T> {
@@ -48,36 +38,25 @@ interface Page<T> {
 }
 
 /** The pages of the table, all of the same version. */
-export function fetchTopics(master: PolledMaster): Promise<TopicConfigTable[]> {
-  return fetchPages(async (page) => {
+export function fetchTopics(master: PolledMaster) {
+  return fetchPages(async (topicSeq, maxTopicNum, dataVersion) => {
     const { GET_ALL_TOPIC_CONFIG: row } = brokerRequests;
-    const { body, header } = await master.client.request(master.address, row, {
-      header: { topicSeq: page?.first, maxTopicNum: page?.count, dataVersion: page?.dataVersion },
-      timeoutMs: TABLE_MS,
-    });
+    const request = { header: { topicSeq, maxTopicNum, dataVersion }, timeoutMs: TABLE_MS };
+    const { body, header } = await master.client.request(master.address, row, request);
     const table = await runFor(master, topicConfigTable.decodeInSlices(body, 'topicConfigTable'));
     return { table, size: table.topicConfigTable.size, total: header.totalTopicNum };
   });
 }
 
-export function fetchGroups(master: PolledMaster): Promise<SubscriptionGroupTable[]> {
-  return fetchPages(async (page) => {
+export function fetchGroups(master: PolledMaster) {
+  return fetchPages(async (groupSeq, maxGroupNum, dataVersion) => {
     const { GET_ALL_SUBSCRIPTIONGROUP_CONFIG: row } = brokerRequests;
-    const { body, header } = await master.client.request(master.address, row, {
-      header: { groupSeq: page?.first, maxGroupNum: page?.count, dataVersion: page?.dataVersion },
-      timeoutMs: TABLE_MS,
-    });
+    const request = { header: { groupSeq, maxGroupNum, dataVersion }, timeoutMs: TABLE_MS };
+    const { body, header } = await master.client.request(master.address, row, request);
     const slices = subscriptionGroupTable.decodeInSlices(body, 'subscriptionGroupTable');
     const table = await runFor(master, slices);
     return { table, size: table.subscriptionGroupTable.size, total: header.totalGroupNum };
   });
-}
-
-export async function fetchOffsets(master: PolledMaster): Promise<ConsumerOffsetTable> {
-  const { GET_ALL_CONSUMER_OFFSET: row } = brokerRequests;
-  const request = { header: {}, timeoutMs: TABLE_MS };
-  const { body } = await master.client.request(master.address, row, request);
-  return runFor(master, consumerOffsetTable.decodeInSlices(body, 'offsetTable'));
 }
 
 /** Runs one slice in each turn, because senders may wait for this slave. See `requireFollowed`. */
@@ -96,15 +75,15 @@ export function requireFollowed(master: PolledMaster): void {
   throw new NetworkError('Reset', 'Cannot use the answer: it is from a former master');
 }
 
-/** Without a `PageRequest`, `fetch` gets the whole table. */
+/** Without arguments, `fetch` gets the whole table. */
 async function fetchPages<T extends { readonly dataVersion: DataVersion }>(
-  fetch: (page?: PageRequest) => Promise<Page<T>>,
+  fetch: (first?: number, count?: number, dataVersion?: string) => Promise<Page<T>>,
 ): Promise<T[]> {
   const pages: T[] = [];
   for (let first = 0; ; ) {
     const version = pages[0]?.dataVersion;
     const dataVersion = version === undefined ? '' : versionText(version);
-    const { table, size, total } = await fetch({ first, count: PAGE_ENTRIES, dataVersion });
+    const { table, size, total } = await fetch(first, PAGE_ENTRIES, dataVersion);
     if (total === undefined || size >= total) return [table];
     // A change moves entries between pages. Beginning again might never end on a busy master.
     const hasChanged = version !== undefined && !isSameVersion(version, table.dataVersion);

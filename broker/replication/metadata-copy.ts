@@ -3,13 +3,14 @@
  * it. Each round fetches one table after another. A table that fails does not stop the others.
  */
 import {
+  consumerOffsetTable,
   type DelayOffsetTable,
   delayOffsetTable,
   haRuntimeInfo,
   requestModeTable,
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure } from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { RemoteRefusal, type RemotingClient, type TypedRow } from '../../remoting/mod.ts';
 import {
   type Address,
   type Clock,
@@ -19,13 +20,14 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 import { TableCopy, type TableCopyParts } from './copied-tables.ts';
+import { DeletedTopics } from './deleted-topics.ts';
 import {
   fetchGroups,
-  fetchOffsets,
   fetchTopics,
   type PolledMaster,
   requireFollowed,
   runFor,
+  TABLE_MS,
 } from './master-tables.ts';
 
 const PERIOD_MS = 3000;
@@ -38,14 +40,9 @@ export interface MetadataCopyParts extends TableCopyParts {
   readonly followsLog: () => boolean;
 }
 
-/** The master's progress with delayed messages, when its log ended at `logEnd`. */
-interface Delivered {
-  readonly table: DelayOffsetTable;
-  readonly logEnd: number;
-}
-
 export class MetadataCopy {
   readonly #parts: MetadataCopyParts;
+  readonly #deletedTopics: DeletedTopics;
   #master: Address | undefined;
   #timer: Timer | undefined;
   /** Made at the first start, when the files are loaded. A slave also starts when it gets its id. */
@@ -55,10 +52,11 @@ export class MetadataCopy {
   /** The steps that failed in their last round. */
   readonly #failed = new Set<string>();
   /** Not taken over yet, because this log may lack some of the delivered messages. */
-  #delivered: Delivered | undefined;
+  #delivered: { readonly table: DelayOffsetTable; readonly logEnd: number } | undefined;
 
   constructor(parts: MetadataCopyParts) {
     this.#parts = parts;
+    this.#deletedTopics = new DeletedTopics(parts);
   }
 
   /** Where the master serves clients; undefined: there is no master. */
@@ -95,28 +93,15 @@ export class MetadataCopy {
   }
 
   async #copyAll(): Promise<void> {
-    const { client, clock, store } = this.#parts;
+    const { client, clock } = this.#parts;
     const [address, tables] = [this.#master, this.#tables];
     if (this.#timer === undefined || this.#round !== undefined) return;
     if (address === undefined || tables === undefined) return;
     const isFollowed = (): boolean => this.#round === master;
     const master: PolledMaster = { client, clock, address, isFollowed };
-    const confirmedBefore = store.confirmOffset;
-    const steps = {
-      topics: async () => runFor(master, tables.copyTopics(await fetchTopics(master))),
-      groups: async () => runFor(master, tables.copyGroups(await fetchGroups(master))),
-      offsets: async () => runFor(master, tables.copyOffsets(await fetchOffsets(master))),
-      delays: () => this.#copyDelays(master),
-      timers: () => this.#copyTimers(master),
-      modes: async () => {
-        const body = await fetchBody(master, 'GET_ALL_MESSAGE_REQUEST_MODE');
-        await runFor(master, tables.copyModes(requestModeTable.decode(body)));
-      },
-      deletions: () => this.#copyDeletions(master, tables, confirmedBefore),
-    };
     this.#round = master;
     tables.beginRound();
-    for (const [name, step] of Object.entries(steps)) {
+    for (const [name, step] of Object.entries(this.#stepsOf(master, tables))) {
       await this.#attempt(master, name, step);
       if (!isFollowed()) return;
     }
@@ -138,58 +123,57 @@ export class MetadataCopy {
     }
   }
 
-  /** The lists of a broker that is no master, or that has another log, show no deletions. */
-  async #copyDeletions(
-    master: PolledMaster,
-    tables: TableCopy,
-    confirmedBefore: number,
-  ): Promise<void> {
-    const status = haRuntimeInfo.decode(await fetchBody(master, 'GET_BROKER_HA_STATUS'));
-    const masterEnd = status.masterCommitLogMaxOffset;
-    if (!status.master || masterEnd < confirmedBefore || !this.#parts.followsLog()) return;
-    await tables.removeDeleted(master, { confirmedBefore, masterEnd });
+  #stepsOf(master: PolledMaster, copy: TableCopy) {
+    const { client, followsLog, store, tables } = this.#parts;
+    const confirmedBefore = store.confirmOffset;
+    const fetch = async (name: keyof typeof brokerRequests, timeoutMs?: number) => {
+      const row = brokerRequests[name] as TypedRow<unknown, unknown>;
+      return (await client.request(master.address, row, { header: {}, timeoutMs })).body;
+    };
+    const fetchStatus = async () => haRuntimeInfo.decode(await fetch('GET_BROKER_HA_STATUS'));
+    return {
+      topics: async () => runFor(master, copy.copyTopics(await fetchTopics(master))),
+      groups: async () => runFor(master, copy.copyGroups(await fetchGroups(master))),
+      offsets: async () => {
+        const body = await fetch('GET_ALL_CONSUMER_OFFSET', TABLE_MS);
+        const table = await runFor(master, consumerOffsetTable.decodeInSlices(body, 'offsetTable'));
+        await runFor(master, copy.copyOffsets(table));
+      },
+      // A new master must have the messages that count as delivered, or they would be lost.
+      delays: async () => {
+        if (this.#delivered === undefined) {
+          const table = delayOffsetTable.decode(await fetch('GET_ALL_DELAY_OFFSET'));
+          const logEnd = (await fetchStatus()).masterCommitLogMaxOffset;
+          requireFollowed(master);
+          this.#delivered = { table, logEnd };
+        }
+        if (store.writtenEnd < this.#delivered.logEnd) return;
+        tables.delays.load(this.#delivered.table);
+        tables.delays.isUnsaved = true;
+        this.#delivered = undefined;
+      },
+      timers: async () => {
+        if (tables.timers() === undefined) return;
+        const body = await fetch('GET_TIMER_CHECK_POINT').catch((error: unknown) => {
+          // Timers may be turned off there.
+          if (!(error instanceof RemoteRefusal)) throw error;
+        });
+        if (body instanceof Buffer && master.isFollowed()) tables.timers()?.adopt(body);
+      },
+      modes: async () => {
+        const body = await fetch('GET_ALL_MESSAGE_REQUEST_MODE');
+        await runFor(master, copy.copyModes(requestModeTable.decode(body)));
+      },
+      deletions: async () => {
+        const { master: isMaster, masterCommitLogMaxOffset: logEnd } = await fetchStatus();
+        // The lists of a broker that is no master, or that has another log, show no deletions.
+        if (!isMaster || logEnd < confirmedBefore || !followsLog()) return;
+        const unlisted = await runFor(master, copy.removeUnlisted());
+        for await (const topic of this.#deletedTopics.among(unlisted, master, logEnd)) {
+          requireFollowed(master);
+          copy.removeTopic(topic, confirmedBefore);
+        }
+      },
+    };
   }
-
-  /**
-   * The progress says which delayed messages are delivered. A new master must have them, or they
-   * would be lost, so the progress waits until this log is as long as the master's was.
-   */
-  async #copyDelays(master: PolledMaster): Promise<void> {
-    const { store } = this.#parts;
-    const { delays } = this.#parts.tables;
-    if (this.#delivered === undefined) {
-      const table = delayOffsetTable.decode(await fetchBody(master, 'GET_ALL_DELAY_OFFSET'));
-      const status = haRuntimeInfo.decode(await fetchBody(master, 'GET_BROKER_HA_STATUS'));
-      requireFollowed(master);
-      this.#delivered = { table, logEnd: status.masterCommitLogMaxOffset };
-    }
-    if (store.writtenEnd < this.#delivered.logEnd) return;
-    delays.load(this.#delivered.table);
-    delays.isUnsaved = true;
-    this.#delivered = undefined;
-  }
-
-  async #copyTimers(master: PolledMaster): Promise<void> {
-    const timers = this.#parts.tables.timers();
-    if (timers === undefined) return;
-    try {
-      const body = await fetchBody(master, 'GET_TIMER_CHECK_POINT');
-      requireFollowed(master);
-      timers.adopt(body);
-    } catch (error) {
-      // Timers may be turned off there.
-      if (!(error instanceof RemoteRefusal)) throw error;
-    }
-  }
-}
-
-async function fetchBody(
-  { address, client }: PolledMaster,
-  name:
-    | 'GET_ALL_DELAY_OFFSET'
-    | 'GET_ALL_MESSAGE_REQUEST_MODE'
-    | 'GET_BROKER_HA_STATUS'
-    | 'GET_TIMER_CHECK_POINT',
-): Promise<Buffer> {
-  return (await client.request(address, brokerRequests[name], { header: {} })).body;
 }

@@ -156,6 +156,11 @@ test('a single log wins after a while, or among empty brokers, until a better on
   expect(chosen(unknownGroup([older, newer]), [elected, newer])).toBe(2);
 });
 
+test('a log that may lack its tail does not show that no better one can come', () => {
+  const [stale, cut] = [broker(1, 'restarted'), broker(2, 'mayLackTail')];
+  expect(commandOf(unknownGroup([stale, cut]), [stale, cut], stale).safety?.isBlank).toBe(true);
+});
+
 test('an empty master loses against a log of the same epoch', () => {
   const empty = { ...broker(1, 'complete', 0, 1), isMaster: true };
   const alive = [empty, broker(2, 'restarted', 500, 1), broker(3, 'restarted', 400, 1)];

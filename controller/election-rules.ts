@@ -48,8 +48,9 @@ export function decide(
 ): Choice | Failure {
   const { why, brokerId, seen } = occasion;
   if (keepsMaster(now, occasion)) return masterStays(now.group);
-  if (seen && seen.masterEpoch !== now.group.masterEpoch)
+  if (seen && seen.masterEpoch !== now.group.masterEpoch) {
     return new Failure('ElectMasterFailed', CHANGED);
+  }
   const isNamed = ['requested', 'stalled', 'forced'].includes(why);
   const alive = isNamed
     ? now.alive.filter((it) => it.brokerId === brokerId)
@@ -231,7 +232,7 @@ export function commandFor(situation: Situation, choice: Choice, wallMs: number)
   const wasWaiting = (before.isBlank ? requiredCopies : before.requiredCopies) > 0;
   // RocketMQ's master does not know that it must wait while other brokers are eligible.
   const keepsOthers = startId !== undefined && !acceptsLoss && !before.isBlank;
-  const hasTooFewLogs = requiredCopies > Math.max(1, earlierLogsOf(group, alive).length);
+  const intact = earlierLogsOf(group, alive).filter(({ logState }) => logState !== 'mayLackTail');
   return {
     ...commandWithoutMaster(group),
     brokerId,
@@ -244,7 +245,7 @@ export function commandFor(situation: Situation, choice: Choice, wallMs: number)
       requiredCopies,
       masterStartId: startId,
       lossEpoch: acceptsLoss || !wasWaiting ? lastEpoch + 1 : before.lossEpoch,
-      isBlank: before.isBlank && !acceptsLoss && hasTooFewLogs,
+      isBlank: before.isBlank && !acceptsLoss && requiredCopies > Math.max(1, intact.length),
     },
   };
 }

@@ -10,7 +10,6 @@ import { strictLockHandlers } from './acting/strict-locks.ts';
 import type { BrokerParts } from './components.ts';
 import { type BrokerConfig, hasElections } from './config.ts';
 import type { Registration } from './registration/registration.ts';
-import { FixedMasterReplication } from './replication/fixed-master.ts';
 import type { BrokerHandlers } from './requests.ts';
 
 /** Turns `enableSlaveActingMaster` off in a group that elects its master. RocketMQ takes both. */
@@ -28,8 +27,8 @@ export function addActingMaster(
   registration: Registration,
   others: BrokerHandlers,
 ): BrokerHandlers {
-  const { role, replication } = parts.group;
-  if (!(replication instanceof FixedMasterReplication)) {
+  const { role, configured: replication } = parts.group;
+  if (replication === undefined) {
     return { ...others, TAKE_SLAVE_PROGRESS: refuseProgress };
   }
   const { runtime, config, address, metrics } = parts;

@@ -85,8 +85,8 @@ function keepRestored({ config, store }: Sources): void {
 }
 
 /** Without elections, each broker that has the options takes backups. */
-function isChosen({ membership }: ReplicaGroup): Promise<boolean> {
-  return membership?.isChosenForBackups() ?? Promise.resolve(true);
+function isChosen({ replication }: ReplicaGroup): Promise<boolean> {
+  return replication.elections.isChosenForBackups();
 }
 
 function takeFrom(
@@ -99,7 +99,9 @@ function takeFrom(
   metrics.gantry_backup_written_bytes_total.observe(() => [{ labels: {}, value: writtenBytes }]);
   const onWritten = (bytes: number): void => void (writtenBytes += bytes);
   const askForSnapshot = async (): Promise<number | undefined> =>
-    role.isMaster ? (await journal.writeSnapshot())?.snapshotEnd : replication.askForSnapshot();
+    role.isMaster
+      ? (await journal.writeSnapshot())?.snapshotEnd
+      : replication.follower.askForSnapshot();
   return async (bucket, backups, signal) => {
     const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });
     // The master of a new group has waited for a replica, which is the better choice now.

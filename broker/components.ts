@@ -15,7 +15,7 @@ import { totals } from './admin/totals.ts';
 import { createBackups, type OpenBucket } from './backups.ts';
 import { HeldMemory } from './clients/held-memory.ts';
 import { SubscriptionRefresh } from './clients/subscription-refresh.ts';
-import type { BrokerConfig } from './config.ts';
+import { type BrokerConfig, hasElections } from './config.ts';
 import {
   addressOf,
   type Base,
@@ -34,7 +34,6 @@ import { ColdReads } from './pulling/cold-reads.ts';
 import { KnownTerms } from './pulling/known-terms.ts';
 import { LongPolling } from './pulling/long-polling.ts';
 import type { PullHandlerParts } from './pulling/pull-request.ts';
-import { replicationModeOf } from './replication-mode.ts';
 import { timePulls } from './request-times.ts';
 import { AddedProperties } from './sending/added-properties.ts';
 import { BornHosts } from './sending/born-hosts.ts';
@@ -60,10 +59,11 @@ export interface PartsOptions extends CorePorts {
 export async function openParts(runtime: Runtime, config: BrokerConfig, options: PartsOptions) {
   const { clock, disk } = runtime;
   const { registry, schedule } = options;
-  const mode = replicationModeOf(config);
+  // With elections, a broker confirms nothing new before it has a role.
+  const confirmBy = hasElections(config) ? () => 0 : undefined;
   const store = await MessageStore.open(
     runtime,
-    storeOptions(config, storeHostOf(config), disk.memoryBytes, mode.confirmBy),
+    storeOptions(config, storeHostOf(config), disk.memoryBytes, confirmBy),
   );
   try {
     const metrics: BrokerMeter = registry.add(meter(brokerMetrics));
@@ -72,7 +72,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const heldMemory = new HeldMemory(bufferBytesMaxOf(runtime.disk), noteRefusal);
     const escaped = new TakenEscapes();
     const base = { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule };
-    const core = createCore(base, mode, options);
+    const core = createCore(base, options);
     const { tables, group, storing, journal, clients, delivered, otherBrokers } = core;
     const { topics, timerCounts } = tables;
     const counted = { config, topics, sent: storing.sent, delivered, timerCounts };
@@ -296,7 +296,7 @@ function keepLogFor(store: MessageStore, { group, journal }: Core, delivery: Del
     'delayed messages': delivery.delayService,
     'timed messages': delivery.timers,
     'open transactions': delivery.transactions,
-    replicas: group.replication,
+    replicas: group.replication.replicas,
     'the metadata journal': journal,
   };
   for (const [name, user] of Object.entries(users)) {
@@ -317,7 +317,7 @@ function runWithRole(core: Core, delivery: Delivery): void {
     role.whileSlave({ start: () => locks.pause(), stop: () => locks.resume() });
   }
   const { delayService, timers, transactions, lateMessages, pop } = delivery;
-  const services = [replication.masterSide, delayService, timers, transactions, lateMessages, pop];
+  const services = [replication.replicas, delayService, timers, transactions, lateMessages, pop];
   for (const service of services) if (service !== undefined) role.whileMaster(service);
-  role.whileSlave(replication.slaveSide);
+  role.whileSlave(replication.follower);
 }

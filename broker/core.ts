@@ -12,7 +12,6 @@ import { MemberMemory } from './clients/member-memory.ts';
 import { Producers } from './clients/producers.ts';
 import { RebalanceNotices } from './clients/rebalance-notices.ts';
 import type { BrokerConfig } from './config.ts';
-import type { MembershipPorts } from './failover/group-membership.ts';
 import { MetadataJournal } from './journal/journal.ts';
 import { TimerTable } from './journal/timer-table.ts';
 import { sizesOf } from './message-sizes.ts';
@@ -22,8 +21,8 @@ import { LostOffsets } from './offsets/lost-offsets.ts';
 import { OtherBrokers } from './other-brokers.ts';
 import { Removals } from './removals.ts';
 import type { CopiedTables } from './replication/copied-tables.ts';
-import type { Replication } from './replication/replication.ts';
-import type { ReplicaGroup, ReplicationMode } from './replication-mode.ts';
+import type { MembershipPorts, Replication } from './replication/replication.ts';
+import { openGroup, type ReplicaGroup } from './replication-mode.ts';
 import { timeSends } from './request-times.ts';
 import { Admission } from './storing/admission.ts';
 import { Intake } from './storing/intake.ts';
@@ -75,7 +74,7 @@ export interface Core {
   readonly otherBrokers: OtherBrokers;
 }
 
-export function createCore(base: Base, mode: ReplicationMode, ports: CorePorts): Core {
+export function createCore(base: Base, ports: CorePorts): Core {
   const { runtime, config, store, metrics, escaped, schedule } = base;
   const { clock, log } = runtime;
   const tables = openTables(base);
@@ -94,10 +93,15 @@ export function createCore(base: Base, mode: ReplicationMode, ports: CorePorts):
     ownTopics: predefinedTopics(config).map(({ topicName }) => topicName),
     dropTopic: ports.dropTopic,
   };
-  const group = mode.open(
-    { runtime, config, store, tables: copied, journal: () => journal, schedule },
-    { address: addressOf(config), admission, topics, ports: ports.membershipPorts },
-  );
+  const group = openGroup({
+    ...base,
+    tables: copied,
+    journal: () => journal,
+    address: addressOf(config),
+    admission,
+    topics,
+    ports: ports.membershipPorts,
+  });
   const { replication } = group;
   const storing = createStoring(base, admission, replication);
   const { intake } = storing;

@@ -33,13 +33,13 @@ import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
 import { dropTopic } from './deletions.ts';
 import { GroupAddress } from './failover/group-address.ts';
-import type { OpenPort } from './failover/group-membership.ts';
 import { GroupPort } from './failover/group-port.ts';
 import { startServices } from './lifecycle.ts';
 import { fastLiteAck, fastLitePop } from './lite/fast-requests.ts';
 import { fastPull } from './pulling/fast-pull.ts';
 import { pullNames } from './pulling/pull-request.ts';
 import { Registration } from './registration/registration.ts';
+import type { OpenPort } from './replication/elections.ts';
 import type { Replication } from './replication/replication.ts';
 import { timeLiteRequests, timeOthers } from './request-times.ts';
 import { type BrokerHandlers, handlersOf, takeOverSettings } from './requests.ts';
@@ -123,7 +123,7 @@ export async function startBroker(
       isListed: () => registration.isListed,
     },
   });
-  const { role, replication, membership } = parts.group;
+  const { role, replication } = parts.group;
   watchStore(parts, () => schedule());
   const registration: Registration = createRegistration(parts);
   const ordinary = handlersOf(parts, registration, configFile);
@@ -131,10 +131,10 @@ export async function startBroker(
   let server: RemotingServer;
   let groupPort: GroupPort | undefined;
   try {
-    if (!parts.journal.load()) replication.onTablesLost?.();
+    if (!parts.journal.load()) replication.onTablesLost();
     await parts.userSharing.catchUp('start');
     const guard = guardOf(parts);
-    await membership?.listen?.(furtherPorts(parts, guard));
+    await replication.elections.listen?.(furtherPorts(parts, guard));
     server = await listen(parts, handlers, guard);
     groupPort = await serveGroup(parts, server);
   } catch (error) {
@@ -162,7 +162,7 @@ export async function startBroker(
     role,
     store: parts.store,
     replication,
-    ready: () => closing === undefined && membership?.hasRole !== false && registration.isKnown,
+    ready: () => closing === undefined && replication.hasRole && registration.isKnown,
     follow: (changes) => takeOverSettings(parts, registration, changes),
     close: stop,
     [Symbol.asyncDispose]: stop,
@@ -174,7 +174,7 @@ async function abandon(parts: BrokerParts): Promise<void> {
   const { group, journal, otherBrokers, store, tables, userSharing } = parts;
   userSharing.stop();
   await otherBrokers.close();
-  await group.membership?.stop();
+  await group.replication.elections.stop();
   // After a clean close of the store, the next start does not apply the journal again.
   if (journal.isOn && !tables.metadata.stop()) store.requireRecovery();
   await store.close();
@@ -199,7 +199,7 @@ function createRegistration({
   group,
   escaped,
 }: BrokerParts): Registration {
-  const { role, replication } = group;
+  const { role, configured } = group;
   const registration = new Registration({
     runtime,
     config,
@@ -208,7 +208,8 @@ function createRegistration({
     role,
     topics: tables.topics,
     isHeld: () => escaped.isAwaited,
-    onMaster: (master) => replication.onRegistered(master),
+    // Not with elections: a name server may still know a former master.
+    onMaster: (master) => configured?.elections.onRegistered(master),
   });
   role.onChange(() => registration.refresh());
   return registration;
@@ -300,14 +301,14 @@ async function listen(
 
 /** Lets clients reach whichever broker of the group is the master by one address. */
 async function serveGroup(
-  { config, group: { membership, role }, noteRefusal, runtime }: BrokerParts,
+  { config, group: { replication, role }, noteRefusal, runtime }: BrokerParts,
   server: RemotingServer,
 ): Promise<GroupPort | undefined> {
   // It passes on the bytes of clients, who do their own handshakes.
   const { clock, disk, log, network } = plainOf(runtime);
   const { bindAddress: host, groupListenPort: port } = config;
   const groupAddress = parseAddress(config.groupAddress);
-  if (membership === undefined) return undefined;
+  if (!replication.hasElections) return undefined;
   if (port === 0) {
     if (groupAddress !== undefined) {
       role.whileMaster(new GroupAddress({ clock, log, address: groupAddress, server }));
@@ -320,8 +321,8 @@ async function serveGroup(
     address: { host, port },
     server,
     role,
-    master: () => membership.master,
-    isCutOff: () => membership.isCutOff,
+    master: () => replication.follower.master,
+    isCutOff: () => replication.core.isCutOff,
     reconnectMs: () => config.groupReconnectMillis,
     // Each has two connections, and the broker has clients of its own.
     relaysMax: connectionsMaxOf(disk, 1 / 4),

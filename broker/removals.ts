@@ -72,8 +72,8 @@ export class Removals {
 
   /** An elected broker may need room before it can take its role. */
   get #isLeading(): boolean {
-    const { membership, role } = this.#parts.group;
-    return membership?.forcedCleaning.isElected ?? role.isMaster;
+    const { replication, role } = this.#parts.group;
+    return replication.elections.forcedCleaning?.isElected ?? role.isMaster;
   }
 
   #lead({ expiredEnd, forcedEnd }: RemovalProposal): void {
@@ -83,7 +83,7 @@ export class Removals {
       store.retention.removeBefore(forcedEnd, true);
     };
     if (forcedEnd > store.minOffset) {
-      const disks = group.membership?.forcedCleaning;
+      const disks = group.replication.elections.forcedCleaning;
       if (disks === undefined) makeRoom();
       else {
         void this.#ask(
@@ -102,12 +102,12 @@ export class Removals {
     const { logStart } = this.#confirmed;
     const remove = (end: number): void => store.retention.removeBefore(end, forcedEnd > 0);
     // Nobody elects a configured slave. It may keep more than its master, or have a smaller disk.
-    const isConfigured = group.membership === undefined;
+    const isConfigured = !group.replication.hasElections;
     remove(isConfigured ? Math.max(Math.min(logStart, expiredEnd), forcedEnd) : logStart);
     const proposed = Math.max(expiredEnd, forcedEnd);
     if (proposed <= Math.max(logStart, store.minOffset)) return;
     void this.#ask(
-      () => group.replication.askForLogStart(),
+      () => group.replication.follower.askForLogStart(),
       (masterStart) => remove(Math.min(masterStart, proposed)),
     );
   }
@@ -138,7 +138,7 @@ export class Removals {
     const { clock, group, store } = this.#parts;
     if (this.#appended === this.#confirmed || store.confirmOffset <= this.#appended.at) return;
     this.#confirmed = this.#appended;
-    if (group.membership === undefined && !group.role.isMaster) return;
+    if (!group.replication.hasElections && !group.role.isMaster) return;
     // The caller may be reading the log.
     clock.endOfTurn(() => store.retention.removeBefore(this.#confirmed.logStart));
   }

@@ -69,7 +69,7 @@ export function handlersOf(
     store,
     role,
     hasElections,
-    mayBeDeposed: () => parts.group.membership?.mayBeDeposed === true,
+    mayBeDeposed: () => replication.mayBeDeposed,
   };
   const ordinary = withSafeAnswers(safety, {
     ...producerHandlers(parts),
@@ -112,7 +112,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
   const { consumers } = clients;
   const { pop } = parts.delivery;
   const { offsetLimit } = parts.tables;
-  const isCatchingUp = (): boolean => parts.group.membership?.isCatchingUp === true;
+  const isCatchingUp = (): boolean => parts.group.replication.isCatchingUp;
   const { role } = parts.group;
   const ordinary = offsetHandlers({
     role,
@@ -155,7 +155,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
 /** Requests of the other brokers of the group, of controllers and of name servers. */
 function replicaGroupHandlers(parts: BrokerParts, registration: Registration): BrokerHandlers {
   const { runtime, config, store, address } = parts;
-  const { role, replication, membership } = parts.group;
+  const { role, replication } = parts.group;
   const wallMs = (): number => runtime.clock.wallMs();
   return {
     ...replicationStatusHandlers({
@@ -168,7 +168,7 @@ function replicaGroupHandlers(parts: BrokerParts, registration: Registration): B
       wallMs,
       isFromBroker: (command) => hasRole(parts.tables.users.findSigner(command), 'broker'),
     }),
-    ...roleHandlers({ address, config, store, role, membership }),
+    ...roleHandlers({ address, config, store, role, replication }),
     ...memberHandlers(registration),
     ...timerHandlers({ timers: parts.delivery.timers, timerCounts: parts.tables.timerCounts }),
   };
@@ -312,7 +312,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     transactions,
     pop,
     backups: parts.backups && backupInfo(parts.backups),
-    group: parts.group.membership?.runtimeInfo,
+    group: parts.group.replication.elections.runtimeInfo,
   });
 }
 

@@ -28,7 +28,7 @@ export interface Endpoints {
 
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
   const { config, store, journal, otherBrokers, statistics, backups, userSharing: users } = parts;
-  const { role, replication, membership } = parts.group;
+  const { role, replication } = parts.group;
   const { metadata } = parts.tables;
   const { admission, intake } = parts.storing;
   const { polling, coldReads } = parts.pulling;
@@ -40,7 +40,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     store: { after: ['groupPort'], stop: () => store.close(() => replication.onLastSync()) },
     // Their last save waits until the store has synced the delivered messages.
     timerFiles: { after: ['store'], start: () => timers?.open(), stop: () => timers?.close() },
-    replicationClient: { after: ['store'], stop: () => replication.close() },
+    replicationClient: { after: ['store'], stop: () => replication.follower.client.close() },
     otherBrokers: { after: ['store'], stop: () => otherBrokers.close() },
     metadata: {
       after: ['store'],
@@ -73,14 +73,14 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     pendingAnswers: { after: ['role'], stop: () => waitForAnswers(parts) },
     membership: {
       after: ['pendingAnswers'],
-      start: () => membership?.start(),
-      stop: () => membership?.stop(),
+      start: () => replication.elections.start(),
+      stop: () => replication.elections.stop(),
     },
     // A stop first leaves the routes, so that clients use other brokers. A broker without a role
-    // must not be in any route: with a membership, `onAssigned` starts the registration.
+    // must not be in any route: with elections, `onAssigned` starts the registration.
     registration: {
       after: ['membership'],
-      start: () => (membership === undefined ? registration.start() : undefined),
+      start: () => (replication.hasRole ? registration.start() : undefined),
       stop: () => registration.stop(),
     },
     // These stop before the first step that waits: their clients get an answer at once, and they
@@ -133,10 +133,10 @@ async function waitForAnswers(parts: BrokerParts): Promise<void> {
 }
 
 /** A master lets another broker take over, if there is one. */
-async function handOver({ group: { membership, role }, runtime }: BrokerParts): Promise<void> {
-  if (membership === undefined || !role.isMaster) return;
+async function handOver({ group: { replication, role }, runtime }: BrokerParts): Promise<void> {
+  if (!replication.hasElections || !role.isMaster) return;
   try {
-    await membership.handOver();
+    await replication.handOver();
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     runtime.log.warn('No other broker has taken over', { reason: error.message });

@@ -16,4 +16,4 @@ export type {
 } from './message.ts';
 export { RaftNode, type RaftNodeOptions, RaftRefusal, type StateMachine } from './node.ts';
 export { Raft } from './raft.ts';
-export { commitOffset, StreamRaft } from './stream-raft.ts';
+export { StreamRaft } from './stream-raft.ts';

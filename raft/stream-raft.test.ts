@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { decodeStreamMessage, encodeStreamMessage } from './codec.ts';
 import type { LogPosition, StreamMessage, Vote } from './message.ts';
-import { commitOffset, StreamRaft } from './stream-raft.ts';
+import { StreamRaft } from './stream-raft.ts';
 
 const TIMEOUT = 20;
 const IDS = ['a', 'b', 'c'] as const;
@@ -184,16 +184,6 @@ test('a split vote is repeated before a timeout has passed', () => {
   group.deliver();
   expect(group.leaders).toEqual([]);
   expect(group.run(TIMEOUT / 2)).toHaveLength(1);
-});
-
-test.each<[number[], number]>([
-  [[900, 700, 0], 700],
-  [[900, 800, 700, 600, 0], 700],
-  [[900, 800, 700, 0], 700],
-  [[900, 500, 500], 0],
-  [[400], 400],
-])('the ends %j commit up to %i in a term that begins at 500', (ends, committed) => {
-  expect(commitOffset(ends, 500)).toBe(committed);
 });
 
 test.each(['null', '{"kind":"append"}', '{"kind":"heartbeat","from":"a","to":"b","term":-1}'])(

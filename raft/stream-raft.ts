@@ -5,7 +5,7 @@
  *
  * - A follower takes bytes only from `leaderToFollow` in `term`, after it has cut what that leader
  *   lacks. When either changes, it stops before any further message is sent.
- * - A leader appends an entry at the start of its term, and commits by `commitOffset`.
+ * - A leader appends an entry at the start of its term, and commits nothing before a majority has it.
  *
  * Followers acknowledge what they have written, without a sync. So a node may have lost entries in a
  * power cut, or its whole disk. Its vote then does not show that the candidate has all committed
@@ -311,13 +311,4 @@ export class StreamRaft {
   #to(to: string) {
     return { from: this.#options.id, to, term: this.term };
   }
-}
-
-/**
- * The end of the committed log of a leader whose term begins at `termStart`; 0 until a majority has
- * an entry of that term. An entry of an older term may still be replaced, even if a majority has it.
- */
-export function commitOffset(ends: readonly number[], termStart: number): number {
-  const reached = ends.toSorted((one, other) => other - one)[ends.length >> 1] ?? 0;
-  return reached > termStart || ends.length === 1 ? reached : 0;
 }

@@ -3,14 +3,15 @@ import { slaveProgress } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { FixedMasterReplication } from '../replication/fixed-master.ts';
+import type { ConfiguredRoles } from '../replication/configured-roles.ts';
+import type { Replication } from '../replication/replication.ts';
 import type { BrokerRole } from '../role.ts';
 import type { MasterSide } from './master-side.ts';
 import type { SlaveSide } from './slave-side.ts';
 
 export interface ActingHandlerParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
-  readonly replication: FixedMasterReplication;
+  readonly replication: Replication<ConfiguredRoles>;
   readonly config: Pick<BrokerConfig, 'brokerName' | 'enableSlaveActingMaster'>;
   /** For all but the call of a returning master. */
   readonly ordinary: Pick<Handlers<typeof brokerRequests>, 'EXCHANGE_BROKER_HA_INFO'>;
@@ -33,11 +34,16 @@ export function actingHandlers(
       if (role.isMaster || masterHaAddress === undefined || !config.enableSlaveActingMaster) {
         return ordinary.EXCHANGE_BROKER_HA_INFO(request);
       }
-      replication.onRegistered({ masterAddr: masterAddress, haServerAddr: masterHaAddress });
-      if (startMs !== undefined) replication.leaveOtherThan(startMs);
-      const follows = startMs !== undefined && replication.followed?.startMs === startMs;
+      replication.elections.onRegistered({
+        masterAddr: masterAddress,
+        haServerAddr: masterHaAddress,
+      });
+      if (startMs !== undefined) replication.elections.leaveOtherThan(startMs);
+      const follows = startMs !== undefined && replication.elections.followed?.startMs === startMs;
       const isHandedOver = follows && slave.hasHandedOverTo(startMs);
-      return { header: { isHandedOver, hasOnlyCopy: replication.hasOnlyCopy } };
+      return {
+        header: { isHandedOver, hasOnlyCopy: replication.follower.lackingMaster !== undefined },
+      };
     },
 
     TAKE_SLAVE_PROGRESS: ({ header, body }) => {

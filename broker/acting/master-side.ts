@@ -17,7 +17,8 @@ import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { type ConsumerOffsets, type OffsetWatcher } from '../offsets/consumer-offsets.ts';
 import type { LostOffsets } from '../offsets/lost-offsets.ts';
-import type { FixedMasterReplication } from '../replication/fixed-master.ts';
+import type { ConfiguredRoles } from '../replication/configured-roles.ts';
+import type { Replication } from '../replication/replication.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { TakenEscapes } from './escapes.ts';
@@ -46,7 +47,7 @@ export interface MasterSideParts {
   readonly lightOffsets: LightOffsets;
   readonly lostOffsets: Pick<LostOffsets, 'commitFromSlave'>;
   readonly journal: Pick<MetadataJournal, 'flush' | 'position'>;
-  readonly replication: FixedMasterReplication;
+  readonly replication: Replication<ConfiguredRoles>;
   readonly admission: Admission;
   readonly escaped: TakenEscapes;
   readonly members: Members;
@@ -148,8 +149,9 @@ export class MasterSide implements OffsetWatcher {
       if (!this.#isAsking) void this.#askSlaves();
       return;
     }
-    replication.countAlive(1 + members.othersThan(0).length);
-    if (replication.isSync) admission.inSync(replication.inSyncCount, replication.neededCount);
+    const { elections: roles } = replication;
+    roles.countAlive(1 + members.othersThan(0).length);
+    if (replication.isSync) admission.inSync(roles.inSyncCount, roles.quorum.copies);
     else admission.inSync(1, 1);
   }
 
@@ -162,7 +164,7 @@ export class MasterSide implements OffsetWatcher {
     this.#answeredMs ??= clock.monotonicMs();
     // The name servers may have restarted with this machine, and then they know no slave yet.
     const isEarly = slaves.length === 0 && clock.monotonicMs() - this.#answeredMs < SEARCH_MS;
-    if (isEarly && (replication.mayLackTail || !replication.hasMessagesFrom(0))) return;
+    if (isEarly && (replication.mayLackTail || !replication.follower.hasMessagesFrom(0))) return;
     this.#isAsking = true;
     const isDone = await Promise.all(slaves.map((slave) => this.#hasHandedOver(...slave)));
     this.#isAsking = false;

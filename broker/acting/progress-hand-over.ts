@@ -3,7 +3,7 @@ import { type SlaveProgress, slaveProgress } from '../../protocol/bodies/mod.ts'
 import { brokerRequests, halvesOf, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
-import type { FollowedMaster } from '../replication/fixed-master.ts';
+import type { FollowedMaster } from '../replication/configured-roles.ts';
 
 const COMMITS_A_REQUEST = 10_000;
 

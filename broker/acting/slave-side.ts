@@ -18,7 +18,8 @@ import { type Saved, TableFile } from '../metadata/table-file.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { OtherBrokers } from '../other-brokers.ts';
 import type { PopService } from '../pop/pop-service.ts';
-import type { FixedMasterReplication } from '../replication/fixed-master.ts';
+import type { ConfiguredRoles } from '../replication/configured-roles.ts';
+import type { Replication } from '../replication/replication.ts';
 import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
 import { Courier } from './courier.ts';
@@ -44,10 +45,7 @@ export interface SlaveSideParts {
   readonly delays: DelayProgress;
   readonly timers: Timers | undefined;
   readonly journal: Pick<MetadataJournal, 'position'>;
-  readonly replication: Pick<
-    FixedMasterReplication,
-    'followed' | 'leaveOtherThan' | 'masterConnection'
-  >;
+  readonly replication: Replication<ConfiguredRoles>;
   readonly pop: Pick<PopService, 'standIn'>;
   readonly members: Members;
   readonly otherBrokers: OtherBrokers;
@@ -230,14 +228,14 @@ export class SlaveSide implements Saved<SlaveProgress> {
 
   async #handOver(): Promise<void> {
     const { client, journal, replication } = this.#parts;
-    const master = replication.followed;
+    const master = replication.elections.followed;
     if (master === undefined || this.#isHandingOver) return;
     if (this.#courier.isSending || !this.#hasProgress) return;
     const progress = this.toBody();
     this.#isHandingOver = true;
     const to = { ...master, journalOffset: journal.position };
     const isTaken = await handOverProgress(client, to, progress, (startMs) =>
-      replication.leaveOtherThan(startMs),
+      replication.elections.leaveOtherThan(startMs),
     );
     this.#isHandingOver = false;
     if (!isTaken) return;

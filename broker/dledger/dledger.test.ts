@@ -80,7 +80,7 @@ test('a send that no majority stores fails: clients would take a timeout code fo
   const answer = await group.simulation.settle(client.call(`${master.name}:10911`, send));
   expect(answer).toMatchObject({
     code: responseCodes.SYSTEM_ERROR,
-    remark: expect.stringContaining('no majority has stored the message'),
+    remark: expect.stringContaining('no quorum has stored the message'),
   });
 });
 

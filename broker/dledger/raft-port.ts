@@ -22,8 +22,8 @@ import {
   SampledWarning,
 } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { OpenPort } from '../failover/group-membership.ts';
 import { type Peer, peersOf } from '../options/dledger.ts';
+import type { OpenPort } from '../replication/elections.ts';
 
 const CONNECT_MS = 500;
 const MIXED =

@@ -4,11 +4,9 @@
  */
 import { controllerRequests, type LogState, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
-import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
-import { type BrokerConfig, heartbeatTimeoutMs } from '../config.ts';
-import type { ElectedMasterReplication } from '../replication/elected-master.ts';
-import type { BrokerRole } from '../role.ts';
+import { formatAddress } from '../../runtime/mod.ts';
+import { heartbeatTimeoutMs } from '../config.ts';
+import type { Replication, ReplicationParts } from '../replication/replication.ts';
 import type { Controllers } from './controllers.ts';
 import { type GroupState, stateOf } from './group-state.ts';
 import { Identity } from './identity.ts';
@@ -22,23 +20,18 @@ const UNKNOWN_CODES: readonly number[] = [
 
 const { BROKER_HEARTBEAT: heartbeat } = controllerRequests;
 
-export interface ControllerRegistrationParts {
-  readonly runtime: Runtime;
-  readonly config: BrokerConfig;
-  readonly store: Pick<MessageStore, 'confirmOffset' | 'writtenEnd'>;
-  readonly replication: ElectedMasterReplication;
-  readonly role: Pick<BrokerRole, 'isMaster'>;
+export interface ControllerRegistrationParts extends ReplicationParts {
+  readonly replication: Replication;
   readonly controllers: Controllers;
-  /** Where the broker serves clients. */
-  readonly address: string;
-  /** The newest epoch in which this process has had a role. */
-  readonly masterEpoch: () => number;
+  readonly syncStateSet: { readonly epoch: number };
 }
 
 export class ControllerRegistration {
   readonly #parts: ControllerRegistrationParts;
   readonly #identity: Identity;
   readonly #startId: string;
+  /** The newest epoch that the log had at the start. */
+  readonly #epochAtStart: number;
   isRegistered = false;
   /** The controllers do not know this broker's id. */
   #isUnknown = false;
@@ -47,14 +40,17 @@ export class ControllerRegistration {
   #reportedSetEpoch: number | undefined;
 
   constructor(parts: ControllerRegistrationParts) {
-    const { address, config, controllers, replication, runtime } = parts;
+    const { config, controllers, replication, runtime } = parts;
+    const address = formatAddress(parts.address);
     const { clock, disk, random } = runtime;
     const log = () => {
-      const { end, epoch } = replication.earlierRank;
+      const { loneRank, rank } = replication.state;
+      const { end, epoch } = replication.requiredCopies > 1 ? (loneRank ?? rank) : rank;
       return { logEpoch: epoch, logEnd: end };
     };
     this.#parts = parts;
     this.#identity = new Identity({ disk, clock, config, controllers, address, log });
+    this.#epochAtStart = replication.epochs.last?.epoch ?? -1;
     this.#startId = random.bytes(8).toString('hex');
   }
 
@@ -64,7 +60,8 @@ export class ControllerRegistration {
   }
 
   async register(): Promise<GroupState> {
-    const { address: brokerAddress, config, controllers, replication, runtime } = this.#parts;
+    const { config, controllers, replication, runtime } = this.#parts;
+    const brokerAddress = formatAddress(this.#parts.address);
     const { brokerClusterName: clusterName, brokerName } = config;
     const brokerId = await this.#identity.obtain(this.#isUnknown);
     this.#isUnknown = false;
@@ -114,15 +111,15 @@ export class ControllerRegistration {
     if (!this.isRegistered) return;
     const header = this.#heartbeat;
     this.#reportedState = header.logState;
-    this.#reportedSetEpoch = this.#parts.replication.syncStateSet.epoch;
+    this.#reportedSetEpoch = header.setEpoch;
     this.#parts.controllers.broadcast(heartbeat, header);
   }
 
   /** Call it often: an election should not wait for the next heartbeat. */
   reportChanges(): void {
-    const { logState, syncStateSet } = this.#parts.replication;
-    const isNews =
-      logState !== this.#reportedState || syncStateSet.epoch !== this.#reportedSetEpoch;
+    const setEpoch = this.#parts.syncStateSet.epoch;
+    const { logState } = this.#parts.replication;
+    const isNews = logState !== this.#reportedState || setEpoch !== this.#reportedSetEpoch;
     if (isNews) this.sendHeartbeat();
   }
 
@@ -144,24 +141,24 @@ export class ControllerRegistration {
   }
 
   get #heartbeat() {
-    const { address, config, masterEpoch, replication, role, store } = this.#parts;
-    const { end, epoch } = replication.rank;
+    const { address, config, replication, role, store } = this.#parts;
+    const { end, epoch } = replication.state.rank;
     return {
       clusterName: config.brokerClusterName,
       brokerName: config.brokerName,
-      brokerAddr: address,
+      brokerAddr: formatAddress(address),
       brokerId: replication.ownId,
       epoch,
       maxOffset: end,
       confirmOffset: Math.min(store.confirmOffset, end),
       heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
       groupSize: config.groupSize || config.totalReplicas,
-      setEpoch: replication.syncStateSet.epoch,
+      setEpoch: this.#parts.syncStateSet.epoch,
       electionPriority: config.brokerElectionPriority,
       startId: this.#startId,
       logState: replication.logState,
       requiredCopies: replication.requiredCopies,
-      masterEpoch: Math.max(masterEpoch(), replication.epochAtStart),
+      masterEpoch: Math.max(replication.core.epoch, this.#epochAtStart),
       isMaster: role.isMaster,
     };
   }

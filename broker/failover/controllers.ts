@@ -12,7 +12,7 @@ import {
   type TypedRow,
 } from '../../remoting/mod.ts';
 import { type Address, formatAddress, NetworkError } from '../../runtime/mod.ts';
-import type { FindOthers, Members } from './group-membership.ts';
+import type { FindOthers, Members } from '../replication/elections.ts';
 
 const ASK_MS = 1000;
 /** After this time, a request whose answer was lost can no longer take effect. */

@@ -277,7 +277,7 @@ test('a broker that starts shows consumers nothing that an election could take b
   for (const [name, host] of world.brokers) if (name !== master) host.kill();
   world.controller.kill();
   // Stored, but the other broker does not have it.
-  expect((await world.send(master)).code).toBe(responseCodes.FLUSH_SLAVE_TIMEOUT);
+  expect((await world.send(master)).code).toBe(responseCodes.SYSTEM_ERROR);
   world.brokers.get(master)?.kill();
   world.brokers.get(master)?.restart();
   await world.simulation.run(1000);

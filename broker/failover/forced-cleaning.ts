@@ -6,8 +6,8 @@ import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { askForFacts } from '../replication/broker-facts.ts';
+import type { FindOthers, OtherBroker } from '../replication/elections.ts';
 import { requireExpected } from './controllers.ts';
-import type { FindOthers, OtherBroker } from './group-membership.ts';
 
 /** Equal disks do not reach a level at the same time. One this close to it counts as filling up. */
 const MARGIN_RATIO = 0.05;

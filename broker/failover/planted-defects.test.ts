@@ -12,7 +12,7 @@ import { EpochMaster, EpochReplica } from '../replication/epoch-protocol.ts';
 import { Epochs } from '../replication/epochs.ts';
 import { Replicas } from '../replication/replicas.ts';
 import { SyncStateSet } from '../replication/sync-state-set.ts';
-import { Membership } from './membership.ts';
+import { ControllerElections } from './elections.ts';
 
 const noop = (): void => undefined;
 const showEverything = (): Disposable =>
@@ -75,7 +75,7 @@ const defects: readonly Defect[] = [
       // Otherwise the broker would refuse the cut.
       planted.use(
         replace(
-          Membership.prototype,
+          ControllerElections.prototype,
           'follow',
           (follow) => (state) => follow({ ...state, lossEpoch: undefined }),
         ),

@@ -3,9 +3,9 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
 import type { RecordSource } from '../../store/mod.ts';
+import type { FindOthers } from '../replication/elections.ts';
 import type { Replication } from '../replication/replication.ts';
 import { requireExpected } from './controllers.ts';
-import type { FindOthers } from './group-membership.ts';
 
 /** Consumers wait about this many seconds for a broker that does not answer. */
 const ATTEMPTS_MAX = 60;

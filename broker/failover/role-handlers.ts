@@ -1,22 +1,20 @@
 /** Handles requests about the master of a group with elections. */
-import { brokerReplicas, epochCache } from '../../protocol/bodies/mod.ts';
+import { epochCache } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import { type Address, changeState, formatAddress } from '../../runtime/mod.ts';
+import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { Replication } from '../replication/replication.ts';
 import { requireOwnGroup } from '../replication/shared-options.ts';
 import type { BrokerRole } from '../role.ts';
-import type { GroupMembership } from './group-membership.ts';
-import { stateOf } from './group-state.ts';
 
 export interface RoleHandlerParts {
   readonly address: Address;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
   readonly role: Pick<BrokerRole, 'brokerId' | 'isMaster'>;
-  /** Absent without elections. */
-  readonly membership: GroupMembership | undefined;
+  readonly replication: Replication;
 }
 
 type Names =
@@ -29,7 +27,7 @@ type Names =
 export function roleHandlers(
   parts: RoleHandlerParts,
 ): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { address, config, membership, role, store } = parts;
+  const { address, config, replication, role, store } = parts;
   const endAtStart = store.writtenEnd;
   return {
     // Slaves ask without an address. A slave has no log to offer.
@@ -44,19 +42,11 @@ export function roleHandlers(
     },
 
     CONTROLLER_GET_SYNC_STATE_DATA: () => {
-      const members = membership?.describeMembers?.();
-      if (members === undefined) {
-        throw new Failure('IllegalOperation', 'Cannot list the replicas: this is no DLedger group');
-      }
-      const replicasInfoTable = new Map([[config.brokerName, members]]);
-      return { body: brokerReplicas.encode({ replicasInfoTable }) };
+      throw new Failure('IllegalOperation', 'Cannot list the replicas: this is no DLedger group');
     },
 
     GET_BROKER_EPOCH_CACHE: () => {
-      if (membership === undefined) {
-        throw new Failure('InternalError', 'this request only for controllerMode ');
-      }
-      const all = membership.epochs;
+      const { all } = replication.epochs;
       const epochList = all.map(({ epoch, start }, index) => ({
         epoch,
         startOffset: start,
@@ -76,23 +66,16 @@ export function roleHandlers(
     },
 
     HAND_OVER: async ({ header: { brokerId }, connection }) => {
-      if (membership === undefined) {
-        const reason = 'this group has no controller (enableControllerMode)';
-        throw new Failure('IllegalOperation', `Cannot hand over: ${reason}`);
-      }
-      const masterBrokerId = await connection.keepOpenFor(membership.handOver(brokerId));
+      const masterBrokerId = await connection.keepOpenFor(replication.handOver(brokerId));
       return { header: { masterBrokerId } };
     },
 
-    NOTIFY_BROKER_ROLE_CHANGED: ({ connection, header, body }) => {
-      const { brokerName = config.brokerName } = header;
+    NOTIFY_BROKER_ROLE_CHANGED: ({ connection, header: { brokerName = config.brokerName } }) => {
       // An old DNS record has led here. The controller looks the name up again.
       if (brokerName !== config.brokerName) connection.destroy();
-      else if (membership?.follow !== undefined) {
-        const state = stateOf(header, body);
-        changeState(() => membership.follow?.(state));
-      }
       return {};
     },
+
+    ...replication.elections.handlers,
   };
 }

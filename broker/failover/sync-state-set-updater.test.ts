@@ -4,35 +4,39 @@ import { RemoteRefusal } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { brokerConfig } from '../../test/fakes/broker-world.ts';
-import { SyncStateSet } from '../replication/sync-state-set.ts';
+import { type SyncStateSet, SyncStateSetPolicy } from '../replication/sync-state-set.ts';
 import { SyncStateSetUpdater, type SyncStateSetUpdaterParts } from './sync-state-set-updater.ts';
 
 const refusal = (code: number): RemoteRefusal =>
   new RemoteRefusal('change the set', { code, fields: {}, body: Buffer.alloc(0) } as Command);
 
 /** A master that wants a second broker in sync; `ask` answers its proposals. */
-function masterOf(runtime: Runtime, ask: () => Promise<never>, acknowledgedEnd = 100) {
-  const syncStateSet = new SyncStateSet();
+function masterOf(runtime: Runtime, ask: () => Promise<never>, promisedEnd = 100) {
+  const caughtUp = new SyncStateSetPolicy(1, () => 1000).decide([1], {
+    nowMs: 0,
+    writtenEnd: 100,
+    promisedEnd,
+    epochStart: 0,
+    ends: new Map([[2, 100]]),
+  });
   const parts = {
     runtime,
     config: brokerConfig(),
     store: { writtenEnd: 100, confirmOffset: 100, confirm: () => undefined },
     replication: {
       ownId: 1,
-      acknowledgedEnd,
-      syncStateSet,
-      recheckWaiting: () => undefined,
-      heldByAll: () => 100,
+      promisedEnd,
+      core: { caughtUp },
       epochs: { last: { epoch: 1, start: 0 } },
-      replicas: { ends: () => new Map([[2, 100]]) },
+      replicas: { endOf: () => 100 },
     },
     controllers: { ask },
-    admission: { inSync: () => undefined },
+    schedule: () => undefined,
     onRefused: () => undefined,
   } as unknown as SyncStateSetUpdaterParts;
   const updater = new SyncStateSetUpdater(parts);
   updater.begin(1, { syncStateSet: [1], syncStateSetEpoch: 4 });
-  return { updater, syncStateSet };
+  return { updater, syncStateSet: updater.syncStateSet };
 }
 
 /** For whom senders wait because the controllers may elect them. */

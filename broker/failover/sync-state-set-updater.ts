@@ -1,27 +1,18 @@
-/**
- * Keeps the SyncStateSet up to date on a master: proposes to the controllers which replicas join
- * and leave, and tells the admission whether enough brokers are in sync to accept messages.
- */
+/** Proposes to the controllers the SyncStateSet that the master wants, and takes their answers. */
 import { syncStateSet as syncStateSetBody } from '../../protocol/bodies/mod.ts';
 import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
-import { assert, NetworkError, type Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
-import type { BrokerConfig } from '../config.ts';
-import type { ElectedMasterReplication } from '../replication/elected-master.ts';
-import { SyncStateSetPolicy } from '../replication/sync-state-set.ts';
-import type { Admission } from '../storing/admission.ts';
+import { assert, NetworkError } from '../../runtime/mod.ts';
+import { reachedBy } from '../replication/quorum.ts';
+import type { Replication, ReplicationParts } from '../replication/replication.ts';
+import { SyncStateSet } from '../replication/sync-state-set.ts';
 import { type Controllers, UNSURE_MS } from './controllers.ts';
 
 const RETRY_MS = 100;
 
-export interface SyncStateSetUpdaterParts {
-  readonly runtime: Runtime;
-  readonly config: BrokerConfig;
-  readonly store: MessageStore;
-  readonly replication: ElectedMasterReplication;
+export interface SyncStateSetUpdaterParts extends ReplicationParts {
+  readonly replication: Replication;
   readonly controllers: Controllers;
-  readonly admission: Pick<Admission, 'inSync'>;
   /** The controllers did not accept a proposal: they may have elected another master. */
   readonly onRefused: () => void;
 }
@@ -37,10 +28,8 @@ export interface KnownSet {
 
 export class SyncStateSetUpdater {
   readonly #parts: SyncStateSetUpdaterParts;
-  #policy: SyncStateSetPolicy | undefined;
+  readonly syncStateSet: SyncStateSet = new SyncStateSet();
   #masterEpoch = 0;
-  /** Number of brokers that are caught up now, whatever the controllers know. */
-  #caughtUpCount = 0;
   /** The copies for an acknowledgement, as the controllers know them. */
   #announcedCopies: number | undefined;
   #isProposing = false;
@@ -55,137 +44,75 @@ export class SyncStateSetUpdater {
     this.#parts = parts;
   }
 
-  /** The members of the set, or the brokers that are caught up now if those are fewer. */
-  get inSyncCount(): number {
-    return Math.min(this.#caughtUpCount, this.#parts.replication.syncStateSet.members.length);
-  }
-
-  /** Whether fewer brokers are caught up than a send needs, or at most half of the set. */
-  get isInMinority(): boolean {
-    const { config, replication } = this.#parts;
-    const count = this.#caughtUpCount;
-    return count < config.minInSyncReplicas || 2 * count <= replication.syncStateSet.members.length;
-  }
-
-  /** Whether the brokers that are missing could serve with another master, as one can with `Async`. */
-  get mayHaveRival(): boolean {
-    const { config, replication } = this.#parts;
-    const missing = replication.syncStateSet.members.length - this.#caughtUpCount;
-    return this.isInMinority || missing >= config.minInSyncReplicas;
-  }
-
   /** This broker was elected. */
   begin(masterEpoch: number, known: KnownSet): void {
-    const { config, replication } = this.#parts;
-    replication.syncStateSet.reset(
-      known.syncStateSet,
-      known.syncStateSetEpoch,
-      known.hasEligibleReplicas,
-    );
+    this.syncStateSet.reset(known.syncStateSet, known.syncStateSetEpoch, known.hasEligibleReplicas);
     this.#announcedCopies = known.requiredCopies;
     this.#masterEpoch = masterEpoch;
-    this.#caughtUpCount = known.syncStateSet.length;
     this.#unsureUntilMs = undefined;
-    this.#policy = new SyncStateSetPolicy(replication.ownId, () => config.haMaxTimeSlaveNotCatchup);
-    this.#updateAdmission();
   }
 
   /** Takes the set that a controller reports while this broker stays the master. */
   follow(known: KnownSet): void {
     const { replication, runtime } = this.#parts;
-    const { syncStateSet } = replication;
-    if (known.syncStateSetEpoch > syncStateSet.epoch) {
-      runtime.log.info('Other replicas are in sync', { members: known.syncStateSet });
-    }
-    syncStateSet.follow(known.syncStateSet, known.syncStateSetEpoch, known.hasEligibleReplicas);
-    if (known.syncStateSetEpoch === syncStateSet.epoch) {
-      this.#announcedCopies = known.requiredCopies;
-    }
-    replication.recheckWaiting();
-    this.#updateAdmission();
+    const { syncStateSet: members, syncStateSetEpoch: epoch } = known;
+    if (epoch > this.syncStateSet.epoch)
+      runtime.log.info('Other replicas are in sync', { members });
+    this.syncStateSet.follow(members, epoch, known.hasEligibleReplicas);
+    if (epoch === this.syncStateSet.epoch) this.#announcedCopies = known.requiredCopies;
+    replication.step({ kind: 'quorumChanged' });
   }
 
   /** Resolves a proposal with an unknown result, by a state that was requested at `askedMs`. */
   settle(askedMs: number, syncStateSetEpoch: number): void {
-    const { replication } = this.#parts;
-    const { syncStateSet } = replication;
     // A proposal that is on its way may have taken effect after this answer.
     if (this.#isProposing) return;
     if (this.#unsureUntilMs === undefined || askedMs < this.#unsureUntilMs) return;
-    if (syncStateSetEpoch === syncStateSet.epoch) {
-      syncStateSet.withdraw();
-      replication.recheckWaiting();
-    }
+    if (syncStateSetEpoch === this.syncStateSet.epoch) this.#withdraw();
     this.#unsureUntilMs = undefined;
   }
 
-  /** Call it regularly while this broker is the master. */
+  /** Call it right after each tick of a master. */
   update(): void {
-    const { config, replication, runtime, store } = this.#parts;
-    const { epochs, syncStateSet } = replication;
-    const waits = config.allAckInSyncStateSet;
-    const nowMs = runtime.clock.monotonicMs();
-    // An election may lose messages if senders do not wait for replicas.
-    const promisedEnd = waits ? Math.max(store.confirmOffset, replication.acknowledgedEnd) : 0;
-    const wanted = this.#policy?.decide(syncStateSet.members, {
-      nowMs,
-      writtenEnd: store.writtenEnd,
-      promisedEnd,
-      epochStart: epochs.last?.start ?? 0,
-      ends: replication.replicas.ends(),
-    });
-    if (wanted === undefined) return;
-    const { joining, members } = wanted;
-    this.#awaitJoining(waits ? joining : []);
-    this.#caughtUpCount = members.length;
-    this.#updateAdmission();
-    if (this.#isProposing || nowMs < this.#nextProposalMs || this.#mustSyncFirst) return;
-    this.#proposeIfNew(members, promisedEnd);
-  }
-
-  /** Replicas do not wait for their disks. So the former master stays eligible until this one has. */
-  get #mustSyncFirst(): boolean {
-    const { config, replication, store } = this.#parts;
+    const { config, replication, runtime, schedule, store } = this.#parts;
+    const { joining, members } = replication.core.caughtUp;
+    if (joining.join() !== this.syncStateSet.joining.join()) {
+      this.syncStateSet.expect(joining);
+      schedule();
+    }
+    if (this.#isProposing || runtime.clock.monotonicMs() < this.#nextProposalMs) return;
+    // Replicas do not wait for their disks. So the former master stays eligible until this one has.
     const inheritedEnd = replication.epochs.last?.start ?? 0;
-    return config.flushDiskType === 'SYNC_FLUSH' && store.flushedEnd < inheritedEnd;
+    if (config.flushDiskType === 'SYNC_FLUSH' && store.flushedEnd < inheritedEnd) return;
+    this.#proposeIfNew(members);
   }
 
-  #proposeIfNew(members: readonly number[], promisedEnd: number): void {
-    const { replication } = this.#parts;
-    const { syncStateSet } = replication;
+  #proposeIfNew(members: readonly number[]): void {
+    const { ownId, promisedEnd, replicas, requiredCopies } = this.#parts.replication;
+    const { syncStateSet } = this;
+    const haveAll = (ids: readonly number[]): boolean =>
+      reachedBy(ids.length, ids, ownId, replicas) >= promisedEnd;
     const isSame = members.join() === syncStateSet.members.toSorted((a, b) => a - b).join();
     // After a change from a master that does not wait, members may still lack earlier messages.
-    const isBehind = this.#announcedCopies === 0 && replication.heldByAll(members) < promisedEnd;
-    const copies = isBehind ? 0 : replication.requiredCopies;
+    const copies = this.#announcedCopies === 0 && !haveAll(members) ? 0 : requiredCopies;
     const mayResume = syncStateSet.hasEligibleReplicas && members.length >= copies;
-    const isKnown = isSame && !mayResume && (this.#announcedCopies ?? copies) === copies;
-    if (isKnown) return;
+    if (isSame && !mayResume && (this.#announcedCopies ?? copies) === copies) return;
     const added = members.filter((id) => !syncStateSet.members.includes(id));
-    assert(replication.heldByAll(added) >= promisedEnd, 'new members with all promised messages');
+    assert(haveAll(added), 'new members with all promised messages');
     this.#isProposing = true;
     void this.#propose(members, copies)
       .catch((error: unknown) => this.#onFailure(error))
-      .finally(() => {
-        this.#isProposing = false;
-      });
+      .finally(() => (this.#isProposing = false));
   }
 
-  #awaitJoining(joining: readonly number[]): void {
-    const { replication } = this.#parts;
-    if (joining.join() === replication.syncStateSet.joining.join()) return;
-    replication.syncStateSet.expect(joining);
-    replication.recheckWaiting();
-  }
-
-  /** A master that has lost its replicas refuses messages before the controllers shrink the set. */
-  #updateAdmission(): void {
-    const { admission, config } = this.#parts;
-    admission.inSync(this.inSyncCount, config.minInSyncReplicas);
+  #withdraw(): void {
+    this.syncStateSet.withdraw();
+    this.#parts.schedule();
   }
 
   async #propose(wanted: readonly number[], requiredCopies: number): Promise<void> {
     const { config, controllers, replication, runtime } = this.#parts;
-    const { syncStateSet, ownId } = replication;
+    const [{ syncStateSet }, { ownId }] = [this, replication];
     const masterEpoch = this.#masterEpoch;
     // From now on senders wait for the new members too: the controller may elect them at once.
     assert(wanted.includes(ownId), 'a master in its own SyncStateSet');
@@ -210,7 +137,7 @@ export class SyncStateSetUpdater {
   }
 
   #onFailure(error: unknown): void {
-    const { onRefused, replication, runtime } = this.#parts;
+    const { onRefused, runtime } = this.#parts;
     const nowMs = runtime.clock.monotonicMs();
     this.#nextProposalMs = nowMs + RETRY_MS;
     if (error instanceof NetworkError) this.#unsureUntilMs = nowMs + UNSURE_MS;
@@ -219,8 +146,7 @@ export class SyncStateSetUpdater {
     else if (error.code === responseCodes.CONTROLLER_NOT_LEADER) {
       this.#unsureUntilMs = Math.max(this.#unsureUntilMs ?? 0, nowMs);
     } else if (this.#unsureUntilMs === undefined) {
-      replication.syncStateSet.withdraw();
-      replication.recheckWaiting();
+      this.#withdraw();
     }
     onRefused();
   }

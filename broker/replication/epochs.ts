@@ -11,7 +11,8 @@
  */
 import { crc32 } from '../../protocol/mod.ts';
 import { type Disk, readText } from '../../runtime/mod.ts';
-import { replaceWithSpare } from './markers/spare-file.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import { replaceWithSpare } from './spare-file.ts';
 
 export interface Epoch {
   readonly epoch: number;
@@ -21,6 +22,10 @@ export interface Epoch {
 
 /** In place of a start that is somewhere in expired files. No record begins at this offset. */
 const UNKNOWN_START = 1;
+/** The part of a log from before it was a DLedger log. Terms say nothing about its records. */
+export const PLAIN_EPOCH = 0;
+/** So many stay even if their records have expired. Replicas of RocketMQ take 1,000. */
+const KEPT_EPOCHS = 500;
 
 export class Epochs {
   readonly #disk: Disk;
@@ -48,7 +53,12 @@ export class Epochs {
     this.#save([...older, { epoch, start }], mayUseSpare);
   }
 
-  replace(entries: readonly Epoch[]): void {
+  /** The terms of a DLedger log are its epochs. RocketMQ does not note them in this file. */
+  adoptTerms(store: Pick<MessageStore, 'facts' | 'rawLog'>): void {
+    const { rawLog } = store;
+    const noted = this.at(rawLog.lastRecord() ?? 0)?.epoch;
+    if (store.facts().wasOurs && noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH)) return;
+    const entries = rawLog.findTerms().map(({ term, start }) => ({ epoch: term, start }));
     if (linesOf(entries) !== linesOf(this.#entries)) this.#save(entries);
   }
 
@@ -57,6 +67,13 @@ export class Epochs {
     const [first, ...later] = this.#entries;
     if (first === undefined || first.start <= UNKNOWN_START) return;
     this.#save([{ epoch: first.epoch, start: UNKNOWN_START }, ...later]);
+  }
+
+  /** Forgets old epochs of which a log that begins at `logStart` has no record. */
+  shorten(logStart: number): void {
+    const expired = this.#entries.findLastIndex(({ start }) => start <= logStart);
+    const count = Math.min(expired, this.#entries.length - KEPT_EPOCHS);
+    if (count > 0) this.#save(this.#entries.slice(count));
   }
 
   /** The log was cut at `offset`. */
@@ -105,13 +122,23 @@ export interface LogHistory {
   readonly end: number;
 }
 
-/** The log offset up to which two logs are equal; undefined if they have no common history. */
-export function commonEnd(ours: LogHistory, theirs: LogHistory): number | undefined {
+/**
+ * The log offset up to which two logs are equal; undefined if they have no common history. `areTerms`:
+ * the epochs are terms of Raft, each of which had one leader, so their starts need not be known.
+ */
+export function commonEnd(
+  ours: LogHistory,
+  theirs: LogHistory,
+  areTerms = false,
+): number | undefined {
   for (const [index, { epoch, start }] of [...ours.epochs.entries()].reverse()) {
     const place = theirs.epochs.findIndex(
       (each) =>
         each.epoch === epoch &&
-        (each.start === start || each.start === UNKNOWN_START || start === UNKNOWN_START),
+        (areTerms ||
+          each.start === start ||
+          each.start === UNKNOWN_START ||
+          start === UNKNOWN_START),
     );
     if (place < 0) continue;
     const ourEnd = ours.epochs[index + 1]?.start ?? ours.end;
@@ -119,7 +146,7 @@ export function commonEnd(ours: LogHistory, theirs: LogHistory): number | undefi
     // A replica that cannot store what it receives has epochs beyond the end of its log.
     return Math.min(ourEnd, theirEnd, ours.end);
   }
-  return startOfAbandoned(ours, theirs);
+  return areTerms ? undefined : startOfAbandoned(ours, theirs);
 }
 
 /** The first master of the group died before a replica that was elected later had any message. */

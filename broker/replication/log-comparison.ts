@@ -1,49 +1,17 @@
 /**
- * Before a slave follows its master, this truncates the part of its log that the master does not
- * have. A failed master that returns as a slave needs this: its last messages may never have
- * reached its successor. The removed part is saved in a file.
- *
- * Whole records are compared, so the common part ends before the first record that differs. If
- * there is no common part, nothing is truncated: it may be the master that has lost its log.
+ * Compares this log with the master's where epochs cannot tell what they share. Whole records are
+ * compared, so the common part ends before the first record that differs.
  *
  * A master shows the records of its journals only on a connection that has sent PREPARE_REPLICA.
  */
 import { brokerRequests, RECORD, responseCodes, WITHHELD_RECORD } from '../../protocol/mod.ts';
 import { INTERNAL_ERROR, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
-import { type Address, formatAddress, type Log, NetworkError } from '../../runtime/mod.ts';
+import { type Address, NetworkError } from '../../runtime/mod.ts';
 import type { LogOffset, MessageStore } from '../../store/mod.ts';
 
-const NOTHING_IN_COMMON =
-  'This slave has other messages than its master: make it the master if the master has a new disk, or else remove the wrong store';
-
-export interface CommonLogParts {
-  readonly log: Log;
+interface Readers {
   readonly client: Pick<RemotingClient, 'request'>;
-  /** The broker may become a master while the master is asked: nothing may be cut then. */
-  readonly isSlave: () => boolean;
-  /** The error to log if the part from `cut` on may be the only copy of acknowledged messages. */
-  readonly findObjection: (cut: number | undefined) => string | undefined;
-  readonly store: Pick<MessageStore, 'findRecord' | 'rawLog' | 'truncate' | 'writtenEnd'>;
-}
-
-type Readers = Pick<CommonLogParts, 'client' | 'store'>;
-
-/** False: the logs differ, and nothing was cut. Rejects with a `NetworkError` or a `DiskError`. */
-export async function cutToCommonLog(parts: CommonLogParts, master: Address): Promise<boolean> {
-  const { log, store } = parts;
-  const cut = await findCommonEnd(parts, master);
-  if (cut === store.writtenEnd) return true;
-  const facts = { master: formatAddress(master), logEnd: store.writtenEnd };
-  const objection = parts.findObjection(cut);
-  if (objection !== undefined || cut === undefined) {
-    log.error(objection ?? NOTHING_IN_COMMON, facts);
-    return false;
-  }
-  if (!parts.isSlave()) return false;
-  const savedAs = store.rawLog.saveTail(cut);
-  store.truncate(cut);
-  log.warn('Removed messages that the master does not have', { ...facts, from: cut, savedAs });
-  return true;
+  readonly store: Pick<MessageStore, 'findRecord' | 'rawLog' | 'writtenEnd'>;
 }
 
 /** The end of the last record that both have; undefined if there is none. */

@@ -132,9 +132,21 @@ export class Replicas {
   /** The log offset that at least `copies` replicas have reached; 0 if fewer are connected. */
   heldBy(copies: number): number {
     if (copies <= 0) return Number.POSITIVE_INFINITY;
-    if (this.#senders.size < copies) return 0;
-    const ends = [...this.#senders].map(({ replicaEnd }) => replicaEnd).sort((a, b) => b - a);
-    return ends[copies - 1] ?? 0;
+    let reached = 0;
+    for (const { replicaEnd } of this.#senders) {
+      if (replicaEnd > reached && this.#countHolders(replicaEnd) >= copies) reached = replicaEnd;
+    }
+    return reached;
+  }
+
+  countInSync(): number {
+    return this.#countHolders(Math.max(0, this.#parts.store.writtenEnd - GAP_BYTES_MAX + 1));
+  }
+
+  #countHolders(offset: number): number {
+    let count = 0;
+    for (const { replicaEnd } of this.#senders) if (replicaEnd >= offset) count++;
+    return count;
   }
 
   /** The end of the log of the replica with this id; 0 if it is not connected. */

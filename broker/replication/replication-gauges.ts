@@ -11,15 +11,11 @@ export interface ReplicationGaugeParts {
   readonly metrics: BrokerMeter;
   readonly config: Pick<BrokerConfig, 'brokerName'>;
   readonly role: Pick<BrokerRole, 'isMaster'>;
-  readonly replication: Pick<Replication, 'replicaFacts'>;
-  /** Undefined without elections. */
-  readonly membership:
-    | { readonly inSyncCount: number; readonly inSyncMin: number; readonly term?: number }
-    | undefined;
+  readonly replication: Replication;
 }
 
 export function observeReplication(parts: ReplicationGaugeParts): void {
-  const { config, membership, metrics, replication, role } = parts;
+  const { config, metrics, replication, role } = parts;
   const labels = { broker_group: config.brokerName };
   const ofMaster = (value: () => number) => () =>
     role.isMaster ? [{ labels, value: value() }] : [];
@@ -27,14 +23,15 @@ export function observeReplication(parts: ReplicationGaugeParts): void {
   metrics.gantry_replication_lag_bytes.observe(
     ofMaster(() => {
       // A connection that has not reported the end of its log may not be a replica at all.
-      const replicas = replication.replicaFacts().filter(({ replicaEnd }) => replicaEnd >= 0);
+      const replicas = replication.replicas.facts().filter(({ replicaEnd }) => replicaEnd >= 0);
       return Math.max(0, ...replicas.map(({ behindBytes }) => behindBytes));
     }),
   );
-  if (membership === undefined) return;
-  if (membership.term !== undefined) {
-    metrics.gantry_dledger_term.observe(() => [{ labels, value: membership.term ?? 0 }]);
+  const { core, elections, hasElections } = replication;
+  if (!hasElections) return;
+  if (elections.term !== undefined) {
+    metrics.gantry_dledger_term.observe(() => [{ labels, value: elections.term ?? 0 }]);
   }
-  metrics.gantry_replicas_in_sync.observe(ofMaster(() => membership.inSyncCount));
-  metrics.gantry_replicas_in_sync_min.observe(ofMaster(() => membership.inSyncMin));
+  metrics.gantry_replicas_in_sync.observe(ofMaster(() => core.countInSync(elections.quorum)));
+  metrics.gantry_replicas_in_sync_min.observe(ofMaster(() => elections.quorum.inSyncMin));
 }

@@ -202,7 +202,7 @@ test.each(['a power cut', 'a restore', 'a return to a copy', 'a return to a snap
     else one.crash();
     if (loss !== 'a power cut') one.replaceDisk(backup);
     if (loss === 'a restore') {
-      await simulation.settle(one.boot().disk.remove(`${STORE}/gantry-boot`));
+      await simulation.settle(one.boot().disk.remove(`${STORE}/gantry-replica`));
       one.kill();
     }
     await start(one, asMaster);

@@ -1,59 +1,395 @@
 /**
- * What a broker needs from a replication mode. There is one class for each mode, and
- * `../replication-mode.ts` chooses it:
- *
- * - `fixed-master.ts`: the configuration says which broker is the master.
- * - `elected-master.ts`: controllers elect the master.
- * - `../dledger/replication.ts`: the brokers elect the master by Raft.
+ * Replication as the rest of the broker sees it, in every mode. It drives the state machine in
+ * `core.ts`: it adds the facts to each event, and carries the effects out.
  */
-
+import { Failure, type LogState, responseCodes } from '../../protocol/mod.ts';
+import { type Address, assert, DiskError } from '../../runtime/mod.ts';
 import type { LogLoss } from '../offsets/lost-offsets.ts';
-import type { MasterAddresses } from '../registration/registration.ts';
-import type { RoleService } from '../role.ts';
+import type { BrokerRole } from '../role.ts';
+import type { Admission } from '../storing/admission.ts';
 import type { SendTimeout } from '../storing/intake.ts';
-import type { Epoch } from './epochs.ts';
+import { restoreTopics } from '../topics/restore-topics.ts';
+import type { Topics } from '../topics/topics.ts';
+import { ReplicaCore } from './core.ts';
+import type { Effect, Event } from './core-events.ts';
+import type { Elections } from './elections.ts';
+import { EpochReplica } from './epoch-protocol.ts';
+import type { Epoch, Epochs } from './epochs.ts';
+import { Follower, type FollowerParts, type Prepared } from './follower.ts';
 import type { MasterConnection } from './master-link.ts';
-import type { Offer } from './replica-gate.ts';
-import type { ReplicaFacts } from './replicas.ts';
+import { PlainReplica } from './plain-protocol.ts';
+import { ReplicaGate, replicationTlsOf } from './replica-gate.ts';
+import { ReplicaState } from './replica-state.ts';
+import { Replicas } from './replicas.ts';
+import { unlessDiskFails } from './state-file.ts';
 
-export interface Replication {
+const WAKE_MS = 2;
+const NO_QUORUM = 'in-sync replicas not enough: no quorum has stored the message in time';
+const TOO_FEW_REPLICAS =
+  'The controllers had no history of this group: replicas copy when there are enough for a send';
+const ALONE =
+  'Too few brokers copy the log: stepping down. See their logs, and check that they reach these ports';
+
+/** Ports to the registration and the group port, which are created later. */
+export interface MembershipPorts {
+  /** The broker has its first role, so clients may find it from now on. */
+  readonly onAssigned: () => void;
+  /** The group has a new master, which may be this broker. */
+  readonly onMaster: () => void;
+  readonly onCutOff: () => void;
+  /** Whether a name server has this broker in its routes. */
+  readonly isListed: () => boolean;
+}
+
+export interface ReplicationParts extends FollowerParts {
+  readonly address: Address;
+  readonly role: BrokerRole;
+  readonly admission: Admission;
+  readonly topics: Topics;
+  readonly ports: MembershipPorts;
+  /** Port to the server: requests the end-of-turn work, which answers senders. */
+  readonly schedule: () => void;
+}
+
+type Performers = {
+  readonly [E in Effect as E['kind']]: (effect: E, parts: ReplicationParts) => void;
+};
+
+export class Replication<Source extends Elections = Elections> {
   /** Whether another broker can become the master while this one still believes that it is. */
   readonly hasElections: boolean;
-  /** The tables may lack entries, so another broker should be elected if one can be. */
-  onTablesLost?(): void;
-  /** Whether this master may have lost acknowledged messages that only its slaves have. */
-  readonly mayLackTail: boolean;
+  readonly elections: Source;
+  readonly core: ReplicaCore;
+  readonly state: ReplicaState;
+  readonly epochs: Epochs;
+  /** These two run while this broker is the master, and while it is a slave. */
+  readonly replicas: Replicas;
+  readonly follower: Follower;
+  /** Tells this process from earlier ones, whose log may have had another end. */
+  readonly startMs: number;
+  /** The id of this broker as an elected master's slave; 0 until it has one. */
+  ownId = 0;
+  /** The highest log offset that this master has acknowledged, whichever slaves were in sync then. */
+  acknowledgedEnd = 0;
   /** The last takeover that may have lost messages which consumers had read, if one is known. */
-  readonly lastLoss: LogLoss | undefined;
-  /** What a replica needs for the replication port. */
-  offer(isForBroker: boolean): Offer;
-  /** How long senders wait at present, and the response code that they get after that time. */
-  readonly sendTimeout: SendTimeout;
-  /** Sends the log to slaves. Runs while this broker is the master. */
-  readonly masterSide: RoleService;
-  /** Copies log and metadata from the master. Runs while this broker is a slave. */
-  readonly slaveSide: RoleService;
-  /** On a slave, its connection to the master; undefined if there is none. */
-  readonly masterConnection: MasterConnection | undefined;
+  lastLoss: LogLoss | undefined;
+  /** Whether this master may have lost acknowledged messages that only its slaves have. */
+  mayLackTail = false;
+  readonly #parts: ReplicationParts;
+  /** The replicas that have accepted a log with a `loneRank` in this epoch. */
+  readonly #accepters = new Set<number>();
+  #handOver = Promise.withResolvers<number>();
 
-  /**
-   * The log offset up to which senders may be answered. Call it once a turn, and acknowledge all
-   * messages before that offset.
-   */
-  takeSafeEnd(): number;
-  /** The log offset from which slaves still need the log; infinite if none is connected. */
-  neededFrom(): number;
+  constructor(parts: ReplicationParts, createElections: (replication: Replication) => Source) {
+    const { config, runtime, store } = parts;
+    this.#parts = parts;
+    this.hasElections = parts.mode !== 'configured';
+    this.startMs = runtime.clock.wallMs();
+    this.core = new ReplicaCore(config);
+    this.state = new ReplicaState(runtime, config.storePathRootDir, store);
+    this.epochs = this.state.epochs;
+    this.follower = new Follower(parts, this.state);
+    this.replicas = this.#createReplicas();
+    store.observe({ onWatermark: () => this.replicas.send() });
+    const hasNoRecord = store.minOffset > 0 && store.minOffset === store.writtenEnd;
+    if (store.facts().lacksStart || hasNoRecord) this.follower.noteLostTables();
+    this.elections = createElections(this);
+    // Not earlier: the new boot id would hide a power cut that the elections have yet to note.
+    this.state.note({});
+    if (this.hasElections) store.confirmBy(() => Math.min(this.#confirmLimit, this.#storedEnd));
+  }
+
+  step(event: Event): void {
+    const { ports, runtime, store: log } = this.#parts;
+    const { ownId, promisedEnd, replicas } = this;
+    const { contact, peers, quorum } = this.elections;
+    const [nowMs, isListed] = [runtime.clock.monotonicMs(), ports.isListed()];
+    const facts = { nowMs, ownId, quorum, peers, isListed, contact, replicas, promisedEnd, log };
+    for (const effect of this.core.step(event, facts)) {
+      this.#performers[effect.kind](effect as never, this.#parts);
+    }
+  }
+
+  tick(elapsedMs: number): void {
+    const { role, store } = this.#parts;
+    this.step({ kind: 'tick', elapsedMs });
+    if (!role.isMaster) return;
+    this.replicas.announce(store.confirmOffset, elapsedMs);
+    // What this master wrote outside the group belongs to it once a quorum has some of it.
+    const { exit } = this.state.saved;
+    if (exit !== undefined && this.#confirmLimit > exit.offset)
+      this.state.note({ exit: undefined });
+  }
+
+  /** Lets a replica that is in sync become the master. Resolves with its id; rejects with a `Failure`. */
+  async handOver(wanted?: number): Promise<number> {
+    this.step({ kind: 'handOver', wanted });
+    return await this.#handOver.promise;
+  }
+
+  /** Until then the broker accepts no messages and is in no route. */
+  get hasRole(): boolean {
+    return !this.hasElections || this.core.epoch >= 0;
+  }
+
+  /** A broker that still installs its snapshot has the log, but another one would serve sooner. */
+  get logState(): LogState {
+    const { journal, role } = this.#parts;
+    const { logState } = this.follower;
+    const isReady = role.isMaster || journal().isInstalled;
+    return logState === 'complete' && !isReady ? 'restarted' : logState;
+  }
+
+  /** Whether this process has not had the whole log of its elected master yet. */
+  get isCatchingUp(): boolean {
+    return this.hasElections && !this.#parts.role.isMaster && this.follower.logState !== 'complete';
+  }
+
+  get mayBeDeposed(): boolean {
+    return this.core.mayBeDeposed(this.elections);
+  }
+
+  get masterConnection(): MasterConnection | undefined {
+    return this.follower.receiver.connection;
+  }
+
+  /** The copies that every confirmed record has; 0 if an election may lose records. */
+  get requiredCopies(): number {
+    const { inSyncMin, votes } = this.elections.quorum;
+    return votes > 0 ? inSyncMin : 0;
+  }
+
+  /** See `Facts`. */
+  get promisedEnd(): number {
+    const { confirmOffset } = this.#parts.store;
+    return this.requiredCopies > 0 ? Math.max(confirmOffset, this.acknowledgedEnd) : 0;
+  }
+
+  /** Whether this is a configured master that waits for slaves. */
+  get isSync(): boolean {
+    const { brokerRole, inSyncReplicas } = this.#parts.config;
+    return !this.hasElections && brokerRole === 'SYNC_MASTER' && inSyncReplicas > 1;
+  }
+
+  /** The log offset up to which senders may be answered. The caller must answer them all. */
+  takeSafeEnd(): number {
+    const end = Math.min(this.#storedEnd, this.#replicatedEnd);
+    assert(end <= this.#parts.store.writtenEnd, 'acknowledgements only of what is written');
+    this.acknowledgedEnd = Math.max(this.acknowledgedEnd, end);
+    return end;
+  }
+
+  /** How long senders wait at present, and the answer that they get after that time. */
+  get sendTimeout(): SendTimeout {
+    const { config, store } = this.#parts;
+    const { FLUSH_DISK_TIMEOUT, FLUSH_SLAVE_TIMEOUT, SYSTEM_ERROR } = responseCodes;
+    const awaitsSlaves = this.#replicatedEnd < store.flushedEnd;
+    const timeoutMs = awaitsSlaves ? config.slaveTimeout : config.syncFlushTimeout;
+    // Clients take both other codes for a success, but the next master may not have the message.
+    return this.hasElections && this.#replicatedEnd < store.writtenEnd
+      ? { timeoutMs, code: SYSTEM_ERROR, remark: NO_QUORUM }
+      : { timeoutMs, code: awaitsSlaves ? FLUSH_SLAVE_TIMEOUT : FLUSH_DISK_TIMEOUT };
+  }
+
+  /** What a replica needs to know before it connects. */
+  offer(isForBroker: boolean): Prepared {
+    const { hasElections, isSync, replicas, startMs } = this;
+    return { ...replicas.offer(isForBroker), ...(!hasElections && { isSync, startMs }) };
+  }
+
   /** The epoch of the record at `offset`. All brokers with that epoch there have the same record. */
-  epochAt(offset: number): Epoch | undefined;
-  /** On a slave: has the master write a snapshot, and resolves with its end if it does. */
-  askForSnapshot(): Promise<number | undefined>;
-  /** On a slave: where the master's log begins; 0 without a master. */
-  askForLogStart(): Promise<number>;
-  /** On a master, the state of each connected slave. */
-  replicaFacts(): ReplicaFacts[];
-  /** A name server has answered a registration with the master that it knows. */
-  onRegistered(master: MasterAddresses): void;
+  epochAt(offset: number): Epoch | undefined {
+    if (!this.hasElections || offset >= this.state.exitOffset) return undefined;
+    const found = this.epochs.at(offset);
+    // A term alone names the record. Brokers may not know where their first term began.
+    return found && this.#parts.mode === 'dledger' ? { ...found, start: 0 } : found;
+  }
+
+  onTablesLost(): void {
+    if (!this.hasElections) return;
+    const { log } = this.#parts.runtime;
+    log.warn('Metadata is missing: this broker is elected only if no other can be');
+    this.follower.noteLostTables();
+  }
+
   /** The broker stops, and its whole log is on disk. */
-  onLastSync(): void;
-  close(): Promise<void>;
+  onLastSync(): void {
+    this.state.note({ stoppedAt: this.#parts.store.writtenEnd });
+  }
+
+  get #storedEnd(): number {
+    const { config, store } = this.#parts;
+    return config.flushDiskType === 'SYNC_FLUSH' ? store.flushedEnd : store.writtenEnd;
+  }
+
+  get #confirmLimit(): number {
+    return this.#parts.role.isMaster
+      ? this.core.confirmLimit(this.elections.quorum, this.ownId, this.replicas)
+      : this.follower.confirmedByMaster;
+  }
+
+  get #replicatedEnd(): number {
+    // A former master must not answer the senders that still wait.
+    if (!this.#parts.role.isMaster) return 0;
+    return Math.min(this.#confirmLimit, this.replicas.heldBy(this.elections.quorum.copies - 1));
+  }
+
+  readonly #performers: Performers = {
+    copyFrom: ({ master }) => this.follower.followElected(master, this.core.epoch, this.ownId),
+    saveEpoch: ({ epoch, mayUseSpare }) => this.step(this.#saveEpoch(epoch, mayUseSpare)),
+    becomeMaster: (_, { admission, journal, role, runtime, store, topics }) => {
+      assert(this.follower.master === undefined, 'a master that follows no other');
+      // Its predecessor may have acknowledged the whole log.
+      this.acknowledgedEnd = store.writtenEnd;
+      this.#accepters.clear();
+      this.state.noteComplete();
+      this.follower.metadataCopy.onOtherMaster();
+      admission.onElected();
+      // The last copy of the old master's table may be older than its messages.
+      if (!journal().isOn) restoreTopics(topics, store, runtime.log);
+      topics.beginEpoch(this.core.epoch);
+      role.become(0);
+      store.confirm();
+    },
+    becomeSlave: (_, { admission, role }) => {
+      // A slave refuses messages for another reason.
+      admission.inSync(1, 1);
+      role.become(this.ownId);
+    },
+    moveClients: ({ isFirst }, { ports }) => {
+      ports.onMaster();
+      if (isFirst) ports.onAssigned();
+    },
+    sendClientsAway: (_, { ports, runtime }) => {
+      runtime.log.warn('Cut off from the group: clients should go to another broker');
+      ports.onCutOff();
+    },
+    admitSends: ({ inSync }, { admission }) =>
+      admission.inSync(inSync, this.elections.quorum.inSyncMin),
+    appendEmptyRecord: (_, { journal }) => journal().appendEmpty(),
+    resign: ({ cutAt }, { config: { haListenPort, listenPort }, role, runtime, store }) => {
+      runtime.log.warn(ALONE, { listenPort, haListenPort });
+      void this.elections.elect();
+      if (role.isMaster || cutAt === undefined || cutAt >= store.writtenEnd) return;
+      unlessDiskFails(() => {
+        this.follower.cutAt(cutAt);
+        this.epochs.cutAt(cutAt);
+      });
+    },
+    refuseHandOver: ({ reason }) => {
+      throw new Failure('IllegalOperation', reason);
+    },
+    holdSends: ({ successor, why }, { admission, journal, runtime: { log }, store }) => {
+      this.#handOver = Promise.withResolvers();
+      admission.beginHandOver();
+      // A full disk is a reason to hand over, and takes no more records.
+      if (store.isWritable) journal().flush();
+      if (why === undefined) return;
+      log.warn('Handing over', { successor, why });
+      this.#handOver.promise.catch((error: unknown) =>
+        log.warn('No other broker has taken over', { reason: (error as Failure).message }),
+      );
+    },
+    wakeSoon: (_, { runtime }) =>
+      void runtime.clock.after(WAKE_MS, () => this.step({ kind: 'woken' })),
+    elect: ({ successor }) => {
+      const election = this.elections.elect(successor);
+      void election.then((result) => this.step({ kind: 'electionEnded', ...result }));
+    },
+    endHandOver: ({ failure, successor }, { admission, role, runtime }) => {
+      admission.endHandOver(role.isMaster);
+      if (failure === undefined) {
+        runtime.log.info('Handed over', { successor });
+        this.#handOver.resolve(successor);
+      } else
+        this.#handOver.reject(new Failure('ElectMasterFailed', `Cannot hand over: ${failure}`));
+    },
+    recheckWaiting: (_, { schedule }) => schedule(),
+  };
+
+  /** The whole log of this broker becomes the log of the group. */
+  #saveEpoch(epoch: number, mayUseSpare: boolean): Event {
+    const { mode, runtime, store } = this.#parts;
+    const { epochs, follower, state } = this;
+    assert(epoch >= (epochs.last?.epoch ?? 0), 'an epoch that is not older than the log');
+    const isLossAccepted = epochs.last !== undefined && (follower.lossEpoch ?? epoch) >= epoch;
+    try {
+      const start = mode === 'dledger' ? this.#beginTerm(epoch) : this.#findEpochStart(epoch);
+      epochs.begin(epoch, start, mayUseSpare);
+      epochs.shorten(store.minOffset);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      runtime.log.error('Cannot become the master; trying again', { masterEpoch: epoch, error });
+      return { kind: 'epochRefused' };
+    }
+    const loss = { logEnd: store.writtenEnd, wallMs: runtime.clock.wallMs(), isNew: true };
+    this.lastLoss = isLossAccepted || state.logState === 'mayLackTail' ? loss : undefined;
+    return { kind: 'epochSaved', epoch, start: epochs.last?.start ?? 0 };
+  }
+
+  /** The epoch also covers the records from outside the group. */
+  #findEpochStart(epoch: number): number {
+    const { minOffset, writtenEnd } = this.#parts.store;
+    if (this.requiredCopies > 1) this.state.keepRankIfLone(epoch);
+    return this.epochs.last === undefined ? minOffset : Math.min(writtenEnd, this.state.exitOffset);
+  }
+
+  /** Each record of a DLedger log names its term. */
+  #beginTerm(term: number): number {
+    const { store } = this.#parts;
+    store.write();
+    const start = store.rawLog.beginTerm(term);
+    store.write();
+    if (store.writtenEnd === start) return start;
+    throw new DiskError('NoSpace', `Cannot begin term ${term}: the log is not written`);
+  }
+
+  #createReplicas(): Replicas {
+    const { config, runtime, schedule, store } = this.#parts;
+    const { clock, log, network, random } = runtime;
+    const history = {
+      epochs: this.epochs,
+      logEnd: () => store.writtenEnd,
+      confirmOffset: () => store.confirmOffset,
+      admit: (replicaId: number) => this.#admit(replicaId),
+    };
+    return new Replicas({
+      clock,
+      log,
+      network,
+      gate: new ReplicaGate({ clock, log, random, config, tls: replicationTlsOf(runtime, config) }),
+      config,
+      store,
+      // With SYNC_FLUSH only synced bytes: a slave that is ahead after a power cut would not follow.
+      sendableEnd: () => (this.isSync ? this.#storedEnd : store.writtenEnd),
+      protocol: () => (this.hasElections ? new EpochReplica(history) : new PlainReplica()),
+      onReport: () => this.#onReport(),
+      onEnd: schedule,
+    });
+  }
+
+  /** Most reports release no sender and no consumer, and then no end-of-turn work is needed. */
+  #onReport(): void {
+    const { schedule, store } = this.#parts;
+    // A configured master learns from a slave that follows that it has lost nothing.
+    if (!this.hasElections) this.state.noteComplete();
+    const confirmsMore = Math.min(this.#confirmLimit, store.writtenEnd) > store.confirmOffset;
+    if (confirmsMore || Math.min(this.#storedEnd, this.#replicatedEnd) > this.acknowledgedEnd) {
+      schedule();
+    }
+  }
+
+  /** Whether a replica that has accepted the history may copy the log; see `loneRank`. */
+  #admit(replicaId: number): boolean {
+    const { clock, log } = this.#parts.runtime;
+    const { requiredCopies, state } = this;
+    if (state.loneRank === undefined) return true;
+    const haveOthersWaited = this.#accepters.size > 0;
+    const areEnough = this.#accepters.add(replicaId).size + 1 >= requiredCopies;
+    const isAdmitted = areEnough && unlessDiskFails(() => state.save({ lone: undefined }));
+    if (!isAdmitted && !haveOthersWaited) log.warn(TOO_FEW_REPLICAS, { requiredCopies });
+    // Their next report would come only after some seconds.
+    if (isAdmitted && haveOthersWaited) clock.endOfTurn(() => this.replicas.dropNewcomers());
+    return isAdmitted;
+  }
 }

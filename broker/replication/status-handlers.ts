@@ -78,7 +78,7 @@ export function replicationStatusHandlers({
     },
 
     GET_BROKER_HA_STATUS: () => {
-      const replicas = replication.replicaFacts().map((replica) => ({
+      const replicas = replication.replicas.facts().map((replica) => ({
         addr: replica.address,
         diff: replica.behindBytes,
         inSync: isInSync(replica),

@@ -15,6 +15,13 @@
  * while brokers outside the set can be elected (`controller/safety.ts`), no sender is answered.
  */
 import { assert } from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { Quorum } from './quorum.ts';
+
+type Durability = Pick<
+  BrokerConfig,
+  'allAckInSyncStateSet' | 'inSyncReplicas' | 'minInSyncReplicas'
+>;
 
 export class SyncStateSet {
   #members: readonly number[] = [];
@@ -24,6 +31,25 @@ export class SyncStateSet {
   #awaited: readonly number[] = [];
   #joining: readonly number[] = [];
   #hasEligibleReplicas = false;
+  readonly #quorum = {
+    voters: this.#awaited,
+    votes: 0,
+    copies: 1,
+    inSyncMin: 1,
+    electable: this.#members,
+  };
+
+  /** The same object at each call. Nothing is confirmed while the set is too small. */
+  quorumFor({ allAckInSyncStateSet, inSyncReplicas, minInSyncReplicas }: Durability): Quorum {
+    const quorum = this.#quorum;
+    const isEnough = this.#members.length >= minInSyncReplicas && !this.#hasEligibleReplicas;
+    quorum.voters = this.#awaited;
+    quorum.votes = allAckInSyncStateSet ? this.#awaited.length + Number(!isEnough) : 0;
+    quorum.copies = allAckInSyncStateSet ? 1 : inSyncReplicas;
+    quorum.inSyncMin = minInSyncReplicas;
+    quorum.electable = this.#members;
+    return quorum;
+  }
 
   get members(): readonly number[] {
     return this.#members;

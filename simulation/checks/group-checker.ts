@@ -1,8 +1,7 @@
 /** Checks the invariants of a broker group after every event of a simulation. */
 import { createHash } from 'node:crypto';
-import { type Broker, ElectedMasterReplication } from '../../broker/mod.ts';
+import type { Broker } from '../../broker/mod.ts';
 import { type BrokerGroup, type Controller, completeReplicas } from '../../controller/mod.ts';
-import { assert } from '../../runtime/mod.ts';
 import type { Host } from '../host.ts';
 import { type BrokerState, brokerRules, controllerRules } from './group-invariants.ts';
 
@@ -174,8 +173,7 @@ function stateOf({ host, server }: Member<Broker>, last?: BrokerState): BrokerSt
 }
 
 function knownBy(server: Broker) {
-  const { role, store } = server;
-  const replication = replicationOf(server);
+  const { replication, role, store } = server;
   const { isMaster } = role;
   const { acknowledgedEnd, epochs } = replication;
   return {
@@ -191,15 +189,10 @@ function knownBy(server: Broker) {
   };
 }
 
-function replicationOf({ replication }: Broker): ElectedMasterReplication {
-  assert(replication instanceof ElectedMasterReplication, 'a broker in a group with controllers');
-  return replication;
-}
-
 /** Bytes after the last record of a file have no meaning and may differ. */
 function logOf(server: Broker): string {
   const { rawLog } = server.store;
-  const hash = createHash('sha1').update(JSON.stringify(replicationOf(server).epochs.all));
+  const hash = createHash('sha1').update(JSON.stringify(server.replication.epochs.all));
   for (const file of rawLog.fileStarts) {
     const last = rawLog.recordStarts(file).at(-1);
     if (last === undefined) continue;

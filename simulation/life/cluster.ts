@@ -1,5 +1,5 @@
 /** A broker group with controllers, and all that operators and accidents do to its machines. */
-import type { Broker, ElectedMasterReplication } from '../../broker/mod.ts';
+import type { Broker } from '../../broker/mod.ts';
 import type { BrokerGroup, Controller } from '../../controller/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
@@ -241,8 +241,8 @@ export class Cluster {
     if (unmet !== undefined) throw new Violation(unmet);
   }
 
-  #replicationOn(host: Host): ElectedMasterReplication | undefined {
-    return this.brokerOn(host)?.replication as ElectedMasterReplication | undefined;
+  #replicationOn(host: Host): Broker['replication'] | undefined {
+    return this.brokerOn(host)?.replication;
   }
 }
 

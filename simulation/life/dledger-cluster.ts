@@ -1,5 +1,5 @@
 /** A DLedger group of three or five brokers, which checks Raft's rules after every event. */
-import { DledgerReplication } from '../../broker/mod.ts';
+import type { Broker } from '../../broker/mod.ts';
 import type { Host } from '../host.ts';
 import { Cluster, Violation } from './cluster.ts';
 
@@ -30,9 +30,9 @@ export class DledgerCluster extends Cluster {
     return this.replicationOf(host)?.epochs.last?.epoch ?? -1;
   }
 
-  replicationOf(host: Host): DledgerReplication | undefined {
+  replicationOf(host: Host): Broker['replication'] | undefined {
     const { replication } = this.brokerOn(host) ?? {};
-    return replication instanceof DledgerReplication ? replication : undefined;
+    return replication?.elections.term !== undefined ? replication : undefined;
   }
 
   dledgerSettingsOf(host: Host): string[] {

@@ -1,0 +1,346 @@
+/**
+ * The state machine that leads, follows and hands over. It is pure: an event and the present facts go
+ * in, effects come out, and `replication.ts` carries them out. Controllers or Raft decide who is
+ * elected, and supply a quorum rule. A broker with a configured role gets no events.
+ *
+ * A failover:
+ *
+ * 1. A master confirms a record when its quorum has it (`confirmLimit`). Only then is the sender
+ *    answered, and only then do consumers see it. Elections choose a broker with all such records.
+ * 2. The master dies or is cut off. One broker gets `won` with a higher epoch. It stops copying, saves
+ *    where its epoch begins, and only then becomes the master.
+ * 3. The others get `lost`. They leave the former master, which so has no quorum and confirms nothing
+ *    more, even if it never hears of the election. They cut what the new master lacks (`log-fit.ts`),
+ *    which was never confirmed, and copy the rest.
+ * 4. At each `tick` the new master counts who has caught up. With enough of them it admits sends.
+ * 5. The former master returns, gets `lost`, refuses the senders that still wait, and does step 3.
+ *
+ * A hand-over is a failover that the master begins: it holds sends back, waits until its successor has
+ * the whole log, and asks for its election.
+ */
+import { assert } from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { Effect, ElectionResult, Event, Facts, Master, Peer } from './core-events.ts';
+import { type Quorum, type Reports, reachedBy } from './quorum.ts';
+import { SyncStateSetPolicy, type WantedSet } from './sync-state-set.ts';
+
+/** How long a successor may take to catch up. */
+const CATCH_UP_MS_MAX = 3000;
+/** Between two hand-overs that nobody has asked for. */
+const RETRY_MS = 10_000;
+/** Longer than a snapshot of large tables may take, for which replicas wait before they connect. */
+const ALONE_MS_MAX = 15_000;
+/** Longer than a broker may take to register with a name server that has returned. */
+const UNLISTED_MS_MAX = 15_000;
+const UNFIT = 'it lacks metadata, its disk is full, or too few brokers could copy its log lately';
+
+type Settings = Pick<
+  BrokerConfig,
+  'dLegerElectionTimeoutMillis' | 'flushDiskType' | 'haMaxTimeSlaveNotCatchup' | 'syncFlushTimeout'
+>;
+
+/** One epoch as the master. */
+interface Office {
+  readonly start: number;
+  readonly policy: SyncStateSetPolicy;
+  caughtUp: WantedSet;
+  /** The brokers that a hand-over may yet elect, and from when on the result is certain. */
+  successors: readonly { readonly id: number; readonly knownFromMs: number }[];
+  nextPreferenceMs: number;
+  /** For how long each trouble has lasted. Ticks are added up, so a pause of the process is none. */
+  readonly troubleMs: { stalled: number; unlisted: number; alone: number };
+  /** At the last tick. */
+  flushedEnd: number;
+  majorityEnd: number;
+}
+
+interface HandOver {
+  readonly successor: number;
+  readonly office: Office;
+  /** The end of the log when sends were held back. */
+  readonly heldEnd: number;
+  readonly untilMs: number;
+}
+
+export class ReplicaCore {
+  /** The newest epoch in which this process has had a role; -1 before the first. */
+  epoch = -1;
+  /** Whether clients should use another broker: messages sent here would wait for ever, or be lost. */
+  isCutOff = false;
+  readonly #settings: Settings;
+  #office: Office | undefined;
+  #handOver: HandOver | undefined;
+  #nextFaultMs = 0;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+  }
+
+  step(event: Event, facts: Facts): Effect[] {
+    switch (event.kind) {
+      case 'won':
+        assert(event.epoch > this.epoch, 'one election for an epoch');
+        return [
+          { kind: 'copyFrom', master: undefined },
+          { ...event, kind: 'saveEpoch' },
+        ];
+      case 'epochSaved':
+        return this.#lead(event.epoch, event.start, facts);
+      case 'epochRefused':
+      case 'noMaster':
+        return this.#follow(this.epoch, undefined);
+      case 'lost':
+        return this.#follow(event.epoch, event.master);
+      case 'quorumChanged':
+        return [{ kind: 'recheckWaiting' }, ...this.#admitSends(facts)];
+      case 'tick':
+        return [...this.#checkContact(facts), ...this.#checkOffice(event.elapsedMs, facts)];
+      case 'handOver':
+        return this.#onHandOverRequest(event.wanted, facts);
+      case 'woken':
+        return this.#awaitSuccessor(facts);
+      case 'electionEnded':
+        return this.#endHandOver(event, facts);
+      case 'upToDate':
+        return this.#forgetSuccessors(event.asOfMs);
+    }
+  }
+
+  /** On a master: up to where the log may be confirmed. It may be infinite, and allocates nothing. */
+  confirmLimit({ electable, voters, votes }: Quorum, ownId: number, replicas: Reports): number {
+    let limit = reachedBy(votes, voters, ownId, replicas);
+    const office = this.#office;
+    if (office === undefined) return votes > 0 ? 0 : limit;
+    // A log with a newer epoch could still win, and replace an older record that a majority has.
+    if (electable === 'majority' && limit <= office.start) return 0;
+    if (votes > 0) return limit;
+    // A hand-over loses nothing even if the rule waits for nobody.
+    for (const { id } of office.successors) limit = Math.min(limit, replicas.endOf(id));
+    return limit;
+  }
+
+  /** On a master: who keeps up with the log, whatever the electors know. */
+  get caughtUp(): WantedSet {
+    return this.#office?.caughtUp ?? { members: [], joining: [] };
+  }
+
+  /** A master that has lost its replicas knows that before the electors do. */
+  countInSync({ electable }: Quorum): number {
+    const count = this.caughtUp.members.length;
+    return electable === 'majority' ? count : Math.min(count, electable.length);
+  }
+
+  /** Whether the group may have another master, of which this one cannot learn. */
+  mayBeDeposed({ contact, quorum }: Pick<Facts, 'contact' | 'quorum'>): boolean {
+    if (contact === 'electors') return false;
+    if (quorum.electable === 'majority' || this.#isInMinority(quorum)) return true;
+    return quorum.electable.length - this.caughtUp.members.length >= quorum.inSyncMin;
+  }
+
+  // Roles
+
+  #lead(epoch: number, start: number, { log, nowMs, ownId }: Facts): Effect[] {
+    assert(start <= log.writtenEnd, 'an epoch that begins within the log');
+    this.#office = {
+      start,
+      policy: new SyncStateSetPolicy(ownId, () => this.#settings.haMaxTimeSlaveNotCatchup),
+      caughtUp: { members: [ownId], joining: [] },
+      successors: [],
+      // Brokers that prefer each other must leave time for messages.
+      nextPreferenceMs: nowMs + this.#settings.dLegerElectionTimeoutMillis,
+      troubleMs: { stalled: 0, unlisted: 0, alone: 0 },
+      flushedEnd: 0,
+      majorityEnd: -1,
+    };
+    return [{ kind: 'admitSends', inSync: 1 }, { kind: 'becomeMaster' }, this.#enter(epoch)];
+  }
+
+  #follow(epoch: number, master: Master | undefined): Effect[] {
+    this.#office = undefined;
+    return [{ kind: 'becomeSlave' }, { kind: 'copyFrom', master }, this.#enter(epoch)];
+  }
+
+  #enter(epoch: number): Effect {
+    assert(epoch >= this.epoch, 'an epoch that does not fall');
+    const isFirst = this.epoch < 0 && epoch >= 0;
+    this.epoch = epoch;
+    this.isCutOff = false;
+    return { kind: 'moveClients', isFirst };
+  }
+
+  /** A broker without its electors keeps its role, and serves while it reaches enough of its group. */
+  #checkContact({ contact, quorum }: Facts): Effect[] {
+    const wasCutOff = this.isCutOff;
+    const lacksOthers =
+      this.#office === undefined ? contact === 'none' : this.#isInMinority(quorum);
+    this.isCutOff = this.epoch >= 0 && contact !== 'electors' && lacksOthers;
+    return this.isCutOff && !wasCutOff ? [{ kind: 'sendClientsAway' }] : [];
+  }
+
+  #isInMinority({ electable, inSyncMin }: Quorum): boolean {
+    const count = this.caughtUp.members.length;
+    return count < inSyncMin || (electable !== 'majority' && 2 * count <= electable.length);
+  }
+
+  // Leading
+
+  #checkOffice(elapsedMs: number, facts: Facts): Effect[] {
+    const office = this.#office;
+    if (office === undefined) return [];
+    const { log, nowMs, promisedEnd, quorum, replicas } = facts;
+    assert(promisedEnd <= log.writtenEnd, 'a master with all that it has promised');
+    const isMajority = quorum.electable === 'majority';
+    office.caughtUp = office.policy.decide(this.#inSync(quorum), {
+      nowMs,
+      writtenEnd: log.writtenEnd,
+      promisedEnd: isMajority ? 0 : promisedEnd,
+      epochStart: office.start,
+      ends: replicas.ends(),
+    });
+    const effects = isMajority ? this.#checkMajority(office, elapsedMs, facts) : [];
+    if (office.troubleMs.alone < ALONE_MS_MAX) {
+      return [
+        ...effects,
+        ...this.#admitSends(facts),
+        ...this.#handOverIfDue(office, elapsedMs, facts),
+      ];
+    }
+    // With records that nobody could copy, it would be the only broker that every voter accepts.
+    return [{ kind: 'resign', cutAt: promisedEnd <= office.start ? office.start : undefined }];
+  }
+
+  #admitSends({ ownId, quorum, replicas }: Facts): Effect[] {
+    if (this.#office === undefined) return [];
+    const [{ start }, ends] = [this.#office, replicas.ends()];
+    // So a log with messages always shares an epoch with the next master, unless disks were lost.
+    const inEpoch = quorum.voters.filter((id) => id === ownId || (ends.get(id) ?? 0) > start);
+    const inSync = quorum.electable === 'majority' ? inEpoch.length : this.countInSync(quorum);
+    return [{ kind: 'admitSends', inSync }];
+  }
+
+  #inSync({ electable }: Quorum): readonly number[] {
+    return electable === 'majority' ? this.caughtUp.members : electable;
+  }
+
+  /** Voters do not see whether the log is copied, so the master watches that itself. */
+  #checkMajority(office: Office, elapsedMs: number, facts: Facts): Effect[] {
+    const { log, ownId, peers, quorum, replicas } = facts;
+    const connected = replicas.ends();
+    const ends = quorum.voters.filter((id) => id !== ownId).map((id) => connected.get(id) ?? -1);
+    const end = [log.writtenEnd, ...ends].sort((one, other) => other - one)[quorum.votes - 1] ?? -1;
+    // A connection alone proves little: a network may pass heartbeats and drop large packets.
+    if (end >= 0 && (end !== office.majorityEnd || end >= log.writtenEnd)) {
+      office.majorityEnd = end;
+      office.troubleMs.alone = 0;
+    } else if (peers.length > 0) office.troubleMs.alone += elapsedMs;
+    const lacksOwnRecord = log.appendedEnd === office.start && quorum.votes > 1;
+    return lacksOwnRecord ? [{ kind: 'appendEmptyRecord' }] : [];
+  }
+
+  // Handing over
+
+  #handOverIfDue(office: Office, elapsedMs: number, facts: Facts): Effect[] {
+    const { isListed, nowMs, ownId } = facts;
+    // In the order of the ids, so that two full brokers do not keep the role between them.
+    const placeOf = (id: number): number => (id > ownId ? id : id + 2 ** 32);
+    const candidates = this.#findCandidates(facts, placeOf);
+    const [next] = candidates;
+    // If no replica is listed either, clients still have their routes, and could learn no new one.
+    const isUnlisted = !isListed && next?.isListed === true;
+    office.troubleMs.unlisted = isUnlisted ? office.troubleMs.unlisted + elapsedMs : 0;
+    const fault = this.#findFault(office, elapsedMs, facts);
+    if (next === undefined || this.#handOver !== undefined) return [];
+    if (fault !== undefined && nowMs >= this.#nextFaultMs) {
+      this.#nextFaultMs = nowMs + RETRY_MS;
+      return this.#beginHandOver(office, next.id, facts, fault);
+    }
+    const preferred = candidates.find((peer) => peer.isPreferred && (peer.isListed || !isListed));
+    if (preferred === undefined || nowMs < office.nextPreferenceMs) return [];
+    office.nextPreferenceMs = nowMs + RETRY_MS;
+    return this.#beginHandOver(office, preferred.id, facts, 'that broker is preferred');
+  }
+
+  /** Why another broker would serve better. */
+  #findFault(office: Office, elapsedMs: number, { log }: Facts): string | undefined {
+    const { flushDiskType, syncFlushTimeout } = this.#settings;
+    const { troubleMs } = office;
+    const isWaiting = flushDiskType === 'SYNC_FLUSH' && log.flushedEnd < log.writtenEnd;
+    const isStalled = isWaiting && log.flushedEnd === office.flushedEnd;
+    office.flushedEnd = log.flushedEnd;
+    troubleMs.stalled = isStalled ? troubleMs.stalled + elapsedMs : 0;
+    if (!log.isWritable) return 'the disk is full';
+    if (isStalled && troubleMs.stalled >= syncFlushTimeout) return 'the disk is stalled';
+    return troubleMs.unlisted < UNLISTED_MS_MAX ? undefined : 'this broker reaches no name server';
+  }
+
+  /** Those that clients can find come first. */
+  #findCandidates({ peers, quorum }: Facts, placeOf: (id: number) => number): Peer[] {
+    return peers
+      .filter(({ id }) => this.#inSync(quorum).includes(id))
+      .sort((a, b) => Number(b.isListed) - Number(a.isListed) || placeOf(a.id) - placeOf(b.id));
+  }
+
+  #onHandOverRequest(wanted: number | undefined, facts: Facts): Effect[] {
+    const refuse = (reason: string): Effect[] => [
+      { kind: 'refuseHandOver', reason: `Cannot hand over to ${wanted ?? 'a replica'}: ${reason}` },
+    ];
+    const isWanted = (id: number): boolean => (wanted ?? id) === id;
+    if (this.#office === undefined) return refuse('this is a slave');
+    if (wanted === facts.ownId) return refuse('it is the master already');
+    if (this.#handOver !== undefined) {
+      return isWanted(this.#handOver.successor) ? [] : refuse('a hand-over is under way');
+    }
+    // A replica that is behind may be frozen.
+    const candidates = this.#findCandidates(facts, (id) => -facts.replicas.endOf(id));
+    const successor = candidates.find(({ id }) => isWanted(id));
+    if (successor !== undefined) return this.#beginHandOver(this.#office, successor.id, facts);
+    const inSync = this.#inSync(facts.quorum);
+    return refuse(
+      inSync.includes(wanted ?? -1) ? UNFIT : `in sync are brokers ${inSync.join(', ')}`,
+    );
+  }
+
+  #beginHandOver(office: Office, successor: number, facts: Facts, why?: string): Effect[] {
+    assert(this.#handOver === undefined, 'one hand-over at a time');
+    assert(successor !== facts.ownId, 'another broker as the successor');
+    const untilMs = facts.nowMs + CATCH_UP_MS_MAX;
+    this.#handOver = { successor, office, heldEnd: facts.log.appendedEnd, untilMs };
+    office.successors = [...office.successors, { id: successor, knownFromMs: Infinity }];
+    return [{ kind: 'holdSends', successor, why }, { kind: 'wakeSoon' }];
+  }
+
+  #awaitSuccessor(facts: Facts): Effect[] {
+    assert(this.#handOver !== undefined, 'a hand-over to wake for');
+    const { heldEnd, office, successor, untilMs } = this.#handOver;
+    const { log, nowMs, ownId, quorum, replicas } = facts;
+    const fail = (failure: string): Effect[] => this.#endHandOver({ failure }, facts);
+    if (office !== this.#office) return fail('this broker is no longer the master');
+    // Senders get their answers first, if they can: a former master refuses those that still wait.
+    const limit = Math.max(log.confirmOffset, this.confirmLimit(quorum, ownId, replicas));
+    const isAnswered = limit >= log.appendedEnd && log.confirmOffset >= heldEnd;
+    const isStalled = office.troubleMs.stalled >= this.#settings.syncFlushTimeout;
+    const isInVain = isStalled || quorum.votes > quorum.voters.length || nowMs >= untilMs;
+    const isCopied = replicas.endOf(successor) >= log.appendedEnd;
+    if (isCopied && (isAnswered || isInVain)) return [{ kind: 'elect', successor }];
+    if (nowMs < untilMs) return [{ kind: 'wakeSoon' }];
+    return fail(`broker ${successor} lacked messages after ${CATCH_UP_MS_MAX} ms`);
+  }
+
+  #endHandOver({ failure, unsureMs }: ElectionResult, { nowMs }: Facts): Effect[] {
+    assert(this.#handOver !== undefined, 'a hand-over to end');
+    const { office, successor } = this.#handOver;
+    assert(failure !== undefined || office !== this.#office, 'no office after a hand-over');
+    this.#handOver = undefined;
+    // An election whose answer was late may still take effect.
+    const unsure = unsureMs === undefined ? [] : [{ id: successor, knownFromMs: nowMs + unsureMs }];
+    office.successors = [...office.successors.slice(0, -1), ...unsure];
+    return [{ kind: 'recheckWaiting' }, { kind: 'endHandOver', successor, failure }];
+  }
+
+  #forgetSuccessors(asOfMs: number): Effect[] {
+    const office = this.#office;
+    if (office === undefined || office.successors.length === 0) return [];
+    office.successors = office.successors.filter(({ knownFromMs }) => asOfMs < knownFromMs);
+    return [{ kind: 'recheckWaiting' }];
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * What decides which broker is the master: `configured-roles.ts`, `../failover/elections.ts` or
+ * `../dledger/elections.ts`. It gives its results and its ticks to `Replication.step`.
+ */
+import type { BrokerReplicas } from '../../protocol/bodies/mod.ts';
+import type { brokerRequests } from '../../protocol/mod.ts';
+import type { Handlers, RemotingServer, ServerParts } from '../../remoting/mod.ts';
+import type { ElectionResult, Facts } from './core-events.ts';
+
+/** Opens a further server, with the TLS and the access check of the broker. */
+export type OpenPort = (
+  port: number,
+  parts: Pick<ServerParts, 'dispatcher' | 'onClosed'>,
+) => Promise<RemotingServer>;
+
+export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
+  /** The requests that it answers in place of `../failover/role-handlers.ts`. */
+  readonly handlers: Partial<Handlers<typeof brokerRequests>>;
+  /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`, for the other brokers of the group. */
+  readonly runtimeInfo?: Readonly<Record<string, string>>;
+  /** The present term of Raft. */
+  readonly term?: number;
+  readonly forcedCleaning?: { readonly isElected: boolean; isGroupFull(): Promise<boolean> };
+  /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
+  listen?(open: OpenPort): Promise<void>;
+  start(): void;
+  stop(): Promise<void>;
+  /** Has this successor elected; without one, any other broker. */
+  elect(successor?: number): Promise<ElectionResult>;
+  /** Whether this broker should take the backups of its group. */
+  isChosenForBackups(): Promise<boolean>;
+}
+
+export type Members = NonNullable<ReturnType<BrokerReplicas['replicasInfoTable']['get']>>;
+
+export interface OtherBroker {
+  /** Where it serves clients. */
+  readonly address: string;
+  readonly isDead: boolean;
+}
+
+/** The other brokers of the group, if they are known. May reject like a request to a server. */
+export type FindOthers = () => Promise<readonly OtherBroker[] | undefined>;

@@ -1,0 +1,154 @@
+/**
+ * The one rule for what a replica does with its log before it follows a master. It is pure;
+ * `follower.ts` collects the facts and carries the result out.
+ *
+ * Invariant: it gives up no message that may have been promised and that the master lacks, unless a
+ * person, or a master that did not wait, has accepted that loss.
+ */
+import { commonEnd, type LogHistory } from './epochs.ts';
+import type { Saved } from './state-file.ts';
+
+/** Who decides which broker is the master. */
+export type Mode = 'configured' | 'controllers' | 'dledger';
+
+export interface OwnLog extends LogHistory {
+  readonly mode: Mode;
+  readonly saved: Saved;
+  readonly start: number;
+  /** Whether it may begin later than the log of the group. */
+  readonly mayLackStart: boolean;
+  /** See `ReplicaState`. */
+  readonly exitOffset: number;
+  readonly confirmOffset: number;
+  /** These four may have to read the disk, so they are asked only when they decide. */
+  readonly hasMessagesFrom: (offset: number) => boolean;
+  readonly hasDeletionFrom: (offset: number) => boolean;
+  readonly isBoundary: (offset: number) => boolean;
+  /** Whether it has been in a group, and its own retention would remove all its messages. */
+  readonly hasExpired: () => boolean;
+}
+
+export interface MasterLog {
+  /** The first three are undefined for a master that does not tell them. */
+  readonly minOffset?: number | undefined;
+  readonly mayLackTail?: boolean | undefined;
+  /** Whether it waits for slaves. */
+  readonly isSync?: boolean | undefined;
+  /** The last epoch that may lack confirmed records, if controllers say it. */
+  readonly lossEpoch?: number | undefined;
+  /** Without it, records were compared, and `sharedEnd` is the end of the last one that both have. */
+  readonly history?: LogHistory | undefined;
+  readonly sharedEnd?: number | undefined;
+  /** Whether the logs begin with different records. */
+  readonly hasOtherStart?: boolean;
+}
+
+export type Fit =
+  | { readonly kind: 'follow' }
+  | { readonly kind: 'cut'; readonly at: number }
+  | { readonly kind: 'copyAnew' | 'refuse'; readonly reason: string };
+
+const CONFLICT =
+  'The master lacks confirmed messages of this broker, which keeps them and does not follow';
+const LACKS_PROMISED: Record<Mode, string> = {
+  configured:
+    'The master lacks messages that may have been acknowledged: make this slave the master. To give these messages up, remove this store',
+  controllers: `${CONFLICT}: see \`gantry admin broker force-election\``,
+  dledger: `${CONFLICT}. To go on with them, remove the stores of the other brokers; to give them up, remove this store`,
+};
+const NOTHING_SHARED: Record<Mode, string> = {
+  configured:
+    'This slave has other messages than its master: make it the master if the master has a new disk, or else remove the wrong store',
+  controllers:
+    "The master's log and ours have nothing in common: to keep ours, use `gantry admin broker force-election --to` this broker; otherwise remove its store",
+  dledger: LACKS_PROMISED.dledger,
+};
+const LACKS_TAIL =
+  'The master has lost messages in a power cut or a restore: make this slave the master';
+const OLDER_MASTER =
+  'The master lacks all messages that this broker took as master: make this one the master again, and the other its slave. To give these messages up, remove this store';
+const BEGINS_LATER =
+  "The master's log begins after the end of this slave's: remove the store of the slave";
+const DELETED_ALONE =
+  'This broker has deleted a topic while it ran without controllers: remove its store';
+
+export function fitLog(own: OwnLog, master: MasterLog): Fit {
+  // An empty log fits any other, even if it has been the master's.
+  if (own.end === 0) return { kind: 'follow' };
+  const shared = findSharedEnd(own, master);
+  const gap = findGap(own, master);
+  const refusal = (gap === undefined ? refuseCut : refuseCopy)(own, master, shared);
+  if (refusal !== undefined) return { kind: 'refuse', reason: refusal };
+  if (gap !== undefined) return { kind: 'copyAnew', reason: gap };
+  if (shared === own.end) return { kind: 'follow' };
+  const at = shared ?? (master.history === undefined ? -1 : 0);
+  if (at < own.start) return { kind: 'copyAnew', reason: 'the master has none of its records' };
+  if (own.isBoundary(at)) return { kind: 'cut', at };
+  return { kind: 'refuse', reason: NOTHING_SHARED[own.mode] };
+}
+
+/** Why following cannot make this log complete. No record needs to be compared then. */
+export function findGap(own: OwnLog, { minOffset }: MasterLog): string | undefined {
+  if (minOffset === undefined || own.end === 0) return undefined;
+  if (own.end < minOffset) return 'the master has deleted what it lacks';
+  const mayLackStart = own.mayLackStart || own.start === own.end;
+  return mayLackStart && own.start > minOffset ? 'its first files are missing' : undefined;
+}
+
+/** The offset up to which the logs are equal; undefined if nothing shows that they are related. */
+function findSharedEnd(own: OwnLog, master: MasterLog): number | undefined {
+  if (master.history === undefined) return master.sharedEnd;
+  const ours = { epochs: own.epochs, end: Math.min(own.end, own.exitOffset) };
+  const end = commonEnd(ours, master.history, own.mode === 'dledger');
+  // Controllers without a history give an empty broker the first epoch again, for other records.
+  return master.hasOtherStart === true && end !== 0 ? undefined : end;
+}
+
+/** A log is replaced only if it is from the past of the same group. */
+function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
+  if (own.start === own.end) return undefined;
+  // Without epochs there is no proof.
+  if (master.history === undefined) return own.hasExpired() ? undefined : BEGINS_LATER;
+  // A master that began with an empty store knows no earlier epochs.
+  const isOlder = (own.epochs.at(-1)?.epoch ?? -1) < (master.history.epochs[0]?.epoch ?? -1);
+  const isPast = shared === undefined ? isOlder : !isConfirmedFrom(shared, own, master);
+  return isPast ? undefined : LACKS_PROMISED[own.mode];
+}
+
+function refuseCut(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
+  if (shared === own.end) return undefined;
+  if (master.mayLackTail === true) return LACKS_TAIL;
+  // It may be the master that has lost its log. After a crash the confirm offset may not show that.
+  if (shared === undefined && own.hasMessagesFrom(0)) return NOTHING_SHARED[own.mode];
+  const cut = shared ?? 0;
+  if (own.mode === 'configured') return refuseUnconfirmedCut(cut, own, master);
+  if (isConfirmedFrom(cut, own, master)) return LACKS_PROMISED[own.mode];
+  const { offset = -1 } = own.saved.exit ?? {};
+  // A cut does not bring back the queues of a deleted topic.
+  return cut <= offset && own.hasDeletionFrom(offset) ? DELETED_ALONE : undefined;
+}
+
+/** Whether the group has confirmed something from `offset` on, and has not given it up. */
+function isConfirmedFrom(offset: number, own: OwnLog, master: MasterLog): boolean {
+  if (offset >= own.confirmOffset) return false;
+  // Raft never cuts confirmed records. But a group that lost most of its disks has begun again.
+  if (own.mode === 'dledger') return own.hasMessagesFrom(offset);
+  const { history, lossEpoch = Number.POSITIVE_INFINITY } = master;
+  const isOutside = offset >= (own.saved.exit?.offset ?? Number.POSITIVE_INFINITY);
+  const mayGo = isOutside || (own.epochs.at(-1)?.epoch ?? -1) < lossEpoch;
+  if (history !== undefined) return !mayGo;
+  // The messages that a broker has stored before it joined the group count as confirmed.
+  return (!mayGo || lossEpoch === 0) && own.hasMessagesFrom(offset);
+}
+
+/** Configured roles confirm without copies, so the past of the store tells what was promised. */
+function refuseUnconfirmedCut(cut: number, own: OwnLog, master: MasterLog): string | undefined {
+  const { acknowledgedEnd = 0, origin, promotedAt } = own.saved;
+  if (!own.hasMessagesFrom(cut)) return undefined;
+  if (cut < acknowledgedEnd) return LACKS_PROMISED.configured;
+  if (cut > (promotedAt ?? cut)) return undefined;
+  if (promotedAt !== undefined && own.hasMessagesFrom(promotedAt)) return OLDER_MASTER;
+  // A master of RocketMQ does not say whether it waits, so the new master's setting counts too.
+  const wasAwaited = origin === 'sync' || (origin !== undefined && master.isSync === true);
+  return wasAwaited ? LACKS_PROMISED.configured : undefined;
+}

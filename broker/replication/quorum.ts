@@ -1,0 +1,36 @@
+/** The rule for how many copies a record needs. It is read in every turn, so nothing here allocates. */
+
+export interface Quorum {
+  /** A record is confirmed when `votes` of these brokers have it. With more votes than voters, none is. */
+  readonly voters: readonly number[];
+  readonly votes: number;
+  /** A sender also waits until any so many brokers have its message, the master included. */
+  readonly copies: number;
+  /** Sends are refused while fewer brokers are in sync. */
+  readonly inSyncMin: number;
+  /** Who may be elected: each of these brokers, or the best log among a majority of the voters. */
+  readonly electable: readonly number[] | 'majority';
+}
+
+/** How much of the log each replica has reported. */
+export interface Reports {
+  endOf(replicaId: number): number;
+}
+
+/** The log offset that `count` of the brokers `ids` have reached. The master has everything. */
+export function reachedBy(
+  count: number,
+  ids: readonly number[],
+  masterId: number,
+  reports: Reports,
+): number {
+  let reached = count > 0 ? 0 : Number.POSITIVE_INFINITY;
+  for (const id of ids) {
+    const end = id === masterId ? Number.POSITIVE_INFINITY : reports.endOf(id);
+    if (end <= reached) continue;
+    let holders = 0;
+    for (const other of ids) if (other === masterId || reports.endOf(other) >= end) holders++;
+    if (holders >= count) reached = end;
+  }
+  return reached;
+}

@@ -1,0 +1,116 @@
+import { expect, test } from 'vitest';
+import { readText, replaceFile } from '../../runtime/mod.ts';
+import { Simulation } from '../../simulation/mod.ts';
+import type { LogOffset, MessageStore } from '../../store/mod.ts';
+import { ReplicaState } from './replica-state.ts';
+
+const PATH = '/data/gantry-replica';
+
+function machine(seed = 1) {
+  const host = new Simulation(seed).host('a');
+  let runtime = host.boot();
+  return {
+    host,
+    disk: () => runtime.disk,
+    marker: (name: string) => readText(runtime.disk, `/data/gantry-${name}`),
+    leave(markers: Record<string, string>): void {
+      for (const [name, text] of Object.entries(markers)) {
+        replaceFile(runtime.disk, `/data/gantry-${name}`, text);
+      }
+    },
+    start(after: 'stop' | 'kill' | 'crash' = 'stop', end = 1000): ReplicaState {
+      host[after === 'crash' ? 'crash' : 'kill']();
+      runtime = host.boot();
+      const facts = (() => ({ wasCrash: after !== 'stop' })) as MessageStore['facts'];
+      const state = new ReplicaState(runtime, '/data', { facts, writtenEnd: end as LogOffset });
+      state.note({});
+      return state;
+    },
+  };
+}
+
+test.each([
+  [999, 'mayLackTail'],
+  [1000, 'restarted'],
+  // RocketMQ has run on the store since.
+  [1001, 'restarted'],
+])('a log that ended at 1000 at a clean stop, and now at %i, is %s', (end, state) => {
+  const one = machine();
+  one.start().note({ stoppedAt: 1000 });
+  expect(one.start('stop', end).logState).toBe(state);
+});
+
+test('a backup and a power cut make a log incomplete until it has caught up, but a kill does not', () => {
+  const one = machine();
+  expect(one.start('kill').saved.lack).toBe('restored');
+  one.start().noteComplete();
+  expect(one.start('kill').logState).toBe('restarted');
+  one.start('crash').note({ stoppedAt: 1000 });
+  expect(one.start().saved.lack).toBe('lost');
+});
+
+test.each([
+  [[0], { origin: 'async' }],
+  [[4096], { origin: 'async' }],
+  [[0, 4096], { origin: 'sync', lack: 'tables', acknowledgedEnd: 1000 }],
+])('with damage in the copies at %j, the state is %j', (copies, expected) => {
+  const one = machine();
+  one.start().save({ origin: 'async' });
+  for (const at of copies) one.host.flipBit(PATH, at + 20);
+  expect(one.start().saved).toMatchObject(expected);
+});
+
+test('a power cut after a change that is not synced keeps all others', () => {
+  for (let seed = 1; seed <= 20; seed++) {
+    const one = machine(seed);
+    const state = one.start();
+    state.save({ promotedAt: 7 });
+    state.noteAcknowledged(500);
+    expect(one.start('crash').saved).toMatchObject({ promotedAt: 7, lack: 'lost' });
+  }
+});
+
+test('a full disk takes a change', () => {
+  const one = machine();
+  const state = one.start();
+  one.host.diskFaults.full = true;
+  state.save({ lack: 'tables' });
+  expect([one.start().saved.lack, one.marker('boot')]).toEqual(['tables', '']);
+});
+
+test('the markers of an earlier version are read once, and only warnings for it stay', () => {
+  const one = machine();
+  one.start().epochs.begin(3, 0);
+  const warnings = {
+    boot: 'tables',
+    exit: '{"epoch":3,"offset":40}',
+    lone: '{"lastEpoch":3,"epoch":-1,"end":30}',
+  };
+  const others = { loss: 'a-1 50 60', origin: 'sync 70', acknowledged: '80'.padStart(20, '0') };
+  const names = Object.keys({ ...warnings, ...others });
+  one.leave({ ...warnings, ...others });
+  one.start();
+  expect(names.map((name) => one.marker(name))).toEqual([...Object.values(warnings), '', '', '']);
+  const state = one.start();
+  expect(state.saved).toMatchObject({
+    lack: 'tables',
+    exit: { epoch: 3, offset: 40 },
+    lone: { lastEpoch: 3, epoch: -1, end: 30 },
+    loss: { logEnd: 50, wallMs: 60 },
+    origin: 'sync',
+    promotedAt: 70,
+    acknowledgedEnd: 80,
+  });
+  state.save({ lack: undefined, exit: undefined, lone: undefined });
+  expect(names.map((name) => one.marker(name)).join('')).toBe('');
+});
+
+test('what an earlier version has noted after a rollback wins at the next upgrade', () => {
+  const one = machine();
+  one.start().save({ stoppedAt: 1000, origin: 'sync', promotedAt: 5, acknowledgedEnd: 9 });
+  one.leave({ boot: 'lost', origin: 'async' });
+  const { bootId } = one.disk();
+  expect(one.start().saved).toEqual({ bootId, lack: 'lost', origin: 'async' });
+  one.leave({ boot: bootId });
+  expect(one.start('kill').logState).toBe('restarted');
+});

@@ -1,0 +1,150 @@
+/**
+ * What this broker knows about its own log: whether it may lack records, and which part is from its
+ * group. A process that is killed loses nothing that it has written; a machine that stops does.
+ */
+import { type LogState, UNKNOWN_EPOCHS } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import { Epochs } from './epochs.ts';
+import {
+  LACKS,
+  type Lack,
+  type Rank,
+  type Saved,
+  StateFile,
+  unlessDiskFails,
+} from './state-file.ts';
+
+type Store = Pick<MessageStore, 'facts' | 'writtenEnd'>;
+
+export class ReplicaState {
+  /** Empty unless this store has been in a group with elections. */
+  readonly epochs: Epochs;
+  /** What the last process has left. */
+  readonly atStart: Saved;
+  readonly #file: StateFile;
+  readonly #store: Store;
+  #saved: Saved;
+  /** Whether this process has had all that its group had confirmed. */
+  #hasCaughtUp = false;
+
+  constructor({ disk, log }: Pick<Runtime, 'disk' | 'log'>, folder: string, store: Store) {
+    this.epochs = new Epochs(disk, `${folder}/epochFileCheckpoint`);
+    this.#store = store;
+    this.#file = new StateFile(disk, folder);
+    if (this.#file.isDamaged) log.warn('gantry-replica is damaged: this log counts as incomplete');
+    const before = (this.atStart = this.#file.atStart);
+    const { acknowledgedEnd, exit } = before;
+    // RocketMQ or Gantry 0.1 may have led the store back into a group.
+    const isExitValid =
+      exit?.epoch === this.epochs.last?.epoch ||
+      this.epochs.all.some(({ start }) => start === exit?.offset);
+    this.#saved = {
+      ...before,
+      bootId: disk.bootId || '?',
+      stoppedAt: undefined,
+      lack: worseOf(before.lack, findLack(before, store, disk.bootId)),
+      exit: isExitValid ? exit : undefined,
+      // What is written in the place of a lost tail was not acknowledged.
+      acknowledgedEnd: acknowledgedEnd && Math.min(acknowledgedEnd, store.writtenEnd),
+    };
+  }
+
+  get saved(): Saved {
+    return this.#saved;
+  }
+
+  get logState(): LogState {
+    if (this.#saved.lack !== undefined) return 'mayLackTail';
+    return this.#hasCaughtUp ? 'complete' : 'restarted';
+  }
+
+  /** Where the records begin that the epochs ascribe to the group, but that were written outside it. */
+  get exitOffset(): number {
+    const { exit } = this.#saved;
+    const isOutside = exit !== undefined && exit.epoch === this.epochs.last?.epoch;
+    return isOutside ? exit.offset : Number.POSITIVE_INFINITY;
+  }
+
+  /** Records from outside the group only decide between logs that are otherwise equal. */
+  get rank(): Rank {
+    const { writtenEnd } = this.#store;
+    return {
+      epoch: this.#saved.lack === 'tables' ? -1 : (this.epochs.at(writtenEnd)?.epoch ?? -1),
+      end: Math.min(writtenEnd, this.exitOffset + 1),
+    };
+  }
+
+  /**
+   * Controllers without a history may choose among too few brokers. If they lose their data again, the
+   * new epochs must not put this log above a complete one. So it keeps its former rank until enough
+   * replicas for a send have accepted it: the controllers have then compared it with theirs.
+   */
+  get loneRank(): Rank | undefined {
+    const { lone } = this.#saved;
+    return lone?.lastEpoch === this.epochs.last?.epoch ? lone : undefined;
+  }
+
+  /** Call it before this broker begins an epoch as the master. Throws `DiskError`. */
+  keepRankIfLone(lastEpoch: number): void {
+    const hasSkipped = lastEpoch > (this.epochs.last?.epoch ?? lastEpoch) + UNKNOWN_EPOCHS;
+    const before = this.loneRank ?? (hasSkipped ? this.rank : undefined);
+    if (before !== undefined) this.save({ lone: { ...before, lastEpoch } });
+  }
+
+  /** The log goes on from its end without elections. Returns whether that is new. */
+  noteExit(): boolean {
+    const [epoch, offset] = [this.epochs.last?.epoch, this.#store.writtenEnd];
+    if (epoch === undefined || offset >= this.exitOffset) return false;
+    this.note({ exit: { epoch, offset } });
+    return true;
+  }
+
+  noteLack(lack: Lack): void {
+    this.note({ lack: worseOf(this.#saved.lack, lack) });
+  }
+
+  noteComplete(): void {
+    this.#hasCaughtUp = true;
+    if (this.#saved.lack !== undefined) this.note({ lack: undefined });
+  }
+
+  noteDoubt(): void {
+    this.#hasCaughtUp = false;
+  }
+
+  noteAcknowledged(acknowledgedEnd: number): void {
+    if (acknowledgedEnd <= (this.#saved.acknowledgedEnd ?? 0)) return;
+    this.#saved = { ...this.#saved, acknowledgedEnd };
+    unlessDiskFails(() => this.#file.saveUnsynced(this.#saved));
+  }
+
+  /** Like `save`, but the change holds for this process even if the disk refuses it. */
+  note(changes: Saved): void {
+    if (!unlessDiskFails(() => this.save(changes))) this.#saved = { ...this.#saved, ...changes };
+  }
+
+  /** Durable when it returns. Throws `DiskError`. */
+  save(changes: Saved): void {
+    const saved = { ...this.#saved, ...changes };
+    this.#file.save(saved);
+    this.#saved = saved;
+  }
+}
+
+/** What the log may have lost since the last start. */
+function findLack(before: Saved, store: Store, bootId: string): Lack | undefined {
+  const { lacksLastFiles, wasCrash } = store.facts();
+  const { stoppedAt } = before;
+  // A backup has no state, and looks like a crash.
+  const isUnknown = (before.bootId ?? stoppedAt ?? before.lack) === undefined;
+  if (lacksLastFiles || (wasCrash && isUnknown)) return 'restored';
+  if (stoppedAt === undefined) return wasCrash && before.bootId !== bootId ? 'lost' : undefined;
+  // After a stop the store may still need a recovery, and RocketMQ may have appended to it.
+  const isKept = wasCrash ? store.writtenEnd === stoppedAt : store.writtenEnd >= stoppedAt;
+  return isKept ? undefined : 'lost';
+}
+
+function worseOf(one: Lack | undefined, other: Lack | undefined): Lack | undefined {
+  return LACKS.findLast((lack) => lack === one || lack === other);
+}

@@ -6,7 +6,7 @@ STAMP := node_modules/.current
 PAGE := dist/dashboard/index.html
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare fuzz chaos test-kubernetes campaign check bench bench-smoke image
+.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare fuzz lives chaos test-kubernetes campaign check bench bench-smoke image
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -78,6 +78,9 @@ compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours
 
 fuzz: $(STAMP) ## every parser, guided by coverage (about three hours; ARGS='--seconds 60 json')
 	@npm run -s fuzz -- $(ARGS)
+
+lives: $(STAMP) ## simulated broker groups with all features and faults (ARGS='--mode dledger --seeds 1-5000')
+	@npm run -s lives -- $(ARGS)
 
 chaos: $(STAMP) ## a broker group with controllers under every fault (about two hours; STRIKES=n)
 	@test/java/install

@@ -89,6 +89,10 @@ export class Host {
     return this.#startCount;
   }
 
+  get isPaused(): boolean {
+    return this.#process?.isPaused === true;
+  }
+
   get isRunning(): boolean {
     return this.#process?.alive === true;
   }

@@ -6,6 +6,7 @@ import { type Controller, controllerSchema, startController } from '../../contro
 import { nameServerSchema, startNameServer } from '../../nameserver/mod.ts';
 import { proxySchema, type RunningProxy, startProxy } from '../../proxy/mod.ts';
 import { makeDurableFolder } from '../../runtime/mod.ts';
+import type { MemoryBucket } from '../../test/s3/memory-bucket.ts';
 import type { Host, Main } from '../host.ts';
 
 const HOME = '/data';
@@ -24,6 +25,7 @@ export function brokerProgram(
   host: Host,
   settings: readonly string[],
   onStarted: (broker: Broker) => void = () => undefined,
+  bucket?: MemoryBucket,
 ): Main {
   const { config } = loadConfig(brokerSchema, {
     host: identityOf(host),
@@ -31,7 +33,11 @@ export function brokerProgram(
   });
   return async (runtime) => {
     makeDurableFolder(runtime.disk, STORE);
-    onStarted(await startBroker(runtime, config));
+    const ports = bucket && {
+      openBucket: (_settings: unknown, signal?: AbortSignal) =>
+        Promise.resolve(bucket.openedBy(host.name, runtime.clock, signal)),
+    };
+    onStarted(await startBroker(runtime, config, ports));
   };
 }
 

@@ -10,9 +10,9 @@ const interesting = [
   'Acts for the master',
   'Took the progress of a slave that has acted as master',
   'Cannot pass a message on to another broker group',
-  'escaped: delayed',
-  'escaped: timed',
-  'escaped: committed',
+  'escaped: reminders',
+  'escaped: alarms',
+  'escaped: payments',
 ];
 /** How often all seeds together reached each state. */
 const reached = new Map<string, number>();

@@ -21,9 +21,11 @@ import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { injectFaultsEverywhere } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import { GroupClient } from './group-client.ts';
-import { MessageModel } from './message-model.ts';
-import { type Complain, QueueModel } from './queue-model.ts';
-import { TransactionModel } from './transaction-model.ts';
+import { EscapeModel } from './models/escape-model.ts';
+import { MessageModel } from './models/message-model.ts';
+import type { Complain } from './models/model.ts';
+import { streams } from './models/streams.ts';
+import { TransactionModel } from './models/transaction-model.ts';
 
 /** Time to recover after the last fault. */
 const LIMIT_MS = 20_000;
@@ -81,19 +83,21 @@ export async function live(seed: number): Promise<Outcome> {
   clients.stopSending();
   stuck.push(...(await unmetDemands(simulation, clients.completion(), LIMIT_MS)));
   const { lines, sentences } = simulation.history;
-  const states = new Map([...sentences, ...clients.escaped]);
+  const states = new Map([...sentences, ...clients.escapes.escaped]);
   return { broken: [...new Set(clients.complaints), ...stuck], states, lines };
 }
 
 class Clients {
   readonly complaints: string[] = [];
-  /** How many messages of each kind came through the other group. */
-  readonly escaped = new Map<string, number>();
+  readonly escapes: EscapeModel;
   isCommitting = true;
   readonly #pair: ActingPair;
   readonly #runtime: Runtime;
   readonly #complain: Complain = (complaint) => void this.complaints.push(complaint);
-  readonly #messages = new MessageModel(this.#complain);
+  readonly #messages = new MessageModel(this.#complain, streams.plain);
+  readonly #waiting = [streams.delayed, streams.timed].map(
+    (stream) => new MessageModel(this.#complain, stream),
+  );
   readonly #transactions = new TransactionModel(this.#complain);
   /** The last commit that the slave has acknowledged, and in which of its lives. */
   #commit = { offset: 0, lives: 0 };
@@ -102,29 +106,26 @@ class Clients {
     this.#pair = pair;
     this.#runtime = pair.simulation.host('clients').boot();
     // A commit at the slave reaches the master later. `#commitAtSlave` checks that it does.
-    this.#messages.keepsCommits = false;
-    this.#transactions.mayRepeat = true;
+    for (const model of this.#pulled) model.hasJournal = false;
+    const sources = [...this.#waiting, this.#transactions];
+    this.escapes = new EscapeModel(this.#complain, sources, () => this.#connect(OTHER));
+  }
+
+  get #pulled(): MessageModel[] {
+    return [this.#messages, ...this.#waiting];
   }
 
   async start(): Promise<void> {
-    const topic = { defaultTopic: 'TBW102', readQueueNums: 1, writeQueueNums: 1, perm: 6 };
-    const settings = { ...topic, topicFilterType: 'SINGLE_TAG', order: false };
-    for (const name of ['reminders', 'payments']) {
-      await this.#connect(OTHER).change('UPDATE_AND_CREATE_TOPIC', { ...settings, topic: name });
-    }
-    const group = JSON.stringify({ groupName: AT_SLAVE.consumerGroup });
-    await this.#connect(MASTER).change('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group);
+    await this.escapes.start();
+    await this.#connect(MASTER).createGroup(AT_SLAVE.consumerGroup);
     const connect = (): GroupClient => this.#connect(MASTER, SLAVE);
-    this.#messages.start(connect);
-    this.#transactions.start(connect);
-    void this.#transactions.answerAt(this.#connect(OTHER));
-    void this.#receiveEscaped('reminders', this.#messages);
-    void this.#receiveEscaped('payments', this.#transactions);
+    for (const model of [...this.#pulled, this.#transactions]) await model.start(connect);
     void this.#commitAtSlave();
   }
 
   stopSending(): void {
-    this.#messages.isSending = this.#transactions.isSending = this.isCommitting = false;
+    for (const model of this.#pulled) model.isSending = false;
+    this.#transactions.isSending = this.isCommitting = false;
   }
 
   service(): Demand[] {
@@ -152,7 +153,10 @@ class Clients {
       return lives !== this.#pair.slave.lives || Number(answer?.fields['offset']) >= offset;
     };
     return [
-      { what: 'every acknowledged message comes', isMet: () => this.#messages.isDrained },
+      {
+        what: 'every acknowledged message comes',
+        isMet: () => this.#pulled.every((it) => it.isDrained),
+      },
       { what: 'every committed transaction comes', isMet: () => this.#transactions.isDrained },
       { what: 'the master has the offset that was committed at the slave', isMet: hasCommit },
     ];
@@ -160,23 +164,6 @@ class Clients {
 
   #connect(...brokers: string[]): GroupClient {
     return new GroupClient(this.#runtime, () => brokers);
-  }
-
-  async #receiveEscaped(topic: string, model: MessageModel | TransactionModel): Promise<never> {
-    const client = this.#connect(OTHER);
-    const queue = new QueueModel(topic, this.#complain);
-    const seen = new Set<string>();
-    for (;;) {
-      await client.pause(400);
-      await queue.receive(client);
-      for (const [name] of queue.countsOf('')) {
-        if (seen.has(name)) continue;
-        seen.add(name);
-        model.noteElsewhere(name);
-        const state = `escaped: ${name.split(' ')[0]}`;
-        this.escaped.set(state, (this.escaped.get(state) ?? 0) + 1);
-      }
-    }
   }
 
   async #commitAtSlave(): Promise<void> {

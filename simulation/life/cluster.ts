@@ -1,19 +1,24 @@
-/** A broker group with controllers, and all that operators and accidents do to its machines. */
-import type { Broker } from '../../broker/mod.ts';
+/** A broker group, and all that operators and accidents do to its machines. */
+import type { Broker, Epoch } from '../../broker/mod.ts';
 import type { BrokerGroup, Controller } from '../../controller/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
+import type { MemoryBucket } from '../../test/s3/memory-bucket.ts';
 import { unmetDemands } from '../checks/liveness.ts';
+import { meterBroker } from '../clusters/metering.ts';
 import * as present from '../clusters/servers.ts';
 import { isExpected } from '../faults/expected-exits.ts';
 import type { Host } from '../host.ts';
 import { Simulation } from '../simulation.ts';
+import { type ModeName, modes } from './modes.ts';
+import { Violation } from './violation.ts';
 
 export const GROUP = 'group';
-/** Time for a group without faults to have all its brokers in sync. */
 export const LOG_FILE_BYTES = 65_536;
 
+/** Time for a group without faults to have all its brokers in sync. */
 const HEAL_MS = 20_000;
+const CONTROLLERS = ['c0', 'c1', 'c2'];
 
 const settings = [
   `brokerName=${GROUP}`,
@@ -46,15 +51,30 @@ export function quorumOf(brokers: number): Durability {
 /** The servers of one version of Gantry. */
 export type Version = Pick<typeof present, 'brokerProgram' | 'controllerProgram'>;
 
-/** A promise of the product does not hold. */
-export class Violation extends Error {}
+/** What the simulation reads of a broker's replication, in all versions. */
+interface Replication {
+  readonly ownId?: number;
+  readonly epochs?: { readonly last: Epoch | undefined; at(offset: number): Epoch | undefined };
+  readonly masterConnection?: unknown;
+  /** Release 0.1 has this name for the connection. */
+  readonly source?: unknown;
+}
 
 export class Cluster {
   readonly simulation: Simulation;
-  readonly controllers: readonly Host[];
+  controllers: readonly Host[];
   /** The first `size` of them belong to the group. */
   readonly machines: readonly Host[];
   size = 0;
+  modeName: ModeName = 'controllers';
+  /** The size of the group after its first days. */
+  members = 3;
+  configuredMaster: Host;
+  /** More settings for all brokers of the group. */
+  readonly settings: string[] = [];
+  bucket: MemoryBucket | undefined;
+  /** Whether the work of brokers takes time, at the prices of their hosts. */
+  isMetered = false;
   /** For servers that start from now on. */
   version: Version;
   durability: Durability = quorumOf(3);
@@ -63,16 +83,51 @@ export class Cluster {
   readonly #brokers = new Map<Host, { readonly life: number; readonly broker: Broker }>();
   readonly #controllers = new Map<Host, { readonly life: number; readonly server: Controller }>();
   readonly #operator: RemotingClient;
+  readonly #hosts: Host[] = [];
+  #configuredStarts = 0;
 
-  constructor(seed: number, version: Version = present, controllers = ['c0', 'c1', 'c2']) {
+  constructor(seed: number, version: Version = present, controllers = CONTROLLERS) {
     this.version = version;
     this.simulation = new Simulation(seed, { eventsATurn: 64 });
-    const hosts = (names: readonly string[]): Host[] =>
-      names.map((name) => this.simulation.host(name, { mayDieOf: isExpected }));
-    this.controllers = hosts(controllers);
-    this.machines = hosts(['a', 'b', 'c', 'd', 'e']);
-    this.#operator = new RemotingClient(this.simulation.host('operator').boot());
+    this.controllers = controllers.map((name) => this.addHost(name));
+    this.machines = ['a', 'b', 'c', 'd', 'e'].map((name) => this.addHost(name));
+    this.configuredMaster = this.machines[0] as Host;
+    this.#operator = new RemotingClient(this.addHost('operator').boot());
     for (const host of this.controllers) this.startController(host);
+  }
+
+  addHost(name: string): Host {
+    const host = this.simulation.host(name, { mayDieOf: isExpected });
+    this.#hosts.push(host);
+    return host;
+  }
+
+  /** Brokers that start from now on have this mode. Starts the other servers that it needs. */
+  enter(mode: ModeName): void {
+    this.modeName = mode;
+    if (mode === 'controllers') {
+      this.controllers = CONTROLLERS.map((name) => this.addHost(name));
+      for (const host of this.controllers) this.startController(host);
+    } else if (mode === 'configured') {
+      const names = this.addHost('names');
+      names.start(
+        present.nameServerProgram(names, [
+          'supportActingMaster=true',
+          'scanNotActiveBrokerInterval=500',
+        ]),
+      );
+    }
+  }
+
+  /** How often a broker has become the master, also by its settings. */
+  get elections(): number {
+    const elected = this.simulation.history.sentences.get('This broker is the master') ?? 0;
+    return elected + this.#configuredStarts;
+  }
+
+  /** It changes whenever the process of a configured master is replaced. */
+  get configuredEra(): number {
+    return this.modeName === 'configured' ? this.#configuredStarts : 0;
   }
 
   get brokers(): readonly Host[] {
@@ -91,9 +146,9 @@ export class Cluster {
     return leader && this.#controllers.get(leader)?.server.groups.find(GROUP);
   }
 
-  /** Throws unless the controllers name one. */
+  /** Throws if there is none. */
   get master(): Host {
-    const master = this.brokers.find((host) => this.idOf(host) === this.state?.masterId);
+    const master = modes[this.modeName].findMaster(this);
     if (master === undefined) throw new Violation('there is no master');
     return master;
   }
@@ -120,10 +175,23 @@ export class Cluster {
     return this.#replicationOn(host)?.ownId ?? 0;
   }
 
+  epochsOf(host: Host): Replication['epochs'] {
+    return this.#replicationOn(host)?.epochs;
+  }
+
+  termOf(host: Host): number {
+    return this.epochsOf(host)?.last?.epoch ?? -1;
+  }
+
+  /** The end of its log; 0 if it is down. */
+  endOf(host: Host): number {
+    return this.brokerOn(host)?.store.writtenEnd ?? 0;
+  }
+
   /** Whether two brokers act as the master of one epoch. */
   get hasTwoMasters(): boolean {
     const masters = this.machines.filter((host) => this.brokerOn(host)?.role.isMaster);
-    const epochs = masters.map((host) => this.#replicationOn(host)?.epochs.last?.epoch);
+    const epochs = masters.map((host) => this.termOf(host));
     return new Set(epochs).size < epochs.length;
   }
 
@@ -132,20 +200,35 @@ export class Cluster {
   }
 
   programOf(host: Host, more: readonly string[] = []) {
-    const onStarted = (broker: Broker) => this.#brokers.set(host, { life: host.lives, broker });
+    const onStarted = (broker: Broker): void => {
+      this.#brokers.set(host, { life: host.lives, broker });
+      if (this.isMetered) meterBroker(host, broker);
+      if (this.modeName === 'configured' && broker.role.isMaster) this.#configuredStarts++;
+    };
     const { durability, flushDiskType, flushIntervalCommitLog } = this;
     const chosen = linesOf({ ...durability, flushDiskType, flushIntervalCommitLog });
-    const all = [...settings, ...this.modeOf(host), ...chosen, ...more];
-    return this.version.brokerProgram(host, all, onStarted);
+    const all = [...settings, ...this.modeOf(host), ...chosen, ...this.settings, ...more];
+    return this.version.brokerProgram(host, all, onStarted, this.bucket);
+  }
+
+  /** Starts a broker that is not in the group. */
+  startAlone(name: string, more: readonly string[]): Host {
+    const host = this.addHost(name);
+    host.start(this.version.brokerProgram(host, [...settings, ...more], undefined, this.bucket));
+    return host;
   }
 
   /** The settings that say who elects the master. */
-  protected modeOf(_host: Host): readonly string[] {
-    return ['enableControllerMode=true', 'controllerAddr=c0:9878;c1:9878;c2:9878'];
+  protected modeOf(host: Host): readonly string[] {
+    return modes[this.modeName].settingsOf(this, host);
   }
 
-  /** The first days of the group: it grows from one broker to three. */
+  /** The first days of the group. With controllers it grows from one broker to three. */
   async begin(): Promise<void> {
+    if (this.modeName !== 'controllers') {
+      this.grow(this.members);
+      return this.heal();
+    }
     this.durability = quorumOf(1);
     this.grow(1);
     await this.heal();
@@ -200,36 +283,45 @@ export class Cluster {
     return answer.then(({ code }) => code === 0).catch(() => false);
   }
 
-  async handOverTo(successor: Host): Promise<void> {
-    const fields = { brokerId: String(this.idOf(successor)) };
-    const request = { code: brokerRequests.HAND_OVER.code, fields };
-    await this.require(`${successor.name} takes over`, async () => {
-      if (this.master !== successor) await this.ask(this.master, request);
-      return this.master === successor;
-    });
+  handOverTo(successor: Host): Promise<void> {
+    return modes[this.modeName].handOver(this, successor);
   }
 
-  /** Starts the brokers that are down, and waits until all are in sync. */
-  async heal(): Promise<void> {
+  /** All machines sleep for this long, which costs no processor time. */
+  async skip(durationMs: number): Promise<void> {
+    for (const host of this.#hosts) if (host.isRunning) host.pause(durationMs);
+    await this.simulation.run(durationMs);
+  }
+
+  /** Waits until no process is frozen. */
+  thaw(): Promise<void> {
+    return this.require('all processes run', () => !this.#hosts.some((host) => host.isPaused));
+  }
+
+  /** Mends the network, and starts the servers that are down. */
+  endFaults(): void {
     this.simulation.network.heal();
     for (const host of this.controllers) if (!host.isRunning) host.restart();
     for (const host of this.brokers) if (!host.isRunning) this.start(host);
-    await this.require('all brokers are in sync', () => {
-      const areFollowing = this.brokers.every((host) => {
-        const broker = this.brokerOn(host);
-        return host === this.master ? broker?.role.isMaster : isConnected(broker);
-      });
-      return areFollowing && this.areAllMembers;
-    });
   }
 
-  /** Whether every broker could be elected. */
-  protected get areAllMembers(): boolean {
-    const ids = new Set(this.brokers.map((host) => this.idOf(host)));
-    const members = this.state?.syncStateSet ?? [];
-    return (
-      ids.size === this.size && members.length === this.size && members.every((id) => ids.has(id))
-    );
+  /** The same, and waits until all brokers are in sync. */
+  async heal(limitMs = HEAL_MS): Promise<void> {
+    this.endFaults();
+    let end = Number.POSITIVE_INFINITY;
+    const areInSync = (): boolean => {
+      const { master } = this;
+      const areFollowing = this.brokers.every((host) => {
+        const { masterConnection, source } = this.#replicationOn(host) ?? {};
+        return host === master
+          ? this.brokerOn(host)?.role.isMaster
+          : (masterConnection ?? source) !== undefined;
+      });
+      const isMet = areFollowing && modes[this.modeName].areInSync(this, end);
+      end = areFollowing ? this.endOf(master) : Number.POSITIVE_INFINITY;
+      return isMet;
+    };
+    await this.require('all brokers are in sync', areInSync, limitMs);
   }
 
   async require(
@@ -241,15 +333,9 @@ export class Cluster {
     if (unmet !== undefined) throw new Violation(unmet);
   }
 
-  #replicationOn(host: Host): Broker['replication'] | undefined {
-    return this.brokerOn(host)?.replication;
+  #replicationOn(host: Host): Replication | undefined {
+    return this.brokerOn(host)?.replication as Replication | undefined;
   }
-}
-
-function isConnected(broker: Broker | undefined): boolean {
-  // Release 0.1 calls the connection `source`.
-  const replication: { masterConnection?: unknown; source?: unknown } = broker?.replication ?? {};
-  return (replication.masterConnection ?? replication.source) !== undefined;
 }
 
 function isLife(host: Host, life: number): boolean {

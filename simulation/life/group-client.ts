@@ -1,9 +1,18 @@
 /** A client of a broker group that does not know its master: it stays with a broker until that fails. */
-import { brokerRequests, type Command, responseCodes } from '../../protocol/mod.ts';
+import { brokerRequests, type Command, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
 import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 
 const RETRY_MS = 30;
+const PROBES = 'probes';
+export const READERS = 'readers';
+/** RocketMQ's clients return these answers to a send as a result, and do not retry. */
+const TIMEOUT_CODES: readonly number[] = [
+  responseCodes.FLUSH_DISK_TIMEOUT,
+  responseCodes.FLUSH_SLAVE_TIMEOUT,
+  responseCodes.SLAVE_NOT_AVAILABLE,
+];
+const GOOD_POP_CODES: readonly number[] = [responseCodes.SUCCESS, responseCodes.POLLING_TIMEOUT];
 
 export type Fields = Readonly<Record<string, string | number | boolean>>;
 type Name = keyof typeof brokerRequests;
@@ -17,6 +26,10 @@ export class GroupClient {
   unanswered = 0;
   /** Its pauses are this many times as long as usual. */
   slowness = 1;
+  /** Each pause also waits for this. */
+  nextTurn: () => Promise<void> | undefined = () => undefined;
+  /** Whether a send with one of `TIMEOUT_CODES` counts as acknowledged. */
+  trustsTimeouts: () => boolean = () => false;
   /** Gets the requests of brokers. */
   onRequest: (command: Command) => void = () => undefined;
 
@@ -31,9 +44,10 @@ export class GroupClient {
   }
 
   /** A random pause between two actions; usually of up to `mostMs`. */
-  pause(mostMs: number): Promise<void> {
+  async pause(mostMs: number): Promise<void> {
     const { clock, random } = this.runtime;
-    return sleep(clock, random.below(mostMs * this.slowness));
+    await sleep(clock, random.below(mostMs * this.slowness));
+    await this.nextTurn();
   }
 
   /** One request to the present broker. Rejects with a `NetworkError`. */
@@ -41,13 +55,25 @@ export class GroupClient {
     return this.#client.call(this.broker, request);
   }
 
+  /** The same for POP clients. After a failure the next request goes to another broker. */
+  readonly callMaster = async (request: Outgoing): Promise<Command> => {
+    try {
+      const answer = await this.call(request);
+      if (!GOOD_POP_CODES.includes(answer.code)) await this.changeBroker();
+      return answer;
+    } catch (error) {
+      await this.changeBroker();
+      throw error;
+    }
+  };
+
   /** A oneway request to the present broker. */
   notify(request: Outgoing): void {
     this.#client.notify(this.broker, request).catch(() => undefined);
   }
 
   /** One request to the present broker; undefined without an answer. */
-  async ask(name: Name, given: Fields, body = ''): Promise<Command | undefined> {
+  async ask(name: Name, given: Fields, body: string | Buffer = ''): Promise<Command | undefined> {
     const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
     const request = { code: brokerRequests[name].code, fields, body: Buffer.from(body) };
     const answer = await this.call(request).catch(() => undefined);
@@ -56,9 +82,17 @@ export class GroupClient {
   }
 
   /** One attempt. After a failure the next one goes to another broker. */
-  async attempt(name: Name, fields: Fields, body = ''): Promise<Command | undefined> {
+  async attempt(
+    name: Name,
+    fields: Fields,
+    body: string | Buffer = '',
+  ): Promise<Command | undefined> {
     const answer = await this.ask(name, fields, body);
     if (answer?.code === responseCodes.SUCCESS) return answer;
+    // A probe must prove that the broker is the master.
+    const isTrusted =
+      name === 'SEND_MESSAGE' && fields['topic'] !== PROBES && this.trustsTimeouts();
+    if (isTrusted && TIMEOUT_CODES.includes(answer?.code ?? 0)) return answer;
     await this.changeBroker();
     return undefined;
   }
@@ -66,6 +100,7 @@ export class GroupClient {
   async changeBroker(): Promise<void> {
     this.#index++;
     await sleep(this.runtime.clock, RETRY_MS * this.slowness);
+    await this.nextTurn();
   }
 
   /** Resolves with the queue offset if the message is acknowledged. */
@@ -74,7 +109,7 @@ export class GroupClient {
     return answer && Number(answer.fields['queueOffset']);
   }
 
-  attemptSend(topic: string, body: string, fields: Fields): Promise<Command | undefined> {
+  attemptSend(topic: string, body: string | Buffer, fields: Fields): Promise<Command | undefined> {
     const place = { topic, defaultTopic: 'TBW102', defaultTopicQueueNums: 1, queueId: 0 };
     const usual = { producerGroup: 'senders', sysFlag: 0, flag: 0, bornTimestamp: 0 };
     return this.attempt('SEND_MESSAGE', { ...place, ...usual, ...fields }, body);
@@ -86,19 +121,40 @@ export class GroupClient {
    */
   async readFromMaster<T>(read: () => Promise<T | undefined>): Promise<T> {
     for (;;) {
-      if ((await this.send('probes', 'before')) === undefined) continue;
+      if ((await this.send(PROBES, 'before')) === undefined) continue;
       const result = await read();
-      if (result !== undefined && (await this.send('probes', 'after')) !== undefined) return result;
+      if (result !== undefined && (await this.send(PROBES, 'after')) !== undefined) return result;
     }
   }
 
   /** Sends a change to the master until it is acknowledged. */
   async change(name: Name, fields: Fields, body = ''): Promise<Command> {
     for (;;) {
-      if ((await this.send('probes', 'before')) === undefined) continue;
+      if ((await this.send(PROBES, 'before')) === undefined) continue;
       const answer = await this.attempt(name, fields, body);
       if (answer !== undefined) return answer;
     }
+  }
+
+  pull(topic: string, queueOffset: number, consumerGroup = READERS): Promise<Command | undefined> {
+    const place = { consumerGroup, topic, queueId: 0, queueOffset };
+    const filter = { sysFlag: PULL_FLAG.subscription, subscription: '*', subVersion: 0 };
+    const terms = { maxMsgNums: 32, commitOffset: 0, suspendTimeoutMillis: 0 };
+    return this.ask('PULL_MESSAGE', { ...place, ...filter, ...terms });
+  }
+
+  async createTopic(topic: string, attributes = '', queues = 1): Promise<void> {
+    const numbers = { readQueueNums: queues, writeQueueNums: queues, perm: 6 };
+    const rest = { defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', order: false };
+    await this.change('UPDATE_AND_CREATE_TOPIC', { topic, attributes, ...numbers, ...rest });
+  }
+
+  async createGroup(groupName: string, settings: object = {}): Promise<void> {
+    await this.change(
+      'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP',
+      {},
+      JSON.stringify({ groupName, ...settings }),
+    );
   }
 
   get broker(): string {

@@ -1,246 +1,114 @@
 /**
- * The life of a replicated group, from one seed: it grows from one broker to three, and then meets
- * some of the events of `events.ts`. Clients use it all the time, and compare all that they can see
- * with their models.
+ * The life of a replicated group, from one seed and a mode: clients of some features use it all the
+ * time, and compare what they see with their models, while it meets some faults.
  */
 import { forbidGlobals } from '../core/forbidden-globals.ts';
-import { replay } from '../seeds.ts';
-import { AdminModel } from './admin-model.ts';
-import { Cluster, type Version, Violation } from './cluster.ts';
-import { type Event, type EventName, events, type Life } from './events.ts';
-import { GroupClient } from './group-client.ts';
-import { MessageModel } from './message-model.ts';
-import { PopModel } from './pop-model.ts';
-import { TransactionModel } from './transaction-model.ts';
+import { Cluster, type Version } from './cluster.ts';
+import { type FaultName, faults } from './faults/faults.ts';
+import { overlaps } from './faults/overlaps.ts';
+import { type FeatureName, featureNames } from './features.ts';
+import type { Model } from './models/model.ts';
+import type { ModeName } from './modes.ts';
+import { drawFeatures, drawSteps, type Step } from './plan.ts';
+import { Violation } from './violation.ts';
+import { type Release, World } from './world.ts';
 
-/** Most lives are short, because many of them find more than a few long ones. */
-const LONG_LIFE = { oneIn: 10, events: 4 };
-/** With the default of 10 ms and so few messages, a power cut would hardly ever lose one. */
-const FLUSH_INTERVALS_MS = [10, 500, 500, 2000];
-/** Each client of a life is one of these. */
-const SLOWNESSES = [1, 2, 3];
-/** A majority that has everything, and reaches the controllers, serves after this time. */
-const SERVICE_MS = 3000;
-/** What controllers add at most, after they have said that they give brokers more time. */
-const MORE_TIME = { sentence: 'Brokers are late again and again: they get more time', ms: 8400 };
-/** A client that waits for the former master needs this long to send these to the next one. */
-const CLIENT_MS = 1200;
-/** More than can be on their way when a fault begins. */
-const SERVED_MESSAGES = 5;
-/** A master that fails may have sent the copies of a turn without the record of its progress. */
-const REPEATS_AN_ELECTION = 2;
-const WAITING_KINDS = ['delayed', 'timed'] as const;
-/** After this time a slave has the tables of a master without a journal. */
-const POLLED_MS = 3500;
+/** Clients are busy for this long from the start of a fault. */
+const BUSY_MS = 700;
 
-type Sender = MessageModel | PopModel | TransactionModel;
+export interface LifeOptions {
+  /** In which the group begins; by default with controllers. */
+  readonly mode?: ModeName;
+  /** Beside plain messages; by default the seed draws them. */
+  readonly features?: readonly FeatureName[] | undefined;
+  /** The servers; by default the present ones. */
+  readonly version?: Version | undefined;
+  readonly earlier?: Release | undefined;
+  /** Gets the whole log. */
+  readonly onLine?: ((line: string) => void) | undefined;
+}
 
 export interface LifeOutcome {
-  /** The first broken promise, after the name of the event that broke it. */
+  /** The first broken promise, after the name of the fault that broke it. */
   readonly violation: string | undefined;
-  /** How often each event and each change happened. */
-  readonly counts: ReadonlyMap<string, number>;
+  readonly features: readonly FeatureName[];
+  /** The faults before and after which all of these features have worked, each with its mode. */
+  readonly survived: readonly (readonly [ModeName, string])[];
+  readonly models: ReadonlyMap<FeatureName, Model>;
+  readonly elections: number;
+  /** The end of the log. */
   readonly lines: readonly string[];
 }
 
-export const eventNames = Object.keys(events) as EventName[];
-
-export interface LifeOptions {
-  /** The version with which the cluster begins; by default the present one. */
-  readonly version?: Version;
-  /** What happens between the growth and the events. */
-  readonly prelude?: Event;
-  /** Another kind of group than one with controllers, with its own events. */
-  readonly topology?: Topology;
-}
-
-export interface Topology {
-  readonly create: (seed: number) => Cluster;
-  readonly events: Readonly<Record<string, Event>>;
-}
-
-function withControllers(version: Version | undefined): Topology {
-  return { create: (seed) => new Cluster(seed, version), events };
-}
-
-/** `chosen` are the events; by default the seed chooses them, so that few seeds cover all. */
+/** `chosen` are the faults; by default the seed draws them. */
 export async function liveWholeLife(
   seed: number,
-  chosen?: readonly string[],
-  { prelude, topology, version }: LifeOptions = {},
+  chosen?: readonly FaultName[],
+  options: LifeOptions = {},
 ): Promise<LifeOutcome> {
   using _ = forbidGlobals();
-  const { create, events: table } = topology ?? withControllers(version);
-  const cluster = create(seed);
-  const known = Object.keys(table);
-  const { prng, history } = cluster.simulation;
-  const first = known[(seed - 1) % known.length] as string;
-  const length = prng.chance(1, LONG_LIFE.oneIn) ? LONG_LIFE.events - 1 : 0;
-  const names = chosen ?? [first, ...Array.from({ length }, () => prng.pick(known))];
-  // POP keeps its journal from the retention for ten minutes, which is longer than a life.
-  const world = new World(cluster, !names.some((name) => name.includes('retention')));
+  const { earlier, mode = 'controllers' } = options;
+  const steps: Step[] =
+    chosen?.map((fault) => ({ fault })) ?? drawSteps(seed, mode, earlier !== undefined);
+  const wanted = options.features ?? drawFeatures(seed, mode, steps);
+  const features = featureNames.filter((name) => name === 'plain' || wanted.includes(name));
+  const cluster = createCluster(seed, mode, options);
+  const { history } = cluster.simulation;
+  const world = new World(cluster, features, earlier);
+  const survived: [ModeName, string][] = [];
   let phase = 'start of the group';
+  let violation: string | undefined;
   try {
-    await world.grow();
-    phase = 'prelude';
-    await prelude?.(world);
-    for (const name of names) {
-      phase = name;
-      await world.meet(name, table[name] as Event);
+    history.add(`features: ${features.join(', ')}`);
+    await world.begin();
+    for (const step of steps) {
+      const names = [step.fault, step.overlap].filter((name) => name !== undefined);
+      const { modeName } = cluster;
+      phase = names.join(' + ');
+      await meet(world, step, phase);
+      for (const name of names) survived.push([modeName, name]);
     }
     await world.finish();
-    return { violation: undefined, counts: world.counts, lines: history.lines };
   } catch (error) {
-    if (!(error instanceof Violation)) throw error;
-    const violation = `${phase}: ${world.complaints[0] ?? error.message}`;
-    return { violation, counts: world.counts, lines: history.lines };
+    violation = `${phase}: ${error instanceof Violation ? error.message : String(error)}`;
+    history.add(`${cluster.simulation.nowMs / 1000} ${(error as Error).stack}`);
   }
+  const { elections } = cluster;
+  return { violation, features, survived, models: world.models, elections, lines: history.lines };
 }
 
-/** For each seed with a violation: how to replay it, and its last log lines. */
-export async function reportViolations(
-  seeds: readonly number[],
-  options?: LifeOptions,
-): Promise<string[]> {
-  const reports: string[] = [];
-  for (const seed of seeds) {
-    const { lines, violation } = await liveWholeLife(seed, undefined, options);
-    if (violation === undefined) continue;
-    reports.push([violation, replay(seed), ...lines.slice(-30)].join('\n'));
-  }
-  return reports;
+function createCluster(seed: number, mode: ModeName, { onLine, version }: LifeOptions): Cluster {
+  const cluster = new Cluster(seed, version, []);
+  const { history, prng } = cluster.simulation;
+  const add = history.add.bind(history);
+  history.add = (line) => {
+    add(line);
+    onLine?.(line);
+  };
+  cluster.isMetered = true;
+  if (mode === 'dledger' && prng.chance(1, 4)) cluster.members = 5;
+  cluster.enter(mode);
+  return cluster;
 }
 
-class World implements Life {
-  readonly cluster: Cluster;
-  readonly complaints: string[] = [];
-  readonly counts = new Map<string, number>();
-  readonly #messages: MessageModel;
-  readonly #pops: PopModel;
-  readonly #transactions: TransactionModel;
-  readonly #admin: AdminModel;
-  /** The repeats of brokers without a journal, which have no bound. */
-  readonly #excused = { delayed: 0, timed: 0 };
-
-  constructor(cluster: Cluster, hasPop: boolean) {
-    const { simulation } = cluster;
-    const complain = (complaint: string): void => {
-      this.complaints.push(complaint);
-      simulation.history.add(`${simulation.nowMs} VIOLATION ${complaint}`);
-    };
-    this.cluster = cluster;
-    this.#messages = new MessageModel(complain);
-    this.#pops = new PopModel(complain);
-    this.#transactions = new TransactionModel(complain);
-    this.#admin = new AdminModel(complain, (change) => this.#count(change));
-    simulation.watch(() => {
-      if (this.complaints.length > 0) throw new Violation();
-    });
-    const runtime = simulation.host('clients').boot();
-    const addresses = (): string[] => cluster.brokers.map(({ name }) => `${name}:10911`);
-    const connect = (): GroupClient => {
-      const client = new GroupClient(runtime, addresses);
-      client.slowness = simulation.prng.pick(SLOWNESSES);
-      return client;
-    };
-    for (const model of this.#senders) if (hasPop || model !== this.#pops) model.start(connect);
-    void this.#admin.run(connect());
-    runtime.clock.every(20, () => {
-      if (cluster.hasTwoMasters) complain('two brokers are the master of one epoch');
-    });
-  }
-
-  async grow(): Promise<void> {
-    const { cluster } = this;
-    cluster.flushIntervalCommitLog = cluster.simulation.prng.pick(FLUSH_INTERVALS_MS);
-    await cluster.begin();
-  }
-
-  async meet(name: string, event: Event): Promise<void> {
-    const { simulation } = this.cluster;
-    await simulation.run(simulation.prng.between(300, 1500));
-    await this.cluster.heal();
-    simulation.history.add(`${simulation.nowMs} event: ${name}`);
-    this.#count(name);
-    await event(this);
-    await this.cluster.heal();
-    await this.requireService();
-    await this.#audit();
-  }
-
-  async finish(): Promise<void> {
-    await this.#drain(this.#senders);
-    await this.#audit();
-    const { sentences } = this.cluster.simulation.history;
-    const elections = sentences.get('This broker is the master') ?? 0;
-    this.#count('master elected', elections);
-    this.#count('message acknowledged', this.#messages.acknowledged);
-    this.#count('message popped', this.#pops.acknowledged);
-    this.#count('transaction begun', this.#transactions.acknowledged);
-    for (const kind of WAITING_KINDS) {
-      const repeats = this.#messages.repeatsOf(kind) - this.#excused[kind];
-      this.#count(`${kind} message repeated`, repeats);
-      if (repeats > REPEATS_AN_ELECTION * (elections - 1)) {
-        throw new Violation(`${repeats} ${kind} messages came again in ${elections} elections`);
-      }
-    }
-  }
-
-  readonly acknowledged = (): number => this.#messages.acknowledged;
-
-  readonly requireService = async (limitMs = SERVICE_MS): Promise<void> => {
-    const { cluster } = this;
-    const before = this.#messages.acknowledged;
-    const isServed = (): boolean => this.#messages.acknowledged >= before + SERVED_MESSAGES;
-    const moreMs = cluster.simulation.history.sentences.has(MORE_TIME.sentence) ? MORE_TIME.ms : 0;
-    await cluster.require('messages are acknowledged', isServed, limitMs + CLIENT_MS + moreMs);
-  };
-
-  readonly quietly = async (body: () => Promise<void>): Promise<void> => {
-    this.#admin.isChanging = false;
-    await this.#drain(this.#senders);
-    await this.#audit();
-    await body();
-    for (const model of this.#senders) model.isSending = true;
-    this.#admin.isChanging = true;
-  };
-
-  readonly withoutTransactions = async (body: () => Promise<void>): Promise<void> => {
-    await this.#drain([this.#transactions]);
-    await body();
-    this.#transactions.isSending = true;
-  };
-
-  readonly withoutJournal = async (body: () => Promise<void>): Promise<void> => {
-    this.#admin.isChanging = this.#messages.keepsCommits = false;
-    await this.#audit();
-    this.#admin.forgetLocks();
-    await this.cluster.simulation.run(POLLED_MS);
-    await body();
-    await this.cluster.simulation.run(POLLED_MS);
-    this.#admin.isChanging = this.#messages.keepsCommits = true;
-    for (const kind of WAITING_KINDS) this.#excused[kind] = this.#messages.repeatsOf(kind);
-  };
-
-  get #senders(): readonly Sender[] {
-    return [this.#messages, this.#pops, this.#transactions];
-  }
-
-  async #drain(senders: readonly Sender[]): Promise<void> {
-    for (const sender of senders) sender.isSending = false;
-    for (const sender of senders) {
-      const what = `the consumers of ${sender.constructor.name} receive all messages`;
-      await this.cluster.require(what, () => sender.isDrained);
-    }
-  }
-
-  async #audit(): Promise<void> {
-    const audit = { isDone: false };
-    void this.#admin.audit().then(() => (audit.isDone = true));
-    await this.cluster.require('the master shows all tenants', () => audit.isDone);
-  }
-
-  #count(what: string, times = 1): void {
-    this.counts.set(what, (this.counts.get(what) ?? 0) + times);
-  }
+async function meet(world: World, step: Step, name: string): Promise<void> {
+  const { cluster, stage } = world;
+  const { simulation } = cluster;
+  const fault = faults[step.fault];
+  const overlap = step.overlap && overlaps[step.overlap];
+  const leadMs = simulation.prng.between(100, 400);
+  stage.keepBusy(leadMs + BUSY_MS);
+  await simulation.run(leadMs);
+  await cluster.heal();
+  simulation.history.add(`${simulation.nowMs / 1000} fault: ${name}`);
+  const before = cluster.elections;
+  if (overlap === undefined) await fault.run(world);
+  else await overlap.run(world, () => fault.run(world));
+  await cluster.heal();
+  await world.requireService();
+  const elections = cluster.elections - before;
+  const allowed = fault.elections + (overlap?.elections ?? 0);
+  if (elections > allowed) throw new Violation(`${elections} elections, ${allowed} are enough`);
+  await world.audit();
+  await world.requireWork();
 }

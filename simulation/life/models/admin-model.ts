@@ -1,13 +1,12 @@
 /**
- * An administrator who changes topics, groups, offsets and locks without a pause, and a model of what
+ * An administrator who changes topics, groups, offsets and modes without a pause, and a model of what
  * the master must show afterwards. Each tenant has one topic and one group.
  */
-import { type Command, responseCodes } from '../../protocol/mod.ts';
-import type { GroupClient } from './group-client.ts';
+import { type Command, responseCodes } from '../../../protocol/mod.ts';
+import type { GroupClient } from '../group-client.ts';
+import type { Complain, Connect, Model } from './model.ts';
 
 const ACTIVE_TENANTS = 3;
-/** A lock lasts a minute after its last renewal. */
-const LOCK_MS = 50_000;
 
 /** What the master must show. */
 interface Facts {
@@ -33,7 +32,6 @@ class Tenant {
   };
   /** Whether its deletions are requests with a list. */
   readonly usesLists: boolean;
-  lockedUntilMs = 0;
   /** Commits are ignored until a pull has told the group of its reset. */
   isReset = false;
   /** Messages that were sent without an acknowledgement, and may be stored. */
@@ -47,11 +45,6 @@ class Tenant {
 
   get place() {
     return { consumerGroup: this.group, topic: this.topic, queueId: 0 };
-  }
-
-  lockFor(clientId: string): string {
-    const mqSet = [{ topic: this.topic, brokerName: 'group', queueId: 0 }];
-    return JSON.stringify({ consumerGroup: this.group, clientId, mqSet });
   }
 }
 
@@ -68,9 +61,7 @@ const changes: Readonly<Record<string, Change>> = {
     isPossible: () => true,
     async make(client, { facts, topic }) {
       const queues = (facts.queues ?? 0) + 1;
-      const numbers = { readQueueNums: queues, writeQueueNums: queues, perm: 6 };
-      const rest = { defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', order: false };
-      await client.change('UPDATE_AND_CREATE_TOPIC', { topic, ...numbers, ...rest });
+      await client.createTopic(topic, '', queues);
       facts.queues = queues;
     },
   },
@@ -97,8 +88,7 @@ const changes: Readonly<Record<string, Change>> = {
     isPossible: () => true,
     async make(client, { facts, group }) {
       const retryMaxTimes = (facts.retries ?? 0) + 1;
-      const body = JSON.stringify({ groupName: group, retryMaxTimes });
-      await client.change('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, body);
+      await client.createGroup(group, { retryMaxTimes });
       facts.retries = retryMaxTimes;
     },
   },
@@ -139,28 +129,19 @@ const changes: Readonly<Record<string, Change>> = {
       facts.pops = !facts.pops;
     },
   },
-  'queue locked': {
-    isPossible: hasBoth,
-    async make(client, tenant) {
-      const fromMs = client.runtime.clock.monotonicMs();
-      const { body } = await client.change('LOCK_BATCH_MQ', {}, tenant.lockFor('holder'));
-      if (body.includes(tenant.topic)) tenant.lockedUntilMs = fromMs + LOCK_MS;
-    },
-  },
 };
 
-export class AdminModel {
-  readonly #complain: (complaint: string) => void;
-  readonly #count: (change: string) => void;
+export class AdminModel implements Model {
+  readonly #complain: Complain;
   readonly #tenants: Tenant[] = [];
   /** The others are only checked. */
   #active: Tenant[] = [];
   #audit: PromiseWithResolvers<void> | undefined;
-  isChanging = true;
+  isSending = true;
+  worked = 0;
 
-  constructor(complain: (complaint: string) => void, count: (change: string) => void) {
+  constructor(complain: Complain) {
     this.#complain = complain;
-    this.#count = count;
   }
 
   /** Resolves when all tenants have been checked. */
@@ -168,12 +149,11 @@ export class AdminModel {
     return (this.#audit ??= Promise.withResolvers()).promise;
   }
 
-  /** Brokers without a journal forget locks. */
-  forgetLocks(): void {
-    for (const tenant of this.#tenants) tenant.lockedUntilMs = 0;
+  start(connect: Connect): void {
+    void this.#run(connect());
   }
 
-  async run(client: GroupClient): Promise<never> {
+  async #run(client: GroupClient): Promise<never> {
     const { random } = client.runtime;
     const pick = <T>(all: readonly T[]): T => all[random.below(all.length)] as T;
     for (let checkedAt = ''; ; ) {
@@ -183,18 +163,16 @@ export class AdminModel {
         this.#audit.resolve();
         this.#audit = undefined;
       }
-      if (!this.isChanging) continue;
+      if (!this.isSending) continue;
       if (this.#active.length < ACTIVE_TENANTS) this.#addTenant();
       const tenant = pick(this.#active);
       // An audit checks all tenants. Checks in between are most useful soon after a fault.
       if (client.broker !== checkedAt || random.below(4) === 0) await this.#check(client, tenant);
       checkedAt = client.broker;
-      const [name, { make }] = pick(
-        Object.entries(changes).filter(([, it]) => it.isPossible(tenant)),
-      );
+      const { make } = pick(Object.values(changes).filter((it) => it.isPossible(tenant)));
       const { unanswered } = client;
       await make(client, tenant);
-      this.#count(name);
+      this.worked++;
       // A request without an answer could undo a later change. Some tenants just become quiet.
       const isOver = client.unanswered > unanswered || random.below(25) === 0;
       if (isOver) this.#active = this.#active.filter((other) => other !== tenant);
@@ -216,12 +194,6 @@ export class AdminModel {
       if (found !== value) {
         this.#complain(`${tenant.topic}: ${name} is ${found}, expected ${value}`);
       }
-    }
-    if (client.runtime.clock.monotonicMs() >= tenant.lockedUntilMs) return;
-    const { body } = await client.change('LOCK_BATCH_MQ', {}, tenant.lockFor('other'));
-    const isHeld = client.runtime.clock.monotonicMs() < tenant.lockedUntilMs;
-    if (isHeld && body.includes(tenant.topic)) {
-      this.#complain(`${tenant.topic}: a held lock is granted`);
     }
   }
 }

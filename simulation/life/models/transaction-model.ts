@@ -8,10 +8,11 @@ import {
   clientRequests,
   responseCodes,
   SYS_FLAG,
-} from '../../protocol/mod.ts';
-import type { Outgoing } from '../../remoting/mod.ts';
-import type { GroupClient } from './group-client.ts';
-import { type Complain, QueueModel } from './queue-model.ts';
+} from '../../../protocol/mod.ts';
+import type { Outgoing } from '../../../remoting/mod.ts';
+import type { GroupClient } from '../group-client.ts';
+import type { Complain, Connect, Model } from './model.ts';
+import { QueueModel } from './queue-model.ts';
 
 const PAYMENTS = 'payments';
 const PRODUCERS = 'payers';
@@ -26,26 +27,28 @@ interface Half {
   readonly commitLogOffset: number;
 }
 
-export class TransactionModel {
+export class TransactionModel implements Model {
   readonly #complain: Complain;
-  readonly #payments: QueueModel;
+  readonly queue: QueueModel;
   readonly #forgotten = new Set<string>();
-  acknowledged = 0;
+  worked = 0;
   isSending = true;
   /** True if a transaction may also be decided in another broker group. */
   mayRepeat = false;
 
   constructor(complain: Complain) {
     this.#complain = complain;
-    this.#payments = new QueueModel(PAYMENTS, complain);
+    this.queue = new QueueModel(PAYMENTS, complain);
   }
 
   get isDrained(): boolean {
-    return this.#payments.isDrained;
+    return this.queue.isDrained;
   }
 
-  start(connect: () => GroupClient): void {
-    void this.#produce(connect());
+  async start(connect: Connect): Promise<void> {
+    const client = connect();
+    await client.createTopic(PAYMENTS);
+    void this.#produce(client);
     void this.#consume(connect());
   }
 
@@ -58,9 +61,15 @@ export class TransactionModel {
     }
   }
 
-  /** A message has come through another broker group. */
-  noteElsewhere(name: string): void {
-    this.#payments.noteElsewhere(name);
+  audit(client: GroupClient): Promise<void> {
+    return this.queue.audit(client);
+  }
+
+  onExpiry(): void {
+    this.queue.onExpiry();
+  }
+
+  finish(): void {
     this.#checkCounts();
   }
 
@@ -74,15 +83,15 @@ export class TransactionModel {
     const { random } = client.runtime;
     this.#answerChecks(client);
     for (let count = 0; ; count++) {
-      await client.pause(800);
+      await client.pause(400);
       // A master asks only the producers that have sent it a heartbeat.
       await client.change('HEART_BEAT', {}, HEARTBEAT);
       if (!this.isSending) continue;
       const isCommitted = random.below(4) > 0;
       const half = await begin(client, `${isCommitted ? 'committed' : 'rolled back'} ${count}`);
       if (half === undefined) continue;
-      this.acknowledged++;
-      if (isCommitted) this.#payments.expect(half.msgId);
+      this.worked++;
+      if (isCommitted) this.queue.expect(half.msgId);
       const way = random.below(3);
       if (way === 0) client.notify(endOf(half, false));
       else if (way === 1 && (await endForGood(client, half))) this.#forgotten.add(half.msgId);
@@ -92,13 +101,13 @@ export class TransactionModel {
   async #consume(client: GroupClient): Promise<never> {
     for (;;) {
       await client.pause(600);
-      await this.#payments.receive(client);
+      await this.queue.receive(client);
       this.#checkCounts();
     }
   }
 
   #checkCounts(): void {
-    for (const [name, count] of this.#payments.countsOf('')) {
+    for (const [name, count] of this.queue.counts) {
       const isRight = (count === 1 || this.mayRepeat) && name.startsWith('committed');
       if (!isRight) this.#complain(`"${name}" is delivered ${count} times`);
     }

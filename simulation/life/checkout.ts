@@ -1,0 +1,30 @@
+/** Loads the servers of another checkout of Gantry into this simulator. */
+import { existsSync, realpathSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Version } from './cluster.ts';
+import type { Release } from './world.ts';
+
+const OURS = new URL('../../', import.meta.url).href;
+
+export async function loadCheckout(folder: string): Promise<Release> {
+  if (!existsSync(join(folder, 'broker/mod.ts'))) {
+    throw new Error(`Cannot load servers from "${folder}": expected a checkout of Gantry`);
+  }
+  const theirs = `${pathToFileURL(realpathSync(folder)).href}/`;
+  // A second instance of our programs, which imports their servers.
+  const programs = `${OURS}simulation/clusters/servers.ts?${encodeURIComponent(theirs)}`;
+  registerHooks({
+    resolve(specifier, context, resolve) {
+      const found = resolve(specifier, context);
+      const url = context.parentURL === programs ? found.url.replace(OURS, theirs) : found.url;
+      // With our `runtime/` they recognise the errors of simulated disks and networks.
+      return { ...found, url: url.replace(`${theirs}runtime/`, `${OURS}runtime/`) };
+    },
+  });
+  // Release 0.1 starts its servers in another way.
+  const hasJournal = !existsSync(join(folder, 'simulation/programs.ts'));
+  const path = hasJournal ? programs : `${theirs}simulation/programs.ts`;
+  return { version: (await import(path)) as Version, hasJournal };
+}

@@ -1,0 +1,187 @@
+/** Disks that are lost, copied, full or damaged. */
+import { STORE } from '../../clusters/servers.ts';
+import type { Host } from '../../host.ts';
+import { type Cluster, quorumOf } from '../cluster.ts';
+import type { Limit } from '../modes.ts';
+import { Violation } from '../violation.ts';
+import type { World } from '../world.ts';
+import { CONTROLLERS, type Faults, FOR_GOOD_MS, roles, takeOver, wait } from './fault.ts';
+
+const REPAIRED: Limit = {
+  modes: ['controllers'],
+  reason: 'only groups with controllers repair their logs',
+};
+/** The value of this property says where a waiting message goes. */
+const DESTINATION = 'REAL_TOPIC\u0001';
+
+export const diskFaults = {
+  'disk replaced': {
+    elections: 1,
+    async run({ cluster }) {
+      const [, replica] = roles(cluster);
+      replica.kill();
+      replica.replaceDisk();
+      await takeOver(cluster, replica);
+    },
+  },
+
+  'replicas fail during a send, then the disk of the master': {
+    only: CONTROLLERS,
+    elections: 2,
+    async run({ acknowledged, cluster, requireService }) {
+      const [master, ...replicas] = roles(cluster);
+      for (const host of replicas) host.pause(FOR_GOOD_MS);
+      await wait(cluster, 20, 20);
+      const before = acknowledged();
+      await wait(cluster, 50, 300);
+      for (const host of replicas) host.kill();
+      await wait(cluster, 300, 1000);
+      if (acknowledged() > before) throw new Violation('a message with one copy is acknowledged');
+      master.crash();
+      master.replaceDisk();
+      for (const host of replicas) cluster.start(host);
+      await requireService();
+    },
+  },
+
+  'old snapshot restored while all brokers are down': {
+    only: CONTROLLERS,
+    elections: 2,
+    async run({ cluster }) {
+      const restored = cluster.simulation.prng.pick(cluster.brokers);
+      const snapshot = restored.snapshot();
+      await wait(cluster, 500, 1500);
+      for (const host of cluster.brokers) host.kill();
+      restored.replaceDisk(snapshot);
+      cluster.start(restored);
+      await wait(cluster, 1, 1500);
+    },
+  },
+
+  'store copied to another replica': {
+    only: CONTROLLERS,
+    elections: 1,
+    async run({ cluster, requireService }) {
+      const [master, original, copy] = roles(cluster);
+      copy.kill();
+      copy.replaceDisk(original.snapshot());
+      cluster.start(copy);
+      await wait(cluster, 4000, 5000);
+      master.kill();
+      await requireService();
+    },
+  },
+
+  'disk of a replica fills up, and it is restarted': {
+    elections: 1,
+    async run({ cluster, requireService }) {
+      const [, replica] = roles(cluster);
+      replica.diskFaults.full = true;
+      await wait(cluster, 20, 1500);
+      if (cluster.simulation.prng.chance(2, 3)) await cluster.stop(replica);
+      replica.kill();
+      replica.diskFaults.full = false;
+      await requireService();
+      await takeOver(cluster, replica);
+    },
+  },
+
+  'disk of the master fills up while its replicas are slow': {
+    elections: 2,
+    async run({ cluster, requireService }) {
+      const [master, ...replicas] = roles(cluster);
+      for (const host of replicas) host.pause(cluster.simulation.prng.between(50, 400));
+      await wait(cluster, 1, 100);
+      master.diskFaults.full = true;
+      await wait(cluster, 20, 1500);
+      master.diskFaults.full = false;
+      await cluster.heal();
+      await requireService();
+    },
+  },
+
+  'controllers lose their data': {
+    only: CONTROLLERS,
+    elections: 1,
+    async run({ cluster }) {
+      loseControllers(cluster);
+      await wait(cluster, 1, 2000);
+    },
+  },
+
+  'controllers and one broker lose their data while the group is down': {
+    only: CONTROLLERS,
+    elections: 2,
+    async run({ cluster }) {
+      const empty = cluster.simulation.prng.pick(cluster.brokers);
+      loseControllers(cluster);
+      for (const host of cluster.brokers) host.kill();
+      empty.replaceDisk();
+      for (const host of cluster.controllers) host.restart();
+      cluster.start(empty);
+      await wait(cluster, 1, 3000);
+    },
+  },
+
+  'durability All, and the disk of the master is lost': {
+    only: CONTROLLERS,
+    elections: 2,
+    async run({ cluster }) {
+      await cluster.changeDurability({ allAckInSyncStateSet: true, minInSyncReplicas: 3 });
+      await wait(cluster, 300, 600);
+      const { master } = cluster;
+      master.crash();
+      master.replaceDisk();
+      await wait(cluster, 1, 2000);
+      await cluster.heal();
+      await cluster.changeDurability(quorumOf(3));
+    },
+  },
+
+  'bits flipped in one log': {
+    only: REPAIRED,
+    elections: 2,
+    invites: ['delayed', 'timed'],
+    async run(world) {
+      const { prng } = world.cluster.simulation;
+      await damage(world, (host, path, at) => host.flipBit(path, at, prng.below(8)));
+    },
+  },
+
+  'read errors in one log': {
+    only: REPAIRED,
+    elections: 2,
+    async run(world) {
+      await damage(world, (host, path, at) => host.failReads(path, at, 1));
+    },
+  },
+} as const satisfies Faults;
+
+function loseControllers({ controllers }: Cluster): void {
+  for (const host of controllers) {
+    host.kill();
+    host.replaceDisk();
+  }
+}
+
+/** Strikes the last files of one log. Its broker restarts, so that it has none of them in memory. */
+async function damage(
+  { cluster, fill }: World,
+  strike: (host: Host, path: string, position: number) => void,
+): Promise<void> {
+  const { prng } = cluster.simulation;
+  const host = prng.pick(cluster.brokers);
+  if (prng.chance(1, 2)) await fill(1);
+  await cluster.stop(host);
+  const paths = host
+    .filesIn(STORE)
+    .filter((path) => /store\/(commitlog|dledger-.*\/data)\/\d+$/.test(path));
+  const isAimed = prng.chance(1, 2);
+  for (const path of paths.slice(-4)) {
+    const bytes = host.readFile(path);
+    const end = bytes.findLastIndex((byte) => byte !== 0);
+    const aim = isAimed ? bytes.lastIndexOf(DESTINATION) : -1;
+    if (end > 0) strike(host, path, aim < 0 ? prng.below(end) : aim + DESTINATION.length);
+  }
+  await takeOver(cluster, host);
+}

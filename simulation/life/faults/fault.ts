@@ -1,0 +1,73 @@
+/** What a row of the table of faults is, and what rows have in common. */
+import type { Prng } from '../../core/prng.ts';
+import type { Host } from '../../host.ts';
+import type { Cluster } from '../cluster.ts';
+import type { FeatureName } from '../features.ts';
+import type { Limit, ModeName } from '../modes.ts';
+import type { World } from '../world.ts';
+
+/**
+ * It begins with a healthy group, and may leave machines down or cut off. It never destroys more
+ * copies of a message than the mode promises to survive.
+ */
+export interface Fault {
+  readonly only?: Limit;
+  /** How often it may give the group a new master, until all brokers are in sync again. */
+  readonly elections: number;
+  /** Features that it endangers most. Its lives have them more often. */
+  readonly invites?: readonly FeatureName[];
+  readonly convertsTo?: ModeName;
+  readonly run: (world: World) => Promise<void>;
+}
+
+export type Faults = Readonly<Record<string, Fault>>;
+
+export const ELECTED: Limit = {
+  modes: ['controllers', 'dledger'],
+  reason: 'nobody replaces a configured master',
+};
+export const CONTROLLERS: Limit = {
+  modes: ['controllers'],
+  reason: 'it needs controllers or their SyncStateSet',
+};
+export const DLEDGER: Limit = { modes: ['dledger'], reason: 'it needs brokers that vote' };
+export const CONFIGURED: Limit = { modes: ['configured'], reason: 'it needs configured roles' };
+
+/** Longer than any fault. */
+export const FOR_GOOD_MS = 30_000;
+
+export function roles(cluster: Cluster): [master: Host, one: Host, other: Host] {
+  return [cluster.master, ...cluster.replicas()] as [Host, Host, Host];
+}
+
+export function shuffled<T>(prng: Prng, all: readonly T[]): T[] {
+  const left = [...all];
+  return all.flatMap(() => left.splice(prng.below(left.length), 1));
+}
+
+/** All servers, in an order that the seed chooses. */
+export function servers({ brokers, controllers, simulation }: Cluster): Host[] {
+  return shuffled(simulation.prng, [...controllers, ...brokers]);
+}
+
+/** The brokers in an order that the seed chooses, as a largest minority and the rest. */
+export function split({ brokers, simulation }: Cluster): [minority: Host[], majority: Host[]] {
+  const all = shuffled(simulation.prng, brokers);
+  return [all.slice(0, all.length >> 1), all.slice(all.length >> 1)];
+}
+
+export function separate(cluster: Cluster, some: readonly Host[], others: readonly Host[]): void {
+  for (const one of some) {
+    for (const other of others) cluster.simulation.network.partition(one.name, other.name);
+  }
+}
+
+export function wait({ simulation }: Cluster, leastMs: number, mostMs: number): Promise<void> {
+  return simulation.run(simulation.prng.between(leastMs, mostMs));
+}
+
+/** Clients see what a broker has only when it is the master. */
+export async function takeOver(cluster: Cluster, host: Host): Promise<void> {
+  await cluster.heal();
+  if (cluster.master !== host) await cluster.handOverTo(host);
+}

@@ -1,0 +1,132 @@
+/** What users do with a group, one row each: its settings, and clients with a model of its promises. */
+import { ACTING } from '../clusters/acting-pair.ts';
+import { AdminModel } from './models/admin-model.ts';
+import { BacklogModel } from './models/backlog-model.ts';
+import { BackupModel } from './models/backup-model.ts';
+import { EscapeModel } from './models/escape-model.ts';
+import { KeyModel } from './models/key-model.ts';
+import { LiteModel } from './models/lite-model.ts';
+import { LockModel } from './models/lock-model.ts';
+import { MessageModel } from './models/message-model.ts';
+import type { Model } from './models/model.ts';
+import { PopModel } from './models/pop-model.ts';
+import { PriorityModel } from './models/priority-model.ts';
+import { ADMIN_REQUESTS, CLEANUP_REQUESTS, RequestModel } from './models/request-model.ts';
+import { ResetModel } from './models/reset-model.ts';
+import { type Stream, streams } from './models/streams.ts';
+import { TransactionModel } from './models/transaction-model.ts';
+import { UserModel } from './models/user-model.ts';
+import type { Limit } from './modes.ts';
+import type { Stage } from './stage.ts';
+
+/** What a feature's promises rest on. Its clients pause while a fault takes that away. */
+export type Need = 'right clock' | 'journal' | 'present version';
+
+export interface Feature {
+  readonly only?: Limit;
+  /** One life in so many has it; by default one in five. */
+  readonly oneIn?: number;
+  readonly settings?: readonly string[];
+  readonly needs?: Need;
+  /** It keeps the log beyond the retention time. */
+  readonly holdsLog?: boolean;
+  /** `earlier` has the models of the rows above. Without a model, it works when plain messages do. */
+  readonly create?: (stage: Stage, earlier: ReadonlyMap<string, Model>) => Model;
+}
+
+/** A master that fails may have sent the copies of a turn without the record of its progress. */
+const REPEATS_AN_ELECTION = 2;
+const ALL_HOURS = Array.from({ length: 24 }, (_, hour) => String(hour).padStart(2, '0'));
+const LIGHT = ['enableLmq=true'];
+
+const table = {
+  plain: { oneIn: 1, create: messages(streams.plain) },
+  batches: { create: messages(streams.batches) },
+  delayed: { needs: 'right clock', create: messages(streams.delayed, REPEATS_AN_ELECTION) },
+  timed: { needs: 'right clock', create: messages(streams.timed, REPEATS_AN_ELECTION) },
+  idempotent: { needs: 'right clock', create: messages(streams.idempotent) },
+  'retention.hours': { holdsLog: true, create: messages(streams.kept) },
+  'light queues': { settings: LIGHT, create: messages(streams.light) },
+  transactions: { needs: 'right clock', create: ({ complain }) => new TransactionModel(complain) },
+  POP: { needs: 'right clock', create: ({ complain }) => new PopModel(complain) },
+  priorities: {
+    oneIn: 8,
+    needs: 'right clock',
+    settings: ['useSeparateRetryQueue=true'],
+    create: ({ complain }) => new PriorityModel(complain),
+  },
+  'lite topics': { needs: 'right clock', create: ({ complain }) => new LiteModel(complain) },
+  compacted: {
+    // Tiny files, and a table with room for few keys.
+    settings: [
+      'compactionScheduleInternal=2000',
+      'compactionMappedFileSize=8192',
+      'compactionCqMappedFileSize=1840',
+      'maxOffsetMapSize=1024',
+    ],
+    create: ({ complain }) => new KeyModel(complain),
+  },
+  'topics and groups': { needs: 'journal', create: ({ complain }) => new AdminModel(complain) },
+  locks: {
+    needs: 'journal',
+    // They do not outlast the restart of a configured master.
+    create: ({ cluster, complain }) => new LockModel(complain, () => cluster.configuredEra),
+  },
+  resets: { oneIn: 8, create: ({ complain }) => new ResetModel(complain, 'ordinary') },
+  'resets in light queues': {
+    oneIn: 8,
+    needs: 'present version',
+    settings: LIGHT,
+    create: ({ complain }) => new ResetModel(complain, 'light'),
+  },
+  users: { create: ({ complain }) => new UserModel(complain) },
+  'admin requests': { needs: 'present version', create: requests(ADMIN_REQUESTS) },
+  'cleanup requests': { needs: 'present version', create: requests(CLEANUP_REQUESTS) },
+  'hour of deleteWhen': {
+    oneIn: 2,
+    settings: [`deleteWhen=${ALL_HOURS.join(';')}`, 'cleanResourceInterval=500'],
+  },
+  'timeouts taken for success': {
+    oneIn: 2,
+    only: {
+      modes: ['controllers', 'dledger'],
+      reason: 'a configured master promises no copy with FLUSH_SLAVE_TIMEOUT',
+    },
+  },
+  backups: {
+    oneIn: 12,
+    settings: ['backupEndpoint=s3', 'backupId=one', 'backupSchedule=*/2 * * * * *'],
+    create: (stage) => new BackupModel(stage),
+  },
+  backlog: {
+    oneIn: 14,
+    settings: LIGHT,
+    create: ({ complain }) => new BacklogModel(complain),
+  },
+  'acting master': {
+    oneIn: 3,
+    only: { modes: ['configured'], reason: 'an election replaces the master' },
+    settings: [...ACTING, 'haSendHeartbeatInterval=500', 'brokerNotActiveTimeoutMillis=1500'],
+    create({ cluster, complain, connectTo }, earlier) {
+      const other = cluster.startAlone('other', ['brokerName=other', 'namesrvAddr=names:9876']);
+      const sources = ['delayed', 'timed', 'transactions']
+        .map((name) => earlier.get(name))
+        .filter((model) => model instanceof MessageModel || model instanceof TransactionModel);
+      return new EscapeModel(complain, sources, () => connectTo(() => [other]));
+    },
+  },
+} as const satisfies Readonly<Record<string, Feature>>;
+
+export type FeatureName = keyof typeof table;
+export const features: Readonly<Record<FeatureName, Feature>> = table;
+export const featureNames = Object.keys(table) as FeatureName[];
+
+function messages(stream: Stream, repeatsAnElection = 0) {
+  return ({ cluster, complain }: Stage): Model =>
+    new MessageModel(complain, stream, () => repeatsAnElection * (cluster.elections - 1));
+}
+
+function requests(names: typeof ADMIN_REQUESTS) {
+  return ({ cluster, connectTo }: Stage): Model =>
+    new RequestModel(names, () => connectTo(() => cluster.brokers));
+}

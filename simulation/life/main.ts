@@ -1,0 +1,93 @@
+/** `make lives`: many lives in one process, or one with its log. It ends with 1 after a violation. */
+import { parseArgs } from 'node:util';
+import { loadCheckout } from './checkout.ts';
+import { Coverage } from './coverage.ts';
+import { featureNames } from './features.ts';
+import { liveWholeLife } from './life.ts';
+import { type ModeName, modeNames } from './modes.ts';
+import { faultsOf, ROLLBACK } from './plan.ts';
+
+const USAGE = `make lives ARGS='...'
+  --mode NAME     ${modeNames.join(', ')}; by default all
+  --seeds LIST    such as 1-100 (the default) or 7,20-29
+  --seconds N     begin no seed after this time
+  --servers DIR   run the servers of another checkout
+  --earlier DIR   a checkout that some lives roll back to
+  --fault NAME    this fault instead of drawn ones; may be repeated
+  --feature NAME  this feature instead of drawn ones; may be repeated
+  --log           print the log of each life
+  --brief         do not list the pairs that never met`;
+
+const campaign = await readArguments().catch((error: unknown) => {
+  console.error(`${(error as Error).message}\n\n${USAGE}`);
+  process.exit(2);
+});
+const coverage = new Coverage(campaign.options.earlier !== undefined);
+const totals = campaign.modes.map((mode) => ({ mode, lives: 0, bad: 0, elections: 0, cpuUs: 0 }));
+for (const seed of campaign.seeds) {
+  if (process.uptime() > campaign.seconds) break;
+  for (const total of totals) {
+    const { mode } = total;
+    const before = process.cpuUsage();
+    const life = await liveWholeLife(seed, campaign.faults, { ...campaign.options, mode });
+    const { system, user } = process.cpuUsage(before);
+    coverage.add(life);
+    total.lives++;
+    total.elections += life.elections;
+    total.cpuUs += system + user;
+    if (life.violation === undefined) continue;
+    total.bad++;
+    process.exitCode = 1;
+    console.log(`--mode ${mode} --seeds ${seed}: ${life.violation} [${life.features.join(', ')}]`);
+  }
+}
+for (const { bad, cpuUs, elections, lives, mode } of totals) {
+  const cpu = `${(cpuUs / 1e6 / Math.max(1, lives)).toFixed(2)} s of CPU a life`;
+  console.log(`${mode}: ${lives} lives, ${bad} violations, ${elections} elections, ${cpu}`);
+  const lines = coverage.report(mode);
+  console.log(campaign.isBrief ? lines[0] : lines.join('\n'));
+}
+
+async function readArguments() {
+  const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+  const list = { ...text, multiple: true } as const;
+  const lists = { mode: list, fault: list, feature: list };
+  const texts = { seeds: text, seconds: text, servers: text, earlier: text };
+  const { values } = parseArgs({ options: { ...lists, ...texts, log: flag, brief: flag } });
+  const modes: readonly ModeName[] = requireKnown('mode', values.mode, modeNames) ?? modeNames;
+  const seconds = Number(values.seconds ?? Number.POSITIVE_INFINITY);
+  if (!(seconds > 0)) throw new Error(`Cannot use --seconds ${values.seconds}: expected a number`);
+  const common = modes.map(faultsOf).reduce((all, its) => all.filter((it) => its.includes(it)));
+  if (values.earlier !== undefined) common.push(ROLLBACK);
+  const load = async (folder?: string) => (folder === undefined ? undefined : loadCheckout(folder));
+  return {
+    modes,
+    seconds,
+    seeds: (values.seeds ?? '1-100').split(',').flatMap(parseRange),
+    faults: requireKnown('fault', values.fault, common),
+    isBrief: values.brief ?? values.log ?? false,
+    options: {
+      features: requireKnown('feature', values.feature, featureNames),
+      version: (await load(values.servers))?.version,
+      earlier: await load(values.earlier),
+      onLine: values.log === true ? console.log : undefined,
+    },
+  };
+}
+
+function requireKnown<T extends string>(
+  option: string,
+  given: string[] | undefined,
+  known: readonly T[],
+): T[] | undefined {
+  const unknown = given?.find((name) => !known.includes(name as T));
+  if (unknown === undefined) return given as T[] | undefined;
+  throw new Error(`Cannot use --${option} "${unknown}": expected one of\n  ${known.join('\n  ')}`);
+}
+
+function parseRange(range: string): number[] {
+  const [, first, last = first] = /^([1-9]\d*)(?:-(\d+))?$/.exec(range) ?? [];
+  const length = Number(last) - Number(first) + 1;
+  if (length >= 1 && length <= 1e6) return Array.from({ length }, (_, at) => Number(first) + at);
+  throw new Error(`Cannot use --seeds ${range}: expected up to a million seeds, such as 1-100`);
+}

@@ -1,0 +1,45 @@
+/** The group backs itself up all the time. In the end, a broker that is restored has every message. */
+import { kvTable } from '../../../protocol/bodies/mod.ts';
+import { MemoryBucket } from '../../../test/s3/memory-bucket.ts';
+import type { Stage } from '../stage.ts';
+import { MessageModel } from './message-model.ts';
+import { streams } from './streams.ts';
+
+const RESTORING = [
+  'restoreEndpoint=s3',
+  'restoreCluster=DefaultCluster',
+  'restoreGroup=group',
+  'brokerClusterName=copy',
+];
+/** A backup that has failed is tried again after some time. */
+const BACKUP_MS = 120_000;
+
+export class BackupModel extends MessageModel {
+  readonly #stage: Stage;
+  readonly #bucket = new MemoryBucket();
+
+  constructor(stage: Stage) {
+    super(stage.complain, streams.archived);
+    this.#stage = stage;
+    stage.cluster.bucket = this.#bucket;
+  }
+
+  override get worked(): number {
+    return this.#bucket.writes.length === 0 ? 0 : super.worked;
+  }
+
+  override async finish(): Promise<void> {
+    const { cluster, connectTo, runtime } = this.#stage;
+    const sentMs = runtime.clock.wallMs();
+    const clients = cluster.brokers.map((host) => connectTo(() => [host]));
+    const isBackedUp = async (): Promise<boolean> => {
+      const asked = clients.map((client) => client.ask('GET_BROKER_RUNTIME_INFO', {}));
+      const infos = (await Promise.all(asked)).map((it) => it && kvTable.decode(it.body).table);
+      return infos.some((info) => Number(info?.get('backupLastTimestamp')) > sentMs);
+    };
+    await cluster.require('a backup is taken', isBackedUp, BACKUP_MS);
+    const restored = cluster.startAlone('restored', RESTORING);
+    const audit = this.audit(connectTo(() => [restored]));
+    await this.#stage.complete('the restored broker shows its messages', audit);
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * A producer and a consumer group, and what they may expect: an offset of a queue has one message for
+ * ever, a group skips nothing and repeats little, and each delayed message comes.
+ */
+import { type GroupClient, READERS } from '../group-client.ts';
+import type { Complain, Connect, Model } from './model.ts';
+import { QueueModel } from './queue-model.ts';
+import type { Stream } from './streams.ts';
+
+/** Commits that were acknowledged this long before the last one must survive. */
+const REPEAT_MS = 100;
+
+interface Commit {
+  readonly offset: number;
+  readonly atMs: number;
+}
+
+export class MessageModel implements Model {
+  readonly queue: QueueModel;
+  acknowledged = 0;
+  isSending = true;
+  hasJournal = true;
+  /** True if a message may also come through another broker group. */
+  mayRepeat = false;
+  readonly #complain: Complain;
+  readonly #stream: Stream;
+  readonly #repeatsMax: () => number;
+  /** The acknowledged commits, oldest first. */
+  readonly #commits: Commit[] = [];
+  /** The repeats of brokers without a journal, which have no bound. */
+  #excused = 0;
+  #isUnderWay = false;
+
+  constructor(complain: Complain, stream: Stream, repeatsMax: () => number = () => 0) {
+    this.#complain = complain;
+    this.#stream = stream;
+    this.#repeatsMax = repeatsMax;
+    this.queue = new QueueModel(stream.lightQueue ?? stream.topic, complain);
+  }
+
+  /** `isDrained` shows later that these have come. */
+  get worked(): number {
+    return this.acknowledged;
+  }
+
+  get isDrained(): boolean {
+    return !this.#isUnderWay && this.queue.isDrained;
+  }
+
+  async start(connect: Connect): Promise<void> {
+    const client = connect();
+    await client.createTopic(this.#stream.topic, this.#stream.attributes);
+    void this.#send(client);
+    void this.#consume(connect());
+  }
+
+  audit(client: GroupClient): Promise<void> {
+    return this.queue.audit(client);
+  }
+
+  onExpiry(): void {
+    if (this.#stream.isKept !== true) this.queue.onExpiry();
+  }
+
+  finish(): Promise<void> | void {
+    const repeats = this.queue.repeats - this.#excused;
+    if (this.mayRepeat || repeats <= this.#repeatsMax()) return;
+    this.#complain(`${repeats} ${this.queue.topic} came again, ${this.#repeatsMax()} may`);
+  }
+
+  async #send(client: GroupClient): Promise<never> {
+    const { pauseMs, send, topic } = this.#stream;
+    for (let count = 0; ; count++) {
+      await client.pause(pauseMs);
+      if (!this.isSending) continue;
+      this.#isUnderWay = true;
+      if (await send(client, `${topic}-${count}`, this.queue)) this.acknowledged++;
+      this.#isUnderWay = false;
+    }
+  }
+
+  /** From time to time it asks where to go on, as the next owner of the queue would. */
+  async #consume(client: GroupClient): Promise<never> {
+    const { clock, random } = client.runtime;
+    const place = { consumerGroup: READERS, topic: this.queue.topic, queueId: 0 };
+    for (let hasFailed = true; ; ) {
+      await client.pause(Math.max(150, this.#stream.pauseMs));
+      if (!this.hasJournal) this.#excused = this.queue.repeats;
+      if (hasFailed || random.below(10) === 0) {
+        const ask = () =>
+          client.ask('QUERY_CONSUMER_OFFSET', { ...place, setZeroIfNotFound: false });
+        this.#checkCommitted(Number((await client.readFromMaster(ask)).fields['offset'] ?? -1));
+      }
+      hasFailed = !(await this.queue.receive(client));
+      const offset = this.queue.next;
+      if (hasFailed || offset === (this.#commits.at(-1)?.offset ?? 0)) continue;
+      const answer = await client.attempt('UPDATE_CONSUMER_OFFSET', {
+        ...place,
+        commitOffset: offset,
+      });
+      if (answer === undefined) hasFailed = true;
+      else this.#commits.push({ offset, atMs: clock.monotonicMs() });
+    }
+  }
+
+  #checkCommitted(offset: number): void {
+    const commits = this.#commits;
+    const safe = this.hasJournal ? safeOffsetOf(commits) : -1;
+    if (offset > this.queue.next)
+      this.#complain(`${this.queue.topic}: the group skips to ${offset}`);
+    if (offset < safe) {
+      this.#complain(
+        `${this.queue.topic}: the group goes back to ${offset}, although ${safe} was committed`,
+      );
+    }
+    // What a failover has undone is no longer promised.
+    while ((commits.at(-1)?.offset ?? -1) > offset) commits.pop();
+  }
+}
+
+/** The first commit is safe at once. */
+function safeOffsetOf(commits: readonly Commit[]): number {
+  const lastMs = commits.at(-1)?.atMs ?? 0;
+  return (commits.findLast(({ atMs }) => atMs < lastMs - REPEAT_MS) ?? commits[0])?.offset ?? -1;
+}

@@ -1,0 +1,136 @@
+/** What clients have learned about one queue: each offset has one message for ever, and none is skipped. */
+import { decodeRecords, responseCodes } from '../../../protocol/mod.ts';
+import type { GroupClient } from '../group-client.ts';
+import type { Complain } from './model.ts';
+
+export interface Shown {
+  readonly offset: number;
+  readonly body: string;
+  readonly properties: string;
+}
+
+export class QueueModel {
+  readonly topic: string;
+  readonly #complain: Complain;
+  readonly #names = new Map<number, string>();
+  /** At how many offsets each message is. */
+  readonly #counts = new Map<string, number>();
+  /** Messages that must come, at an offset that nobody knows yet. */
+  readonly #expected = new Set<string>();
+  /** The consumer has received all before this offset. */
+  next = 0;
+  #end = 0;
+  /** The messages before this offset may have expired. */
+  #keptFrom = 0;
+  /** As each message was first read. */
+  readonly #contents = new Map<number, string>();
+
+  constructor(topic: string, complain: Complain) {
+    this.topic = topic;
+    this.#complain = complain;
+  }
+
+  /** Whether the consumer has received all that is known or expected. */
+  get isDrained(): boolean {
+    return this.#expected.size === 0 && this.next >= this.#end;
+  }
+
+  expect(name: string): void {
+    if (!this.#counts.has(name)) this.#expected.add(name);
+  }
+
+  /** The name of a message is its body without the dots at the end. */
+  note(offset: number, body: string): void {
+    const name = body.split('.', 1)[0] ?? '';
+    const known = this.#names.get(offset);
+    if (known === undefined) this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    else if (known !== name) {
+      this.#complain(`"${known}" is lost: ${this.topic}@${offset} is "${name}"`);
+    }
+    this.#names.set(offset, name);
+    this.#expected.delete(name);
+    this.#end = Math.max(this.#end, offset + 1);
+  }
+
+  /** A message has come through another broker group. */
+  noteElsewhere(name: string): void {
+    this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    this.#expected.delete(name);
+  }
+
+  /** How often each message came. */
+  get counts(): ReadonlyMap<string, number> {
+    return this.#counts;
+  }
+
+  /** The deliveries of messages beyond their first. */
+  get repeats(): number {
+    return [...this.#counts.values()].reduce((sum, count) => sum + count - 1, 0);
+  }
+
+  onExpiry(): void {
+    this.#keptFrom = this.#end;
+  }
+
+  /** A new consumer gets every message that has not expired. */
+  async audit(client: GroupClient): Promise<void> {
+    const [from, end] = [this.#keptFrom, this.#end];
+    const shown = await readQueue(client, this.topic, from);
+    for (const message of shown) this.#noteShown(message);
+    const count = shown.filter(({ offset }) => offset >= from && offset < end).length;
+    if (count < end - from)
+      this.#complain(`a message is lost: ${this.topic} has ${count} of ${end - from}`);
+  }
+
+  #noteShown({ body, offset, properties }: Shown): void {
+    const content = properties + body;
+    this.note(offset, body);
+    if (content !== (this.#contents.get(offset) ?? content))
+      this.#complain(`${this.topic}@${offset} has changed`);
+    this.#contents.set(offset, content);
+  }
+
+  /** Returns false if the broker has not answered. */
+  async receive(client: GroupClient): Promise<boolean> {
+    const answer = await client.pull(this.topic, this.next);
+    if (answer?.code === responseCodes.SUCCESS) {
+      for (const message of messagesIn(answer.body)) {
+        if (message.offset !== this.next) this.#complain(`${this.topic}@${this.next} is skipped`);
+        this.#noteShown(message);
+        this.next = message.offset + 1;
+      }
+      return true;
+    }
+    // A slave or a former master may have nothing new for ever.
+    const isAtEnd = answer?.code === responseCodes.PULL_NOT_FOUND;
+    const isWell =
+      isAtEnd &&
+      (client.runtime.random.below(5) > 0 || (await client.send('probes', 'idle')) !== undefined);
+    if (!isAtEnd) await client.changeBroker();
+    return isWell;
+  }
+}
+
+/** All that the master serves from an offset on. */
+export function readQueue(client: GroupClient, topic: string, from: number): Promise<Shown[]> {
+  return client.readFromMaster(async () => {
+    const shown: Shown[] = [];
+    for (let offset = from; ; ) {
+      const answer = await client.pull(topic, offset);
+      if (answer?.code !== responseCodes.SUCCESS) await client.pause(50);
+      if (answer?.fields['nextBeginOffset'] === undefined) return undefined;
+      shown.push(...messagesIn(answer.body));
+      const next = Number(answer.fields['nextBeginOffset']);
+      if (next < offset || next >= Number(answer.fields['maxOffset'])) return shown;
+      offset = next;
+    }
+  });
+}
+
+function messagesIn(records: Buffer): Shown[] {
+  return Array.from(decodeRecords(records), ({ body, properties, queueOffset }) => ({
+    offset: queueOffset,
+    body: body.toString(),
+    properties: String(properties),
+  }));
+}

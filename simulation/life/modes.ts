@@ -1,0 +1,104 @@
+/** The three ways in which a group gets its master, one row each. */
+import { brokerRequests } from '../../protocol/mod.ts';
+import type { Host } from '../host.ts';
+import type { Cluster } from './cluster.ts';
+
+export const modeNames = ['configured', 'controllers', 'dledger'] as const;
+export type ModeName = (typeof modeNames)[number];
+
+/** The modes in which a feature or a fault exists, and why it does not in the others. */
+export interface Limit {
+  readonly modes: readonly ModeName[];
+  readonly reason: string;
+}
+
+export function existsIn(mode: ModeName, { only }: { readonly only?: Limit }): boolean {
+  return only?.modes.includes(mode) ?? true;
+}
+
+interface Mode {
+  readonly settingsOf: (cluster: Cluster, host: Host) => string[];
+  readonly findMaster: (cluster: Cluster) => Host | undefined;
+  /** Whether every broker could take over. `end` was that of the master's log a moment ago. */
+  readonly areInSync: (cluster: Cluster, end: number) => boolean;
+  readonly handOver: (cluster: Cluster, successor: Host) => Promise<void>;
+}
+
+export const modes: Readonly<Record<ModeName, Mode>> = {
+  configured: {
+    settingsOf: ({ configuredMaster, machines }, host) => [
+      'namesrvAddr=names:9876',
+      'totalReplicas=3',
+      'inSyncReplicas=2',
+      ...(host === configuredMaster
+        ? ['brokerRole=SYNC_MASTER']
+        : ['brokerRole=SLAVE', `brokerId=${machines.indexOf(host) + 1}`]),
+    ],
+    findMaster: (cluster) => cluster.configuredMaster,
+    areInSync: (cluster, end) => cluster.brokers.every((host) => cluster.endOf(host) >= end),
+    async handOver(cluster, successor) {
+      await stopClients(cluster, [successor]);
+      await cluster.stop(cluster.master);
+      await cluster.simulation.run(200);
+      await promote(cluster, successor);
+    },
+  },
+
+  controllers: {
+    settingsOf: () => ['enableControllerMode=true', 'controllerAddr=c0:9878;c1:9878;c2:9878'],
+    findMaster: (cluster) =>
+      cluster.brokers.find((host) => cluster.idOf(host) === cluster.state?.masterId),
+    areInSync(cluster) {
+      const { brokers, size, state } = cluster;
+      const ids = new Set(brokers.map((host) => cluster.idOf(host)));
+      const members = state?.syncStateSet ?? [];
+      return ids.size === size && members.length === size && members.every((id) => ids.has(id));
+    },
+    handOver: askForHandOver,
+  },
+
+  dledger: {
+    settingsOf({ machines, members }, host) {
+      const peers = machines.slice(0, members).map(({ name }, at) => `n${at}-${name}:40911`);
+      return [
+        'enableDLegerCommitLog=true',
+        `dLegerPeers=${peers.join(';')}`,
+        `dLegerSelfId=n${machines.indexOf(host)}`,
+      ];
+    },
+    findMaster: (cluster) =>
+      cluster.brokers
+        .filter((host) => cluster.brokerOn(host)?.role.isMaster)
+        .toSorted((one, other) => cluster.termOf(other) - cluster.termOf(one))[0],
+    areInSync: (cluster, end) =>
+      cluster.brokers.every((host) => {
+        const isOfTerm = cluster.termOf(host) === cluster.termOf(cluster.master);
+        return isOfTerm && (cluster.brokerOn(host)?.store.confirmOffset ?? 0) >= end;
+      }),
+    handOver: askForHandOver,
+  },
+};
+
+/** Consumers of a configured master read what no slave has yet, so a failover by hand stops them. */
+export async function stopClients(cluster: Cluster, slaves: readonly Host[]): Promise<void> {
+  const end = cluster.endOf(cluster.master);
+  cluster.simulation.network.partition('clients', cluster.master.name);
+  const isCopied = (): boolean => slaves.some((host) => cluster.endOf(host) >= end);
+  await cluster.require('a slave has what clients have seen', isCopied);
+}
+
+/** Makes a slave the configured master. The former one must be down. */
+export async function promote(cluster: Cluster, slave: Host): Promise<void> {
+  await cluster.stop(slave);
+  cluster.configuredMaster = slave;
+  await cluster.heal();
+}
+
+async function askForHandOver(cluster: Cluster, successor: Host): Promise<void> {
+  const fields = { brokerId: String(cluster.idOf(successor)) };
+  const request = { code: brokerRequests.HAND_OVER.code, fields };
+  await cluster.require(`${successor.name} takes over`, async () => {
+    if (cluster.master !== successor) await cluster.ask(cluster.master, request);
+    return cluster.master === successor;
+  });
+}

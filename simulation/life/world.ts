@@ -1,0 +1,174 @@
+/** A group with the clients of some features: what a fault may do to it, and demand of it. */
+import { brokerRequests } from '../../protocol/mod.ts';
+import type { Host } from '../host.ts';
+import { type Cluster, LOG_FILE_BYTES, type Version } from './cluster.ts';
+import { type FeatureName, features, type Need } from './features.ts';
+import type { GroupClient } from './group-client.ts';
+import type { MessageModel } from './models/message-model.ts';
+import type { Model } from './models/model.ts';
+import { Stage } from './stage.ts';
+import { Violation } from './violation.ts';
+
+/** With the default of 10 ms and so few messages, a power cut would hardly ever lose one. */
+const FLUSH_INTERVALS_MS = [10, 500, 500, 2000];
+/** A majority that has everything, and reaches the controllers, serves after this time. */
+const SERVICE_MS = 3000;
+/** What controllers add at most, after they have said that they give brokers more time. */
+const MORE_TIME = { sentence: 'Brokers are late again and again: they get more time', ms: 8400 };
+/** A client that waits for the former master needs this long to send these to the next one. */
+const CLIENT_MS = 1200;
+/** More than can be on their way when a fault begins. */
+const SERVED_MESSAGES = 3;
+/** After this time a slave has the tables of a master without a journal. */
+const POLLED_MS = 3500;
+const HOUR_MS = 3_600_000;
+/** Longer than any journal, checkpoint or copy holds on to old files. */
+const HOLD_MS = 660_000;
+
+/** A version to roll back to. */
+export interface Release {
+  readonly version: Version;
+  readonly hasJournal: boolean;
+}
+
+export class World {
+  readonly cluster: Cluster;
+  readonly stage: Stage;
+  readonly earlier: Release | undefined;
+  readonly models = new Map<FeatureName, Model>();
+  /** Whether the log has a reason to stay beyond the retention time. */
+  holdsLog: boolean;
+  readonly #auditors = new Map<Model, GroupClient>();
+  readonly #filler: GroupClient;
+
+  constructor(cluster: Cluster, names: readonly FeatureName[], earlier?: Release) {
+    this.cluster = cluster;
+    this.earlier = earlier;
+    this.stage = new Stage(cluster);
+    this.stage.trustsTimeouts = names.includes('timeouts taken for success');
+    this.holdsLog = names.some((name) => features[name].holdsLog);
+    this.#filler = this.stage.connect();
+    // No life lasts until this hour, in any time zone.
+    const never = new Date(this.stage.runtime.clock.wallMs() - 2 * HOUR_MS).getHours();
+    cluster.settings.push('fileReservedTime=1', `deleteWhen=${String(never).padStart(2, '0')}`);
+    cluster.flushIntervalCommitLog = cluster.simulation.prng.pick(FLUSH_INTERVALS_MS);
+    for (const name of names) {
+      const { create, settings = [] } = features[name];
+      cluster.settings.push(...settings);
+      if (create !== undefined) this.models.set(name, create(this.stage, this.models));
+    }
+    for (const model of this.models.values()) this.#auditors.set(model, this.stage.connect());
+  }
+
+  async begin(): Promise<void> {
+    const { cluster, models, stage } = this;
+    const started = Promise.all([...models.values()].map(async (it) => it.start(stage.connect)));
+    await cluster.begin();
+    await stage.complete('all topics are created', started);
+    await this.requireWork();
+  }
+
+  /** Each feature must work once more. */
+  async requireWork(): Promise<void> {
+    const counts = [...this.models].map(([name, model]) => ({ name, model, at: model.worked }));
+    for (const { at, model, name } of counts) {
+      await this.stage.require(`"${name}" works`, () => model.worked > at);
+    }
+  }
+
+  async audit(): Promise<void> {
+    const audits = [...this.#auditors].map(async ([model, client]) => model.audit?.(client));
+    await this.stage.complete('the master shows all that it has', Promise.all(audits));
+  }
+
+  async finish(): Promise<void> {
+    await this.#drain([...this.models]);
+    for (const model of this.models.values()) await model.finish?.();
+    // A complaint is thrown by the next step.
+    await this.cluster.simulation.run(0);
+  }
+
+  /** How many plain messages were acknowledged so far. */
+  readonly acknowledged = (): number => (this.models.get('plain') as MessageModel).acknowledged;
+
+  /** Demands acknowledgements while the faults stay. */
+  readonly requireService = async (): Promise<void> => {
+    const { cluster, stage } = this;
+    const before = this.acknowledged();
+    const isServed = (): boolean => this.acknowledged() >= before + SERVED_MESSAGES;
+    const moreMs = cluster.simulation.history.sentences.has(MORE_TIME.sentence) ? MORE_TIME.ms : 0;
+    await stage.require('messages are acknowledged', isServed, SERVICE_MS + CLIENT_MS + moreMs);
+  };
+
+  /** The same after a fault of the master, if the mode replaces it. */
+  readonly requireFailover = (): Promise<void> => {
+    const { modeName, simulation } = this.cluster;
+    if (modeName !== 'configured') return this.requireService();
+    return simulation.run(simulation.prng.between(100, 3000));
+  };
+
+  /** Runs `body` while clients change nothing: those with `need`, or all. */
+  readonly quietly = async (body: () => Promise<void>, need?: Need): Promise<void> => {
+    const resting = [...this.models].filter(([name]) => !need || features[name].needs === need);
+    await this.#drain(resting);
+    await this.audit();
+    // The audit may have found messages whose senders got no answer.
+    await this.#drain(resting);
+    await body();
+    for (const [, model] of resting) model.isSending = true;
+  };
+
+  /** Runs `body` with the weaker promises of a group that has brokers without a journal. */
+  readonly withoutJournal = (body: () => Promise<void>): Promise<void> =>
+    this.quietly(async () => {
+      for (const model of this.models.values()) model.hasJournal = false;
+      await this.cluster.simulation.run(POLLED_MS);
+      await body();
+      await this.cluster.simulation.run(POLLED_MS);
+      for (const model of this.models.values()) model.hasJournal = true;
+    }, 'journal');
+
+  /** Adds this many files to the log. */
+  readonly fill = (files: number): Promise<void> => {
+    const send = async (): Promise<void> => {
+      const body = '.'.repeat(LOG_FILE_BYTES / 4);
+      for (let sent = 0; sent < 3 * files + 1; ) {
+        if ((await this.#filler.send('filling', body)) !== undefined) sent++;
+      }
+    };
+    return this.stage.complete('large messages are acknowledged', send());
+  };
+
+  /** All messages are consumed, and then become older than the retention time. */
+  readonly age = (): Promise<void> =>
+    this.quietly(async () => {
+      await this.fill(1);
+      for (const model of this.models.values()) model.onExpiry?.();
+      await this.cluster.skip(HOUR_MS + HOLD_MS);
+    });
+
+  /** Each of the brokers removes the present log, while all clients work. */
+  readonly expire = async (hosts: readonly Host[]): Promise<void> => {
+    const { cluster } = this;
+    const end = cluster.endOf(cluster.master);
+    const { code } = brokerRequests.DELETE_EXPIRED_COMMITLOG;
+    const hasExpired = (host: Host) => (cluster.brokerOn(host)?.store.minOffset ?? 0) > end;
+    // A hold may begin anew with an election, or end only with the next checkpoint.
+    for (let hours = 0; hours < 4; hours++) {
+      await this.age();
+      for (let round = 0; round < 6; round++) {
+        for (const host of hosts) void cluster.ask(host, { code });
+        await cluster.simulation.run(400);
+        if (hosts.every(hasExpired) || (this.holdsLog && round > 1)) return this.requireService();
+      }
+    }
+    throw new Violation('old messages are not removed');
+  };
+
+  async #drain(models: readonly (readonly [string, Model])[]): Promise<void> {
+    for (const [, model] of models) model.isSending = false;
+    for (const [name, model] of models) {
+      await this.stage.require(`all of "${name}" comes`, () => model.isDrained ?? true);
+    }
+  }
+}

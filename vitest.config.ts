@@ -43,7 +43,7 @@ const leftOut = byForm({
     'operator/cluster/security-steps.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
-    'simulation/life/{acting-master,compaction,versions}.test.ts',
+    'simulation/life/{acting-master,models,versions}.test.ts',
     'simulation/scenarios/{*-and-crash,*failover,elected-master}.test.ts',
     'store/{long-run,appending/record-copier,checkpoint/write-behind,repair/index-build}.test.ts',
     'test/{closed-*,quotas,searches-and-lists,shared-users,survey}.test.ts',

@@ -1,12 +1,10 @@
-/** A DLedger group on simulated hosts. `simulation/life/dledger.test.ts` has the random faults. */
+/** A DLedger group on simulated hosts. `simulation/life/` has the random faults. */
 import { expect, test } from 'vitest';
 import { loadConfig } from '../../config/mod.ts';
 import { brokerRequests, dledgerRequests, responseCodes } from '../../protocol/mod.ts';
 import { encodeStreamMessage } from '../../raft/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { replaceFile } from '../../runtime/mod.ts';
-import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
-import { dledgerEvents } from '../../simulation/life/dledger-events.ts';
 import { liveWholeLife } from '../../simulation/life/life.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
@@ -356,8 +354,10 @@ test('a member holds its replication port also as a slave, and does not start wi
 
 test('the simulation notices a master that waits for no follower', async () => {
   using _ = replace(Replicas.prototype, 'endOf', () => () => Number.MAX_SAFE_INTEGER);
-  const topology = { create: (seed: number) => new DledgerCluster(seed), events: dledgerEvents };
-  const { violation } = await liveWholeLife(1, ['master cut off from its replicas'], { topology });
+  const { violation } = await liveWholeLife(1, ['master cut off from its replicas'], {
+    mode: 'dledger',
+    features: [],
+  });
   // The first thing that is missed may be a message, or a change of a topic or a group.
   expect(violation).toMatch(/is lost|lacks the confirmed log|is \d+, expected \d+/);
 });

@@ -1,6 +1,6 @@
 /** Each model of the whole-life simulation finds a defect that is put into the broker. */
 import { expect, test } from 'vitest';
-import type { EventName } from '../../simulation/life/events.ts';
+import type { FaultName } from '../../simulation/life/faults/faults.ts';
 import { liveWholeLife } from '../../simulation/life/life.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { MessageStore } from '../../store/mod.ts';
@@ -11,8 +11,9 @@ import { Intake } from '../storing/intake.ts';
 
 const noop = (): void => undefined;
 const SEEDS_MAX = 10;
+const features = ['delayed', 'topics and groups', 'locks'] as const;
 
-const defects: readonly (readonly [string, EventName, RegExp, () => Disposable])[] = [
+const defects: readonly (readonly [string, FaultName, RegExp, () => Disposable])[] = [
   [
     'replicas ignore offsets',
     'hand-over',
@@ -28,7 +29,7 @@ const defects: readonly (readonly [string, EventName, RegExp, () => Disposable])
   [
     'replicas ignore the progress of delays',
     'master frozen',
-    /delayed messages came again/,
+    /reminders came again/,
     () => replace(DelayProgress.prototype, 'adopt', () => noop),
   ],
   [
@@ -49,7 +50,7 @@ test.each(defects)('the simulation finds: %s', async (_defect, event, found, pla
   using _ = plant();
   let violation: string | undefined;
   for (let seed = 1; seed <= SEEDS_MAX && violation === undefined; seed++) {
-    ({ violation } = await liveWholeLife(seed, [event]));
+    ({ violation } = await liveWholeLife(seed, [event], { features }));
   }
   expect(violation).toMatch(found);
 });

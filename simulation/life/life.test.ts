@@ -1,13 +1,31 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { slices } from '../seeds.ts';
-import { eventNames, reportViolations } from './life.ts';
+import { Coverage } from './coverage.ts';
+import { liveWholeLife } from './life.ts';
+import { modeNames } from './modes.ts';
+import { seedsARound } from './plan.ts';
 
-/** The first event of a seed is the next one of the table, so the gate meets all of them. */
-const SEEDS = { quick: 4, gate: eventNames.length, long: 10_000 };
+describe.each(modeNames)('%s', (mode) => {
+  const seeds = { quick: mode === 'controllers' ? 1 : 0, gate: seedsARound(mode), long: 5000 };
 
-test.each(slices(SEEDS, 20))(
-  'seeds %s: all that was acknowledged holds for life',
-  async (_, slice) => {
-    expect(await reportViolations(slice)).toEqual([]);
-  },
-);
+  test.each(slices(seeds, 20))(
+    'seeds %s: all that was acknowledged holds for life',
+    async (_, slice) => {
+      const reports: string[] = [];
+      for (const seed of slice) {
+        const { violation } = await liveWholeLife(seed, undefined, { mode });
+        const replay = `make lives ARGS='--mode ${mode} --seeds ${seed} --log'`;
+        if (violation !== undefined) reports.push(`${violation}; replay: ${replay}`);
+      }
+      expect(reports).toEqual([]);
+    },
+  );
+
+  test('a pair is met only by a life without a violation', () => {
+    const coverage = new Coverage(false);
+    const survived = [[mode, 'hand-over']] as const;
+    coverage.add({ survived, features: ['plain', 'batches'], violation: undefined });
+    coverage.add({ survived, features: ['plain', 'delayed'], violation: 'lost' });
+    expect(coverage.report(mode).join('\n')).toContain('1 × hand-over; never met: delayed,');
+  });
+});

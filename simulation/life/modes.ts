@@ -16,6 +16,9 @@ export function existsIn(mode: ModeName, { only }: { readonly only?: Limit }): b
   return only?.modes.includes(mode) ?? true;
 }
 
+/** A running slave learns of another master when it next registers. */
+const REGISTRATION_MS = 30_000;
+
 interface Mode {
   readonly settingsOf: (cluster: Cluster, host: Host) => string[];
   readonly findMaster: (cluster: Cluster) => Host | undefined;
@@ -91,6 +94,9 @@ export async function stopClients(cluster: Cluster, slaves: readonly Host[]): Pr
 export async function promote(cluster: Cluster, slave: Host): Promise<void> {
   await cluster.stop(slave);
   cluster.configuredMaster = slave;
+  cluster.endFaults();
+  await cluster.simulation.run(500);
+  await cluster.skip(REGISTRATION_MS);
   await cluster.heal();
 }
 

@@ -1,34 +1,58 @@
-/** The servers of release 0.1 run in the simulator, beside the present ones. */
-import { rmSync, symlinkSync } from 'node:fs';
+/** The servers of earlier releases run in the simulator, beside the present ones. */
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checkOutEarlierRelease } from '../../test/processes/earlier-release.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
-import { slices } from '../seeds.ts';
-import type { Version } from './cluster.ts';
-import { changeVersions, type Life } from './events.ts';
-import { liveWholeLife, reportViolations } from './life.ts';
+import { replay, seeds } from '../seeds.ts';
+import { loadCheckout } from './checkout.ts';
+import type { FeatureName } from './features.ts';
+import { type LifeOptions, liveWholeLife } from './life.ts';
+import { modeNames } from './modes.ts';
+import { ROLLBACK } from './plan.ts';
+import type { Release } from './world.ts';
 
-let release: Version;
+const SEEDS = seeds({ quick: 1, gate: 1, long: 200 });
+const FIRST_FEATURES: readonly FeatureName[] = [
+  'delayed',
+  'timed',
+  'transactions',
+  'POP',
+  'topics and groups',
+  'locks',
+];
+const SECOND_FEATURES: readonly FeatureName[] = [
+  ...FIRST_FEATURES,
+  'light queues',
+  'lite topics',
+  'compacted',
+  'users',
+];
+const folder = new Scratch();
+let first: Release;
+let second: Release;
 
 beforeAll(async () => {
-  using folder = new Scratch();
-  const checkout = checkOutEarlierRelease(folder.path);
-  // With the present `runtime/` they recognise the errors of simulated disks and networks.
-  rmSync(join(checkout, 'runtime'), { recursive: true });
-  symlinkSync(join(import.meta.dirname, '../../runtime'), join(checkout, 'runtime'));
-  release = (await import(join(checkout, 'simulation/programs.ts'))) as Version;
+  first = await loadCheckout(checkOutEarlierRelease(join(folder.path, 'first'), '0.1.0'));
+  second = await loadCheckout(checkOutEarlierRelease(join(folder.path, 'second'), '0.2.0'));
 });
 
-test.each(slices({ quick: 1, gate: 3, long: 200 }, 10))(
-  'seeds %s: a group is rolled back and upgraded again, one server at a time',
-  async (_, slice) => {
-    const prelude = (life: Life) => changeVersions(life, [release, life.cluster.version]);
-    expect(await reportViolations(slice, { prelude })).toEqual([]);
-  },
+afterAll(() => folder[Symbol.dispose]());
+
+async function expectRollback(seed: number, options: LifeOptions): Promise<void> {
+  const { lines, violation } = await liveWholeLife(seed, [ROLLBACK, 'disk replaced'], options);
+  expect(violation, [replay(seed), ...lines.slice(-40)].join('\n')).toBeUndefined();
+}
+
+test.each(SEEDS)('a group is rolled back to 0.1 and upgraded again (seed %i)', (seed) =>
+  expectRollback(seed, { earlier: first, features: FIRST_FEATURES }),
 );
 
-test('the models notice that the release alone undoes changes', async () => {
-  const { violation } = await liveWholeLife(1, ['hand-over'], { version: release });
-  expect(violation).toMatch(/^hand-over: /);
+test.each(modeNames.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)))(
+  'a group is rolled back to 0.2 and upgraded again (%s, seed %i)',
+  (mode, seed) => expectRollback(seed, { mode, earlier: second, features: SECOND_FEATURES }),
+);
+
+test('the models notice that 0.1 alone undoes changes', async () => {
+  const options = { version: first.version, features: FIRST_FEATURES };
+  expect((await liveWholeLife(1, ['hand-over'], options)).violation).toMatch(/^hand-over: /);
 });

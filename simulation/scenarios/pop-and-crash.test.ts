@@ -2,10 +2,9 @@
 import { expect, test } from 'vitest';
 import { unmetDemands } from '../checks/liveness.ts';
 import { PopConsumers } from '../clients/pop-consumers.ts';
-import { ElectedGroup } from '../clusters/elected-group.ts';
 import { brokerProgram, SMALL_FILES } from '../clusters/servers.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { injectFaults, injectFaultsEverywhere } from '../faults/fault-injector.ts';
+import { injectFaults } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import { replay, seeds } from '../seeds.ts';
 import { Simulation } from '../simulation.ts';
@@ -39,27 +38,10 @@ function crashes(kind: Trouble, flush: string): Life {
   };
 }
 
-const failovers: Life = async (seed, consumers) => {
-  const { brokers, simulation } = new ElectedGroup(seed, settings, (runtime, broker) =>
-    consumers.start(runtime, broker),
-  );
-  await simulation.run(3000);
-  await injectFaultsEverywhere({
-    simulation,
-    hosts: brokers,
-    clients: ['names'],
-    always: ['kill', 'pause'],
-    sometimes: ['reset', 'partition', 'isolation', 'slow disk'],
-    durationMs,
-  });
-  return simulation;
-};
-
 test.each([
   ['kills', crashes('kill', 'ASYNC_FLUSH')],
   ['power cuts', crashes('power cut', 'SYNC_FLUSH')],
   ['full disks', crashes('full disk', 'ASYNC_FLUSH')],
-  ['failovers', failovers],
 ])('the promises of POP hold through %s', async (_, live) => {
   const complaints: string[] = [];
   let retries = 0;

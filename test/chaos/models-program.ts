@@ -7,12 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Command } from '../../protocol/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { AdminModel } from '../../simulation/life/admin-model.ts';
 import { GroupClient } from '../../simulation/life/group-client.ts';
-import { MessageModel } from '../../simulation/life/message-model.ts';
+import { AdminModel } from '../../simulation/life/models/admin-model.ts';
+import { LockModel } from '../../simulation/life/models/lock-model.ts';
+import { MessageModel } from '../../simulation/life/models/message-model.ts';
+import { streams } from '../../simulation/life/models/streams.ts';
 import type { Counts } from './models.ts';
 
-/** Quiet tenants are checked this often, so that their locks are tried while they last. */
+/** Quiet tenants are checked this often. */
 const AUDIT_PERIOD_MS = 5000;
 const DRAIN_MS = 60_000;
 
@@ -20,7 +22,7 @@ const { positionals: brokers, values } = parseArgs({
   allowPositionals: true,
   options: { 'forget-locks': { type: 'boolean' } },
 });
-const counts = { changes: 0, consumedAgain: 0 };
+const counts = { consumedAgain: 0 };
 
 /** Counts the messages that the next owner of the consumer's queue would get again. */
 class CountingClient extends GroupClient {
@@ -53,31 +55,38 @@ function complain(complaint: string): void {
 }
 
 const runtime = nodeRuntime();
-const messages = new MessageModel(complain);
-const admin = new AdminModel(complain, () => {
-  counts.changes++;
-  if (values['forget-locks'] === true) admin.forgetLocks();
-});
+const messages = new MessageModel(complain, streams.plain);
+const delayed = new MessageModel(complain, streams.delayed);
+const timed = new MessageModel(complain, streams.timed);
+const admin = new AdminModel(complain);
+const others = [
+  delayed,
+  timed,
+  admin,
+  ...(values['forget-locks'] === true ? [] : [new LockModel(complain)]),
+];
+const isDrained = (): boolean => [messages, delayed, timed].every((model) => model.isDrained);
 const end = Promise.withResolvers();
 process.once('SIGTERM', end.resolve);
-messages.start(() => new CountingClient(runtime, () => brokers));
-void admin.run(new GroupClient(runtime, () => brokers));
+await messages.start(() => new CountingClient(runtime, () => brokers));
+for (const model of others) await model.start(() => new GroupClient(runtime, () => brokers));
 setInterval(() => void admin.audit(), AUDIT_PERIOD_MS);
-while (messages.acknowledged === 0 || counts.changes === 0) await sleep(20);
+while (messages.acknowledged === 0 || admin.worked === 0) await sleep(20);
 console.log('started');
 
 await end.promise;
-messages.isSending = admin.isChanging = false;
+for (const model of [messages, ...others]) model.isSending = false;
 const deadline = performance.now() + DRAIN_MS;
-while (!messages.isDrained && performance.now() < deadline) await sleep(50);
-if (!messages.isDrained) complain('an acknowledged message is lost: it is not delivered');
+while (!isDrained() && performance.now() < deadline) await sleep(50);
+if (!isDrained()) complain('an acknowledged message is lost: it is not delivered');
 // The first may have begun before the end.
 await admin.audit();
 await admin.audit();
 const result: Counts = {
   ...counts,
+  changes: admin.worked,
   messages: messages.acknowledged,
-  delayedAgain: messages.repeatsOf('delayed'),
-  timedAgain: messages.repeatsOf('timed'),
+  delayedAgain: delayed.queue.repeats,
+  timedAgain: timed.queue.repeats,
 };
 process.stdout.write(`counts ${JSON.stringify(result)}\n`, () => process.exit(0));

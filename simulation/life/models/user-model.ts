@@ -45,7 +45,10 @@ export class UserModel implements Model {
   async #change(client: GroupClient, username: string, length: number): Promise<void> {
     for (const [request, userStatus] of STEPS.slice(0, length)) {
       const body = JSON.stringify({ username, password: 'simulated', userStatus });
-      if ((await client.attempt(request, { username }, body)) === undefined) return;
+      const answer = await client.attempt(request, { username }, body);
+      if (answer === undefined) return;
+      // Tools ask all brokers, so a slave does not refuse. It remarks that it has changed nothing.
+      if (answer.remark) return client.changeBroker();
     }
     this.#statuses.set(username, STEPS[length - 1]?.[1]);
     this.worked++;

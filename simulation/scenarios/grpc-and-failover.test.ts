@@ -1,17 +1,9 @@
-/** Priorities, suspension, lite topics, light queues and gRPC pulls keep their promises while masters change under load. */
+/** gRPC pulls keep their promises while masters change under load. */
 import { expect, test } from 'vitest';
 import { Admin } from '../../client/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { unmetDemands } from '../checks/liveness.ts';
 import { GrpcClient } from '../clients/grpc-client.ts';
-import { LiteClient } from '../clients/lite-client.ts';
-import { LiteConsumers } from '../clients/lite-consumers.ts';
-import {
-  PRIORITY_LEVELS,
-  PRIORITY_TOPIC,
-  PriorityConsumers,
-} from '../clients/priority-consumers.ts';
 import { ElectedGroup } from '../clusters/elected-group.ts';
 import { codeOf, GROUP, message, pull, send, TOPIC } from '../clusters/proxied-cluster.ts';
 import { proxyProgram } from '../clusters/servers.ts';
@@ -19,23 +11,14 @@ import { injectFaultsEverywhere } from '../faults/fault-injector.ts';
 import { replay, seeds } from '../seeds.ts';
 
 const SEEDS = seeds({ quick: 1, gate: 2, long: 50 });
-const settings = [
-  'useSeparateRetryQueue=true',
-  'mappedFileSizeTimerLog=52000',
-  'cleanFileForciblyEnable=false',
-];
+const settings = ['mappedFileSizeTimerLog=52000', 'cleanFileForciblyEnable=false'];
 
-async function createTopic(
-  { simulation }: ElectedGroup,
-  topic: string,
-  queues: number,
-  type: string,
-): Promise<void> {
+async function createTopic({ simulation }: ElectedGroup): Promise<void> {
   await simulation.run(3000);
   const admin = Admin.start(simulation.host('admin').boot(), { nameServers: 'names:9876' });
-  const attributes = { 'message.type': type };
+  const attributes = { 'message.type': 'NORMAL' };
   await simulation.settle(
-    admin.putTopic({ topic, readQueues: queues, writeQueues: queues, attributes }),
+    admin.putTopic({ topic: TOPIC.name, readQueues: 1, writeQueues: 1, attributes }),
   );
   await simulation.run(1000);
 }
@@ -59,59 +42,11 @@ async function failOver({ brokers, simulation }: ElectedGroup): Promise<void> {
 }
 
 test.each(SEEDS)(
-  'no message is lost or overtakes a higher priority, and a suspension is no retry (seed %d)',
-  async (seed) => {
-    const consumers = new PriorityConsumers();
-    const group = new ElectedGroup(seed, settings, (runtime, broker) =>
-      consumers.start(runtime, broker),
-    );
-    await createTopic(group, PRIORITY_TOPIC, PRIORITY_LEVELS, 'PRIORITY');
-    await failOver(group);
-    consumers.isSending = false;
-    const isMet = () => [...consumers.sent.keys()].every((text) => consumers.finished.has(text));
-    const unmet = await unmetDemands(
-      group.simulation,
-      [{ what: 'all messages are consumed', isMet }],
-      60_000,
-    );
-    expect([...unmet, ...consumers.findBroken()].slice(0, 5), replay(seed)).toEqual([]);
-    expect(consumers.resumed).toBeGreaterThan(0);
-    expect(consumers.overtaking).toBeGreaterThan(0);
-  },
-);
-
-test.each(SEEDS)(
-  'lite topics and light queues lose nothing and keep their order (seed %d)',
-  async (seed) => {
-    const consumers = new LiteConsumers();
-    const group = new ElectedGroup(
-      seed,
-      [...settings, 'enableLmq=true', 'autoCreateTopicEnable=false'],
-      (runtime, broker) => consumers.start(runtime, broker),
-    );
-    await createTopic(group, 'sessions', 1, 'LITE');
-    const runtime = group.simulation.host('creator').boot();
-    const remoting = new RemotingClient(runtime);
-    for (const { name } of group.brokers) {
-      const client = new LiteClient((request) => remoting.call(`${name}:10911`, request));
-      await group.simulation.settle(client.putGroup());
-    }
-    await failOver(group);
-    consumers.isSending = false;
-    await group.simulation.run(2000);
-    const demand = { what: 'all messages are consumed', isMet: () => consumers.hasSeenAll };
-    const unmet = await unmetDemands(group.simulation, [demand], 60_000);
-    expect([...unmet, ...consumers.findBroken()].slice(0, 5), replay(seed)).toEqual([]);
-    expect([...consumers.sent.values()].flat().length).toBeGreaterThan(100);
-  },
-);
-
-test.each(SEEDS)(
   'a gRPC consumer that goes on from its committed offset misses nothing (seed %d)',
   async (seed) => {
     const group = new ElectedGroup(seed, settings, () => undefined);
     const { simulation } = group;
-    await createTopic(group, TOPIC.name, 1, 'NORMAL');
+    await createTopic(group);
     const proxy = simulation.host('proxy');
     proxy.start(proxyProgram(proxy, ['namesrvAddr=names:9876'], () => undefined));
     await simulation.run(500);

@@ -1,0 +1,29 @@
+/** The models reach the states that they are made for, and can fail. */
+import { afterEach, expect, test, vi } from 'vitest';
+import { MessageStore } from '../../store/mod.ts';
+import { liveWholeLife } from './life.ts';
+import type { PriorityModel } from './models/priority-model.ts';
+
+afterEach(() => void vi.restoreAllMocks());
+
+test('messages overtake others, and come again after a suspension', async () => {
+  const { models, violation } = await liveWholeLife(1, ['many faults at once'], {
+    features: ['priorities'],
+  });
+  const { overtaking, resumed } = models.get('priorities') as PriorityModel;
+  expect(violation).toBeUndefined();
+  expect(Math.min(overtaking, resumed)).toBeGreaterThan(0);
+});
+
+test('the check fails if replicas do not copy what has left the log', async () => {
+  const open = MessageStore.open.bind(MessageStore);
+  vi.spyOn(MessageStore, 'open').mockImplementation(async (runtime, options) => {
+    const store = await open(runtime, options);
+    store.compactedTransfer.takeAll = store.compactedTransfer.complete = () => Promise.resolve();
+    return store;
+  });
+  const { violation } = await liveWholeLife(1, ['disk replaced after the retention'], {
+    features: ['compacted'],
+  });
+  expect(violation).toMatch(/was at \d+|the idle topic is empty/);
+});

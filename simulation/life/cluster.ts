@@ -212,7 +212,7 @@ export class Cluster {
   }
 
   /** Starts a broker that is not in the group. */
-  startAlone(name: string, more: readonly string[]): Host {
+  startOutside(name: string, more: readonly string[]): Host {
     const host = this.addHost(name);
     host.start(this.version.brokerProgram(host, [...settings, ...more], undefined, this.bucket));
     return host;

@@ -108,7 +108,7 @@ const table = {
     only: { modes: ['configured'], reason: 'an election replaces the master' },
     settings: [...ACTING, 'haSendHeartbeatInterval=500', 'brokerNotActiveTimeoutMillis=1500'],
     create({ cluster, complain, connectTo }, earlier) {
-      const other = cluster.startAlone('other', ['brokerName=other', 'namesrvAddr=names:9876']);
+      const other = cluster.startOutside('other', ['brokerName=other', 'namesrvAddr=names:9876']);
       const sources = ['delayed', 'timed', 'transactions']
         .map((name) => earlier.get(name))
         .filter((model) => model instanceof MessageModel || model instanceof TransactionModel);
@@ -126,7 +126,7 @@ function messages(stream: Stream, repeatsAnElection = 0) {
     new MessageModel(complain, stream, () => repeatsAnElection * (cluster.elections - 1));
 }
 
-function requests(names: typeof ADMIN_REQUESTS) {
+function requests(names: typeof CLEANUP_REQUESTS) {
   return ({ cluster, connectTo }: Stage): Model =>
     new RequestModel(names, () => connectTo(() => cluster.brokers));
 }

@@ -25,7 +25,7 @@ const ALONE = [
 ];
 
 export class BackupWorld extends Cluster {
-  readonly bucket = new MemoryBucket();
+  override readonly bucket = new MemoryBucket();
   /** For the brokers of the group that start from now on. */
   groupSettings: readonly string[] = BACKED_UP;
   #target = '';

@@ -38,7 +38,7 @@ export class BackupModel extends MessageModel {
       return infos.some((info) => Number(info?.get('backupLastTimestamp')) > sentMs);
     };
     await cluster.require('a backup is taken', isBackedUp, BACKUP_MS);
-    const restored = cluster.startAlone('restored', RESTORING);
+    const restored = cluster.startOutside('restored', RESTORING);
     const audit = this.audit(connectTo(() => [restored]));
     await this.#stage.complete('the restored broker shows its messages', audit);
   }

@@ -2,15 +2,11 @@
 import { STORE } from '../../clusters/servers.ts';
 import type { Host } from '../../host.ts';
 import { type Cluster, quorumOf } from '../cluster.ts';
-import type { Limit } from '../modes.ts';
 import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { CONTROLLERS, type Faults, FOR_GOOD_MS, roles, takeOver, wait } from './fault.ts';
+import { changed } from './overlaps.ts';
 
-const REPAIRED: Limit = {
-  modes: ['controllers'],
-  reason: 'only groups with controllers repair their logs',
-};
 /** The value of this property says where a waiting message goes. */
 const DESTINATION = 'REAL_TOPIC\u0001';
 
@@ -123,6 +119,30 @@ export const diskFaults = {
     },
   },
 
+  'controllers restored from old copies': {
+    only: CONTROLLERS,
+    elections: 3,
+    async run({ cluster }) {
+      const copies = cluster.controllers.map((host) => [host, host.snapshot()] as const);
+      await takeOver(cluster, roles(cluster)[1]);
+      await wait(cluster, 1, 500);
+      for (const [host, copy] of copies) {
+        host.kill();
+        host.replaceDisk(copy);
+      }
+    },
+  },
+
+  'master killed while the disks of the controllers are full': {
+    only: CONTROLLERS,
+    elections: 1,
+    async run({ cluster, requireService }) {
+      const disks = cluster.controllers.map((host) => host.diskFaults);
+      cluster.master.kill();
+      await changed(disks, { full: true }, requireService);
+    },
+  },
+
   'durability All, and the disk of the master is lost': {
     only: CONTROLLERS,
     elections: 2,
@@ -139,7 +159,6 @@ export const diskFaults = {
   },
 
   'bits flipped in one log': {
-    only: REPAIRED,
     elections: 2,
     invites: ['delayed', 'timed'],
     async run(world) {
@@ -149,7 +168,6 @@ export const diskFaults = {
   },
 
   'read errors in one log': {
-    only: REPAIRED,
     elections: 2,
     async run(world) {
       await damage(world, (host, path, at) => host.failReads(path, at, 1));

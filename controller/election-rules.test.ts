@@ -16,6 +16,7 @@ function broker(brokerId: number, logState: LogState, maxOffset = 100, epoch = 3
     address: `b${brokerId}`,
     startId: `s${brokerId}`,
     setEpoch: undefined,
+    seenSetEpoch: undefined,
     groupSize: undefined,
     ...log,
     ...rest,

@@ -48,6 +48,7 @@ export function heartbeatOf(header: RequestHeader<typeof controllerRequests, 'BR
     masterEpoch: header.masterEpoch ?? -1,
     isMaster: header.isMaster ?? false,
     setEpoch: header.setEpoch,
+    seenSetEpoch: header.seenSetEpoch,
     groupSize: header.groupSize,
   };
 }

@@ -16,12 +16,16 @@ export function isOutdated(group: BrokerGroup, alive: readonly Heartbeat[]): boo
   const master = alive.find((it) => it.brokerId === masterId);
   const leads = master?.isMaster === true && master.masterEpoch === masterEpoch;
   if (leads && (master.setEpoch ?? 0) > syncStateSetEpoch) return true;
+  const later = alive.filter(
+    (it) =>
+      (it === master ? it.masterEpoch : it.epoch) > masterEpoch ||
+      (it.seenSetEpoch ?? 0) > syncStateSetEpoch,
+  );
   // A store from elsewhere may have any epoch. It counts for nothing against a working group.
   const agreeing = alive.filter(
-    (it) => it.logState === 'complete' && it.masterEpoch <= masterEpoch,
+    (it) => it.logState === 'complete' && it.masterEpoch <= masterEpoch && !later.includes(it),
   );
   if (agreeing.length >= Math.max(1, requiredCopies)) return false;
-  const later = alive.filter((it) => (it === master ? it.masterEpoch : it.epoch) > masterEpoch);
   const isMajority = requiredCopies > 1 && later.length >= requiredCopies;
   return isMajority || later.some(({ brokerId }) => completeReplicas(group).includes(brokerId));
 }

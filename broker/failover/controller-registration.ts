@@ -35,6 +35,8 @@ export class ControllerRegistration {
   isRegistered = false;
   /** The controllers do not know this broker's id. */
   #isUnknown = false;
+  /** The newest state with a master that they have told. It shows them if theirs is older. */
+  #seen: GroupState | undefined;
   #conflictSinceMs: number | undefined;
   #reportedState: LogState | undefined;
   #reportedSetEpoch: number | undefined;
@@ -98,7 +100,11 @@ export class ControllerRegistration {
       const answer = await controllers.ask(controllerRequests.CONTROLLER_GET_REPLICA_INFO, {
         header,
       });
-      return stateOf(answer.header, answer.body);
+      const state = stateOf(answer.header, answer.body);
+      const { masterEpoch = 0, syncStateSetEpoch = 0 } = this.#seen ?? {};
+      const lead = state.masterEpoch - masterEpoch || state.syncStateSetEpoch - syncStateSetEpoch;
+      if (state.masterId !== undefined && lead > 0) this.#seen = state;
+      return state;
     } catch (error) {
       if (error instanceof RemoteRefusal && UNKNOWN_CODES.includes(error.code)) {
         this.isRegistered = false;
@@ -127,6 +133,7 @@ export class ControllerRegistration {
     const { config, runtime } = this.#parts;
     // The controllers have lost their state, or this broker was removed from the group.
     this.#isUnknown = UNKNOWN_CODES.includes(code);
+    if (this.#isUnknown) this.#seen = undefined;
     if (code !== responseCodes.CONTROLLER_BROKER_ID_INVALID) return;
     const nowMs = runtime.clock.monotonicMs();
     this.#conflictSinceMs ??= nowMs;
@@ -156,6 +163,7 @@ export class ControllerRegistration {
       setEpoch: this.#parts.syncStateSet.epoch,
       electionPriority: config.brokerElectionPriority,
       startId: this.#startId,
+      seenSetEpoch: this.#seen?.syncStateSetEpoch,
       logState: replication.logState,
       requiredCopies: replication.requiredCopies,
       masterEpoch: Math.max(replication.core.epoch, this.#epochAtStart),

@@ -165,10 +165,13 @@ function epochOf({ state }: Group): number {
   return state?.masterEpoch ?? 0;
 }
 
-function loseControllers({ controllers }: Group): void {
-  for (const host of controllers) {
+function loseControllers(
+  { controllers }: Group,
+  copies: ReturnType<Host['snapshot']>[] = [],
+): void {
+  for (const [index, host] of controllers.entries()) {
     if (host.isRunning) host.kill();
-    host.replaceDisk();
+    host.replaceDisk(copies[index]);
     host.restart();
   }
 }
@@ -242,17 +245,29 @@ test.each<[string, (group: Group) => Promise<void>]>([
   await change(group);
   await group.simulation.run(3000);
   expect(await group.send('orders')).toBe(1);
-  for (const [index, host] of group.controllers.entries()) {
-    host.kill();
-    host.replaceDisk(copies[index]);
-    host.restart();
-  }
+  loseControllers(group, copies);
   await group.simulation.run(6000);
   expect(await group.send('orders')).toBe(2);
   await group.heal();
   group.roles[1].kill();
   await group.simulation.run(1000);
   expect(await group.send('orders')).toBe(3);
+});
+
+test('replicas show that a restored set is outdated, although their master has died', async () => {
+  const group = await Group.ofThree();
+  const [master, one, other] = group.roles;
+  await group.stop(one);
+  await group.send('orders');
+  const copies = group.controllers.map((host) => host.snapshot());
+  await group.stop(other);
+  await group.heal();
+  await group.simulation.run(2000);
+  expect(await group.send('orders')).toBe(1);
+  master.kill();
+  loseControllers(group, copies);
+  await group.simulation.run(6000);
+  expect(await group.send('orders')).toBe(2);
 });
 
 test('controllers with full disks start and elect', async () => {

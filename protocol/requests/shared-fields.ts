@@ -41,6 +41,8 @@ export const brokerHeartbeat = header({
   isMaster: optional(flag),
   /** The epoch of its SyncStateSet as the master. */
   setEpoch: optional(int),
+  /** The newest such epoch that the controllers have told it. */
+  seenSetEpoch: optional(int),
   groupSize: optional(int),
 });
 

@@ -121,6 +121,7 @@ function createSides(
     lightOffsets,
     delays,
     timers: delivery.timers,
+    transactions: delivery.transactions,
     pop: delivery.pop,
     journal,
     replication,

@@ -74,13 +74,25 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const base = { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule };
     const core = createCore(base, options);
     const { tables, group, storing, journal, clients, delivered, otherBrokers } = core;
+    const { logTables } = core;
     const { topics, timerCounts } = tables;
     const counted = { config, topics, sent: storing.sent, delivered, timerCounts };
     const delivery = createDelivery(base, core);
     const pulling = createPulling(base, core);
     keepLogFor(store, core, delivery);
     runWithRole(core, delivery);
-    const light = await openLight({ runtime, tables, group, storing, pulling, store, schedule });
+    const around = {
+      runtime,
+      tables,
+      group,
+      storing,
+      logTables,
+      journal,
+      pulling,
+      store,
+      schedule,
+    };
+    const light = await openLight(around);
     return {
       runtime,
       config,
@@ -95,6 +107,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       tables,
       group,
       storing,
+      logTables,
       journal,
       clients,
       delivered,
@@ -190,7 +203,7 @@ function createDelivery(base: Base, core: Core) {
       metrics,
       admission,
       delivered,
-      hasElections: core.group.replication.hasElections,
+      logTables: core.logTables,
       schedule,
     }),
   };
@@ -211,6 +224,8 @@ function createTransactions(base: Base, core: Core): Transactions {
     topics,
     offsets,
     producers: core.clients.producers,
+    logTables: core.logTables,
+    schedule: base.schedule,
     intake,
     delayTopic,
     timerTopic,
@@ -289,19 +304,11 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
   };
 }
 
-/** Tells retention which parts still need old messages. */
-function keepLogFor(store: MessageStore, { group, journal }: Core, delivery: Delivery): void {
-  const users = {
-    'unacknowledged popped messages': delivery.pop,
-    'delayed messages': delivery.delayService,
-    'timed messages': delivery.timers,
-    'open transactions': delivery.transactions,
-    replicas: group.replication.replicas,
-    'the metadata journal': journal,
-  };
-  for (const [name, user] of Object.entries(users)) {
-    if (user !== undefined) store.keepFor({ name, neededFrom: () => user.neededFrom() });
-  }
+/** The other tables add themselves, because they have answers to hold back. */
+function keepLogFor(store: MessageStore, { group, logTables }: Core, delivery: Delivery): void {
+  logTables.add('delayed messages', delivery.delayService);
+  if (delivery.timers !== undefined) logTables.add('timed messages', delivery.timers);
+  store.keepFor({ name: 'replicas', neededFrom: () => group.replication.replicas.neededFrom() });
 }
 
 /**

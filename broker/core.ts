@@ -13,6 +13,7 @@ import { Producers } from './clients/producers.ts';
 import { RebalanceNotices } from './clients/rebalance-notices.ts';
 import type { BrokerConfig } from './config.ts';
 import { MetadataJournal } from './journal/journal.ts';
+import { LogTables } from './journal/log-tables.ts';
 import { TimerTable } from './journal/timer-table.ts';
 import { sizesOf } from './message-sizes.ts';
 import type { BrokerMeter } from './metrics.ts';
@@ -66,6 +67,7 @@ export interface Core {
   readonly storing: Storing;
   /** Undefined if timed messages are switched off. */
   readonly timers: Timers | undefined;
+  readonly logTables: LogTables;
   readonly journal: MetadataJournal;
   readonly clients: ClientParts;
   readonly lostOffsets: LostOffsets;
@@ -109,6 +111,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics, escaped })
     : undefined;
   const clients = createClients(base, tables);
+  const logTables = new LogTables({ clock, log, store, replication, schedule });
   const journal: MetadataJournal = new MetadataJournal({
     clock,
     log,
@@ -117,6 +120,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     store,
     intake,
     metadata: tables.metadata,
+    logTables,
     schedule,
     tables: {
       ...copied,
@@ -132,6 +136,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     group,
     storing,
     timers,
+    logTables,
     journal,
     clients,
     lostOffsets: new LostOffsets({ clock, log, topics, offsets, replication }),

@@ -3,6 +3,7 @@ import type { brokerRequests } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
+import type { MetadataJournal } from './journal/journal.ts';
 import { openOffsetsFile } from './light/offsets-file.ts';
 import type { LightParts } from './light/parts.ts';
 import { withQueueHandlers } from './light/queue-handlers.ts';
@@ -22,6 +23,8 @@ interface Surroundings {
   readonly tables: ReturnType<typeof openTables>;
   readonly group: ReplicaGroup;
   readonly storing: Pick<LightParts, 'admission' | 'intake'>;
+  readonly logTables: LightParts['logTables'];
+  readonly journal: MetadataJournal;
   readonly pulling: PullHandlerParts;
   readonly schedule: () => void;
 }
@@ -33,6 +36,8 @@ export async function openLight({
   tables,
   group,
   storing,
+  logTables,
+  journal,
   pulling,
   schedule,
 }: Surroundings): Promise<LightService> {
@@ -56,7 +61,8 @@ export async function openLight({
       quotas,
       heldMemory,
       delivered,
-      hasElections: group.replication.hasElections,
+      logTables,
+      whenOffsetsSafe: () => (journal.isOn ? journal.safe() : metadata.saved()),
       schedule,
     },
     { consumers, polling },

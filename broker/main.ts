@@ -132,6 +132,7 @@ export async function startBroker(
   let groupPort: GroupPort | undefined;
   try {
     if (!parts.journal.load()) replication.onTablesLost();
+    if (role.isMaster) await parts.delivery.transactions.load();
     await parts.userSharing.catchUp('start');
     const guard = guardOf(parts);
     await replication.elections.listen?.(furtherPorts(parts, guard));
@@ -267,7 +268,8 @@ async function listen(
       idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
       acceptsFirst: true,
       // Senders that wait for the disk or for slaves need several turns, and would wait in each.
-      gatheringMs: () => (intake.waiting > 0 ? 0 : config.requestGatheringMicros / 1000),
+      gatheringMs: () =>
+        intake.waiting > 0 || parts.logTables.hasWaiters ? 0 : config.requestGatheringMicros / 1000,
       tls: serverTlsOf(runtime, config),
       isProxySender: proxySendersOf(config),
     },
@@ -338,26 +340,24 @@ async function serveGroup(
 }
 
 /** Writes messages before their answers are sent, and starts to save changed metadata. */
-function makeSafe({ store, tables, storing, group, delivery, journal, light }: BrokerParts): void {
-  light.journal.endTurn();
-  delivery.pop.endTurn();
-  journal.endTurn();
+function makeSafe({ store, tables, storing, group, logTables }: BrokerParts): void {
+  logTables.write();
   store.write();
   tables.metadata.settle();
   storing.intake.release(store.writtenEnd, group.replication.takeSafeEnd());
   tables.delays.settle(store);
 }
 
-/** Shows consumers what is safe, and lets requests go on that wait for their metadata. */
-function confirm({ store, group, journal, light }: BrokerParts, turn: EndingTurn): void {
+/** Shows consumers what is safe, and lets requests go on that wait for their tables. */
+function confirm({ store, group, logTables, light }: BrokerParts, turn: EndingTurn): void {
   store.commit();
-  journal.release(group.replication.takeSafeEnd());
-  light.answer(turn);
+  light.lite.wakeUnlessGathering(turn);
+  logTables.release(group.replication.takeSafeEnd());
 }
 
 /** Must be called before the first request, so that no loss of a message goes unnoticed. */
 function watchStore(parts: BrokerParts, schedule: () => void): void {
-  const { store, journal, light } = parts;
+  const { store, logTables, light } = parts;
   const { role, replication } = parts.group;
   const { intake } = parts.storing;
   const { polling } = parts.pulling;
@@ -375,7 +375,7 @@ function watchStore(parts: BrokerParts, schedule: () => void): void {
       timers?.onArrival(queue);
       transactions.onArrival(queue);
       pop.onArrival(queue);
-      journal.onArrival(queue);
+      logTables.onArrival(queue);
     },
     onLightArrival: (name) => light.onArrival(name),
     onWatermark: () => {
@@ -388,10 +388,8 @@ function watchStore(parts: BrokerParts, schedule: () => void): void {
     },
     onLost: (from) => {
       intake.refuse(from);
-      timers?.onLost(from);
-      pop.onLost();
       light.lite.onLost();
-      journal.onLost(from);
+      logTables.onLost(from);
     },
   });
 }

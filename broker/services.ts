@@ -29,6 +29,7 @@ export interface Endpoints {
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
   const { config, store, journal, otherBrokers, statistics, backups, userSharing: users } = parts;
   const { role, replication } = parts.group;
+  const { logTables } = parts;
   const { metadata } = parts.tables;
   const { admission, intake } = parts.storing;
   const { polling, coldReads } = parts.pulling;
@@ -54,13 +55,14 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
       },
     },
     journal: { after: ['metadata'], start: () => journal.start(), stop: () => journal.stop() },
+    logTables: { after: ['journal'], start: () => logTables.start(), stop: () => logTables.stop() },
     statistics: {
       after: ['store'],
       start: () => statistics.start(),
       stop: () => statistics.stop(),
     },
     // No request may change a table after its last save, or use a closed client.
-    server: { after: ['journal', 'otherBrokers'], stop: () => server.close() },
+    server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
     intake: { after: ['userSharing'], stop: () => intake.stop() },
     // The services of a master or a slave. A master delivers from the timer files.
@@ -125,6 +127,7 @@ async function waitForAnswers(parts: BrokerParts): Promise<void> {
   const isBusy = (): boolean =>
     !delivery.pop.finish() ||
     storing.intake.waiting > 0 ||
+    parts.logTables.hasWaiters ||
     !tables.delays.isSettled ||
     parts.light.journal.hasUnsaved ||
     !journal.isFlushed;

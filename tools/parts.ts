@@ -59,6 +59,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'timers',
       ],
       transactions: [
+        'journal',
         'options',
         'config.ts',
         'metrics.ts',
@@ -82,6 +83,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'static-topics',
       ],
       pop: [
+        'journal',
         'users',
         'metadata',
         'config.ts',
@@ -136,6 +138,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'pop',
       ],
       light: [
+        'journal',
         'users',
         'metadata',
         'config.ts',
@@ -147,7 +150,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'offsets',
         'pulling',
       ],
-      lite: ['topics', 'other-brokers.ts', 'clients', 'offsets', 'pop', 'light'],
+      lite: ['journal', 'topics', 'other-brokers.ts', 'clients', 'offsets', 'pop', 'light'],
       sending: [
         'light',
         'users',

@@ -10,10 +10,9 @@ import type { Clock } from '../../runtime/mod.ts';
 import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
-import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { DueWalk } from '../timers/due-walk.ts';
 import type { Timers } from '../timers/timers.ts';
-import { type HalfMessage, HalfMessages } from '../transactions/half-messages.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { findUnnotedCommit } from '../transactions/unnoted-commit.ts';
 import type { Courier } from './courier.ts';
 import type { Escapes } from './escapes.ts';
@@ -26,7 +25,7 @@ export interface EscapingParts {
   readonly clock: Clock;
   readonly config: Pick<BrokerConfig, 'transactionTimeOut'>;
   readonly store: MessageStore;
-  readonly offsets: ConsumerOffsets;
+  readonly transactions: Pick<Transactions, 'findOpen'>;
   readonly delays: DelayProgress;
   readonly timers: Pick<Timers, 'deliveredMs' | 'settleAdopted' | 'walkFrom'> | undefined;
   readonly courier: Courier;
@@ -38,14 +37,12 @@ export interface EscapingParts {
 export class Escaping {
   readonly #parts: EscapingParts;
   readonly #entry = new QueueEntries();
-  /** Newest first. */
-  readonly #halves: HalfMessage[];
+  readonly #halves = this.#findHalves();
   #walk: DueWalk | undefined;
 
   constructor(parts: EscapingParts) {
     this.#parts = parts;
     for (const logOffset of parts.escapes.held) parts.courier.add(logOffset);
-    this.#halves = openTransactionsOf(parts).reverse();
   }
 
   /** Does a small part of the work. */
@@ -54,7 +51,7 @@ export class Escaping {
     const nowMs = clock.wallMs();
     for (const queue of store.queuesOf(SCHEDULE_TOPIC)) this.#findDelayed(queue, nowMs);
     this.#findTimed(nowMs);
-    this.#findHalves(nowMs);
+    this.#halves.next();
     courier.send();
   }
 
@@ -110,13 +107,19 @@ export class Escaping {
     return timers?.walkFrom(escapes.timed.untilMs);
   }
 
-  #findHalves(nowMs: number): void {
-    const { config, courier } = this.#parts;
-    for (let left = this.#room; left > 0; left--) {
-      const half = this.#halves.at(-1);
-      if (half === undefined || nowMs - half.storeTimestamp < config.transactionTimeOut) return;
-      this.#halves.pop();
-      courier.add(half.logOffset);
+  /** The last copy of each open transaction, if it has not escaped yet, stands for the earlier ones. */
+  *#findHalves(): Generator<void> {
+    const { clock, config, courier, escapes, store, transactions } = this.#parts;
+    let open = transactions.findOpen();
+    for (; open === undefined; open = transactions.findOpen()) yield;
+    let committed: string | undefined;
+    let visited = 0;
+    for (const { copies, key, logOffset, queueOffset, storeTimestamp } of open) {
+      while (this.#room <= 0 || clock.wallMs() - storeTimestamp < config.transactionTimeOut) yield;
+      if (visited === 0) committed = findUnnotedCommit(store)?.key;
+      const isLast = queueOffset === copies.at(-1);
+      if (isLast && key !== committed && !escapes.halves.has(logOffset)) courier.add(logOffset);
+      if (++visited % MESSAGES_AT_ONCE === 0) yield;
     }
   }
 
@@ -126,17 +129,4 @@ export class Escaping {
     courier.add(logOffset);
     onChange();
   }
-}
-
-/** The last copy of each, if it has not escaped yet; oldest first. It stands for the earlier ones. */
-function openTransactionsOf({ escapes, offsets, store }: EscapingParts): HalfMessage[] {
-  const halves = new HalfMessages(store, offsets);
-  halves.load();
-  // Without all notes, ended transactions would seem open.
-  if (halves.size === 0 || halves.damagedAt !== undefined) return [];
-  const committed = findUnnotedCommit(store)?.key;
-  return [...halves.all()].filter(
-    ({ copies, key, logOffset, queueOffset }) =>
-      queueOffset === copies.at(-1) && key !== committed && !escapes.halves.has(logOffset),
-  );
 }

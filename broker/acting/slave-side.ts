@@ -24,7 +24,7 @@ import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
 import { Courier } from './courier.ts';
 import { Escapes } from './escapes.ts';
-import { Escaping } from './escaping.ts';
+import { Escaping, type EscapingParts } from './escaping.ts';
 import type { Members } from './members.ts';
 import { handOverProgress } from './progress-hand-over.ts';
 import { type LightOffsets, SlaveCommits } from './slave-commits.ts';
@@ -46,6 +46,7 @@ export interface SlaveSideParts {
   readonly timers: Timers | undefined;
   readonly journal: Pick<MetadataJournal, 'position'>;
   readonly replication: Replication<ConfiguredRoles>;
+  readonly transactions: EscapingParts['transactions'];
   readonly pop: Pick<PopService, 'standIn'>;
   readonly members: Members;
   readonly otherBrokers: OtherBrokers;
@@ -201,7 +202,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
   }
 
   #startEscaping() {
-    const { config, delays, offsets, runtime, store, timers } = this.#parts;
+    const { config, delays, runtime, store, timers, transactions } = this.#parts;
     const { clock } = runtime;
     const logEnd = store.writtenEnd;
     if (store.confirmOffset < logEnd || this.#courier.isSending) return undefined;
@@ -209,7 +210,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
       clock,
       config,
       store,
-      offsets,
+      transactions,
       delays,
       timers,
       courier: this.#courier,

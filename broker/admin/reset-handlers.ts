@@ -3,7 +3,7 @@
  * another group.
  */
 import { correctionOffsets, type MessageQueue, resetOffsets } from '../../protocol/bodies/mod.ts';
-import { type brokerRequests, Failure } from '../../protocol/mod.ts';
+import { type brokerRequests, Failure, isLightName } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -77,7 +77,11 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
 
     CLONE_GROUP_OFFSET: ({ header: { srcGroup, destGroup, topic } }) => {
       const cloned = topic === undefined ? offsets.topicsOf(srcGroup) : [topic];
-      for (const name of cloned) offsets.copy(name, srcGroup, destGroup);
+      for (const name of cloned) {
+        // Such an entry is not the offset in the light queue, but only its reset.
+        const isReset = isLightName(name) && offsets.findReset(name, srcGroup, 0) !== undefined;
+        if (!isReset) offsets.copy(name, srcGroup, destGroup);
+      }
       return {};
     },
 

@@ -26,7 +26,7 @@ export interface StateParts
   readonly timers: Pick<Timers, 'facts'> | undefined;
   readonly timerCounts: TimerCounts;
   readonly intake: Pick<Intake, 'longestWaitMs' | 'times' | 'waiting'>;
-  readonly transactions: Pick<Transactions, 'open'>;
+  readonly transactions: Pick<Transactions, 'openCount'>;
   readonly pop: Pick<PopService, 'unacked' | 'waitingNotes'>;
 }
 
@@ -70,7 +70,7 @@ export function brokerState(parts: StateParts): RuntimeFacts {
       next: delays.next(index + 1),
       end: delayTopic.queueOf(index + 1).maxOffset,
     })).filter(({ end }) => end > 0),
-    openTransactions: [...transactions.open.values()].reduce((sum, count) => sum + count, 0),
+    openTransactions: transactions.openCount,
     pop: parts.pop,
     disks: store.disks,
     timed: {

@@ -9,33 +9,32 @@
  * a lost election the tables may have changes that the log lacks. Such a broker needs a snapshot: as a
  * replica it asks for one before it connects, and as a master it writes one.
  */
-import { Failure, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
+import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import {
   assert,
   type Clock,
-  continueSoon,
   type InternalErrors,
   type Log,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { RoleService } from '../role.ts';
 import type { Intake } from '../storing/intake.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
+import { type Answers, DEPOSED, LATE, mayBeUndone } from './answers.ts';
+import type { LogTable, LogTables, Written } from './log-tables.ts';
 import { QueueChanges } from './queue-changes.ts';
 import { Reader } from './reader.ts';
-import { Records } from './records.ts';
+import { AUDIENCE, Records } from './records.ts';
 import { advanceSavedOffset } from './saved-offset.ts';
 import { type TableParts, tableNames, tablesOf } from './tables.ts';
-import { WaitingRequests } from './waiting-requests.ts';
 import { Writer, type WrittenSnapshot } from './writer.ts';
 
 /** Ordinary commits wait this long for others. A failover repeats the consumption of that time. */
 const BATCH_MS = 50;
 const TICK_MS = 250;
-const RECORDS_PER_TURN = 16;
 /** A new master makes some waiting changes of queues at once, so that their topics take messages. */
 const ROUNDS_AT_ELECTION = 16;
 
@@ -43,22 +42,23 @@ export interface JournalParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly internalErrors: InternalErrors;
-  readonly config: Pick<BrokerConfig, 'mappedFileSizeCommitLog' | 'slaveTimeout'>;
+  readonly config: Pick<BrokerConfig, 'mappedFileSizeCommitLog'>;
   readonly store: MessageStore;
   readonly intake: Intake;
   readonly metadata: Metadata;
+  readonly logTables: LogTables;
   readonly tables: TableParts;
   /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
 }
 
-export class MetadataJournal {
+export class MetadataJournal implements LogTable {
   readonly #parts: JournalParts;
   readonly #records: Records;
   readonly #queueChanges: QueueChanges;
   readonly #reader: Reader;
   readonly #writer: Writer;
-  readonly #requests = new WaitingRequests();
+  readonly #answers: Answers;
   #savedOffset: Generator<void, never>;
   #isMaster = false;
   #safeEnd = 0;
@@ -76,7 +76,6 @@ export class MetadataJournal {
   #isBatchDue = false;
   #tick: Timer | undefined;
   #batch: Timer | undefined;
-  #reading: Timer | undefined;
   #isRunning = false;
 
   readonly masterSide: RoleService = {
@@ -85,7 +84,7 @@ export class MetadataJournal {
   };
 
   constructor(parts: JournalParts) {
-    const { log, store } = parts;
+    const { log, logTables, store } = parts;
     const { dropTopic, topics } = parts.tables;
     const tables = tablesOf(parts.tables);
     const records = new Records(parts);
@@ -105,7 +104,14 @@ export class MetadataJournal {
       queueChanges,
       dropTopic,
       onSet,
+      logTables,
+      isFollowing: () => !this.#isMaster && this.isOn,
+      // The end-of-turn work saves the tables and changes the queues.
+      onRead: parts.schedule,
+      hasSnapshotAt: (logOffset) => logOffset >= (this.#snapshotEnd ?? Number.POSITIVE_INFINITY),
     });
+    this.#answers = logTables.add('the metadata journal', this);
+    parts.intake.reopen = (topic) => !writer.isDeleting(topic) && queueChanges.hurry(topic);
     this.#savedOffset = this.#advanceSavedOffset();
     for (const name of tableNames) {
       tables[name].watch((key, isUrgent) => {
@@ -170,7 +176,7 @@ export class MetadataJournal {
   /** Call it before the last save of the files. */
   stop(): void {
     this.#isRunning = false;
-    for (const timer of [this.#tick, this.#batch, this.#reading]) timer?.cancel();
+    for (const timer of [this.#tick, this.#batch]) timer?.cancel();
     const { metadata, store, tables } = this.#parts;
     if (this.isOn) this.#applyConfirmed();
     const isDurable =
@@ -204,7 +210,6 @@ export class MetadataJournal {
     }
     this.#snapshotSteps = this.#spareSteps = undefined;
     for (const topic of cancelled) this.#writer.noteDeletion(topic);
-    this.#requests.refuse('the log could not be written');
   }
 
   // On a replica
@@ -220,7 +225,7 @@ export class MetadataJournal {
     for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
       const at = queue.logOffsetOf(offset);
       if (at < logOffset) break;
-      if ((this.#records.find(at)?.record.deletedTopics?.length ?? 0) > 0) return true;
+      if ((this.#records.find(at)?.deletedTopics?.length ?? 0) > 0) return true;
     }
     return false;
   }
@@ -233,12 +238,10 @@ export class MetadataJournal {
   /** False while a replica has not applied the snapshot that it expects, or lacks another table. */
   get isInstalled(): boolean {
     if (this.#isMaster || !this.isOn) return true;
-    const { compactedTransfer, confirmOffset } = this.#parts.store;
-    const appliedEnd = Math.min(
-      confirmOffset,
-      logOffsetFrom(this.#records.queue, this.#doneOffset),
-    );
-    return appliedEnd >= (this.#snapshotEnd ?? 0) && !compactedTransfer.awaitsOffer;
+    const { logTables, store } = this.#parts;
+    const appliedEnd = logOffsetFrom(this.#records.queue, this.#doneOffset);
+    const hasSnapshot = Math.min(store.confirmOffset, appliedEnd) >= (this.#snapshotEnd ?? 0);
+    return hasSnapshot && logTables.isInstalled;
   }
 
   /** The master has written a snapshot. Resolves when a restart would apply it too. */
@@ -264,15 +267,11 @@ export class MetadataJournal {
   /** The master keeps no journal, so the records in the log will soon be out of date. */
   switchOff(): void {
     assert(!this.#isMaster, 'a master to keep its journal');
-    if (this.isOn) this.#reader.read(Number.POSITIVE_INFINITY);
+    if (this.isOn) this.#reader.readConfirmed();
     this.#parts.metadata.journalOffset = undefined;
     this.#parts.metadata.ensureJournalled();
     this.#snapshotEnd = undefined;
     this.#savedOffset = this.#advanceSavedOffset();
-  }
-
-  onArrival(queue: ConsumeQueue): void {
-    if (!this.#isMaster && this.isOn && queue === this.#records.queue) this.#readSoon();
   }
 
   // On a master
@@ -305,17 +304,12 @@ export class MetadataJournal {
     } else this.#parts.store.removeTopicDurably(topic);
   }
 
-  /** Resolves when all changes are safe, except for the last batch of commits. See `WaitingRequests`. */
+  /** Resolves when all changes are safe, except for the last batch of commits. */
   safe(): Promise<void> {
-    const { clock, config } = this.#parts;
-    if (!this.#isMaster) {
-      return Promise.reject(
-        new Failure('ServiceNotAvailable', `The change may be undone: ${DEPOSED}`),
-      );
-    }
+    if (!this.#isMaster) return Promise.reject(mayBeUndone(DEPOSED));
     if (!this.isOn) return Promise.resolve();
     this.#wake();
-    return this.#requests.add(clock.monotonicMs() + config.slaveTimeout);
+    return this.#answers.whenSafe(undefined, () => mayBeUndone(LATE));
   }
 
   /** Whether an owner of a lock is not safe yet. */
@@ -336,48 +330,42 @@ export class MetadataJournal {
     return !this.#isMaster || (!this.#writer.hasUrgent && !this.#writer.hasBatched);
   }
 
-  /** Called at the end of each turn, before the log is written; cheap if nothing has changed. */
-  endTurn(): void {
-    if (!this.#hasWork) return;
+  write(): Written {
+    if (!this.#hasWork) return 'later';
     this.#hasWork = false;
-    if (!this.#isMaster || !this.isOn) return;
+    if (!this.#isMaster || !this.isOn) return 'refused';
     const writer = this.#writer;
     const isStored = writer.writeChanges(this.#isBatchDue) && this.#continueSnapshot();
     this.#reader.moveTo(this.#records.queue.nextOffset);
     if (!isStored) {
       // The next tick tries again.
       this.#answerSnapshotRequests(undefined);
-      return;
+      return 'later';
     }
     this.#isBatchDue &&= writer.hasBatched;
-    const isWhole = this.#snapshotEnd !== undefined;
-    if (isWhole && !writer.hasUrgent) this.#requests.onAppended(writer.lastEnd);
     if (this.#isWritingSnapshot || writer.hasUrgent || this.#isBatchDue) this.#wake();
+    return this.needsSnapshot || writer.hasUrgent ? 'later' : 'all';
   }
 
-  /** Called at the end of each turn, with the log offset up to which senders are answered. */
-  release(safeEnd: number): void {
+  onSafe(safeEnd: number): number {
     this.#safeEnd = safeEnd;
     this.#writer.noteSafe(safeEnd);
     if (this.#queueChanges.oldest !== undefined) this.#changeQueues();
-    if (this.#requests.size === 0) return;
     // After the answer to a deletion, no request may see the old messages.
-    this.#requests.release(Math.min(safeEnd, this.#queueChanges.oldest?.logOffset ?? safeEnd));
+    return Math.min(safeEnd, this.#queueChanges.nextDeletion);
   }
 
   #applyConfirmed(): void {
-    this.#reader.read(Number.POSITIVE_INFINITY);
+    this.#reader.readConfirmed();
     while (this.#queueChanges.run());
   }
 
   #lead(): void {
-    const { store } = this.#parts;
-    assert(!this.#isMaster && this.#requests.size === 0, 'no requests of an earlier term');
+    assert(!this.#isMaster && this.#answers.isEmpty, 'no requests of an earlier term');
     this.onOtherMaster();
     if (this.isOn && !this.#reader.readAll()) this.#snapshotEnd = undefined;
     for (let round = 0; round < ROUNDS_AT_ELECTION && this.#queueChanges.run(); round++);
     this.#isMaster = true;
-    this.#writer.lastEnd = store.writtenEnd;
     if (this.isOn) this.flush();
   }
 
@@ -389,7 +377,7 @@ export class MetadataJournal {
     this.#isSnapshotAsked = false;
     this.#answerSnapshotRequests(undefined);
     this.#writer.cancelDeletions();
-    this.#requests.refuse(DEPOSED);
+    this.#parts.logTables.onDeposed();
   }
 
   get #isWritingSnapshot(): boolean {
@@ -403,7 +391,9 @@ export class MetadataJournal {
       return true;
     }
     this.#spareSteps = undefined;
-    const steps = (this.#snapshotSteps ??= this.#writer.writeSnapshot());
+    // If these tables follow from the log, so do those of the replicas that have a snapshot.
+    const audience = this.needsSnapshot ? AUDIENCE.all : AUDIENCE.newcomer;
+    const steps = (this.#snapshotSteps ??= this.#writer.writeSnapshot(audience));
     const { done, value } = steps.next();
     // A failed write of the log has cancelled it.
     if (this.#snapshotSteps !== steps) return false;
@@ -412,7 +402,6 @@ export class MetadataJournal {
     if (value === undefined) return false;
     this.#isSnapshotAsked = false;
     this.#snapshotEnd = value.snapshotEnd;
-    this.#writer.lastEnd = value.snapshotEnd;
     this.#answerSnapshotRequests(value);
     return true;
   }
@@ -431,12 +420,10 @@ export class MetadataJournal {
     if (!this.#isRunning || !this.isOn) return;
     this.#tick ??= this.#parts.clock.every(TICK_MS, () => {
       if (!this.isOn) return;
-      this.#requests.expire(this.#parts.clock.monotonicMs());
       this.#parts.tables.timers.update(this.#isMaster);
       this.#savedOffset.next();
       this.#changeQueues();
       if (this.#isMaster) this.#writeDue();
-      else this.#read();
     });
   }
 
@@ -445,23 +432,6 @@ export class MetadataJournal {
       this.#spareSteps ??= this.#writer.writeSpare();
     }
     if (this.#isWritingSnapshot || !this.isFlushed) this.flush();
-  }
-
-  #readSoon(): void {
-    if (!this.#isRunning) return;
-    this.#reading ??= continueSoon(this.#parts.clock, () => {
-      this.#reading = undefined;
-      if (!this.#isMaster && this.isOn) this.#read();
-    });
-  }
-
-  #read(): void {
-    assert(!this.#isMaster, 'a replica to apply records');
-    const { next } = this.#reader;
-    const hasMore = this.#reader.read(RECORDS_PER_TURN);
-    // The end-of-turn work saves the tables and changes the queues.
-    if (this.#reader.next !== next) this.#parts.schedule();
-    if (hasMore) this.#readSoon();
   }
 
   #changeQueues(): void {
@@ -476,9 +446,9 @@ export class MetadataJournal {
   /** Reading goes on at `offset`, and so does a start at the latest. Switches the journal on. */
   #moveBackTo(offset: number): void {
     const { metadata } = this.#parts;
-    this.#reader.moveTo(offset);
     metadata.ensureJournalled();
     metadata.journalOffset = Math.min(offset, metadata.journalOffset ?? offset);
+    this.#reader.moveTo(offset);
     this.#savedOffset = this.#advanceSavedOffset();
   }
 
@@ -488,5 +458,3 @@ export class MetadataJournal {
     return advanceSavedOffset({ store, metadata, delays: tables.delays, doneOffset });
   }
 }
-
-const DEPOSED = 'this broker is no longer the master';

@@ -31,8 +31,8 @@ export interface QueueChangesParts {
 export class QueueChanges {
   readonly #parts: QueueChangesParts;
   /** In the order of the log. */
-  #waiting: QueueChange[] = [];
-  #next = 0;
+  readonly #waiting = new Set<QueueChange>();
+  readonly #deletions = new Set<QueueChange>();
   /** The same changes, by topic. */
   readonly #byTopic = new Map<string, Set<QueueChange>>();
 
@@ -45,11 +45,17 @@ export class QueueChanges {
 
   /** The record of the oldest change that is not made yet. */
   get oldest(): Place | undefined {
-    return this.#waiting[this.#next]?.place;
+    return firstOf(this.#waiting)?.place;
+  }
+
+  /** The log offset of the oldest deletion that is not made yet; or infinite. */
+  get nextDeletion(): number {
+    return firstOf(this.#deletions)?.at ?? Number.POSITIVE_INFINITY;
   }
 
   add(change: QueueChange): void {
-    this.#waiting.push(change);
+    this.#waiting.add(change);
+    if (change.isDeletion) this.#deletions.add(change);
     const { topic } = change;
     this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? new Set()).add(change));
     this.#parts.store.topic(topic).isClosed = true;
@@ -73,22 +79,29 @@ export class QueueChanges {
   /** Makes some of the changes; returns whether more could be made at once. */
   run(): boolean {
     for (let count = 0; count < CHANGES_PER_TURN; count++) {
-      const change = this.#waiting[this.#next];
+      const change = firstOf(this.#waiting);
       if (change === undefined || !this.#attempt(change)) return false;
       this.#end(change);
       if (change.isDeletion) this.lastDeletion = change.at;
-      if (++this.#next < this.#waiting.length) continue;
-      this.#waiting = [];
-      this.#next = 0;
     }
     return true;
   }
 
+  /** A message for the topic is here, and need not wait for other topics. Returns whether it is open. */
+  hurry(topic: string): boolean {
+    for (const change of this.#byTopic.get(topic) ?? []) {
+      // Without ends the topic may be removed, which is impossible in the middle of an append.
+      if (!this.#attempt(change, change.ends.size > 0)) return false;
+      this.#end(change);
+    }
+    return !this.#parts.store.topic(topic).isClosed;
+  }
+
   /** Returns false if the change must wait. Most changes of a snapshot change nothing. */
-  #attempt({ at, ends, isDeletion, place, topic }: QueueChange): boolean {
+  #attempt({ at, ends, isDeletion, place, topic }: QueueChange, mayChange = true): boolean {
     const { log, store } = this.#parts;
     try {
-      if (place.logOffset >= store.confirmOffset) {
+      if (!mayChange || place.logOffset >= store.confirmOffset) {
         return !isDeletion && store.misalignedQueues(topic, ends, at).length === 0;
       }
       return store.alignQueues(topic, ends, at);
@@ -101,10 +114,7 @@ export class QueueChanges {
 
   /** The log has lost its records from `logOffset` on. Returns the topics of cancelled deletions. */
   cancelFrom(logOffset: number): string[] {
-    const waiting = this.#waiting.slice(this.#next);
-    this.#waiting = waiting.filter(({ place }) => place.logOffset < logOffset);
-    this.#next = 0;
-    const cancelled = waiting.slice(this.#waiting.length);
+    const cancelled = [...this.#waiting].filter(({ place }) => place.logOffset >= logOffset);
     for (const change of cancelled) this.#end(change);
     return cancelled.filter(({ isDeletion }) => isDeletion).map(({ topic }) => topic);
   }
@@ -114,6 +124,8 @@ export class QueueChanges {
     const name = change.topic;
     const changes = this.#byTopic.get(name);
     assert(changes?.delete(change) === true, 'that each change of a queue ends once');
+    this.#waiting.delete(change);
+    this.#deletions.delete(change);
     const hasMore = changes.size > 0;
     if (!hasMore) this.#byTopic.delete(name);
     // With its queues, the store has forgotten their type.
@@ -121,4 +133,8 @@ export class QueueChanges {
     topic?.update(topic.config);
     if (hasMore || store.topicNames.has(name)) store.topic(name).isClosed = hasMore;
   }
+}
+
+function firstOf(changes: ReadonlySet<QueueChange>): QueueChange | undefined {
+  return changes.size === 0 ? undefined : changes.values().next().value;
 }

@@ -1,19 +1,38 @@
 /** Applies the records of the journal to the tables, in order. Applying records again does no harm. */
 import type { JournalRecord } from '../../protocol/bodies/mod.ts';
-import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { assert, type InternalErrors, type Log } from '../../runtime/mod.ts';
+import { type DecodedRecord, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
+import {
+  assert,
+  type InternalErrors,
+  ITEMS_PER_SLICE,
+  inParts,
+  type Log,
+  runAtOnce,
+  type Slices,
+  visitInSlices,
+} from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import { findMessage } from '../storing/store-message.ts';
+import type { LogTables } from './log-tables.ts';
 import type { QueueChanges } from './queue-changes.ts';
-import type { Place, Records, Span } from './records.ts';
+import { AUDIENCE, type Place, type Records, recordOf, type Span } from './records.ts';
+import type { TableReader } from './table-reader.ts';
 import { type Table, type TableName, type Tables, tableNames } from './tables.ts';
 
 const NO_QUEUES: ReadonlyMap<number, number> = new Map();
+/** Decoding and applying this much of a record counts as one item of a slice. */
+const BYTES_PER_ITEM = 128;
 
 export interface ReaderParts {
   readonly log: Log;
   readonly internalErrors: InternalErrors;
   readonly store: MessageStore;
   readonly records: Records;
+  readonly logTables: LogTables;
+  readonly isFollowing: () => boolean;
+  readonly onRead: () => void;
+  /** Whether the tables follow from a snapshot before this log offset. */
+  readonly hasSnapshotAt: (logOffset: number) => boolean;
   readonly tables: Tables;
   readonly queueChanges: QueueChanges;
   readonly dropTopic: (name: string) => void;
@@ -30,8 +49,9 @@ interface OpenSnapshot {
 
 export class Reader {
   readonly #parts: ReaderParts;
-  /** The journal offset of the next record. */
-  #next = 0;
+  readonly #log: TableReader;
+  /** The journal offset of the last record that was read. */
+  #last = -1;
   #snapshot: OpenSnapshot | undefined;
   /** True while the tables are changed by a record, and not by this broker. */
   isApplying = false;
@@ -40,42 +60,36 @@ export class Reader {
   #hasReadSnapshot = false;
 
   constructor(parts: ReaderParts) {
+    const { isFollowing, logTables, onRead } = parts;
+    const apply = (message: DecodedRecord) => this.#applyMessage(message);
     this.#parts = parts;
+    this.#log = logTables.follow({ topics: [METADATA_JOURNAL_TOPIC], isFollowing, apply, onRead });
   }
 
   get next(): number {
-    return this.#next;
+    return this.#log.nextOf(0);
   }
 
   /** The tables need no record before this offset again. */
   get doneOffset(): number {
-    return this.#snapshot?.begin.queueOffset ?? this.#next;
+    return this.#snapshot?.begin.queueOffset ?? this.next;
   }
 
   moveTo(offset: number): void {
-    this.#next = offset;
+    this.#log.moveTo(0, offset);
+    this.#log.wake();
     this.#snapshot = undefined;
   }
 
-  /** Applies up to `count` confirmed records; returns whether there are more. */
-  read(count: number): boolean {
-    const { records, store } = this.#parts;
-    const { queue } = records;
-    if (this.#next < queue.minOffset) this.moveTo(queue.minOffset);
-    for (let left = count; this.#next < queue.maxOffset; left--) {
-      if (left === 0) return true;
-      // The store reports an arrival when it has repaired the queue.
-      if (!store.isIntact(queue, this.#next)) return false;
-      this.#applyAt(queue.logOffsetOf(this.#next));
-      this.#next++;
-    }
-    return false;
+  /** Returns false if a record must be repaired first. */
+  readConfirmed(): boolean {
+    return this.#log.readAll();
   }
 
   /** Applies all confirmed records, with the last spare snapshot. False if no snapshot is whole. */
   repair(): boolean {
     this.#spare = this.#parts.records.findLastSpare();
-    this.read(Number.POSITIVE_INFINITY);
+    this.readConfirmed();
     this.#spare = undefined;
     return this.#hasReadSnapshot;
   }
@@ -87,33 +101,53 @@ export class Reader {
   readAll(): boolean {
     const { log, records, store } = this.#parts;
     const { queue } = records;
-    this.read(Number.POSITIVE_INFINITY);
-    const isDamaged = this.#next < queue.maxOffset;
+    const isDamaged = !this.readConfirmed();
     if (isDamaged) log.error('The metadata journal is damaged: its last changes may be missing');
     const pending = queue.nextOffset > queue.maxOffset;
     for (const logOffset of pending ? store.rawLog.pendingRecords(METADATA_JOURNAL_TOPIC) : []) {
-      this.#applyAt(logOffset);
+      const message = findMessage(store, logOffset);
+      if (message === undefined || message.queueOffset < this.next) continue;
+      const rest = this.#applyMessage(message);
+      if (typeof rest !== 'number') runAtOnce(rest);
     }
     const isWhole = !isDamaged && this.#snapshot === undefined;
     this.moveTo(queue.nextOffset);
     return isWhole;
   }
 
-  #applyAt(logOffset: number): void {
-    const { log, records } = this.#parts;
-    const spare = this.#spare;
-    const isSpareWanted =
-      spare !== undefined && this.#next >= spare.first && this.#next <= spare.last;
-    const found = records.find(logOffset, isSpareWanted);
-    if (found === undefined) {
-      log.warn('Skipped a message in the metadata journal that no master wrote', { logOffset });
-      return;
+  #applyMessage(message: DecodedRecord): number | Slices {
+    const { logOffset, queueOffset } = message;
+    // A snapshot that lacks a record would remove the keys of that record.
+    if (queueOffset !== this.#last + 1) this.#snapshot = undefined;
+    this.#last = queueOffset;
+    if (!this.#needs(message)) return 0;
+    const record = recordOf(message);
+    if (record === undefined) {
+      const text = 'Skipped a message in the metadata journal that no master wrote';
+      this.#parts.log.warn(text, { logOffset });
+      return 0;
     }
-    if (found.place.queueOffset < this.#next) return;
+    const place = { logOffset, queueOffset };
+    this.#asLog(() => this.#apply(record, place));
+    const isEnd = record.endsSnapshot === true || record.endsSpare === true;
+    if (!isEnd || this.#snapshot === undefined) return message.size / BYTES_PER_ITEM;
+    return this.#endSnapshot(this.#snapshot, record, place);
+  }
+
+  #needs({ flag, logOffset, queueOffset }: DecodedRecord): boolean {
+    if (flag === AUDIENCE.newcomer) return !this.#parts.hasSnapshotAt(logOffset);
+    const { first = 0, last = -1 } = this.#spare ?? {};
+    return flag !== AUDIENCE.repair || (queueOffset >= first && queueOffset <= last);
+  }
+
+  #asLog(change: () => void): void {
     assert(!this.isApplying, 'one record at a time');
     this.isApplying = true;
-    this.#apply(found.record, found.place);
-    this.isApplying = false;
+    try {
+      change();
+    } finally {
+      this.isApplying = false;
+    }
   }
 
   #apply(record: JournalRecord, place: Place): void {
@@ -133,14 +167,19 @@ export class Reader {
       queueChanges.add({ topic, ends, at, place, isDeletion: false });
       snapshot?.storedTopics.add(topic);
     }
-    if (snapshot !== undefined) this.#endSnapshot(snapshot, record, place);
   }
 
   /** At the end of a snapshot, removes what the master does not have. */
-  #endSnapshot(snapshot: OpenSnapshot, record: JournalRecord, place: Place): void {
-    if (record.endsSnapshot !== true && record.endsSpare !== true) return;
-    this.#removeOtherKeys(snapshot);
-    if (record.endsSnapshot === true) this.#removeOtherQueues(snapshot, place);
+  *#endSnapshot(snapshot: OpenSnapshot, record: JournalRecord, place: Place): Slices {
+    for (const [name, named] of snapshot.keys) {
+      for (const keys of inParts(this.#parts.tables[name].keys(), ITEMS_PER_SLICE)) {
+        this.#asLog(() => {
+          for (const key of keys) if (!named.has(key)) this.#set(name, key, undefined);
+        });
+        if (keys.length === ITEMS_PER_SLICE) yield 'pause';
+      }
+    }
+    if (record.endsSnapshot === true) yield* this.#removeOtherQueues(snapshot, place);
     this.#hasReadSnapshot = true;
     this.#snapshot = undefined;
   }
@@ -164,22 +203,14 @@ export class Reader {
     onSet(name, key);
   }
 
-  #removeOtherKeys({ keys }: OpenSnapshot): void {
-    const { tables } = this.#parts;
-    for (const name of tableNames) {
-      const others = [...tables[name].keys()].filter((key) => keys.get(name)?.has(key) !== true);
-      for (const key of others) this.#set(name, key, undefined);
-    }
-  }
-
-  #removeOtherQueues({ begin, storedTopics }: OpenSnapshot, place: Place): void {
+  #removeOtherQueues({ begin, storedTopics }: OpenSnapshot, place: Place): Slices {
     const { queueChanges, store } = this.#parts;
     // A start must apply the whole snapshot again, until these changes are made.
     const whole = { ...place, queueOffset: begin.queueOffset };
-    for (const topic of store.topicNames) {
-      if (storedTopics.has(topic)) continue;
+    return visitInSlices(store.topicNames, (topic) => {
+      if (storedTopics.has(topic)) return;
       const at = begin.logOffset;
       queueChanges.add({ topic, ends: NO_QUEUES, at, place: whole, isDeletion: false });
-    }
+    });
   }
 }

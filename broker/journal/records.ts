@@ -1,22 +1,23 @@
 /** The journal's records as messages of its topic. That topic is in no table, so no client sees it. */
 import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
-import { Failure, type Host, METADATA_JOURNAL_TOPIC, NO_BODY } from '../../protocol/mod.ts';
+import { type DecodedRecord, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { AppendStatus, ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Intake } from '../storing/intake.ts';
 import { findMessage, storeMessage } from '../storing/store-message.ts';
 import { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
+import { decodeOwn, NO_CLIENT, ownRecord } from './own-records.ts';
 
-/**
- * A delayed message can name any topic, but it keeps the address of its sender. No connection has
- * this one.
- */
-const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
 /** Half of what a replica takes. `maxMessageSize` does not limit the broker's own messages. */
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
-/** Marks the records of a spare snapshot, so that readers skip them without decoding. */
-const SPARE_FLAG = 1;
+
+/**
+ * The flag of a message says who needs it, so that others skip it without decoding: all brokers, one
+ * that repairs its files, or one that has no snapshot yet.
+ */
+export const AUDIENCE = { all: 0, repair: 1, newcomer: 2 } as const;
+export type Audience = (typeof AUDIENCE)[keyof typeof AUDIENCE];
 
 export interface RecordsParts {
   readonly clock: Clock;
@@ -52,46 +53,24 @@ export class Records {
   }
 
   /** Unless the result is a place, nothing has changed. */
-  append(record: JournalRecord, isSpare = false): Place | Exclude<AppendStatus, 'stored'> {
+  append(
+    record: JournalRecord,
+    flag: Audience = AUDIENCE.all,
+  ): Place | Exclude<AppendStatus, 'stored'> {
     const { clock, intake } = this.#parts;
     const body = journalRecord.encode(record, 'standard');
     if (body.length > BODY_BYTES_MAX) return 'bodyTooLarge';
-    const status = storeMessage(intake, {
-      topic: this.#topic,
-      queueId: 0,
-      properties: NO_BODY,
-      flag: isSpare ? SPARE_FLAG : 0,
-      sysFlag: 0,
-      bornTimestamp: clock.wallMs(),
-      bornHost: NO_CLIENT,
-      reconsumeTimes: 0,
-      preparedTransactionOffset: 0,
-      body,
-    });
+    const status = storeMessage(intake, { ...ownRecord({ clock }, this.#topic, body), flag });
     if (status !== 'stored') return status;
     this.appendedBytes += body.length;
     const { logOffset, queueOffset } = intake.output;
     return { logOffset, queueOffset };
   }
 
-  /**
-   * Undefined if the message at `logOffset` is missing, or is not a record of a master. A record of a
-   * spare snapshot is empty unless it `isSpareWanted`.
-   */
-  find(
-    logOffset: number,
-    isSpareWanted = false,
-  ): { readonly place: Place; readonly record: JournalRecord } | undefined {
+  /** Undefined if the message at `logOffset` is missing, or is not a record of a master. */
+  find(logOffset: number): JournalRecord | undefined {
     const message = findMessage(this.#parts.store, logOffset);
-    if (message?.bornHost.port !== NO_CLIENT.port) return undefined;
-    try {
-      const place = { logOffset, queueOffset: message.queueOffset };
-      const isSkipped = message.flag === SPARE_FLAG && !isSpareWanted;
-      return { place, record: isSkipped ? {} : journalRecord.decode(message.body) };
-    } catch (error) {
-      if (error instanceof Failure) return undefined;
-      throw error;
-    }
+    return message && recordOf(message);
   }
 
   /** The last spare snapshot that is whole and confirmed. */
@@ -99,10 +78,14 @@ export class Records {
     const { queue } = this;
     let last: number | undefined;
     for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
-      const record = this.find(queue.logOffsetOf(offset), true)?.record;
+      const record = this.find(queue.logOffsetOf(offset));
       if (record?.endsSpare === true) last ??= offset;
       if (record?.beginsSpare === true && last !== undefined) return { first: offset, last };
     }
     return undefined;
   }
+}
+
+export function recordOf({ body, bornHost }: DecodedRecord): JournalRecord | undefined {
+  return bornHost.port === NO_CLIENT.port ? decodeOwn(journalRecord, body) : undefined;
 }

@@ -11,7 +11,7 @@ import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { flatMap, inParts, type Log, take } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { QueueChanges } from './queue-changes.ts';
-import type { Place, Records } from './records.ts';
+import { AUDIENCE, type Audience, type Place, type Records } from './records.ts';
 import { type TableName, type Tables, tableNames } from './tables.ts';
 
 /** A record of this many entries is a few milliseconds of work, and about 100 KiB. */
@@ -42,8 +42,6 @@ export class Writer {
   readonly #urgent: Keys = keysByTable();
   readonly #batched: Keys = keysByTable();
   readonly #deleted = new Set<string>();
-  /** The end of the last record. */
-  lastEnd = 0;
   /** The end of the last record with a new owner of a lock. */
   #locksEnd = 0;
   /** The log offsets of the last whole snapshot, and its size without the messages between. */
@@ -62,9 +60,7 @@ export class Writer {
   }
 
   hasUnsafeLocks(safeEnd: number): boolean {
-    return (
-      this.#urgent.get('locks')?.size !== 0 || Math.min(this.#locksEnd, this.lastEnd) > safeEnd
-    );
+    return this.#urgent.get('locks')?.size !== 0 || this.#locksEnd > safeEnd;
   }
 
   /** What was safe once stays so, although the safe end falls when replicas leave. */
@@ -87,6 +83,10 @@ export class Writer {
     this.#parts.store.topic(topic).isClosed = true;
   }
 
+  isDeleting(topic: string): boolean {
+    return this.#deleted.has(topic);
+  }
+
   /** This broker is no longer the master: its deletions that are not in the log will not happen. */
   cancelDeletions(): void {
     for (const topic of this.#deleted) this.#parts.store.topic(topic).isClosed = false;
@@ -96,7 +96,6 @@ export class Writer {
   /** Appends one turn's share of the changes. Returns false if the store refuses them. */
   writeChanges(withBatched: boolean): boolean {
     const { queueChanges, records, store } = this.#parts;
-    const { appendedEnd } = store;
     if (this.#deleted.size > 0) {
       const deletedTopics = take(this.#deleted, ENTRIES_PER_TURN);
       const place = records.append({ deletedTopics });
@@ -113,22 +112,22 @@ export class Writer {
     if (!this.#appendEntries(entries)) return false;
     if (this.#urgent.get('locks')?.size !== 0) this.#locksEnd = store.appendedEnd;
     for (const [table, key] of entries) this.forget(table, key);
-    if (store.appendedEnd > appendedEnd) this.lastEnd = store.appendedEnd;
     return true;
   }
 
   /** Appends one part of a snapshot at each step. Returns undefined if the store refuses one. */
-  *writeSnapshot(): Generator<void, WrittenSnapshot | undefined> {
+  *writeSnapshot(audience: Audience): Generator<void, WrittenSnapshot | undefined> {
     const { records, store } = this.#parts;
     const { appendedBytes } = records;
-    const begin = records.append({ beginsSnapshot: true });
-    if (typeof begin === 'string' || !(yield* this.#appendTables(false))) return undefined;
+    const begin = records.append({ beginsSnapshot: true }, audience);
+    if (typeof begin === 'string' || !(yield* this.#appendTables(audience))) return undefined;
     for (const names of inParts(store.topicNames, STORED_TOPICS_PER_TURN)) {
       const queueEnds = new Map(names.flatMap((name) => this.#endsOf(name)));
-      if (queueEnds.size > 0 && typeof records.append({ queueEnds }) === 'string') return undefined;
+      const result = queueEnds.size > 0 && records.append({ queueEnds }, audience);
+      if (typeof result === 'string') return undefined;
       if (names.length === STORED_TOPICS_PER_TURN) yield;
     }
-    if (typeof records.append({ endsSnapshot: true }) === 'string') return undefined;
+    if (typeof records.append({ endsSnapshot: true }, audience) === 'string') return undefined;
     this.#noteSnapshot(begin, appendedBytes);
     return { snapshotOffset: begin.queueOffset, snapshotEnd: store.appendedEnd };
   }
@@ -137,15 +136,15 @@ export class Writer {
   *writeSpare(): Generator<void, void> {
     const { records } = this.#parts;
     const { appendedBytes } = records;
-    const begin = records.append({ beginsSpare: true }, true);
-    if (typeof begin === 'string' || !(yield* this.#appendTables(true))) return;
-    if (typeof records.append({ endsSpare: true }, true) === 'string') return;
+    const begin = records.append({ beginsSpare: true }, AUDIENCE.repair);
+    if (typeof begin === 'string' || !(yield* this.#appendTables(AUDIENCE.repair))) return;
+    if (typeof records.append({ endsSpare: true }, AUDIENCE.repair) === 'string') return;
     this.#noteSnapshot(begin, appendedBytes);
   }
 
   /** The log has lost its records from `logOffset` on. */
   onLost(logOffset: number): void {
-    this.lastEnd = Math.min(this.lastEnd, logOffset);
+    this.#locksEnd = Math.min(this.#locksEnd, logOffset);
     if (logOffset < this.#snapshot.end) this.#snapshot = { start: 0, end: 0, bytes: 0 };
   }
 
@@ -163,11 +162,11 @@ export class Writer {
     this.#snapshot = { start, end: store.appendedEnd, bytes: records.appendedBytes - bytesBefore };
   }
 
-  *#appendTables(isSpare: boolean): Generator<void, boolean> {
+  *#appendTables(audience: Audience): Generator<void, boolean> {
     const { tables } = this.#parts;
     const all = flatMap(tableNames, (name) => keysOf(name, tables[name].keys()));
     for (const entries of inParts(all, ENTRIES_PER_TURN)) {
-      if (!this.#appendEntries(entries, isSpare)) return false;
+      if (!this.#appendEntries(entries, audience)) return false;
       if (entries.length === ENTRIES_PER_TURN) yield;
     }
     return true;
@@ -183,9 +182,9 @@ export class Writer {
   }
 
   /** Entries that are too large for one message are split over several. */
-  #appendEntries(entries: readonly Entry[], isSpare = false): boolean {
+  #appendEntries(entries: readonly Entry[], audience: Audience = AUDIENCE.all): boolean {
     if (entries.length === 0) return true;
-    const result = this.#append(entries, isSpare);
+    const result = this.#append(entries, audience);
     if (typeof result !== 'string') return true;
     if (result !== 'bodyTooLarge' && result !== 'recordTooLarge') return false;
     if (entries.length === 1) {
@@ -195,16 +194,16 @@ export class Writer {
     }
     const half = Math.ceil(entries.length / 2);
     const halves = [entries.slice(0, half), entries.slice(half)];
-    return halves.every((part) => this.#appendEntries(part, isSpare));
+    return halves.every((part) => this.#appendEntries(part, audience));
   }
 
-  #append(entries: readonly Entry[], isSpare: boolean): Place | string {
+  #append(entries: readonly Entry[], audience: Audience): Place | string {
     const { records, tables } = this.#parts;
     const record: Record<string, { key: string; value: unknown }[]> = {};
     for (const [name, key] of entries) {
       (record[name] ??= []).push({ key, value: tables[name].get(key) });
     }
-    return records.append(record as JournalRecord, isSpare);
+    return records.append(record as JournalRecord, audience);
   }
 }
 

@@ -5,46 +5,37 @@
  * A queue without an offset is read from its oldest message. So a commit may expire with the log: all
  * messages that it covers are older than it.
  */
-import { Failure, type Host, LIGHT_JOURNAL_TOPIC, NO_BODY } from '../../protocol/mod.ts';
+import { Failure, LIGHT_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { inParts } from '../../runtime/mod.ts';
 import { encodeJournal, type JournalChange, type LightQueue } from '../../store/mod.ts';
-import type { StoreResult } from '../storing/acknowledgements.ts';
+import type { Answers, SafetyWaiter } from '../journal/answers.ts';
+import type { LogTable, Written } from '../journal/log-tables.ts';
+import { ownRecord } from '../journal/own-records.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { storeMessage } from '../storing/store-message.ts';
 import { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { LightParts } from './parts.ts';
 
-/** The store takes only records with this address, which no connection has. */
-const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
 /** Bounds the size of a record, which must fit into a file of the log. */
 const CHANGE_BYTES_MAX = 600;
 const CHANGES_PER_RECORD = 1024;
 /** Each commit searches the offsets of its queue. */
 const GROUPS_PER_QUEUE_MAX = 1024;
 
-export interface SafetyWaiter {
-  /** If it is not safe, refuse the request with `notSafe`. */
-  onSafety(isSafe: boolean): void;
-}
-
-export function notSafe(): Failure {
-  return new Failure('ServiceNotAvailable', 'Cannot store the change safely: ask the master again');
-}
-
-export class LightJournal {
+export class LightJournal implements LogTable {
   readonly #parts: LightParts;
   readonly #topic: Topic;
   /** Commits that are not in the log yet, by group and queue. */
   #unsaved = new Map<string, Map<string, JournalChange>>();
-  /** The requests of this turn, and those of all turns whose records are not safe yet. */
-  #turn: SafetyWaiter[] | undefined;
-  readonly #waiting = new Set<SafetyWaiter[]>();
-  #decided: { readonly turn: SafetyWaiter[]; readonly isSafe: boolean }[] = [];
+  readonly #answers: Answers;
+  /** Whether this turn has appended changes. */
+  #hasAppended = false;
   #mustMark = false;
 
   constructor(parts: LightParts) {
     this.#parts = parts;
+    this.#answers = parts.logTables.add('light queues', this);
     this.#topic = new Topic(newTopic(LIGHT_JOURNAL_TOPIC, 1), parts.store);
   }
 
@@ -104,73 +95,37 @@ export class LightJournal {
   append(changes: readonly JournalChange[]): boolean {
     if (!this.#parts.role.isMaster) return false;
     if (this.#unsaved.size > 0 && !this.#appendCommits()) return false;
+    this.#hasAppended = true;
     return this.#appendInParts(changes);
   }
 
-  /**
-   * Tells `waiter` when all commits so far are safe, perhaps at once. With elections that needs a record
-   * even if there are none: only its replicas can show that this broker is still the master.
-   */
+  /** Tells `waiter` when the changes of this turn are safe, perhaps at once. */
   tellWhenSafe(waiter: SafetyWaiter): void {
-    if (this.#isSafe) {
-      waiter.onSafety(true);
-      return;
-    }
-    if (this.#turn === undefined) {
-      this.#turn = [];
-      this.#waiting.add(this.#turn);
-      this.#parts.schedule();
-    }
-    this.#turn.push(waiter);
+    if (this.#isSafe) waiter.onSafety('safe');
+    else this.#answers.tell(waiter);
   }
 
   /** Like `tellWhenSafe`, for a handler. */
   whenSafe<T>(answer: T): T | Promise<T> {
-    if (this.#isSafe) return answer;
-    return new Promise((resolve, reject) => {
-      this.tellWhenSafe({ onSafety: (isSafe) => (isSafe ? resolve(answer) : reject(notSafe())) });
-    });
+    return this.#isSafe ? answer : this.#answers.whenSafe(answer);
   }
 
-  /** Called at the end of each turn, before the log is written. */
-  endTurn(): void {
-    const turn = this.#turn;
-    if (turn === undefined && this.#unsaved.size === 0 && !this.#mustMark) return;
-    this.#turn = undefined;
+  write(isAwaited: boolean): Written {
+    this.#hasAppended = false;
+    if (!isAwaited && !this.hasUnsaved && !this.#mustMark) return 'all';
     this.#mustMark = false;
-    const isStored = this.#unsaved.size > 0 ? this.#appendCommits() : this.#appendRecord([]);
-    if (turn === undefined) return;
-    if (isStored) this.#parts.intake.whenStored((result) => this.#decide(turn, result));
-    else this.#decide(turn, 'lost');
-  }
-
-  /** Call it where pops are woken, so that a client gets all its answers in one write. */
-  tellWaiters(): void {
-    const decided = this.#decided;
-    if (decided.length === 0) return;
-    this.#decided = [];
-    for (const { turn, isSafe } of decided) for (const waiter of turn) waiter.onSafety(isSafe);
+    const isStored = this.hasUnsaved ? this.#appendCommits() : this.#appendRecord([]);
+    return isStored ? 'all' : 'refused';
   }
 
   /** This broker is no longer the master. */
   giveUp(): void {
     this.#unsaved.clear();
-    this.#turn = undefined;
     this.#mustMark = false;
-    for (const turn of this.#waiting) this.#decide(turn, 'lost');
-    this.tellWaiters();
   }
 
   get #isSafe(): boolean {
-    return this.#unsaved.size === 0 && !this.#parts.hasElections;
-  }
-
-  #decide(turn: SafetyWaiter[], result: StoreResult): void {
-    if (!this.#waiting.delete(turn)) return;
-    // If a configured slave or the disk is late, consumers go on.
-    const isSafe = result === 'stored' || (result !== 'lost' && !this.#parts.hasElections);
-    this.#decided.push({ turn, isSafe });
-    this.#parts.schedule();
+    return !this.hasUnsaved && !this.#hasAppended && !this.#answers.needsProof;
   }
 
   #add(name: string, group: string, offset: number): void {
@@ -202,19 +157,7 @@ export class LightJournal {
   }
 
   #appendRecord(changes: readonly JournalChange[]): boolean {
-    const { clock, intake } = this.#parts;
-    const status = storeMessage(intake, {
-      topic: this.#topic,
-      queueId: 0,
-      properties: NO_BODY,
-      flag: 0,
-      sysFlag: 0,
-      bornTimestamp: clock.wallMs(),
-      bornHost: NO_CLIENT,
-      reconsumeTimes: 0,
-      preparedTransactionOffset: 0,
-      body: encodeJournal(changes),
-    });
-    return status === 'stored';
+    const record = ownRecord(this.#parts, this.#topic, encodeJournal(changes));
+    return storeMessage(this.#parts.intake, record) === 'stored';
   }
 }

@@ -1,6 +1,9 @@
 /**
  * The offsets of the groups that pull light queues. A master writes them to the log. The log of a slave
  * is a copy, so a configured slave keeps them with its other progress until its master takes them.
+ *
+ * A reset that its group has not been told yet is an entry among the offsets of ordinary topics. So it
+ * is saved and replicated as theirs are.
  */
 import type { SlaveCommit } from '../../protocol/bodies/mod.ts';
 import { halvesOf, isLightName } from '../../protocol/mod.ts';
@@ -19,8 +22,6 @@ interface KeptCommits {
 export class LightOffsets {
   readonly #parts: LightParts;
   readonly #journal: LightJournal;
-  /** Offsets that an operator has set and that the next pull is told, by `name/group`. */
-  readonly #resets = new Map<string, number>();
   /** Set while this broker is a configured slave. */
   atSlave: KeptCommits | undefined;
 
@@ -46,7 +47,7 @@ export class LightOffsets {
   /** Returns false if a reset is pending, which the consumer does not know yet. */
   commit(name: string, group: string, offset: number): boolean {
     const { offsets, store } = this.#parts;
-    if (this.#resets.has(`${name}/${group}`)) return false;
+    if (offsets.findReset(name, group, 0) !== undefined) return false;
     const queue = store.light.find(name);
     if (queue === undefined || this.find(queue, group) === offset) return true;
     this.#journal.requireRoom(queue, group);
@@ -75,16 +76,32 @@ export class LightOffsets {
     this.commit(name, group, offset);
   }
 
-  noteReset(name: string, group: string, offset: number): void {
-    const [oldest] = this.#resets.keys();
-    if (oldest !== undefined && this.#resets.size >= RESETS_MAX) this.#resets.delete(oldest);
-    this.#resets.set(`${name}/${group}`, offset);
+  /** Resolves when it is safe. Beyond `RESETS_MAX`, the group of the oldest reset is not told. */
+  noteReset(name: string, group: string, offset: number): Promise<void> {
+    const { offsets, whenOffsetsSafe } = this.#parts;
+    if ((offsets.pendingResets?.size ?? 0) >= RESETS_MAX) {
+      const oldest = this.#resets().at(-RESETS_MAX);
+      if (oldest !== undefined) this.takeReset(...halvesOf(oldest));
+    }
+    offsets.reset(name, group, 0, offset);
+    return whenOffsetsSafe();
   }
 
   takeReset(name: string, group: string): number | undefined {
-    const reset = this.#resets.get(`${name}/${group}`);
-    this.#resets.delete(`${name}/${group}`);
+    const { offsets } = this.#parts;
+    const reset = offsets.findReset(name, group, 0);
+    if (reset !== undefined) offsets.setEntry(`${name}@${group}`, undefined);
     return reset;
+  }
+
+  forgetResets(isGone: (name: string, group: string) => boolean): void {
+    for (const [name, group] of this.#resets().map(halvesOf)) {
+      if (this.isQueue(name) && isGone(name, group)) this.takeReset(name, group);
+    }
+  }
+
+  #resets(): string[] {
+    return [...(this.#parts.offsets.pendingResets?.keys() ?? [])].filter(isLightName);
   }
 }
 

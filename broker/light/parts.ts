@@ -5,6 +5,7 @@ import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { LogTables } from '../journal/log-tables.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
@@ -28,7 +29,9 @@ export interface LightParts {
   readonly quotas: RateQuotas;
   readonly heldMemory: HeldMemory;
   readonly delivered: DeliveryCounts;
-  readonly hasElections: boolean;
+  readonly logTables: LogTables;
+  /** Port to the metadata: resolves when the changes of `offsets` are safe. */
+  readonly whenOffsetsSafe: () => Promise<void>;
   /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
 }

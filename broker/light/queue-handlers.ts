@@ -169,9 +169,10 @@ function operatorHandlers({
       const target = Math.min(queue.maxOffset, offset < 0 ? byTime : offset);
       journal.requireRoom(queue, group);
       journal.commit(name, group, target);
-      if (!restartLite(name, group)) lightOffsets.noteReset(name, group, target);
+      const noted = restartLite(name, group) || lightOffsets.noteReset(name, group, target);
       const offsetTable = new Map([[keyOf(name), target]]);
-      return journal.whenSafe({ body: resetOffsets.encode({ offsetTable }) });
+      const answer = { body: resetOffsets.encode({ offsetTable }) };
+      return Promise.all([journal.whenSafe({}), noted]).then(() => answer);
     },
 
     DELETE_TOPIC_IN_BROKER: (_, name) => {

@@ -4,7 +4,7 @@
  * writes their next offset to the log again: an empty replica learns of them only from there.
  */
 import { isLiteQueue, splitLiteQueue } from '../../protocol/mod.ts';
-import { DiskError, SlicedJob, type Slices } from '../../runtime/mod.ts';
+import { DiskError, endOfTurn, SlicedJob, type Slices } from '../../runtime/mod.ts';
 import type { JournalChange, LightQueue } from '../../store/mod.ts';
 import { liteExpirationOf } from '../topics/attributes.ts';
 import type { LightParts } from './parts.ts';
@@ -63,15 +63,17 @@ export class Upkeep {
   }
 
   /** Call it before a replica copies the log: it learns of an expired queue only from its end. */
-  appendMissingEnds(): void {
-    const { store } = this.#parts;
-    if (this.#completeFrom === store.minOffset) return;
+  async appendMissingEnds(): Promise<void> {
+    const { clock, store } = this.#parts;
+    const { minOffset } = store;
+    if (this.#completeFrom === minOffset) return;
     for (const queues of store.light.list('')) {
       const missing = queues.filter((queue) => !queue.isInLog && !isLiteQueue(queue.name));
       const changes = missing.flatMap((queue) => this.#changeOf(queue));
       if (changes.length > 0 && !this.#append(changes)) return;
+      await endOfTurn(clock);
     }
-    this.#completeFrom = store.minOffset;
+    this.#completeFrom = minOffset;
   }
 
   *#pass(): Slices {

@@ -18,7 +18,7 @@ import {
   type Outgoing,
   type ServerConnection,
 } from '../../remoting/mod.ts';
-import { notSafe, type SafetyWaiter } from '../light/light-journal.ts';
+import type { Safety, SafetyWaiter } from '../journal/answers.ts';
 import { acknowledge, isLite, responseOf, startPop } from './consumer-handlers.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import type { PopListener, Popped } from './lite-pop.ts';
@@ -162,10 +162,10 @@ class OpenRequest implements PopListener, SafetyWaiter {
     this.#parts.lite.journal.tellWhenSafe(this);
   }
 
-  onSafety(isSafe: boolean): void {
+  onSafety(safety: Safety): void {
     this.#connection.removeWaitingAnswer(this.#outcome.body?.length ?? 0);
-    if (isSafe) this.#answer(this.#outcome);
-    else this.onRefused(notSafe());
+    if (typeof safety === 'string') this.#answer(this.#outcome);
+    else this.onRefused(safety);
   }
 
   #answer(outcome: Outgoing): void {

@@ -3,7 +3,6 @@
  * for them, and writes nothing.
  */
 import { halvesOf, isLightName, liteQueueOf } from '../../protocol/mod.ts';
-import type { EndingTurn } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
 import type { JournalChange } from '../../store/mod.ts';
 import { LightJournal } from '../light/light-journal.ts';
@@ -64,8 +63,8 @@ export class LightService {
     this.lite.onArrival(name);
   }
 
-  prepareReplica(): void {
-    this.#upkeep.appendMissingEnds();
+  prepareReplica(): Promise<void> {
+    return this.#upkeep.appendMissingEnds();
   }
 
   /** Serves the consumers that wait for the messages that have arrived. */
@@ -74,28 +73,28 @@ export class LightService {
     this.lite.wakeSoon();
   }
 
-  /** Called at the end of each turn, after its messages were confirmed. */
-  answer(turn: EndingTurn): void {
-    this.lite.wakeUnlessGathering(turn);
-    this.journal.tellWaiters();
-  }
-
   /** Appends changes that may remove queues. Returns false if the store refuses. */
   remove(changes: readonly JournalChange[]): boolean {
     // Even after a refusal, some of them may be in the log.
-    for (const [kind, name] of changes) if (kind === 'remove') this.lite.unlock(name);
+    for (const [kind, name] of changes) {
+      if (kind !== 'remove') continue;
+      this.lite.unlock(name);
+      for (const group of this.parts.offsets.readersOf(name)) this.offsets.takeReset(name, group);
+    }
     return this.journal.append(changes);
   }
 
   /** If the store refuses now, `Upkeep` removes the lite topics later. */
   forgetTopic(parent: string): void {
     this.lite.forgetParent(parent);
+    this.offsets.forgetResets((name) => name.startsWith(liteQueueOf(parent)));
     if (this.#tick !== undefined) this.journal.append([['removeAll', liteQueueOf(parent), '', 0]]);
   }
 
   /** Returns false if the store refuses to remove the offsets. */
   forgetGroup(group: string, withOffsets: boolean): boolean {
     this.lite.forgetGroup(group);
+    this.offsets.forgetResets((_, other) => other === group);
     if (!withOffsets || this.#tick === undefined) return true;
     return this.journal.append([['removeGroup', '', group, 0]]);
   }
@@ -103,15 +102,13 @@ export class LightService {
   /** Moves the offsets that came from RocketMQ, in its file or from its master, to the journal. */
   #adoptOffsets(): void {
     const { offsets, store, topics } = this.parts;
-    const names = new Set<string>();
     for (const [key, queues] of offsets.toBody().offsetTable) {
-      if (!isLightName(key)) continue;
+      if (!isLightName(key) || offsets.pendingResets?.has(key) === true) continue;
       const [name, group] = halvesOf(key);
       if (topics.find(name) !== undefined) continue;
       if (store.light.nextOffset(name) > 0) this.journal.commit(name, group, queues.get(0) ?? 0);
-      names.add(name);
+      offsets.setEntry(key, undefined);
     }
-    for (const name of names) offsets.forgetTopic(name);
   }
 
   #startTicks(): void {

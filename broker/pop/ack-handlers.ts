@@ -20,7 +20,6 @@ import { lockAfterAck, lockAfterChange, offsetsOf, unackedOf } from './order-loc
 import type { PopParts } from './parts.ts';
 import type { PopService } from './pop-service.ts';
 import { type Addressed, requireInvisibleTime, requireTopic } from './request-checks.ts';
-import { whenSafe } from './safe-answer.ts';
 import { type GroupQueue, type PopState, unusedPopMs } from './state.ts';
 
 type Names = 'ACK_MESSAGE' | 'BATCH_ACK_MESSAGE' | 'CHANGE_MESSAGE_INVISIBLETIME';
@@ -48,7 +47,7 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
       pop.serve(connection, (session) => {
         const target = requireTarget(parts, session.state, header);
         acknowledge(pop, session.state, target, (offset) => offset === header.offset);
-        return whenSafe(parts, session, 'ack', {});
+        return session.answers.whenSafe({}, lateAck(parts));
       }),
 
     BATCH_ACK_MESSAGE: ({ body, connection }) =>
@@ -67,7 +66,7 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
             decodeAckBits(so, b),
           );
         }
-        return whenSafe(parts, session, 'ack', {});
+        return session.answers.whenSafe({}, lateAck(parts));
       }),
 
     CHANGE_MESSAGE_INVISIBLETIME: ({ header, connection }) =>
@@ -76,7 +75,7 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
         requireInvisibleTime(parts, header.invisibleTime);
         const change =
           target.reviveQueueId === ORDERED_REVIVE_QUEUE ? changeLock : changeCheckpoint;
-        return whenSafe(parts, session, 'handle', {
+        return session.answers.whenSafe({
           header: change(pop, session.state, target, header),
         });
       }),
@@ -198,4 +197,13 @@ function changeLock(
     invisibleTime: Math.max(0, visibleMs - popMs),
     reviveQid: ORDERED_REVIVE_QUEUE,
   };
+}
+
+/** A late acknowledgement gets the code of a late send. */
+function lateAck({ store }: PopParts): () => Failure {
+  const { appendedEnd } = store;
+  return () =>
+    store.flushedEnd > appendedEnd
+      ? new Failure('FlushSlaveTimeout', 'The acknowledgement is stored, but no slave has it yet')
+      : new Failure('FlushDiskTimeout', 'The acknowledgement is stored, but not on disk yet');
 }

@@ -90,7 +90,7 @@ export class Export {
     // load.
     for (let later = slices - 1; later >= 0; later--) {
       const isNoted = this.#storeNotes(later * NOTES_PER_SLICE);
-      this.#journal.write();
+      if (this.#journal.hasWork) this.#journal.write();
       if (!isNoted || this.#journal.hasUnsaved) return;
       if (mayBegin) this.#readPositions(later * ITEMS_PER_SLICE);
       if (later > 0) yield 'pause';
@@ -126,7 +126,7 @@ export class Export {
     const positions = this.#positions;
     const positionsEnd = journalQueue(store).nextOffset;
     // While only some positions are committed, the journal must not look exported.
-    if (positions.size >= ITEMS_PER_SLICE && !this.#journal.appendMark()) return;
+    if (positions.size >= ITEMS_PER_SLICE && !this.#journal.write()) return;
     const revived = this.#takeRevived();
     if (positions.size + revived.length === 0 && isJournalExported(this.#parts)) return;
     this.#positions = new Map();

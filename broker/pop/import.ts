@@ -14,6 +14,7 @@ import {
 } from '../../protocol/mod.ts';
 import { type Slices, visitInSlices } from '../../runtime/mod.ts';
 import { QueueEntries } from '../../store/mod.ts';
+import { decodeOwn } from '../journal/own-records.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import type { WaitingMessages } from '../timers/timers.ts';
 import { isJournalExported } from './journal.ts';
@@ -28,7 +29,6 @@ import {
   READERS_PER_SLICE,
   visibleMsOf,
 } from './state.ts';
-import { decodeOwn } from './state-messages.ts';
 
 const GROUP_NAME = /^[%|\w-]{1,255}$/;
 const ENTRIES_PER_STEP = 256;
@@ -193,7 +193,8 @@ function applyNote(state: PopState, note: FoundNote): Checkpoint | undefined {
   const bits = note.isCheckpoint
     ? (note.bm ?? 0)
     : bitsOf(checkpoint.offsets, (offset) => offsets.includes(offset));
-  state.note(checkpoint, (checkpoint.noted ?? 0) | bits);
+  const noted = (checkpoint.noted ?? 0) | bits;
+  if (noted !== checkpoint.noted) state.note(checkpoint, noted);
   return checkpoint;
 }
 
@@ -209,10 +210,8 @@ function* finishRevived(
   pending: ReadonlySet<Checkpoint>,
   deliveredMs: number,
 ): Slices {
-  yield* visitInSlices(state.queues(), (queue) => {
-    for (const checkpoint of queue.checkpoints.values()) {
-      const hasArrived = checkpoint.noted !== undefined && visibleMsOf(checkpoint) < deliveredMs;
-      if (hasArrived && !pending.has(checkpoint)) state.note(checkpoint, -1);
-    }
+  yield* visitInSlices(state.checkpoints(), (checkpoint) => {
+    const hasArrived = checkpoint.noted !== undefined && visibleMsOf(checkpoint) < deliveredMs;
+    if (hasArrived && !pending.has(checkpoint)) state.note(checkpoint, -1);
   });
 }

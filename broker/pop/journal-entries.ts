@@ -34,10 +34,13 @@ export function formatEntries(items: readonly Item[]): string {
   return `[${texts.join(',')}]`;
 }
 
-export function applyEntry(state: PopState, entry: PopJournalEntry): void {
+export function applyEntry(state: PopState, entry: PopJournalEntry, readAt = 0): void {
   const { topic, group, queueId, next, lock } = entry;
   const queue = state.queue(topic, group, queueId);
-  if (next !== undefined) state.move(queue, next < 0 ? undefined : next, lock);
+  if (next !== undefined) {
+    state.move(queue, next < 0 ? undefined : next, lock);
+    queue.readAt = readAt;
+  }
   for (const [index, row] of entry.checkpoints.entries()) {
     const [startOffset, popMs, invisibleMs, reviveQueueId, acked, noted, ...distances] = row as Row;
     if (distances.length === 0 || distances.length > POP_MESSAGES_MAX) continue;
@@ -46,6 +49,7 @@ export function applyEntry(state: PopState, entry: PopJournalEntry): void {
     const checkpoint =
       queue.findCheckpoint(startOffset, popMs) ??
       state.add(queue, { startOffset, popMs, invisibleMs, reviveQueueId, offsets, isSuspended });
+    checkpoint.readAt = readAt;
     if (noted >= 0) state.note(checkpoint, noted);
     state.ack(checkpoint, acked);
   }

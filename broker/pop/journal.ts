@@ -1,6 +1,6 @@
 /**
  * Keeps the state of POP in the log: the changes of a turn are one message in the journal topic. So
- * pops and acknowledgements reach disk and replicas like sends, and a new master finds them there.
+ * pops and acknowledgements reach disk and replicas like sends, and replicas apply them as they come.
  *
  * Every prefix of the journal is a state that loses no message: new checkpoints are written before
  * acknowledgements, and both before positions. From time to time the whole state is written again, a
@@ -8,22 +8,21 @@
  */
 import { type PopJournalRecord, popJournalRecord } from '../../protocol/bodies/mod.ts';
 import {
-  NO_BODY,
+  type DecodedRecord,
   PERMISSION,
   POP_JOURNAL_TOPIC,
   REVIVE_GROUP,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { assert, ITEMS_PER_SLICE, type Slices } from '../../runtime/mod.ts';
+import { assert, ITEMS_PER_SLICE, inParts, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
-import type { StoreResult } from '../storing/acknowledgements.ts';
+import { decodeOwn, ownRecord } from '../journal/own-records.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
-import { findMessage } from '../storing/store-message.ts';
+import { findMessage, storeMessage } from '../storing/store-message.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { applyEntry, formatEntries, type Item } from './journal-entries.ts';
 import type { PopParts } from './parts.ts';
 import { GroupQueue, type PopState } from './state.ts';
-import { decodeOwn, storeOwn } from './state-messages.ts';
 
 const ITEMS_PER_RECORD = 256;
 /** The state is written again after this many changes plus three times its size, or after this time. */
@@ -74,9 +73,6 @@ export class Journal {
   #neededAfterRewrite = 0;
   #changesLeft = REWRITE_CHANGES;
   #rewrittenMs: number;
-  /** For the requests of this turn, and for those of all turns whose records are not safe yet. */
-  #turn: PromiseWithResolvers<StoreResult> | undefined;
-  readonly #waiting = new Set<PromiseWithResolvers<StoreResult>>();
   #isClosed = false;
 
   constructor(parts: PopParts, state: PopState) {
@@ -90,42 +86,63 @@ export class Journal {
     return added.size + changed.size + moved.size > 0;
   }
 
-  /** Fills the state, a record in each step. The whole journal must be confirmed. */
-  *load(): Generator<'wait' | 'pause' | void> {
-    const { store } = this.#parts;
-    while (!hasSoundEnd(store)) yield 'wait';
-    const last = findLastRecord(store);
-    if (last === undefined) return;
-    this.#from = last.from;
-    this.notesEnd = last.notesEnd;
-    this.neededFrom = last.neededFrom;
-    const queue = journalQueue(store);
-    let pauseAt = this.#changesLeft - ITEMS_PER_RECORD;
-    for (let offset = Math.max(last.from, queue.minOffset); offset < queue.maxOffset; offset++) {
-      while (!store.isIntact(queue, offset)) yield 'wait';
-      for (const entry of findRecord(store, offset)?.entries ?? []) {
-        applyEntry(this.#state, entry);
-        this.#changesLeft -= Math.max(1, entry.checkpoints.length);
-      }
-      this.#clearUnsaved();
-      // Records differ much in size, and a full one is enough for a turn.
-      if (this.#changesLeft > pauseAt) yield;
-      else {
-        pauseAt = this.#changesLeft - ITEMS_PER_RECORD;
+  get hasWork(): boolean {
+    return this.#rewrite !== undefined || this.hasUnsaved;
+  }
+
+  /** The offset of the first record to apply. Needs `hasSoundEnd`. */
+  begin(): number {
+    this.#from = findLastRecord(this.#parts.store)?.from ?? 0;
+    return this.#from;
+  }
+
+  /** See `ReadTable`. */
+  apply({ body, queueOffset }: DecodedRecord): number | Slices {
+    const record = decodeOwn(popJournalRecord, body);
+    if (record === undefined) return 0;
+    let items = 0;
+    for (const entry of record.entries) {
+      applyEntry(this.#state, entry, queueOffset);
+      items += Math.max(1, entry.checkpoints.length);
+    }
+    this.#clearUnsaved();
+    // This removes finished checkpoints from the heap, which a new master would do in one step.
+    void this.#state.firstDue;
+    this.#changesLeft -= items;
+    this.notesEnd = record.notesEnd;
+    this.neededFrom = record.neededFrom;
+    return record.from > this.#from ? this.#forgetBefore(record.from) : 2 * items;
+  }
+
+  /** A rewrite is complete. What it has not named is no longer in the state of the master. */
+  *#forgetBefore(from: number): Slices {
+    const state = this.#state;
+    yield* visitInSlices(state.checkpoints(), (checkpoint) => {
+      if (checkpoint.readAt < from) state.note(checkpoint, -1);
+    });
+    yield* visitInSlices(state.queues(), (queue) => {
+      if (queue.readAt < from) state.move(queue, undefined);
+      if (state.prune(queue, 0)) state.unexported.moved.delete(queue);
+    });
+    this.#clearUnsaved();
+    this.#from = from;
+    this.#noteRewrite(state.openCount + state.byReader.size);
+  }
+
+  /** Appends a large import, a record in each step. Only the last says that it is complete. */
+  *writeImported(): Slices {
+    const { added, changed, moved } = this.#state.unsaved;
+    if (added.size + changed.size + moved.size < ITEMS_PER_RECORD) return;
+    this.keep(this.#parts.store.appendedEnd);
+    const header = { from: this.#from, neededFrom: this.neededFrom, notesEnd: -1 };
+    for (const unsaved of [added, changed, moved] as Set<Item>[]) {
+      for (const items of inParts(unsaved, ITEMS_PER_RECORD)) {
+        if (!this.#append(header, items)) return;
+        for (const item of items) unsaved.delete(item);
         yield 'pause';
       }
     }
-  }
-
-  /** Resolves when the current state is as safe as a message whose sender is answered. */
-  saved(): Promise<StoreResult> {
-    if (this.#isClosed) return Promise.resolve('lost');
-    if (this.#turn === undefined) {
-      this.#turn = Promise.withResolvers();
-      this.#waiting.add(this.#turn);
-      this.#parts.schedule();
-    }
-    return this.#turn.promise;
+    this.write();
   }
 
   /** Protects the message at `logOffset` from retention while it is in flight. */
@@ -166,35 +183,22 @@ export class Journal {
       yield 'pause';
     }
     this.#rewrite = { rest, from };
-    this.#rewrittenMs = clock.monotonicMs();
-    this.#changesLeft = REWRITE_CHANGES + 3 * rest.length;
+    this.#noteRewrite(rest.length);
     schedule();
   }
 
-  /** Appends the changes; false if there were none. What the store refuses stays unsaved. */
-  write(): boolean {
-    const turn = this.#turn;
-    if (turn === undefined && this.#rewrite === undefined && !this.hasUnsaved) return false;
-    this.#turn = undefined;
-    const isStored = !this.#isClosed && this.#parts.store.hasReserve && this.#appendAll();
-    if (turn === undefined) return true;
-    const onResult = (result: StoreResult): void => {
-      this.#waiting.delete(turn);
-      turn.resolve(result);
-    };
-    if (isStored) this.#parts.intake.whenStored(onResult);
-    else onResult('lost');
-    return true;
+  #noteRewrite(items: number): void {
+    this.#rewrittenMs = this.#parts.clock.monotonicMs();
+    this.#changesLeft = REWRITE_CHANGES + 3 * items;
   }
 
-  /** Appends a record even if nothing has changed; false if the store refuses. */
-  appendMark(): boolean {
+  /** Appends a record even if nothing has changed. False if the store refuses: it stays unsaved. */
+  write(): boolean {
     return !this.#isClosed && this.#parts.store.hasReserve && this.#appendAll();
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const { resolve } of this.#waiting) resolve('lost');
   }
 
   #appendAll(): boolean {
@@ -247,7 +251,8 @@ export class Journal {
       topics.find(POP_JOURNAL_TOPIC) ??
       topics.create(newTopic(POP_JOURNAL_TOPIC, 1, PERMISSION.read));
     const json = `{"from":${from},"neededFrom":${neededFrom},"notesEnd":${notesEnd},"entries":${formatEntries(items)}}`;
-    if (storeOwn(this.#parts, topic, json, NO_BODY) !== 'stored') return false;
+    const record = ownRecord(this.#parts, topic, Buffer.from(json));
+    if (storeMessage(intake, record) !== 'stored') return false;
     // The append may have caused a failed write, which lost messages that this record relies on.
     if (this.#isClosed) intake.rollBack(intake.output.logOffset);
     return !this.#isClosed;

@@ -7,6 +7,7 @@ import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { LogTables } from '../journal/log-tables.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { OffsetLimit } from '../offsets/offset-limit.ts';
@@ -43,8 +44,7 @@ export interface PopParts {
   readonly metrics: BrokerMeter;
   readonly admission: Pick<Admission, 'whyUnsafe'>;
   readonly delivered: Pick<DeliveryCounts, 'pulled'>;
-  /** Whether the replication mode elects the master. */
-  readonly hasElections: boolean;
+  readonly logTables: LogTables;
   /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
 }

@@ -19,7 +19,6 @@ import {
   requireWithin,
   waitMsOf,
 } from './request-checks.ts';
-import { whenSafe } from './safe-answer.ts';
 import { type ReadOptions, Selection } from './selection.ts';
 import type { ServedSession } from './session.ts';
 import { PopState } from './state.ts';
@@ -133,7 +132,7 @@ function popSearch(
     find: (session) => {
       const selection = new Selection(parts, session.state, options);
       if (selection.batches.length > 0) {
-        const answer = whenSafe(parts, session, 'handle', take(parts, session, options, selection));
+        const answer = session.answers.whenSafe(take(parts, session, options, selection));
         return connection.countUntil(answer, selection.bytes);
       }
       if (session.journal.hasUnsaved) parts.schedule();

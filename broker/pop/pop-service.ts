@@ -1,31 +1,45 @@
 /**
- * POP as the rest of the broker sees it. A master loads the state when it finds traces of POP in its
- * store, or at the first request; a broker without POP consumers has no state and no timers.
+ * POP as the rest of the broker sees it. A master takes the state up when it finds traces of POP in its
+ * store, or at the first request; a broker without POP consumers has no timers.
  */
 
 import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
-import { changeState, continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
+import {
+  changeState,
+  continueSoon,
+  DiskError,
+  type Timer,
+  visitInSlices,
+} from '../../runtime/mod.ts';
 import type { ConsumeQueue, StoredTopic } from '../../store/mod.ts';
+import type { Answers } from '../journal/answers.ts';
+import type { LogTable, Written } from '../journal/log-tables.ts';
+import type { TableReader } from '../journal/table-reader.ts';
 import type { PoppedProgress } from '../offsets/progress.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { findLastRecord, hasSoundEnd } from './journal.ts';
 import { offsetsOf } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
 import { Polls } from './polls.ts';
-import { type ServedSession, Session } from './session.ts';
+import { type ServedSession, Session, type Steps } from './session.ts';
 import { StandIn } from './stand-in.ts';
-import type { GroupQueue, PopState } from './state.ts';
+import { type GroupQueue, type PopState, READERS_PER_SLICE } from './state.ts';
 
 const LOAD_STEPS_PER_TURN = 32;
 const LOAD_PAUSE_MS = 10;
 /** How long requests wait for the state, and how long a failed load waits for its repetition. */
 const LOAD_WAIT_MS = 2000;
 
-export class PopService {
+export class PopService implements LogTable {
   readonly parts: PopParts;
   readonly polls: Polls;
   readonly #reviveTopic: string;
+  readonly #answers: Answers;
+  readonly #reader: TableReader;
+  /** The session that the reader fills, until a master takes it and changes it itself. */
+  #next: Session;
+  #isTaken = false;
   #session: Session | undefined;
   /** Set while the state is loaded: the timer of the next step. */
   #loading: Timer | undefined;
@@ -37,10 +51,23 @@ export class PopService {
   #mayBeForeign: boolean;
 
   constructor(parts: PopParts) {
+    const { logTables, store, timers } = parts;
     this.parts = parts;
     this.polls = new Polls(parts);
     this.#reviveTopic = reviveTopic(parts.config.brokerClusterName);
-    this.#mayBeForeign = !parts.store.facts().wasOurs;
+    this.#mayBeForeign = !store.facts().wasOurs && store.writtenEnd > 0;
+    this.#answers = logTables.add('unacknowledged popped messages', this);
+    this.#next = new Session(parts, this.#answers);
+    this.#reader = logTables.follow({
+      topics: [POP_JOURNAL_TOPIC],
+      isFollowing: () =>
+        timers !== undefined && !this.#isTaken && (this.#isMaster || logTables.mayBeElected),
+      begin: () => {
+        this.#next = new Session(parts, this.#answers);
+        return hasSoundEnd(store) ? [this.#next.journal.begin()] : undefined;
+      },
+      apply: (message) => this.#next.journal.apply(message),
+    });
     parts.offsetLimit.popReaders = () => this.state?.byReader;
   }
 
@@ -119,8 +146,9 @@ export class PopService {
     return this.#session?.finish() ?? true;
   }
 
-  endTurn(): void {
-    this.#session?.endTurn();
+  write(isAwaited: boolean): Written {
+    if (!isAwaited && this.#session?.journal.hasWork !== true) return 'all';
+    return this.#session?.write() === true ? 'all' : 'refused';
   }
 
   onArrival({ topic }: ConsumeQueue): void {
@@ -131,7 +159,7 @@ export class PopService {
   /** The log has lost records, so the state may be ahead of it. */
   onLost(): void {
     this.standIn(false);
-    if (this.#session === undefined) return;
+    if (!this.#isTaken) return;
     this.#unload();
     this.#load();
   }
@@ -208,7 +236,7 @@ export class PopService {
       });
     }
     if (this.#session === undefined) return Promise.resolve(true);
-    const { journal, state } = this.#session;
+    const { state } = this.#session;
     const affected = state.filterQueues(isAffected);
     changeState(() => {
       for (const queue of affected) {
@@ -217,7 +245,7 @@ export class PopService {
     });
     for (const topic of new Set(affected.map((queue) => queue.topic))) this.polls.wake(topic);
     if (affected.length === 0) return Promise.resolve(true);
-    return journal.saved().then((result) => result !== 'lost');
+    return this.#answers.whenSafe(true).catch(() => false);
   }
 
   #load(): void {
@@ -227,24 +255,46 @@ export class PopService {
 
   #loadAfter(delayMs: number): void {
     const { clock, log } = this.parts;
-    const session = new Session(this.parts);
-    const steps = session.load(this.#mayBeForeign);
+    const steps = this.#takeState();
     const loadOn = (): void => {
+      const timer = this.#loading;
       try {
         let step = steps.next();
         for (let count = 1; count < LOAD_STEPS_PER_TURN && step.value === undefined; count++) {
           step = steps.next();
         }
-        if (step.done === true) this.#begin(session);
+        // A failed write has begun another load.
+        if (this.#loading !== timer) return;
+        if (step.done === true) this.#begin(this.#next);
         else if (step.value === 'wait') this.#loading = clock.after(LOAD_PAUSE_MS, loadOn);
         else this.#loading = continueSoon(clock, loadOn);
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
         log.warn('Cannot load the state of POP consumers; trying again', { error });
+        this.#unload();
         this.#loadAfter(LOAD_WAIT_MS);
       }
     };
     this.#loading = clock.after(delayMs, loadOn);
+  }
+
+  *#takeState(): Steps {
+    const { offsets, store } = this.parts;
+    // Offsets that are committed during the load must count as changed. One that is committed before
+    // its slice is copied counts as committed before the load; resets wait for the state anyway.
+    const committed = new Map<string, ReadonlyMap<number, number>>();
+    yield* visitInSlices(
+      offsets.toBody().offsetTable,
+      ([key, queues]) => committed.set(key, new Map(queues)),
+      READERS_PER_SLICE,
+    );
+    // Queues show only confirmed messages, but all that a master has in its log counts.
+    const { writtenEnd } = store;
+    while (store.confirmOffset < writtenEnd) yield 'wait';
+    this.#reader.readSlice();
+    while (!this.#reader.isCurrent) yield 'wait';
+    this.#isTaken = true;
+    yield* this.#next.complete(committed, this.#mayBeForeign);
   }
 
   #begin(session: Session): void {
@@ -259,7 +309,11 @@ export class PopService {
   #unload(): void {
     this.#loading?.cancel();
     this.#loading = undefined;
-    this.#session?.close();
+    if (this.#isTaken) {
+      this.#next.close();
+      this.#isTaken = false;
+      this.#reader.restart();
+    }
     this.#session = undefined;
     this.#endWait();
     // Without a session they are refused.

@@ -4,12 +4,13 @@
  */
 import type { ReviveNote } from '../../protocol/bodies/mod.ts';
 import { formatProperties, PROPERTY, reviveTopic } from '../../protocol/mod.ts';
+import { ownRecord } from '../journal/own-records.ts';
+import { storeMessage } from '../storing/store-message.ts';
 import { timerTopic } from '../timers/delivery.ts';
 import { outOf } from '../timers/timed-message.ts';
 import { offsetsIn } from './message-bits.ts';
 import type { PopParts } from './parts.ts';
 import { type Checkpoint, visibleMsOf } from './state.ts';
-import { storeOwn } from './state-messages.ts';
 
 export const NOTE_TAGS = ['ck', 'ack', 'bAck'] as const;
 /** A checkpoint arrives this much earlier than its acknowledgements. */
@@ -37,13 +38,13 @@ export function storeNote(parts: PopParts, checkpoint: Checkpoint): boolean {
     [PROPERTY.REAL_TOPIC, reviveTopic(config.brokerClusterName)],
     [PROPERTY.REAL_QUEUE_ID, String(checkpoint.reviveQueueId)],
   ]);
-  const status = storeOwn(
+  const note = ownRecord(
     parts,
     timerTopic(topics),
-    JSON.stringify(body),
+    Buffer.from(JSON.stringify(body)),
     Buffer.from(formatProperties(properties)),
   );
-  if (status !== 'stored') return false;
+  if (storeMessage(parts.intake, note) !== 'stored') return false;
   metrics.rocketmq_pop_revive_in_message_total
     .labelled({
       topic: t,

@@ -1,6 +1,7 @@
 /**
- * The state of POP and the work on it, from the moment a master loads it until the broker is no longer
- * the master or its log loses records. The next session starts from the log again.
+ * The state of POP and the work on it. A replica fills the state from the journal. The work runs from
+ * an election until the broker is no longer the master or its log loses records. The next session
+ * starts from the log again.
  */
 import {
   continueSoon,
@@ -12,6 +13,7 @@ import {
   type Timer,
   visitInSlices,
 } from '../../runtime/mod.ts';
+import type { Answers } from '../journal/answers.ts';
 import { Export } from './export.ts';
 import {
   areNotesInRepair,
@@ -23,7 +25,7 @@ import {
 import { Journal } from './journal.ts';
 import type { PopParts } from './parts.ts';
 import { Revive } from './revive.ts';
-import { type GroupQueue, PopState, READERS_PER_SLICE, visibleMsOf } from './state.ts';
+import { type GroupQueue, PopState, visibleMsOf } from './state.ts';
 
 const EXPORT_MS = 200;
 /** The period of checks for what no event reports: a changed wall clock, offsets set by pulls. */
@@ -31,15 +33,20 @@ const CHECK_MS = 1000;
 /** Delay before the next attempt if a message cannot be copied now. */
 const RETRY_MS = 20;
 
+/** Yields `pause` after a slice, and `wait` if it cannot go on at once. */
+export type Steps = Generator<'wait' | 'pause' | void>;
+
 /** What requests need of a session. */
 export interface ServedSession {
   readonly state: PopState;
-  readonly journal: Pick<Journal, 'hasUnsaved' | 'keep' | 'saved'>;
+  readonly journal: Pick<Journal, 'hasUnsaved' | 'keep'>;
+  readonly answers: Pick<Answers, 'whenSafe'>;
 }
 
 export class Session implements ServedSession {
   readonly state: PopState = new PopState();
   readonly journal: Journal;
+  readonly answers: Answers;
   readonly #parts: PopParts;
   readonly #export: Export;
   readonly #revive: Revive;
@@ -56,7 +63,8 @@ export class Session implements ServedSession {
   #hasFailed = false;
   #isStopped = false;
 
-  constructor(parts: PopParts) {
+  constructor(parts: PopParts, answers: Answers) {
+    this.answers = answers;
     this.#parts = parts;
     this.journal = new Journal(parts, this.state);
     this.#export = new Export(parts, this.state, this.journal);
@@ -66,23 +74,14 @@ export class Session implements ServedSession {
     this.#exporting = new SlicedJob(parts.clock);
   }
 
-  /** Loads the state in small steps. Yields `pause` after a slice, and `wait` if it cannot go on at once. */
-  *load(mayBeForeign: boolean): Generator<'wait' | 'pause' | void> {
+  /** Adds to the whole journal what only other tables know. `committed`: offsets by `topic@group`. */
+  *complete(
+    committed: ReadonlyMap<string, ReadonlyMap<number, number>>,
+    mayBeForeign: boolean,
+  ): Steps {
     const parts = this.#parts;
-    const { offsets, store, timers } = parts;
+    const { timers } = parts;
     const { journal, state } = this;
-    // Offsets that are committed during the load must count as changed. One that is committed before
-    // its slice is copied counts as committed before the load; resets wait for the state anyway.
-    const committed = new Map<string, ReadonlyMap<number, number>>();
-    yield* visitInSlices(
-      offsets.toBody().offsetTable,
-      ([key, queues]) => committed.set(key, new Map(queues)),
-      READERS_PER_SLICE,
-    );
-    // Queues show only confirmed messages, but all that a master has in its log counts.
-    const { writtenEnd } = store;
-    while (store.confirmOffset < writtenEnd) yield 'wait';
-    yield* journal.load();
     while (areNotesInRepair(parts)) yield 'wait';
     if (mayBeForeign || journal.notesEnd < 0 || (yield* hasForeignNotes(parts, journal.notesEnd))) {
       let waiting = timers?.findWaiting();
@@ -91,6 +90,7 @@ export class Session implements ServedSession {
       yield* importPositions(parts, state);
       yield* importLocks(parts, state);
       yield* visitInSlices(state.queues(), (queue) => journal.keepInflight(queue));
+      yield* journal.writeImported();
     }
     yield* visitInSlices(state.queues(), (queue) => {
       queue.committed = committed.get(`${queue.topic}@${queue.group}`)?.get(queue.queueId);
@@ -106,9 +106,11 @@ export class Session implements ServedSession {
     this.#arm();
   }
 
-  /** Called at the end of each turn, before the log is written. */
-  endTurn(): void {
-    if (this.journal.write()) this.#arm();
+  /** Returns false if the store refuses. */
+  write(): boolean {
+    const isStored = this.journal.write();
+    this.#arm();
+    return isStored;
   }
 
   /** For a clean stop: call it until it returns true. RocketMQ's formats then have the whole state. */

@@ -12,11 +12,8 @@ const COMMIT_MS = 50;
 
 export class StandIn implements ServedSession {
   readonly state: PopState = new PopState();
-  readonly journal: ServedSession['journal'] = {
-    hasUnsaved: false,
-    keep: () => undefined,
-    saved: () => Promise.resolve('stored'),
-  };
+  readonly journal: ServedSession['journal'] = { hasUnsaved: false, keep: () => undefined };
+  readonly answers: ServedSession['answers'] = { whenSafe: (answer) => Promise.resolve(answer) };
   readonly #parts: Pick<PopParts, 'clock' | 'offsets'>;
   readonly #timer: Timer;
 

@@ -1,5 +1,5 @@
 /**
- * What a master knows about its POP groups: where each is in each queue, and which messages are in
+ * What a broker knows about its POP groups: where each is in each queue, and which messages are in
  * flight. All changes go through `PopState`, which remembers them for the journal and the export.
  *
  * A checkpoint stays until its messages are acknowledged and its revive notes say so too.
@@ -32,6 +32,8 @@ export interface Checkpoint extends Popped {
   acked: number;
   /** `acked` according to its revive notes; undefined if it has none. */
   noted: number | undefined;
+  /** The journal offset of the last record that named it, if it was read from there. */
+  readAt: number;
 }
 
 /** One group in one queue. */
@@ -47,6 +49,8 @@ export class GroupQueue {
   readonly checkpoints: Map<string, Checkpoint> = new Map();
   /** Number of unacknowledged messages in `checkpoints`. */
   inflight = 0;
+  /** Like that of a checkpoint, for `next` and `lock`. */
+  readAt = 0;
 
   constructor(topic: string, group: string, queueId: number) {
     this.topic = topic;
@@ -122,6 +126,10 @@ export class PopState {
     for (const queues of this.#queues.values()) yield* queues.values();
   }
 
+  *checkpoints(): Generator<Checkpoint> {
+    for (const queue of this.queues()) yield* queue.checkpoints.values();
+  }
+
   /** Several times faster than a filter on `queues`. */
   filterQueues(isWanted: (queue: GroupQueue) => boolean): GroupQueue[] {
     const wanted: GroupQueue[] = [];
@@ -188,6 +196,7 @@ export class PopState {
         isSuspended,
         acked: 0,
         noted: undefined,
+        readAt: 0,
       };
       queue.checkpoints.set(keyOf(startOffset, popMs), checkpoint);
       queue.inflight += offsets.length;

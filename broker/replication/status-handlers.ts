@@ -18,7 +18,7 @@ export interface StatusParts {
   readonly replication: Replication;
   readonly journal: Pick<MetadataJournal, 'isOn' | 'writeSnapshot'>;
   /** Port to the light queues. */
-  readonly light: { prepareReplica(): void };
+  readonly light: { prepareReplica(): Promise<void> };
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly wallMs: () => number;
   /** A broker that only logs refusals also serves requests that no broker has signed. */
@@ -59,8 +59,10 @@ export function replicationStatusHandlers({
       }
       requireSameOptions(config, options);
       connection.isReplica = true;
-      light.prepareReplica();
-      const snapshot = needsSnapshot || !journal.isOn ? await journal.writeSnapshot() : undefined;
+      const isWanted = needsSnapshot || !journal.isOn;
+      const [snapshot] = isWanted
+        ? await Promise.all([journal.writeSnapshot(), light.prepareReplica()])
+        : [];
       const facts = {
         minOffset: store.minOffset,
         mayLackTail: replication.mayLackTail,

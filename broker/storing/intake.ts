@@ -70,6 +70,8 @@ export class Intake {
   readonly input: Append = new Append();
   readonly output: Appended = new Appended();
   readonly times: SendTimes = new SendTimes();
+  /** Port to the journal: returns true if it could open a closed topic at once. */
+  reopen: (topic: string) => boolean = () => false;
   readonly #parts: IntakeParts;
   readonly #log: SendLog;
   readonly #counts: SendCounts;
@@ -147,7 +149,7 @@ export class Intake {
   /** Stores `input` in `topic`. Unless the result is `stored`, nothing has changed. */
   append(topic: Topic): AppendStatus {
     if (this.#written.isFull || this.#safe.isFull) return 'busy';
-    if (this.input.topic?.isClosed === true) return 'busy';
+    if (this.input.topic?.isClosed === true && !this.reopen(topic.name)) return 'busy';
     const { output } = this;
     this.#log.append(this.input, output);
     if (output.status !== 'stored') return output.status;

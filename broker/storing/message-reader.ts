@@ -5,11 +5,6 @@
 import { MalformedFrame, PropertyList, RecordView } from '../../protocol/mod.ts';
 import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
 
-export type ReadableStore = Pick<
-  MessageStore,
-  'awaitsRepair' | 'findRecord' | 'queuesOf' | 'topic'
->;
-
 /** Larger records get memory of their own. */
 const REUSED_BYTES = 16_384;
 
@@ -43,21 +38,19 @@ export class MessageReader {
     }
   }
 
-  /** The messages of a queue from an offset on. `onMissing` gets the log offsets of the others. */
-  *from(
-    queue: ConsumeQueue,
-    first: number,
-    onMissing?: (logOffset: number) => void,
-  ): Generator<RecordView> {
+  /** Undefined if the queue's entry at `offset` does not lead to its message. */
+  at(queue: ConsumeQueue, offset: number): RecordView | undefined {
     const run = this.#run;
+    queue.entries(offset, queue.maxOffset - offset, run);
+    const record = run.count > 0 && run.isMessage(0) ? this.find(run.logOffset(0)) : undefined;
+    return record?.queueOffset === offset && record.hasTopic(queue.topic.name) ? record : undefined;
+  }
+
+  /** The messages of a queue from an offset on. */
+  *from(queue: ConsumeQueue, first: number): Generator<RecordView> {
     for (let offset = Math.max(first, queue.minOffset); offset < queue.maxOffset; offset++) {
-      // For each message again, because a run is valid only until the next read of any queue.
-      queue.entries(offset, queue.maxOffset - offset, run);
-      if (run.count === 0 || !run.isMessage(0)) continue;
-      const logOffset = run.logOffset(0);
-      const record = this.find(logOffset);
-      if (record === undefined) onMissing?.(logOffset);
-      else yield record;
+      const record = this.at(queue, offset);
+      if (record !== undefined) yield record;
     }
   }
 }

@@ -17,13 +17,18 @@ import {
   TRANSACTION_EXPIRED_TOPIC,
   viewOf,
 } from '../../protocol/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { LogTables } from '../journal/log-tables.ts';
+import type { ReadTable, TableReader } from '../journal/table-reader.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import { logOffsetFrom, MessageReader, type ReadableStore } from '../storing/message-reader.ts';
+import { logOffsetFrom } from '../storing/message-reader.ts';
 
 /** RocketMQ keeps its progress in both topics as that of this group. */
 const GROUP = 'CID_RMQ_SYS_TRANS';
 /** Both topics have one queue. */
 const QUEUE = 0;
+/** Their indexes for the reader. */
+const [HALVES, OPERATIONS] = [0, 1];
 /**
  * While one transaction stays open, millions may end. Beyond this number of entries, each further
  * entry stands for this many operations.
@@ -48,79 +53,91 @@ interface Operation {
 }
 
 /** How far both topics are done. */
-export interface Progress {
+interface Progress {
   readonly half: number;
   readonly operation: number;
 }
 
+export interface HalfMessagesParts {
+  readonly store: Pick<MessageStore, 'topic'>;
+  readonly offsets: ConsumerOffsets;
+  readonly logTables: LogTables;
+}
+
 export class HalfMessages {
-  readonly #store: ReadableStore;
-  readonly #reader: MessageReader;
+  readonly reader: TableReader;
+  readonly #store: HalfMessagesParts['store'];
   readonly #offsets: ConsumerOffsets;
   /** By queue offset, in ascending order. */
   readonly #open = new Map<number, HalfMessage>();
   readonly #copies = new Map<string, number[]>();
   readonly #openByTopic = new Map<string, number>();
   #operations: Operation[] = [];
-  /** The first message of each topic that was not read yet. */
-  #nextHalf = 0;
-  #nextOperation = 0;
-  /** The log offset of a record that was skipped while the log was repaired. Load again then. */
-  damagedAt: number | undefined;
+  /** Copies that this broker has stored and not read yet. They have replaced others already. */
+  readonly #ownCopies = new Set<number>();
+  /** Half messages before this offset may count as ended only because the saved progress said so. */
+  #skippedEnd = 0;
 
-  constructor(store: ReadableStore, offsets: ConsumerOffsets) {
+  constructor(
+    { logTables, offsets, store }: HalfMessagesParts,
+    owner: Pick<ReadTable, 'isFollowing' | 'onRead'>,
+  ) {
     this.#store = store;
-    this.#reader = new MessageReader(store);
     this.#offsets = offsets;
+    this.reader = logTables.follow({
+      ...owner,
+      topics: [HALF_TOPIC, OPERATION_HALF_TOPIC],
+      begin: () => this.#begin(),
+      apply: (message, properties) => {
+        if (message.hasTopic(HALF_TOPIC)) this.#add(message, properties);
+        else this.#applyOperation(message);
+        return 0;
+      },
+    });
   }
 
-  /**
-   * Reads both topics from the saved progress on. It reads them in step, because millions may have
-   * ended since the oldest open transaction began.
-   */
-  load(): void {
-    this.#open.clear();
-    this.#copies.clear();
-    this.#openByTopic.clear();
+  /** Whether no decision in the log is unknown, confirmed or not. Otherwise a commit could repeat. */
+  knowsAllEnds(): boolean {
+    const { nextOffset } = this.#store.topic(OPERATION_HALF_TOPIC).queue(QUEUE);
+    return this.reader.keepUp() && this.reader.nextOf(OPERATIONS) >= nextOffset;
+  }
+
+  /** On a replica. A master may give a message up without a note, and only move its progress on. */
+  followProgress(): void {
+    const { reader } = this;
+    const saved = this.#saved(HALF_TOPIC);
+    // After a cut, other messages have these offsets.
+    if (saved < this.#skippedEnd) reader.restart();
+    if (saved <= this.takeProgress().half) return;
+    this.#skippedEnd = saved;
+    reader.moveTo(HALVES, Math.max(saved, reader.nextOf(HALVES)));
+    for (const offset of this.#open.keys()) {
+      if (offset >= saved) break;
+      this.forget(offset);
+    }
+  }
+
+  #begin(): number[] {
+    for (const all of [this.#open, this.#copies, this.#openByTopic, this.#ownCopies]) all.clear();
     this.#operations = [];
-    this.damagedAt = undefined;
-    this.#nextHalf = this.#saved(HALF_TOPIC);
-    this.#nextOperation = this.#firstNeededOperation();
-    for (const { body, queueOffset } of this.#messages(OPERATION_HALF_TOPIC, this.#nextOperation)) {
-      const offsets = endedIn(body);
-      this.#noteOperation(queueOffset, offsets);
-      this.#replayUpTo(lastOf(offsets));
-      // Earlier copies have ended too. Later ones have not: the message was stored again afterwards.
-      for (const offset of offsets) {
-        const copies = this.#open.get(offset)?.copies.slice() ?? [];
-        for (const copy of copies) if (copy <= offset) this.forget(copy);
-      }
-    }
-    this.#replayUpTo(Number.POSITIVE_INFINITY);
+    this.#skippedEnd = this.#saved(HALF_TOPIC);
+    return [this.#skippedEnd, this.#firstNeededOperation()];
   }
 
-  /** Reads messages that have arrived in the half topic. */
-  readNew(): void {
-    for (const message of this.#messages(HALF_TOPIC, this.#nextHalf)) this.#add(message);
-  }
-
-  /** Reads half messages up to `lastOffset`. A copy for a check replaces the oldest copy. */
-  #replayUpTo(lastOffset: number): void {
-    if (this.#nextHalf > lastOffset) return;
-    for (const message of this.#messages(HALF_TOPIC, this.#nextHalf)) {
-      const copies = this.#add(message);
-      const isCopy = this.#reader.properties.has(PROPERTY.TRANSACTION_CHECK_TIMES);
-      if (isCopy && copies.length > 1) this.forget(copies[0] as number);
-      if (this.#nextHalf > lastOffset) return;
+  #applyOperation({ body, queueOffset }: RecordView): void {
+    const offsets = endedIn(body);
+    this.#noteOperation(queueOffset, offsets);
+    // Earlier copies have ended too. Later ones have not: the message was stored again afterwards.
+    for (const offset of offsets) {
+      const copies = this.#open.get(offset)?.copies.slice() ?? [];
+      for (const copy of copies) if (copy <= offset) this.forget(copy);
     }
   }
 
-  /** Returns the copies of the message that was read last. */
-  #add({ queueOffset, logOffset, storeTimestamp }: RecordView): readonly number[] {
-    const { properties } = this.#reader;
+  /** A copy for a check replaces the oldest copy. */
+  #add({ queueOffset, logOffset, storeTimestamp }: RecordView, properties: PropertyLookup): void {
     const topic = topicOf(properties);
     const key = keyOf(properties, logOffset, topic);
-    this.#nextHalf = queueOffset + 1;
     let copies = this.#copies.get(key);
     if (copies === undefined) {
       copies = [queueOffset];
@@ -128,7 +145,8 @@ export class HalfMessages {
       this.#count(topic, 1);
     } else copies.push(queueOffset);
     this.#open.set(queueOffset, { queueOffset, logOffset, storeTimestamp, key, topic, copies });
-    return copies;
+    if (this.#ownCopies.delete(queueOffset) || copies.length === 1) return;
+    if (properties.has(PROPERTY.TRANSACTION_CHECK_TIMES)) this.forget(copies[0] as number);
   }
 
   /** The number of open half messages, copies included. */
@@ -141,10 +159,10 @@ export class HalfMessages {
     return this.#openByTopic;
   }
 
-  /** Whether a transaction is open, or its message is not confirmed yet. */
-  get mayHaveOpen(): boolean {
-    const { maxOffset, nextOffset } = this.#store.topic(HALF_TOPIC).queue(QUEUE);
-    return this.#open.size > 0 || nextOffset > maxOffset;
+  /** The number of half messages that are not read yet, confirmed or not. */
+  get unread(): number {
+    const { nextOffset } = this.#store.topic(HALF_TOPIC).queue(QUEUE);
+    return Math.max(0, nextOffset - this.reader.nextOf(HALVES));
   }
 
   #count(topic: string, change: number): void {
@@ -183,6 +201,15 @@ export class HalfMessages {
   end(queueOffsets: readonly number[], operationOffset: number): void {
     this.#noteOperation(operationOffset, queueOffsets);
     for (const offset of queueOffsets) this.forget(offset);
+    this.reader.moveTo(OPERATIONS, operationOffset + 1);
+    this.reader.noteAppended();
+  }
+
+  /** A new message in the half topic takes the place of these copies. */
+  replace(queueOffsets: readonly number[], copyOffset: number): void {
+    for (const offset of queueOffsets) this.forget(offset);
+    this.#ownCopies.add(copyOffset);
+    this.reader.noteAppended();
   }
 
   /** Forgets one copy of a message: it was stored again, or its transaction has ended. */
@@ -204,16 +231,20 @@ export class HalfMessages {
 
   /** The current progress. It may be saved once all that was stored until now is safe. */
   takeProgress(): Progress {
-    const [half = this.#nextHalf] = this.#open.keys();
+    const [half = this.reader.nextOf(HALVES)] = this.#open.keys();
     const needed = this.#operations.findIndex(({ lastEnded }) => lastEnded >= half);
     this.#operations.splice(0, needed < 0 ? this.#operations.length : needed);
-    return { half, operation: this.#operations[0]?.queueOffset ?? this.#nextOperation };
+    return { half, operation: this.#operations[0]?.queueOffset ?? this.reader.nextOf(OPERATIONS) };
+  }
+
+  isSaved({ half, operation }: Progress): boolean {
+    const saved = (topic: string): number => this.#offsets.find(topic, GROUP, QUEUE) ?? 0;
+    return half === saved(HALF_TOPIC) && operation === saved(OPERATION_HALF_TOPIC);
   }
 
   saveProgress({ half, operation }: Progress): void {
-    if (this.damagedAt !== undefined) return;
-    this.#save(HALF_TOPIC, half);
-    this.#save(OPERATION_HALF_TOPIC, operation);
+    this.#offsets.commit(HALF_TOPIC, GROUP, QUEUE, half);
+    this.#offsets.commit(OPERATION_HALF_TOPIC, GROUP, QUEUE, operation);
   }
 
   #noteOperation(queueOffset: number, ended: readonly number[]): void {
@@ -222,17 +253,7 @@ export class HalfMessages {
     if (last !== undefined && queueOffset - last.queueOffset < OPERATIONS_SHARED) {
       last.lastEnded = Math.max(last.lastEnded, lastEnded);
     } else this.#operations.push({ queueOffset, lastEnded });
-    this.#nextOperation = queueOffset + 1;
   }
-
-  #messages(topic: string, from: number) {
-    return this.#reader.from(this.#store.topic(topic).queue(QUEUE), from, this.#onMissing);
-  }
-
-  readonly #onMissing = (logOffset: number): void => {
-    if (this.damagedAt !== undefined || !this.#store.awaitsRepair(logOffset)) return;
-    this.damagedAt = logOffset;
-  };
 
   /**
    * The saved progress of the operations may be newer than that of the half messages. So reading
@@ -255,11 +276,6 @@ export class HalfMessages {
   #saved(topic: string): number {
     const { maxOffset } = this.#store.topic(topic).queue(QUEUE);
     return Math.min(this.#offsets.find(topic, GROUP, QUEUE) ?? 0, maxOffset);
-  }
-
-  #save(topic: string, offset: number): void {
-    if ((this.#offsets.find(topic, GROUP, QUEUE) ?? 0) === offset) return;
-    this.#offsets.commit(topic, GROUP, QUEUE, offset);
   }
 }
 

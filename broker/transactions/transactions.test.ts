@@ -12,6 +12,7 @@ import {
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import {
   BROKER_AT,
   type BrokerWorld,
@@ -438,16 +439,13 @@ test('a start holds only the transactions that were open at the same time', () =
     for (let count = 0; count < 50; count++) {
       await end(world, await sendHalf(world, `${count}`), ROLLBACK);
     }
-    const { store } = world.broker;
     const sizes = new Set<number>();
-    const findRecord: typeof store.findRecord = (...place) => {
+    using _ = replace(HalfMessages.prototype, 'forget', (forget, halves) => (offset) => {
       sizes.add(halves.size);
-      return store.findRecord(...place);
-    };
-    const watched = { findRecord, topic: (name: string) => store.topic(name) };
-    const halves = new HalfMessages(watched as never, { find: () => undefined } as never);
-    halves.load();
-    expect([halves.size, Math.max(...sizes)]).toEqual([1, 1]);
+      forget(offset);
+    });
+    await world.restart();
+    expect([...sizes]).toEqual([2]);
   }));
 
 test('a producer that sends one message again and again without a decision is told so', () =>

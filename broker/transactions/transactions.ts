@@ -23,6 +23,7 @@ import type { NoteRefusal } from '../../remoting/mod.ts';
 import {
   type Clock,
   changeState,
+  endOfTurn,
   type InternalErrors,
   type Log,
   type Random,
@@ -33,6 +34,9 @@ import type { Producers } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
 import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
+import type { Answers } from '../journal/answers.ts';
+import type { LogTable, LogTables, Written } from '../journal/log-tables.ts';
+import { ownRecord } from '../journal/own-records.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { parseTime } from '../options/times.ts';
@@ -49,7 +53,6 @@ import {
   immunityMs,
   keyOf,
   OPERATION_PROPERTIES,
-  type Progress,
   topicOf,
 } from './half-messages.ts';
 import { ownTopic } from './half-topic.ts';
@@ -71,6 +74,9 @@ export interface TransactionParts {
   readonly offsets: ConsumerOffsets;
   readonly producers: Producers;
   readonly intake: Intake;
+  readonly logTables: LogTables;
+  /** Port to the server: requests the end-of-turn work of this turn. */
+  readonly schedule: () => void;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
   readonly answer: SendAnswer;
@@ -101,69 +107,90 @@ const MEMORY_PER_TRANSACTION = 2048;
 const COPIES_MAX = 256;
 const HOUR_MS = 3_600_000;
 
-export class Transactions {
+export class Transactions implements LogTable {
   readonly #parts: TransactionParts;
-  readonly #loaded: HalfMessages;
+  readonly #halves: HalfMessages;
+  readonly #answers: Answers;
   readonly #countEnd: CountEnd;
   readonly #checks: ProducerChecks;
   /** The size of the messages that were read for checks in this turn. */
   #readBytes = 0;
-  /** The log has lost something that `#loaded` still counts on. */
-  #mustReload = false;
   #timer: Timer | undefined;
   #isRunning = false;
-  /** Number of appends that may still be lost. */
-  #unsafe = 0;
-  /** Number of appends so far, and the requests that wait for one of them. */
-  #appends = 0;
-  readonly #waiting: { readonly append: number; readonly resolve: (isSafe: boolean) => void }[] =
-    [];
-  /**
-   * Progress that is saved when `appends` more appends are safe. Under load, `#unsafe` is never 0.
-   */
-  #unsaved: { readonly progress: Progress; appends: number } | undefined;
+  /** This new master has not caught up yet. */
+  #isStarting = false;
+  /** Whether the progress may have moved, and whether an earlier one waits until it is safe. */
+  #hasMoved = false;
+  #isSaving = false;
   /** The half messages that are still to be checked in this round. */
   #round: MapIterator<HalfMessage> | undefined;
   /** Kept after its note is added, because the log may lose that. */
   #unnoted: UnnotedCommit | undefined;
-  /** End of the notes that were not confirmed at the last load; 0 once all are read. */
-  #unreadNotesEnd = 0;
   /** The queue offset after the last half message that may be a copy of an earlier one. */
   #copiesEnd = 0;
 
   constructor(parts: TransactionParts) {
     this.#parts = parts;
-    this.#loaded = new HalfMessages(parts.store, parts.offsets);
+    const { config, logTables, schedule } = parts;
+    this.#answers = logTables.add('open transactions', this);
+    this.#halves = new HalfMessages(parts, {
+      isFollowing: () =>
+        this.#isRunning || logTables.mayBeElected || config.enableSlaveActingMaster,
+      onRead: () => {
+        if (!this.#isRunning) this.#halves.followProgress();
+        else if (this.#isStarting) schedule();
+      },
+    });
     this.#countEnd = countEnds(parts.metrics);
     this.#checks = new ProducerChecks(parts);
   }
 
-  /** Reloads once however many appends were lost: a full disk loses many together. */
-  get #halves(): HalfMessages {
-    if (this.#mustReload) {
-      this.#mustReload = false;
-      this.#loaded.load();
-    }
-    return this.#loaded;
+  /** For a broker that starts as the master, before it listens: it then refuses no decision. */
+  async load(): Promise<void> {
+    while (this.#halves.reader.readSlice()) await endOfTurn(this.#parts.clock);
   }
 
   start(): void {
-    this.#isRunning = true;
-    this.#halves.load();
-    this.#awaitNotes();
+    const halves = this.#halves;
+    halves.followProgress();
+    this.#isRunning = this.#isStarting = true;
+    halves.reader.readSlice();
     // An earlier process, or another master, may have stored copies that are not confirmed yet.
     this.#copiesEnd = this.#parts.store.topic(HALF_TOPIC).queue(0).nextOffset;
-    this.#unnoted = this.#halves.mayHaveOpen ? findUnnotedCommit(this.#parts.store) : undefined;
-    // Not at once, because the store may still be changing its role.
-    if (this.#unnoted !== undefined) this.#parts.clock.endOfTurn(() => this.#catchUp());
+    this.#unnoted =
+      halves.size + halves.unread > 0 ? findUnnotedCommit(this.#parts.store) : undefined;
     this.#checkIn(this.#parts.config.transactionCheckInterval);
   }
 
   stop(): void {
     this.#isRunning = false;
-    this.#unsaved = undefined;
     this.#round = undefined;
     this.#timer?.cancel();
+  }
+
+  /** Notes are appended with their commits. This saves the progress when all before it is safe. */
+  write(): Written {
+    if (!this.#isRunning) return 'all';
+    this.#isStarting &&= !this.#catchUp();
+    if (!this.#hasMoved || this.#isSaving || !this.#halves.reader.isCurrent) return 'all';
+    const progress = this.#halves.takeProgress();
+    this.#hasMoved = false;
+    if (this.#halves.isSaved(progress)) return 'all';
+    this.#isSaving = true;
+    this.#answers.tell({
+      onSafety: (safety) => {
+        this.#isSaving = false;
+        if (safety === 'safe' && this.#isRunning) this.#halves.saveProgress(progress);
+        if (this.#hasMoved) this.#parts.schedule();
+      },
+    });
+    return 'all';
+  }
+
+  /** On a slave: the open half messages, oldest first. Undefined while ended ones may seem open. */
+  findOpen(): MapIterator<HalfMessage> | undefined {
+    this.#halves.followProgress();
+    return this.#halves.knowsAllEnds() ? this.#halves.all() : undefined;
   }
 
   checkNow(): void {
@@ -172,12 +199,12 @@ export class Transactions {
 
   /** Log offset of the oldest message of an open transaction, on slaves too; or infinite. */
   neededFrom(): number {
-    return this.#loaded.neededFrom();
+    return this.#halves.neededFrom();
   }
 
   /** Called when a queue has new messages. */
   onArrival({ topic }: ConsumeQueue): void {
-    if (this.#isRunning && topic.name === HALF_TOPIC) this.#halves.readNew();
+    if (this.#isRunning && topic.name === HALF_TOPIC) this.#halves.reader.keepUp();
   }
 
   /**
@@ -210,28 +237,32 @@ export class Transactions {
 
   /** Resolves with whether all decisions so far are as safe as a sent message. */
   areEndsSafe(): Promise<boolean> {
-    const { maxOffset, nextOffset } = this.#notes;
-    if (this.#unsafe === 0) return Promise.resolve(maxOffset >= nextOffset);
-    const { promise, resolve } = Promise.withResolvers<boolean>();
-    this.#waiting.push({ append: this.#appends, resolve });
-    return promise;
+    return new Promise((resolve) => {
+      this.#answers.tell({ onSafety: (safety) => resolve(safety === 'safe') });
+    });
   }
 
-  /** The number of open transactions by topic, for the metrics. */
+  /** The number of open transactions by topic, for the metrics. Only a master shows them. */
   get open(): ReadonlyMap<string, number> {
-    return this.#halves.openByTopic;
+    return this.#isRunning ? this.#halves.openByTopic : new Map();
+  }
+
+  /** The same for all topics. While a master loads them, all that it has not read count as open. */
+  get openCount(): number {
+    const unread = this.#isRunning && !this.#halves.reader.keepUp() ? this.#halves.unread : 0;
+    return [...this.open.values()].reduce((sum, count) => sum + count, unread);
   }
 
   /** Throws a `Failure` if there is no memory for another open transaction in `topic`. */
   requireRoom(topic: string, properties: PropertyLookup): void {
-    if (this.#loaded.countCopies(keyOf(properties, -1, topic)) >= COPIES_MAX) {
+    if (this.#halves.countCopies(keyOf(properties, -1, topic)) >= COPIES_MAX) {
       throw new Failure(
         'IllegalMessage',
         `Cannot begin a transaction: ${COPIES_MAX} open ones have the same ${PROPERTY.UNIQUE_KEY}. Create a new message for each transaction`,
       );
     }
     if (!this.isNearlyFull) return;
-    const { openByTopic, size } = this.#loaded;
+    const { openByTopic, size } = this.#halves;
     const allowed = this.#openMax;
     const inTopic = openByTopic.get(topic) ?? 0;
     if (size < allowed && inTopic < allowed / 64) return;
@@ -244,17 +275,17 @@ export class Transactions {
 
   /** The last quarter of the limit is for topics with few open transactions. */
   get isNearlyFull(): boolean {
-    return this.#loaded.size >= (this.#openMax * 3) / 4;
+    return this.#halves.size >= (this.#openMax * 3) / 4;
   }
 
   get #openMax(): number {
     return Math.floor(this.#parts.memoryBytes / MEMORY_PER_TRANSACTION);
   }
 
-  /** Whether the transaction of a message in the half topic has not ended yet. */
+  /** Whether the transaction of a message in the half topic may not have ended yet. */
   isOpen(half: DecodedRecord): boolean {
     const key = keyOf(parseProperties(half.properties), half.logOffset);
-    return this.#halves.copiesOf(key).length > 0;
+    return !this.#halves.knowsAllEnds() || this.#halves.countCopies(key) > 0;
   }
 
   /**
@@ -262,25 +293,14 @@ export class Transactions {
    * false if it cannot be stored now; otherwise calls `onResult`.
    */
   resume(message: DecodedRecord, onResult: (isSafe: boolean) => void): boolean {
+    if (!this.#halves.knowsAllEnds()) return false;
     const named = parseProperties(message.properties);
     const copies = this.#halves.copiesOf(keyOf(named, message.logOffset));
     named.set(PROPERTY.TRANSACTION_CHECK_TIMES, '0');
     const properties = Buffer.from(formatProperties(named));
     const topic = ownTopic(this.#parts.topics, HALF_TOPIC);
     const copy = { ...message, topic, queueId: 0, properties };
-    if (!this.#store([copy], (place) => onResult(place !== undefined))) return false;
-    this.#replace(copies);
-    return true;
-  }
-
-  get #notes(): ConsumeQueue {
-    return this.#parts.store.topic(OPERATION_HALF_TOPIC).queue(0);
-  }
-
-  /** Decisions wait for unconfirmed notes: a load does not see them, so a commit could repeat. */
-  #awaitNotes(): void {
-    const { maxOffset, nextOffset } = this.#notes;
-    this.#unreadNotesEnd = nextOffset > maxOffset ? nextOffset : 0;
+    return this.#storeAgain(copy, copies, (place) => onResult(place !== undefined));
   }
 
   /**
@@ -288,16 +308,7 @@ export class Transactions {
    * not possible yet: a decision could then repeat a commit.
    */
   #catchUp(): boolean {
-    if (this.#parts.escaped.isAwaited) return false;
-    if (this.#unreadNotesEnd > 0) {
-      if (this.#notes.maxOffset < this.#unreadNotesEnd) return false;
-      this.#unreadNotesEnd = 0;
-      this.#mustReload = true;
-    }
-    while (this.#halves.damagedAt !== undefined) {
-      if (this.#parts.store.awaitsRepair(this.#halves.damagedAt)) return false;
-      this.#mustReload = true;
-    }
+    if (this.#parts.escaped.isAwaited || !this.#halves.knowsAllEnds()) return false;
     if (this.#unnoted === undefined || !this.#isRunning) return true;
     const { key, halvesEnd } = this.#unnoted;
     const copies = this.#halves.copiesOf(key).filter((offset) => offset < halvesEnd);
@@ -322,70 +333,34 @@ export class Transactions {
    * ended. The log has both or neither.
    */
   #end(copies: readonly number[], outcome: readonly WholeMessage[]): boolean {
-    const { clock, host, intake, topics } = this.#parts;
-    const note: WholeMessage = {
-      topic: ownTopic(topics, OPERATION_HALF_TOPIC),
-      queueId: 0,
-      properties: OPERATION_PROPERTIES,
-      flag: 0,
-      sysFlag: 0,
-      bornTimestamp: clock.wallMs(),
-      bornHost: host,
-      reconsumeTimes: 0,
-      preparedTransactionOffset: 0,
-      body: encodeEnded(copies),
-    };
-    const isStored = this.#store([...outcome, note]);
-    if (isStored) changeState(() => this.#halves.end(copies, intake.output.queueOffset));
-    return isStored;
-  }
-
-  /**
-   * Returns false if the messages cannot be stored now. Otherwise `onResult` gets the place of the
-   * last one when they are safe, or undefined if they were lost or late.
-   */
-  #store(
-    messages: readonly WholeMessage[],
-    onResult?: (place: Place | undefined) => void,
-  ): boolean {
-    const { intake } = this.#parts;
-    if (storeTogether(intake, messages) !== 'stored') return false;
-    const { logOffset, queueOffset } = intake.output;
-    const append = ++this.#appends;
-    this.#unsafe++;
-    intake.whenStored((result) => {
-      this.#unsafe--;
-      this.#answerWaiting(append, result === 'stored');
-      onResult?.(result === 'stored' ? { logOffset, queueOffset } : undefined);
-      // The state includes changes that the log has lost.
-      if (result === 'lost') {
-        this.#mustReload = true;
-        this.#awaitNotes();
-      }
-      if (result !== 'stored') this.#unsaved = undefined;
-      if (this.#isRunning) this.#saveProgress();
-    });
+    const { intake, topics } = this.#parts;
+    const topic = ownTopic(topics, OPERATION_HALF_TOPIC);
+    const note = ownRecord(this.#parts, topic, encodeEnded(copies), OPERATION_PROPERTIES);
+    if (storeTogether(intake, [...outcome, note]) !== 'stored') return false;
+    changeState(() => this.#halves.end(copies, intake.output.queueOffset));
+    this.#hasMoved = true;
     return true;
   }
 
-  /** A failed write is reported before the results of earlier appends, which wait for replicas. */
-  #answerWaiting(append: number, isSafe: boolean): void {
-    const last = isSafe && this.#unsafe > 0 ? append : this.#appends;
-    while ((this.#waiting[0]?.append ?? Infinity) <= last) this.#waiting.shift()?.resolve(isSafe);
-  }
-
-  /** While appends are unsafe, call it exactly once for each result. */
-  #saveProgress(): void {
-    if (this.#unsafe === 0) {
-      this.#unsaved = undefined;
-      this.#halves.saveProgress(this.#halves.takeProgress());
-    } else if (this.#unsaved === undefined) {
-      if (this.#mustReload) return;
-      this.#unsaved = { progress: this.#loaded.takeProgress(), appends: this.#unsafe };
-    } else if (--this.#unsaved.appends === 0) {
-      this.#loaded.saveProgress(this.#unsaved.progress);
-      this.#unsaved = undefined;
-    }
+  /**
+   * Stores a half message in the place of `copies`; false if it cannot be stored now. Otherwise
+   * `onResult` gets its place when it is safe, or undefined if it was lost or late.
+   */
+  #storeAgain(
+    message: WholeMessage,
+    copies: readonly number[],
+    onResult: (place: Place | undefined) => void,
+  ): boolean {
+    const { intake } = this.#parts;
+    if (storeTogether(intake, [message]) !== 'stored') return false;
+    const { logOffset, queueOffset } = intake.output;
+    this.#answers.tell({
+      onSafety: (safety) => onResult(safety === 'safe' ? { logOffset, queueOffset } : undefined),
+    });
+    this.#copiesEnd = queueOffset + 1;
+    this.#halves.replace(copies, queueOffset);
+    this.#hasMoved = true;
+    return true;
   }
 
   #checkIn(ms: number): void {
@@ -400,9 +375,7 @@ export class Transactions {
     let nextMs = this.#catchUp() ? 0 : config.transactionTimeOut;
     if (nextMs === 0 && this.#checks.mustWait()) nextMs = WAIT_MS;
     this.#readBytes = 0;
-    // Also in the middle of a round, so that it never goes on with what the log has lost.
-    const halves = this.#halves;
-    const round = (this.#round ??= halves.all());
+    const round = (this.#round ??= this.#halves.all());
     for (let count = 0; count < ROUND_MESSAGES && nextMs === 0; count++) {
       const { done, value: half } = round.next();
       const isOver = done === true || nowMs - half.storeTimestamp < config.transactionTimeOut;
@@ -410,7 +383,8 @@ export class Transactions {
         this.#round = undefined;
         nextMs = config.transactionCheckInterval;
         // A former master may not have saved its last progress, which then delays the retention.
-        if (this.#unsafe === 0) this.#saveProgress();
+        this.#hasMoved = true;
+        this.#parts.schedule();
       } else if (this.#attempt(half, () => this.#checkOne(half, nowMs)) === false) {
         nextMs = config.transactionTimeOut;
       } else if (this.#readBytes > ROUND_BYTES) break;
@@ -426,6 +400,8 @@ export class Transactions {
   /** Returns false if nothing can be stored now. */
   #checkOne(half: HalfMessage, nowMs: number): boolean {
     const { config, log, store, topics } = this.#parts;
+    // A failed write may have come in the middle of the round.
+    if (!this.#halves.knowsAllEnds()) return false;
     const moved = this.#movedCopiesOf(half);
     if (moved.includes(half.queueOffset)) return this.#end(moved, []);
     const message = findMessage(store, half.logOffset);
@@ -472,21 +448,14 @@ export class Transactions {
     const topic = ownTopic(this.#parts.topics, HALF_TOPIC);
     // A producer that answers at once must find the copy in its queue.
     const bytes = message.body.length + properties.length;
-    const isStored = this.#store([{ ...message, topic, properties }], (place) => {
+    const copy = { ...message, topic, properties };
+    const isStored = this.#storeAgain(copy, [half.queueOffset], (place) => {
       this.#checks.countStoring(-bytes);
       if (place !== undefined) {
         this.#attempt(half, () => this.#checks.ask({ ...message, ...place, properties }));
       }
     });
-    if (!isStored) return false;
-    this.#checks.countStoring(bytes);
-    this.#replace([half.queueOffset]);
-    return true;
-  }
-
-  /** The message that was stored last takes the place of these copies. */
-  #replace(copies: readonly number[]): void {
-    this.#copiesEnd = this.#parts.intake.output.queueOffset + 1;
-    for (const former of copies) this.#halves.forget(former);
+    if (isStored) this.#checks.countStoring(bytes);
+    return isStored;
   }
 }

@@ -1,7 +1,8 @@
 /** The broker's own records in the log. Each input is the last record before a crash. */
+
+import { decodeOwn } from '../../../broker/journal/own-records.ts';
 import { applyEntry, formatEntries } from '../../../broker/pop/journal-entries.ts';
 import { PopState } from '../../../broker/pop/state.ts';
-import { decodeOwn } from '../../../broker/pop/state-messages.ts';
 import { journalRecord, popJournalRecord } from '../../../protocol/bodies/mod.ts';
 import {
   type DecodedRecord,

@@ -1,0 +1,42 @@
+/** The messages in which the broker keeps its tables. */
+import { Failure, type Host, NO_BODY } from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { WholeMessage } from '../storing/store-message.ts';
+import type { Topic } from '../topics/topic.ts';
+
+/**
+ * A delayed message can name any topic, but it keeps the address of its sender. No connection has
+ * this one.
+ */
+export const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
+
+/** Records that RocketMQ reads too have the broker as their `host`. */
+export function ownRecord(
+  { clock, host = NO_CLIENT }: { readonly clock: Clock; readonly host?: Host },
+  topic: Topic,
+  body: Buffer,
+  properties: Buffer = NO_BODY,
+): WholeMessage {
+  return {
+    topic,
+    queueId: 0,
+    properties,
+    flag: 0,
+    sysFlag: 0,
+    bornTimestamp: clock.wallMs(),
+    bornHost: host,
+    reconsumeTimes: 0,
+    preparedTransactionOffset: 0,
+    body,
+  };
+}
+
+/** Undefined if the body is something else: clients can get messages into system topics too. */
+export function decodeOwn<T>(codec: { decode(bytes: Buffer): T }, body: Buffer): T | undefined {
+  try {
+    return codec.decode(body);
+  } catch (error) {
+    if (error instanceof Failure) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,245 @@
+/**
+ * Applies the confirmed records of some topics to a table, in the order of the log, a slice in each
+ * turn. It waits for a damaged record while that can be repaired.
+ */
+import type { PropertyLookup, RecordView } from '../../protocol/mod.ts';
+import {
+  type Clock,
+  continueSoon,
+  DiskError,
+  ITEMS_PER_SLICE,
+  type Log,
+  SampledWarning,
+  type Slices,
+  type Timer,
+} from '../../runtime/mod.ts';
+import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import { WAITING_MAX } from '../storing/intake.ts';
+import { MessageReader } from '../storing/message-reader.ts';
+
+const RETRY_MS = 50;
+/** The work of reading a record, in items of a slice. */
+const RECORD_ITEMS = 2;
+const BYTES_PER_ITEM = 8192;
+
+export interface ReadTable {
+  /** Each has one queue. */
+  readonly topics: readonly string[];
+  isFollowing(): boolean;
+  /**
+   * Empties the table, and returns where to read each topic; undefined if that is not known yet. A
+   * table without it is kept in files, and moves the reader itself.
+   */
+  begin?(): readonly number[] | undefined;
+  /** Returns the number of items that it has applied, or the work that is left of this record. */
+  apply(message: RecordView, properties: PropertyLookup): number | Slices;
+  /** Called after each slice. */
+  onRead?(): void;
+}
+
+export interface TableReaderParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly store: MessageStore;
+}
+
+interface Source {
+  readonly topic: string;
+  readonly reader: MessageReader;
+  queue: ConsumeQueue | undefined;
+  next: number;
+  /** The message at `next`, if this slice has read it. */
+  head: RecordView | undefined;
+}
+
+type Outcome = 'done' | 'more' | 'blocked';
+
+export class TableReader {
+  readonly #parts: TableReaderParts;
+  readonly #table: ReadTable;
+  readonly #sources: readonly Source[];
+  readonly #warning: SampledWarning;
+  /** The table relies on the log before this offset. */
+  #logEnd = 0;
+  #rest: Slices | undefined;
+  #state: 'new' | 'loading' | 'loaded' = 'new';
+  #isBehind = false;
+  #isRunning = false;
+  #timer: Timer | undefined;
+
+  constructor(parts: TableReaderParts, table: ReadTable) {
+    this.#parts = parts;
+    this.#table = table;
+    this.#warning = new SampledWarning(parts, 'Cannot read a table from the log; trying again');
+    this.#sources = table.topics.map((topic) => {
+      const reader = new MessageReader(parts.store);
+      return { topic, reader, queue: undefined, next: 0, head: undefined };
+    });
+  }
+
+  /** Whether the table has all confirmed records. */
+  get isCurrent(): boolean {
+    for (const source of this.#sources) if (source.next < this.#endOf(source)) return false;
+    return this.#state !== 'new' && this.#rest === undefined;
+  }
+
+  /** Whether the table was current at least once since it was emptied, or need not be. */
+  get isInstalled(): boolean {
+    return this.#state === 'loaded' || !this.#table.isFollowing();
+  }
+
+  /** The queue offset of the next record of the topic with this index. */
+  nextOf(index: number): number {
+    return (this.#sources[index] as Source).next;
+  }
+
+  moveTo(index: number, offset: number): void {
+    (this.#sources[index] as Source).next = offset;
+    this.#rest = undefined;
+  }
+
+  /** A master has changed the table itself, and has appended the records for that. */
+  noteAppended(): void {
+    this.#logEnd = this.#parts.store.appendedEnd;
+  }
+
+  start(): void {
+    this.#isRunning = true;
+    this.wake();
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+    this.#timer?.cancel();
+  }
+
+  /** The table is emptied, and read again. */
+  restart(): void {
+    if (this.#table.begin === undefined) return;
+    this.#state = 'new';
+    this.#isBehind = false;
+    this.wake();
+  }
+
+  onLost(logOffset: number): void {
+    if (logOffset < this.#logEnd) this.restart();
+  }
+
+  /** For a master: reads at once what has just arrived, but no backlog. Returns `isCurrent`. */
+  keepUp(): boolean {
+    if (this.isCurrent) return true;
+    if (!this.#isBehind) this.readSlice(this.#state === 'new' ? undefined : 4 * WAITING_MAX);
+    return this.isCurrent;
+  }
+
+  /** Reads one slice now, and the others in later turns. Returns whether one could follow at once. */
+  readSlice(items: number = ITEMS_PER_SLICE): boolean {
+    let outcome: Outcome = 'blocked';
+    try {
+      outcome = this.#read(items);
+      if (this.#state !== 'new') this.#table.onRead?.();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#warning.raise({ topic: this.#table.topics[0], error });
+    }
+    this.#isBehind = outcome !== 'done';
+    if (this.#isBehind) this.wake(outcome === 'blocked');
+    return outcome === 'more';
+  }
+
+  /** Reads in one step. Returns false if a record must be repaired first. Throws `DiskError`. */
+  readAll(): boolean {
+    return this.#read(Number.POSITIVE_INFINITY) === 'done';
+  }
+
+  /** There may be records to read. */
+  wake(isLater = false): void {
+    const { clock } = this.#parts;
+    if (this.#timer !== undefined || !this.#isRunning || !this.#table.isFollowing()) return;
+    this.#timer = isLater ? clock.after(RETRY_MS, this.#onTime) : continueSoon(clock, this.#onTime);
+  }
+
+  readonly #onTime = (): void => {
+    this.#timer = undefined;
+    if (this.#table.isFollowing()) this.readSlice();
+  };
+
+  #read(items: number): Outcome {
+    if (!this.#prepare()) return 'blocked';
+    for (let left = items; left > 0; ) {
+      if (this.#rest?.next().done === false) {
+        left -= ITEMS_PER_SLICE;
+        continue;
+      }
+      this.#rest = undefined;
+      const source = this.#findFirst();
+      if (source === 'done') this.#state = 'loaded';
+      if (typeof source === 'string') return source;
+      left -= this.#applyHead(source);
+    }
+    return 'more';
+  }
+
+  #prepare(): boolean {
+    for (const source of this.#sources) {
+      this.#endOf(source);
+      source.head = undefined;
+    }
+    if (this.#state === 'new') {
+      const offsets = this.#table.begin === undefined ? [] : this.#table.begin();
+      if (offsets === undefined) return false;
+      for (const [index, offset] of offsets.entries()) this.moveTo(index, offset);
+      this.#state = 'loading';
+      this.#logEnd = this.#parts.store.confirmOffset;
+    }
+    return true;
+  }
+
+  /** Opens no topic that the store lacks. Restarts if the topic was deleted. */
+  #endOf(source: Source): number {
+    const { store } = this.#parts;
+    const { next, queue, topic } = source;
+    if (queue !== undefined && !queue.isRemoved && next <= queue.nextOffset) return queue.maxOffset;
+    if (queue !== undefined && next > 0) this.restart();
+    source.queue = store.topicNames.has(topic) ? store.topic(topic).queue(0) : undefined;
+    return source.queue?.maxOffset ?? 0;
+  }
+
+  /** The source whose next message is the first in the log. */
+  #findFirst(): Source | 'done' | 'blocked' {
+    let first: Source | undefined;
+    let firstAt = Number.POSITIVE_INFINITY;
+    for (const source of this.#sources) {
+      if (!this.#readHead(source)) return 'blocked';
+      if (source.head === undefined || source.head.logOffset > firstAt) continue;
+      first = source;
+      firstAt = source.head.logOffset;
+    }
+    return first ?? 'done';
+  }
+
+  /** Returns false if the message must be repaired first. Skips those that are lost. */
+  #readHead(source: Source): boolean {
+    const { store } = this.#parts;
+    const { queue, reader } = source;
+    if (queue === undefined || source.head !== undefined) return true;
+    source.next = Math.max(source.next, queue.minOffset);
+    for (; source.next < queue.maxOffset; source.next++) {
+      source.head = reader.at(queue, source.next);
+      if (source.head !== undefined) break;
+      if (!store.isIntact(queue, source.next)) return false;
+      if (store.awaitsRepair(queue.logOffsetOf(source.next))) return false;
+    }
+    return true;
+  }
+
+  #applyHead(source: Source): number {
+    const message = source.head as RecordView;
+    const work = this.#table.apply(message, source.reader.properties);
+    this.#logEnd = Math.max(this.#logEnd, message.logOffset + 1);
+    source.head = undefined;
+    source.next++;
+    if (typeof work !== 'number') this.#rest = work;
+    return RECORD_ITEMS + message.size / BYTES_PER_ITEM + (typeof work === 'number' ? work : 0);
+  }
+}

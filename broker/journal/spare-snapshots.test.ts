@@ -44,7 +44,7 @@ async function workAtReturn(missedFiles: number): Promise<{ changes: number; ent
 
 test('the work of a replica for the tables does not grow with the files that it missed', async () => {
   const work = await workAtReturn(0);
-  expect(work).toEqual({ changes: 2, entries: 2 });
+  expect(work).toEqual({ changes: 1, entries: 1 });
   expect(await workAtReturn(10)).toEqual(work);
 });
 

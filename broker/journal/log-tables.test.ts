@@ -1,0 +1,153 @@
+/** What all tables in the log promise when the master changes. */
+import { expect, test } from 'vitest';
+import { decodeRecords, SYS_FLAG } from '../../protocol/mod.ts';
+import type { Host } from '../../simulation/mod.ts';
+import { replace } from '../../simulation/scenarios/planted-defects.ts';
+import { MessageStore } from '../../store/mod.ts';
+import { Group } from '../../test/fakes/group-world.ts';
+import { QueueChanges } from './queue-changes.ts';
+
+const COUNT = 600;
+const LIGHT = '%LMQ%$orders$a';
+
+async function many<T>(group: Group, make: (index: number) => Promise<T>): Promise<T[]> {
+  return await group.simulation.settle(
+    Promise.all(Array.from({ length: COUNT }, (_, at) => make(at))),
+  );
+}
+
+/** Resolves with the header of its commit. */
+async function begin(group: Group, key: string) {
+  const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001p\u0002UNIQ_KEY\u0001${key}\u0002`;
+  const answer = await group.sendSoon('orders', properties, SYS_FLAG.transactionPrepared);
+  const { msgId = '', queueOffset } = answer?.fields ?? {};
+  return {
+    producerGroup: 'p',
+    tranStateTableOffset: Number(queueOffset),
+    commitLogOffset: Number.parseInt(msgId.slice(-16), 16),
+    commitOrRollback: SYS_FLAG.transactionCommit,
+  };
+}
+
+async function pop(group: Group): Promise<number[]> {
+  const queue = { consumerGroup: 'readers', topic: 'orders', queueId: 0, maxMsgNums: 1 };
+  const times = { invisibleTime: 3_600_000, pollTime: 0, bornTime: 2 ** 42, initMode: 0 };
+  const answer = await group.askSoon('POP_MESSAGE', { ...queue, ...times });
+  return Array.from(decodeRecords(answer?.body ?? Buffer.alloc(0)), (one) => one.queueOffset);
+}
+
+/** Each fills a table, and resolves with a check that the master has it. */
+const tables: Record<string, (group: Group) => Promise<() => Promise<void>>> = {
+  async transactions(group) {
+    const open = await group.simulation.settle(begin(group, 'open'));
+    const ended = await many(group, async (index) => {
+      const commit = await begin(group, `${index}`);
+      await group.askSoon('END_TRANSACTION', commit);
+      return commit;
+    });
+    return async () => {
+      for (const commit of [open, ...ended.slice(-2)]) {
+        expect(await group.codeOf('END_TRANSACTION', commit)).toBe(0);
+      }
+      expect(await group.send('orders')).toBe(COUNT + 2);
+    };
+  },
+  async pops(group) {
+    await many(group, () => group.sendSoon('orders'));
+    for (let count = 0; count < 100; count++) await group.simulation.settle(pop(group));
+    return async () => expect(await group.simulation.settle(pop(group))).toEqual([100]);
+  },
+};
+
+async function filled(table: string) {
+  const group = await Group.ofThree();
+  await group.send('orders');
+  const check = await tables[table]?.(group);
+  await group.simulation.run(2000);
+  return { group, check };
+}
+
+/** The records that brokers read during `act`, for each step of each broker. */
+async function readsOf(group: Group, act: () => Promise<void>): Promise<number[]> {
+  const { clock } = group.simulation.host('watcher').boot();
+  const reads = new Map<number, number>();
+  using _ = replace(MessageStore.prototype, 'findRecord', (find) => (...place) => {
+    reads.set(clock.monotonicMs(), (reads.get(clock.monotonicMs()) ?? 0) + 1);
+    return find(...place);
+  });
+  await act();
+  return [...reads.values()];
+}
+
+async function failOver(group: Group): Promise<void> {
+  group.master.kill();
+  await group.simulation.run(3000);
+}
+
+async function restart(group: Group, hosts: readonly Host[]): Promise<void> {
+  for (const host of hosts) await group.stop(host);
+  await group.heal();
+}
+
+test.each(Object.keys(tables))('a new master has the %s without reading them', async (table) => {
+  const { group, check } = await filled(table);
+  const reads = await readsOf(group, () => failOver(group));
+  expect(reads.reduce((sum, count) => sum + count, 0)).toBeLessThan(50);
+  await check?.();
+});
+
+test('brokers that start read a table in slices', async () => {
+  const { group, check } = await filled('transactions');
+  const reads = await readsOf(group, () => restart(group, group.brokers));
+  expect(Math.max(...reads)).toBeLessThan(COUNT);
+  await check?.();
+});
+
+test('a topic takes messages and commits while other queues still wait for their check', async () => {
+  const group = await Group.ofThree();
+  await group.send('orders');
+  await group.codeOf('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: 'readers' });
+  using _ = replace(QueueChanges.prototype, 'run', () => () => false);
+  await restart(group, group.replicas());
+  await failOver(group);
+  expect(await group.send('orders')).toBe(1);
+  const commit = { consumerGroup: 'readers', topic: 'orders', queueId: 0, commitOffset: 1 };
+  expect(await group.codeOf('UPDATE_CONSUMER_OFFSET', commit)).toBe(0);
+});
+
+const changes: Record<string, (group: Group) => Promise<void>> = {
+  'a hand-over': (group) => group.handOverTo(group.roles[1]),
+  'a failover': failOver,
+  'a restart of all': (group) => restart(group, group.brokers),
+};
+
+test.each(Object.entries(changes))('%s neither undoes nor repeats a reset', async (_, change) => {
+  const group = await Group.ofThree();
+  const first = group.master;
+  const queues = ['orders', LIGHT].map((topic) => ({ consumerGroup: 'g', topic, queueId: 0 }));
+  const pull = async (queue: (typeof queues)[number], queueOffset: number) => {
+    const rest = { maxMsgNums: 1, sysFlag: 4, commitOffset: 0, suspendTimeoutMillis: 0 };
+    const fields = { ...queue, ...rest, queueOffset, subscription: '*', subVersion: 0 };
+    return (await group.answerOf('PULL_MESSAGE', fields))?.fields['nextBeginOffset'];
+  };
+  await group.codeOf('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: 'g' });
+  for (let count = 0; count < 4; count++)
+    await group.send('orders', 1, '__LITE_TOPIC\u0001a\u0002');
+  for (const { topic } of queues) {
+    const reset = { group: 'g', topic, queueId: 0, offset: 1, timestamp: 0, isForce: true };
+    expect(await group.codeOf('INVOKE_BROKER_TO_RESET_OFFSET', reset)).toBe(0);
+  }
+  await change(group);
+  await group.heal();
+  for (const queue of queues) {
+    await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 4 });
+    expect(await pull(queue, 4)).toBe('1');
+    await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 2 });
+  }
+  await group.handOverTo(group.master === first ? group.roles[1] : first);
+  await group.heal();
+  for (const queue of queues) {
+    expect((await group.answerOf('QUERY_CONSUMER_OFFSET', queue))?.fields['offset']).toBe('2');
+    expect(await pull(queue, 2)).toBe('3');
+  }
+});

@@ -34,6 +34,7 @@ const leftOut = byForm({
     'broker/failover/{damaged-logs,full-disks,lost-controllers,mistakes,recovery}.test.ts',
     'broker/failover/{failover,hand-over,light-queues,rolling-update,unlisted-master}.test.ts',
     'broker/idempotence/duplicates.test.ts',
+    'broker/journal/log-tables.test.ts',
     'broker/offsets/{lag,lost-offsets}.test.ts',
     'broker/pop/many-queues.test.ts',
     'broker/replication/{compacted-copy,copied-tables,replication}.test.ts',

@@ -126,6 +126,12 @@ test('a commit is not repeated if the log ends before its note; its key can be u
     const [note] = await records(world, OPERATION_HALF_TOPIC, 0);
     const { store } = world.broker;
     store.truncate(store.rawLog.boundaryAt(note?.logOffset ?? -1) ?? store.minOffset);
+    {
+      // This master stores a message, and stops before it has loaded the transactions.
+      using _ = replace(HalfMessages.prototype, 'knowsAllEnds', () => () => false);
+      await world.restart();
+      await sendHalf(world, 'later');
+    }
     await world.restart();
     await end(world, half, COMMIT);
     expect(await textsIn(world)).toEqual(['torn']);

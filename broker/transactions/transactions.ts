@@ -117,8 +117,8 @@ export class Transactions implements LogTable {
   #readBytes = 0;
   #timer: Timer | undefined;
   #isRunning = false;
-  /** This new master has not caught up yet. */
-  #isStarting = false;
+  /** The note for `#unnoted` is not appended yet. */
+  #mustNote = false;
   /** Whether the progress may have moved, and whether an earlier one waits until it is safe. */
   #hasMoved = false;
   #isSaving = false;
@@ -131,14 +131,13 @@ export class Transactions implements LogTable {
 
   constructor(parts: TransactionParts) {
     this.#parts = parts;
-    const { config, logTables, schedule } = parts;
+    const { config, logTables } = parts;
     this.#answers = logTables.add('open transactions', this);
     this.#halves = new HalfMessages(parts, {
       isFollowing: () =>
         this.#isRunning || logTables.mayBeElected || config.enableSlaveActingMaster,
       onRead: () => {
         if (!this.#isRunning) this.#halves.followProgress();
-        else if (this.#isStarting) schedule();
       },
     });
     this.#countEnd = countEnds(parts.metrics);
@@ -153,12 +152,14 @@ export class Transactions implements LogTable {
   start(): void {
     const halves = this.#halves;
     halves.followProgress();
-    this.#isRunning = this.#isStarting = true;
+    this.#isRunning = true;
     halves.reader.readSlice();
     // An earlier process, or another master, may have stored copies that are not confirmed yet.
     this.#copiesEnd = this.#parts.store.topic(HALF_TOPIC).queue(0).nextOffset;
     this.#unnoted =
       halves.size + halves.unread > 0 ? findUnnotedCommit(this.#parts.store) : undefined;
+    this.#mustNote = this.#unnoted !== undefined;
+    this.#parts.schedule();
     this.#checkIn(this.#parts.config.transactionCheckInterval);
   }
 
@@ -171,7 +172,7 @@ export class Transactions implements LogTable {
   /** Notes are appended with their commits. This saves the progress when all before it is safe. */
   write(): Written {
     if (!this.#isRunning) return 'all';
-    this.#isStarting &&= !this.#catchUp();
+    this.#mustNote &&= !this.#catchUp() && !this.#noteUnread();
     if (!this.#hasMoved || this.#isSaving || !this.#halves.reader.isCurrent) return 'all';
     const progress = this.#halves.takeProgress();
     this.#hasMoved = false;
@@ -315,6 +316,12 @@ export class Transactions implements LogTable {
     return copies.length === 0 || this.#end(copies, []);
   }
 
+  /** The note cannot wait for the load: once other records follow, no master finds the commit. */
+  #noteUnread(): boolean {
+    if (this.#unnoted === undefined || this.#parts.escaped.isAwaited) return false;
+    return this.#storeNote([this.#unnoted.queueOffset], []);
+  }
+
   #committed(half: DecodedRecord, properties: PropertyList): WholeMessage {
     const sysFlag = (half.sysFlag & ~SYS_FLAG.transactionMask) | SYS_FLAG.transactionCommit;
     return copyOf(half, this.#destinationOf(properties), sysFlag, half.logOffset);
@@ -333,13 +340,17 @@ export class Transactions implements LogTable {
    * ended. The log has both or neither.
    */
   #end(copies: readonly number[], outcome: readonly WholeMessage[]): boolean {
+    if (!this.#storeNote(copies, outcome)) return false;
+    changeState(() => this.#halves.end(copies, this.#parts.intake.output.queueOffset));
+    this.#hasMoved = true;
+    return true;
+  }
+
+  #storeNote(copies: readonly number[], outcome: readonly WholeMessage[]): boolean {
     const { intake, topics } = this.#parts;
     const topic = ownTopic(topics, OPERATION_HALF_TOPIC);
     const note = ownRecord(this.#parts, topic, encodeEnded(copies), OPERATION_PROPERTIES);
-    if (storeTogether(intake, [...outcome, note]) !== 'stored') return false;
-    changeState(() => this.#halves.end(copies, intake.output.queueOffset));
-    this.#hasMoved = true;
-    return true;
+    return storeTogether(intake, [...outcome, note]) === 'stored';
   }
 
   /**

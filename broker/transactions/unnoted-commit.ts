@@ -6,6 +6,8 @@ import { keyOf, topicOf } from './half-messages.ts';
 
 export interface UnnotedCommit {
   readonly key: string;
+  /** Of its half message. */
+  readonly queueOffset: number;
   /** Half messages from this queue offset on belong to later transactions, whatever their key. */
   readonly halvesEnd: number;
 }
@@ -24,5 +26,6 @@ export function findUnnotedCommit(
   const key = keyOf(properties, half.logOffset);
   const lastKey = keyOf(parseProperties(last.properties), half.logOffset, topicOf(properties));
   const isCopy = key === lastKey && last.body.equals(half.body);
-  return isCopy ? { key, halvesEnd: store.topic(HALF_TOPIC).queue(0).nextOffset } : undefined;
+  const halvesEnd = store.topic(HALF_TOPIC).queue(0).nextOffset;
+  return isCopy ? { key, queueOffset: half.queueOffset, halvesEnd } : undefined;
 }

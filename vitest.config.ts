@@ -57,7 +57,7 @@ const leftOut = byForm({
     'test/integration/keycloak.test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
     // `make test-java` runs these.
-    'test/java/{dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
+    'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
     'test/grpc-clients/{gateways,slow-consumer}.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,ledger}.test.ts',

@@ -110,9 +110,7 @@ function takeFrom(
       runtime,
       pathOf: (start) => store.rawLog.pathOf(start),
       fileBytes: mappedFileSizeCommitLog,
-      onDamage: (offset) => {
-        if (!signal.aborted) store.rawLog.check(offset);
-      },
+      onDamage: (offset, bytes) => !signal.aborted && store.rawLog.check(offset, bytes),
     });
     const manifest: Manifest = {
       mappedFileSizeCommitLog,

@@ -12,6 +12,7 @@ import { MemberMemory } from './clients/member-memory.ts';
 import { Producers } from './clients/producers.ts';
 import { RebalanceNotices } from './clients/rebalance-notices.ts';
 import type { BrokerConfig } from './config.ts';
+import { recordSource } from './failover/record-source.ts';
 import { MetadataJournal } from './journal/journal.ts';
 import { LogTables } from './journal/log-tables.ts';
 import { TimerTable } from './journal/timer-table.ts';
@@ -131,6 +132,8 @@ export function createCore(base: Base, ports: CorePorts): Core {
     },
   });
   const nameServers = new NameServerList(runtime, config);
+  const otherBrokers = new OtherBrokers(runtime, nameServers);
+  if (!replication.hasElections) repairFromRegistered(base, otherBrokers);
   return {
     tables,
     group,
@@ -142,8 +145,24 @@ export function createCore(base: Base, ports: CorePorts): Core {
     lostOffsets: new LostOffsets({ clock, log, topics, offsets, replication }),
     delivered: new DeliveryCounts(),
     nameServers,
-    otherBrokers: new OtherBrokers(runtime, nameServers),
+    otherBrokers,
   };
+}
+
+/** With configured roles, only the name servers know the brokers that have copies of the log. */
+function repairFromRegistered({ config, runtime, store }: Base, others: OtherBrokers): void {
+  const { brokerClusterName: clusterName, brokerId, brokerName } = config;
+  store.rawLog.repairFrom(
+    recordSource({
+      clock: runtime.clock,
+      get client() {
+        return others.client;
+      },
+      findOthers: () => others.findMembers({ brokerName, clusterName }, brokerId),
+      replication: { epochAt: () => undefined, requiredCopies: 0 },
+      isStopped: () => others.isClosed,
+    }),
+  );
 }
 
 function createStoring(

@@ -201,6 +201,12 @@ function observeStorage({ metrics, store, runtime: { clock } }: BrokerParts): vo
   metrics.gantry_compacted_incomplete_queues.observe(byTopic('incompleteQueues'));
   metrics.gantry_compactions_total.observe(one(() => compaction.counts.compactions));
   metrics.gantry_compaction_failures_total.observe(one(() => compaction.counts.failures));
+  const { rawLog } = store;
+  metrics.gantry_log_scanned_bytes_total.observe(one(() => rawLog.damageCounts.scannedBytes));
+  metrics.gantry_log_scans_total.observe(one(() => rawLog.damageCounts.passes));
+  metrics.gantry_log_damages_total.observe(one(() => rawLog.damageCounts.found));
+  metrics.gantry_log_repaired_bytes_total.observe(one(() => rawLog.damageCounts.repairedBytes));
+  metrics.gantry_log_damaged_bytes.observe(one(() => rawLog.damageCounts.lostBytes));
   metrics.gantry_index_missing_bytes.observe(one(() => store.missingFromIndex));
   metrics.rocketmq_storage_flush_behind_bytes.observe(
     gauge(() => store.writtenEnd - store.flushedEnd),

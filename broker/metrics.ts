@@ -173,6 +173,15 @@ export const brokerMetrics = {
   gantry_compaction_failures_total: counter(
     'Failed attempts to write the files of compacted topics. They are tried again.',
   ),
+  gantry_log_scanned_bytes_total: counter('Bytes of the log that the background scan has checked.'),
+  gantry_log_scans_total: counter('Times that the background scan has reached the end of the log.'),
+  gantry_log_damages_total: counter('Damaged or unreadable parts that were found in the log.'),
+  gantry_log_repaired_bytes_total: counter(
+    'Damaged bytes of the log that were replaced with the copy of another broker.',
+  ),
+  gantry_log_damaged_bytes: gauge(
+    'Bytes of the log that were found damaged since the start, and could not be repaired.',
+  ),
   gantry_index_missing_bytes: gauge(
     'Bytes of the log whose messages cannot be found by key yet, because a lost index is being built.',
   ),

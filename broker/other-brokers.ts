@@ -4,7 +4,11 @@
  *
  * The client is made when it is first needed: most brokers have none.
  */
-import { type TopicRouteData, topicRouteData } from '../protocol/bodies/mod.ts';
+import {
+  brokerMemberGroupAnswer,
+  type TopicRouteData,
+  topicRouteData,
+} from '../protocol/bodies/mod.ts';
 import { Failure, nameServerRequests } from '../protocol/mod.ts';
 import {
   RemoteRefusal,
@@ -26,6 +30,7 @@ export class OtherBrokers {
   #client: RemotingClient | undefined;
   /** Addresses by broker name. */
   readonly #known = new Map<string, string>();
+  isClosed = false;
 
   constructor(runtime: Runtime, nameServers: NameServerList) {
     this.#runtime = runtime;
@@ -66,7 +71,24 @@ export class OtherBrokers {
     return this.#firstIn(topic, (route) => route);
   }
 
+  /** The other brokers of a group that any name server knows; undefined if there is none. */
+  async findMembers(
+    header: { readonly brokerName: string; readonly clusterName: string },
+    ownId: number,
+  ): Promise<{ readonly address: string }[] | undefined> {
+    const row = nameServerRequests.GET_BROKER_MEMBER_GROUP;
+    const answers = this.#nameServers.addresses.map(async (nameServer) => {
+      const { body } = await this.client.request(nameServer, row, { header, timeoutMs: ANSWER_MS });
+      const all = brokerMemberGroupAnswer.decode(body).brokerMemberGroup?.brokerAddrs ?? [];
+      const others = [...all].flatMap(([id, address]) => (id === ownId ? [] : { address }));
+      if (others.length > 0) return others;
+      throw new NetworkError('UnknownHost', 'it knows no other broker of the group');
+    });
+    return Promise.any(answers).catch(() => undefined);
+  }
+
   async close(): Promise<void> {
+    this.isClosed = true;
     await this.#client?.close();
   }
 

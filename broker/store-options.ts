@@ -53,6 +53,9 @@ export function storeOptions(
     },
     flushMode: config.flushDiskType,
     ...(confirmBy !== undefined && { confirmBy }),
+    hasCopies: confirmBy !== undefined || config.brokerRole !== 'ASYNC_MASTER',
+    sealsRecords: config.enabledAppendPropCRC,
+    scanBytesPerSecond: config.logScanBytesPerSecond,
     get flushIntervalMs() {
       return config.flushIntervalCommitLog;
     },

@@ -1,6 +1,6 @@
 export { skipPlainWords } from './bytes/byte-template.ts';
 export { copyShort, hasBytesAt } from './bytes/copy-compare.ts';
-export { crc32, loadNativeCrc32 } from './bytes/crc32.ts';
+export { crc32, extendCrc, fullCrc, joinCrcs, loadNativeCrc32, maskCrc } from './bytes/crc32.ts';
 export { allocateWithView, unpooledBytes, ViewCache, viewOf } from './bytes/data-view.ts';
 export { parseDecimal } from './bytes/decimal.ts';
 export { javaHash, javaHashBytes } from './bytes/hash.ts';
@@ -131,6 +131,7 @@ export {
   RecordView,
   type StoredMessage,
 } from './messages/record.ts';
+export { endsWithSeal, RecordSeal, SEAL_BYTES, sealStartOf } from './messages/record-seal.ts';
 export { decodeLastKey, encodeLastKey, INDEX_TYPE } from './messages/search-key.ts';
 export { PERMISSION, PULL_FLAG, SYS_FLAG } from './messages/sys-flag.ts';
 export { parseTagExpression, splitTagExpression } from './messages/tag-expression.ts';

@@ -55,7 +55,7 @@ export interface StoreFacts {
   readonly lacksCheckpoint: boolean;
   /** At the start the log lacked first files that no master had given up, or may have. */
   readonly lacksStart: boolean;
-  /** The last files of the log were missing at the start. */
+  /** The last files of the log were missing at the start, or its end was cut at damage. */
   readonly lacksLastFiles: boolean;
 }
 
@@ -355,7 +355,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       confirmOffset: this.confirmOffset,
       flushedEnd: log.flushedEnd,
       dispatchBehindBytes: Math.max(0, this.#confirmOffset - dispatch.end),
-      earliestStoreTimestamp: this.records.storeTimeOf(log.minOffset),
+      earliestStoreTimestamp: this.rawLog.findFirstStoreTime(),
       diskRatio: guard.ratio,
       cleanFailures: this.retention.failures,
       isWritable: this.isWritable,
@@ -478,10 +478,10 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       } catch (error) {
         this.#housekeeping.onFailure(requireDiskError(error));
         copier.register();
-        const from = log.writtenEnd;
+        const { appendedEnd, writtenEnd: from } = log;
         dispatch.rollBack(from);
         log.dropStaged();
-        if (!log.markFailedWrite()) this.requireRecovery();
+        if (!log.clearUpTo(appendedEnd)) this.requireRecovery();
         observers.lost(from);
         return;
       }

@@ -55,10 +55,12 @@ import { QueueMemory } from './queues/queue-memory.ts';
 import { QueueTable } from './queues/queue-table.ts';
 import { QueueWriter } from './queues/queue-writer.ts';
 import { type DamageListener, Queues } from './queues/queues.ts';
+import { type LeftoverParts, saveLeftovers } from './recovery/log-end.ts';
 import { QueueSweep } from './recovery/queue-sweep.ts';
 import { type Recovered, recover, type StartMode } from './recovery/recovery.ts';
 import { hasRocketmqCrashed, requireSupported } from './recovery/unsupported-parts.ts';
 import { IndexBuild } from './repair/index-build.ts';
+import { hasCopiesMark } from './repair/log-patrol.ts';
 import { Repairs } from './repair/repairs.ts';
 import { DiskGuard } from './retention/disk-guard.ts';
 import { LogStart } from './retention/log-start.ts';
@@ -163,7 +165,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
     mode,
     options.confirmBy === undefined ? Number.POSITIVE_INFINITY : found.confirmedEnd,
   );
-  const log = openLog(found, options, { recovered, mode });
+  const log = openLog(runtime, found, options, { recovered, mode });
   found.guard.logEnd = () => log.writtenEnd;
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
   dispatch.lastTimestamp = lastTimestamp;
@@ -177,7 +179,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   if (queues.removeMisplaced() && checkpoint.point !== undefined) {
     checkpoint.setPoint({ ...checkpoint.point, topics: queues.countFolders() });
   }
-  const repair = createRepairs(runtime, options, { ...found, ...derived, log });
+  const repair = createRepairs(runtime, options, { ...found, ...derived, log, recovered });
   queues.onDamage = (...damage) => repair.complete(...damage);
   for (const damage of damaged) repair.complete(...damage);
   queues.openMissing();
@@ -193,7 +195,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
     replay,
     room: () => dispatch.pending.room,
     onRegistered: (newestMs) => appender.noteTime(newestMs),
-    onTorn: (end) => repair.log.suspect(end),
+    onSuspect: (end) => repair.log.suspect(end),
   });
   const knownEnd = Math.max(found.confirmedEnd, dispatch.confirmedEnd);
   return {
@@ -239,16 +241,17 @@ function lastRecordOf(
   return known ?? recordBefore(segments, end);
 }
 
-/** Opens the files of the log, and the files that describe their last state. */
 function createRepairs(
-  { clock, log: logger }: StoreRuntime,
-  { readLimits }: StoreOptions,
-  parts: ReturnType<typeof openDerived> & Pick<StoreParts, 'extents' | 'log'>,
+  runtime: StoreRuntime,
+  options: StoreOptions,
+  parts: ReturnType<typeof openDerived> & Pick<StoreParts, 'extents' | 'log' | 'recovered'>,
 ): Repairs {
   const dispatchEnd = (): number => parts.dispatch.end;
-  return new Repairs({ ...parts, clock, logger, dispatchEnd, cachedBytes: readLimits.memoryBytes });
+  const [{ clock, log: logger }, { skipped }] = [runtime, parts.recovered];
+  return new Repairs({ ...parts, runtime, options, clock, logger, dispatchEnd, skipped });
 }
 
+/** Opens the files of the log, and the files that describe their last state. */
 function openFiles(
   runtime: StoreRuntime,
   options: StoreOptions,
@@ -417,18 +420,26 @@ function openLogSegments(
     folder,
     options.commitLogFileBytes,
   );
+  segments.hasCopies = options.hasCopies || hasCopiesMark(runtime.disk, options.folder);
   return segments;
 }
 
 /** Opens the log at the end that recovery found; everything after it is removed. */
 function openLog(
-  files: LogFiles,
+  runtime: StoreRuntime,
+  files: LogFiles & LeftoverParts,
   options: StoreOptions,
   { recovered, mode }: { recovered: Recovered; mode: StartMode },
 ): CommitLog {
-  const log = new CommitLog(files, recovered.end, options);
-  if (mode === 'afterCrash' || recovered.isRebuilt || recovered.hasLeftovers) {
-    log.repairEnd(recovered.start);
+  const { end, hasLeftovers, isCutAtDamage, isRebuilt, start } = recovered;
+  if (isCutAtDamage) {
+    const text = 'The commit log is damaged after its confirmed end: the rest must be copied again';
+    runtime.log.warn(text, { from: end });
+    files.filesEnd.noteLoss();
   }
+  const leftoversEnd = saveLeftovers(runtime, files, end);
+  const log = new CommitLog(files, end, options);
+  if (mode === 'afterCrash' || isRebuilt || hasLeftovers) log.repairEnd(start);
+  if (leftoversEnd > end) log.clearUpTo(leftoversEnd);
   return log;
 }

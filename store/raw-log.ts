@@ -1,6 +1,7 @@
 /** The log as replicas see it: its bytes, and where its records begin. */
 
 import { EntryHeaders } from './appending/entry-headers.ts';
+import { requireDiskError } from './files/store-error.ts';
 import { BLANK_BYTES, ENTRY_HEADER_BYTES, type EntryPosition } from './log/entry-layout.ts';
 import { LogScan } from './log/log-scan.ts';
 import { type LogOffset, logOffset } from './log/offsets.ts';
@@ -9,6 +10,10 @@ import { findTerms, type Term } from './log/terms.ts';
 import { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
 import type { RecordSource } from './repair/log-repair.ts';
+
+export type DamageCounts = Readonly<
+  Record<'found' | 'lostBytes' | 'passes' | 'repairedBytes' | 'scannedBytes', number>
+>;
 
 export class RawLog {
   readonly #parts: StoreParts;
@@ -19,28 +24,83 @@ export class RawLog {
   constructor(parts: StoreParts) {
     this.#parts = parts;
     this.#records = new RecordReader(parts.log);
+    if (parts.log.segments.hasCopies) this.#protect();
+    else if (parts.options.sealsRecords) this.#sealRecords();
   }
 
   /**
    * The bytes of the log from `offset` on, unchanged: `bytes` of them, or fewer at the end of the
-   * written log. Give them back once they are sent.
+   * written log. Give them back once they are sent. After a `DiskError` their repair has begun.
    */
   lend(offset: number, bytes: number): ZeroCopyBytes {
     const lent = new ZeroCopyBytes();
-    this.#parts.log.lend(offset, bytes, lent);
+    try {
+      this.#parts.log.lend(offset, bytes, lent);
+    } catch (error) {
+      lent.giveBack();
+      this.check(offset, bytes);
+      throw error;
+    }
     return lent;
+  }
+
+  /** Another broker copies this log. From now on, its records are sealed, verified and repaired. */
+  noteCopies(): void {
+    if (!this.#parts.log.segments.hasCopies) this.#protect();
+  }
+
+  #protect(): void {
+    this.#parts.log.segments.hasCopies = true;
+    this.#parts.repair.patrol.start();
+    this.#sealRecords();
+  }
+
+  #sealRecords(): void {
+    this.#parts.writer.sealedBytesMax = this.#parts.log.segments.fileBytes - BLANK_BYTES;
+  }
+
+  /** Since the start. */
+  get damageCounts(): DamageCounts {
+    const { log, patrol } = this.#parts.repair;
+    return { ...log.counts, ...patrol.counts, lostBytes: log.lostBytes };
   }
 
   /** From now on, damaged records are replaced with the copies that `source` finds. */
   repairFrom(source: RecordSource): void {
-    const { light, repair } = this.#parts;
+    const { light, log, repair } = this.#parts;
     repair.log.source = source;
-    light.repairWith((offset) => repair.log.request(offset));
+    if (log.segments.hasCopies) light.repairWith((offset) => repair.log.request(offset));
   }
 
-  /** Begins a repair if the record at `offset` is damaged. */
-  check(offset: number): void {
-    this.#parts.repair.log.check(offset);
+  /** Begins a repair if these bytes are damaged. Returns whether to wait for it. */
+  check(offset: number, bytes = 1): boolean {
+    return this.#parts.repair.log.check(offset, bytes);
+  }
+
+  /** Whether the newest record waits for its repair. What it says cannot be trusted then. */
+  get endsInDamage(): boolean {
+    const { dispatch, log, repair } = this.#parts;
+    const last = dispatch.pending.newestStart ?? dispatch.lastRecord;
+    // After a cut, only an earlier record may be known.
+    const from = this.#isLastRecord(last) ? last - ENTRY_HEADER_BYTES : log.writtenEnd - 1;
+    const start = Math.max(from, log.minOffset);
+    return repair.log.request(start, log.writtenEnd - start);
+  }
+
+  /** Store time of the oldest record. */
+  findFirstStoreTime(): number | undefined {
+    return this.#unlessUnreadable(this.#parts.log.minOffset, this.#records.storeTimeOf);
+  }
+
+  #unlessUnreadable<T>(offset: number, read: (offset: number) => T): T | undefined {
+    try {
+      return read(offset);
+    } catch (error) {
+      if (!this.#parts.log.segments.hasCopies) throw error;
+      requireDiskError(error);
+      this.check(offset);
+      return undefined;
+    }
   }
 
   /** What a `RecordSource` gives for `offset`; undefined if no record begins there. */
@@ -54,7 +114,7 @@ export class RawLog {
 
   /** The offset of the record, if the header of an entry begins at `offset`; otherwise `offset`. */
   skipHeader(offset: number): number {
-    return this.#records.skipHeader(offset);
+    return this.#unlessUnreadable(offset, (at) => this.#records.skipHeader(at)) ?? offset;
   }
 
   /** Where the files of the log begin, in ascending order. */
@@ -74,7 +134,7 @@ export class RawLog {
     const until = Math.min(file + segments.fileBytes, writtenEnd);
     const visit = (record: { readonly logOffset: number }): unknown =>
       starts.push(record.logOffset);
-    new LogScan(segments).run(Math.max(file, segments.start), visit, { until });
+    new LogScan(segments).run(Math.max(file, segments.start), visit, { until, validEnd: until });
     return starts;
   }
 
@@ -89,14 +149,15 @@ export class RawLog {
       ({ buffer, logOffset: start, topicStart, topicEnd }) => {
         if (name.compare(buffer, topicStart, topicEnd) === 0) starts.push(start);
       },
-      { until: log.writtenEnd },
+      { until: log.writtenEnd, validEnd: log.writtenEnd },
     );
     return starts;
   }
 
   /** The end of the record that begins at `offset`. */
   recordEnd(offset: number): LogOffset {
-    return logOffset(offset + (this.#records.find(offset)?.length ?? 0));
+    const record = this.#unlessUnreadable(offset, (at) => this.#records.find(at));
+    return logOffset(offset + (record?.length ?? 0));
   }
 
   /** `offset` if a record begins or the log ends there, so that the log can be cut. */
@@ -127,7 +188,8 @@ export class RawLog {
     const { dispatch, log } = this.#parts;
     const { newestStart = -1 } = dispatch.pending;
     const record = newestStart >= log.writtenEnd ? newestStart : this.lastRecord();
-    return record === undefined ? undefined : this.#records.findEntry(record - ENTRY_HEADER_BYTES);
+    if (record === undefined) return undefined;
+    return this.#unlessUnreadable(record - ENTRY_HEADER_BYTES, (at) => this.#records.findEntry(at));
   }
 
   /** Whether the last file that has records begins with an entry of a DLedger log. */
@@ -166,6 +228,6 @@ export class RawLog {
   /** Copies the log from `offset` on to a durable file and returns its path. Throws `DiskError`. */
   saveTail(offset: number): string {
     const { truncationArchive, log, runtime } = this.#parts;
-    return truncationArchive.save(log, offset, runtime.clock.wallMs());
+    return truncationArchive.save(log.segments, offset, log.writtenEnd, runtime.clock.wallMs());
   }
 }

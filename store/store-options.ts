@@ -48,6 +48,12 @@ export interface StoreOptions {
    * written offset; with `SYNC_FLUSH`, the flushed offset.
    */
   readonly confirmBy?: ConfirmPolicy;
+  /** Whether other brokers are known to have this log. See `RawLog.noteCopies`. */
+  readonly hasCopies: boolean;
+  /** Whether new records get a seal even if the log has no copies. */
+  readonly sealsRecords: boolean;
+  /** How fast a log with copies is searched for damage; 0: not at all. */
+  readonly scanBytesPerSecond: number;
   readonly flushIntervalMs: number;
   /**
    * Time between two checkpoints, at which queues and index are durable. It limits the scan after a
@@ -95,6 +101,9 @@ export const defaultStoreOptions: Omit<StoreOptions, 'folder' | 'storeHost'> = {
   indexEntries: 20_000_000,
   bodyBytesMax: 4 * 1024 * 1024,
   flushMode: 'ASYNC_FLUSH',
+  hasCopies: false,
+  sealsRecords: false,
+  scanBytesPerSecond: 4 * 1024 * 1024,
   flushIntervalMs: 10,
   checkpointIntervalMs: 10 * SECOND,
   cleanIntervalMs: 10 * SECOND,

@@ -55,7 +55,7 @@ export class StoredMessages {
   protected constructor(parts: StoreParts) {
     const { log, options } = parts;
     this.parts = parts;
-    this.properties = new PropertyReader(log);
+    this.properties = new PropertyReader(log, parts.repair.log);
     this.light = parts.light;
     this.keys = new KeySearch(parts);
     this.records = new RecordReader(log);
@@ -201,10 +201,7 @@ export class StoredMessages {
    * the record fits into `memory`, it is copied to its start, and all of `memory` is returned.
    */
   findRecord(offset: number, memory?: Buffer): Buffer | undefined {
-    const { log: repair } = this.parts.repair;
-    const record = this.records.find(offset, memory);
-    if (record === undefined || !repair.shouldVerify(offset)) return record;
-    return repair.verify(record.subarray(0, record.readInt32BE(0)), offset) ? record : undefined;
+    return this.parts.repair.log.findRecord(offset, memory);
   }
 
   /** Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic. */

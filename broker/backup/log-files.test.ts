@@ -46,7 +46,7 @@ test('a damaged record gets into no backup, and is reported to the store', () =>
     file.write(Buffer.from('damage'), second + 500);
     file.close();
     const damaged: number[] = [];
-    const onDamage = (offset: number) => void damaged.push(offset);
+    const onDamage = (offset: number) => damaged.push(offset) > 0;
     const files = new LogFiles({
       runtime,
       pathOf: (start) => store.rawLog.pathOf(start),

@@ -24,8 +24,8 @@ export interface LogFilesParts {
   /** The file of the log that begins at this offset. */
   readonly pathOf: (start: number) => string;
   readonly fileBytes: number;
-  /** Port to the store, which may get the record from another broker. */
-  readonly onDamage: (offset: number) => void;
+  /** Port to the store, which may get the record from another broker. False: it will not. */
+  readonly onDamage: (offset: number, bytes?: number) => boolean;
   /** The size at which a part ends, unless it has only one record. */
   readonly partBytes?: number;
 }
@@ -75,6 +75,7 @@ export class LogFiles {
       if (size === BLANK) return { used: used + BLANK_BYTES, endsFile: true };
       if (size === CUT && used > 0) return { used, endsFile: false };
       if (size <= 0 || record.start !== start + used) throw this.#damaged(start + used);
+      if (record.isChanged && this.#parts.onDamage(record.start)) throw this.#damaged(record.start);
       used += size;
       if (used < pauseAt) continue;
       pauseAt = used + SLICE_BYTES;
@@ -112,6 +113,9 @@ export class LogFiles {
           else reject(error);
         });
       });
+    } catch (error) {
+      this.#parts.onDamage(start, bytes);
+      throw error;
     } finally {
       file.close();
     }

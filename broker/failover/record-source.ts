@@ -2,8 +2,7 @@
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
-import type { RecordSource } from '../../store/mod.ts';
-import type { FindOthers } from '../replication/elections.ts';
+import type { RecordSource, WantedRecord } from '../../store/mod.ts';
 import type { Replication } from '../replication/replication.ts';
 import { requireExpected } from './controllers.ts';
 
@@ -13,8 +12,8 @@ const RETRY_MS = 1000;
 
 export interface RecordSourceParts {
   readonly clock: Clock;
-  readonly client: RemotingClient;
-  readonly findOthers: FindOthers;
+  readonly client: Pick<RemotingClient, 'request'>;
+  readonly findOthers: () => Promise<readonly { readonly address: string }[] | undefined>;
   readonly replication: Pick<Replication, 'epochAt'> & { readonly requiredCopies: number };
   readonly isStopped: () => boolean;
 }
@@ -26,35 +25,46 @@ interface Misses {
 }
 
 export function recordSource(parts: RecordSourceParts): RecordSource {
-  return async (offset, isValid) => {
+  return async (wanted) => {
     for (let attempts = 0; !parts.isStopped(); await sleep(parts.clock, RETRY_MS)) {
-      const result = await askAll(parts, offset, isValid);
+      const result = await askAll(parts, wanted);
       if (Buffer.isBuffer(result)) return result;
       // A group that cannot take messages waits without a limit.
-      if (result === undefined || result.answered < parts.replication.requiredCopies) continue;
+      if (result.answered < parts.replication.requiredCopies) continue;
       if (result.away === 0 || ++attempts === ATTEMPTS_MAX) break;
     }
     return undefined;
   };
 }
 
-/** Resolves with the first valid copy; undefined if the other brokers are not known. */
-async function askAll(
-  { client, findOthers, replication }: RecordSourceParts,
-  offset: number,
-  isValid: (record: Buffer) => boolean,
-): Promise<Buffer | Misses | undefined> {
-  const others = await findOthers().catch(requireExpected);
-  if (others === undefined || others instanceof Error) return undefined;
-  const { epoch = -1, start: epochStart = -1 } = replication.epochAt(offset) ?? {};
+/** Resolves with the first valid copy. */
+async function askAll(parts: RecordSourceParts, wanted: WantedRecord): Promise<Buffer | Misses> {
+  const others = await parts.findOthers().catch(requireExpected);
+  if (others === undefined || others instanceof Error) return { answered: 0, away: 1 };
   const misses = { answered: 1, away: 0 };
   const { promise: copy, resolve } = Promise.withResolvers<Buffer>();
-  const answers = others.map(async ({ address: to }) => {
-    const answer = await client
-      .request(to, brokerRequests.COPY_LOG_RECORD, { header: { offset, epoch, epochStart } })
-      .catch(requireExpected);
-    if (!(answer instanceof Error) && isValid(answer.body)) resolve(answer.body);
+  const answers = others.map(async ({ address }) => {
+    const answer = await askOne(parts, address, wanted).catch(requireExpected);
+    if (Buffer.isBuffer(answer)) resolve(answer);
     else misses[answer instanceof NetworkError ? 'away' : 'answered']++;
   });
   return Promise.race([copy, Promise.all(answers).then(() => misses)]);
+}
+
+async function askOne(
+  { client, replication }: RecordSourceParts,
+  address: string,
+  wanted: WantedRecord,
+): Promise<Buffer | undefined> {
+  const ask = async (offset: number): Promise<Buffer> => {
+    const { epoch = -1, start: epochStart = -1 } = replication.epochAt(offset) ?? {};
+    const header = { offset, epoch, epochStart };
+    return (await client.request(address, brokerRequests.COPY_LOG_RECORD, { header })).body;
+  };
+  const copy = await ask(wanted.offset);
+  if (!wanted.isValid(copy)) return undefined;
+  // Without an epoch, a former master may have another record at this offset.
+  if (replication.epochAt(wanted.offset) !== undefined || wanted.resembles(copy)) return copy;
+  const witness = wanted.findWitness();
+  return witness?.bytes.equals(await ask(witness.offset)) ? copy : undefined;
 }

@@ -60,6 +60,16 @@ export const storing = {
     live: true,
     doc: 'Microseconds that a request may wait to be handled together with others, which saves CPU at moderate load. There is no wait at low load, while senders wait for the disk or for slaves, or if the rate of a busy client falls. 0 switches it off. An option of Gantry.',
   }),
+  enabledAppendPropCRC: flag({
+    fallback: false,
+    doc: 'Whether a broker without replicas stores a checksum over each whole record. Brokers of a replicated group always do.',
+  }),
+  logScanBytesPerSecond: bytes({
+    fallback: 4 * MiB,
+    min: 0,
+    max: 16 * GiB,
+    doc: 'How fast a broker of a replicated group reads its log in the background, to find and repair damage. 0 switches that off.',
+  }),
   flushIntervalCommitLog: integer({
     fallback: 10,
     ...milliseconds,

@@ -12,7 +12,7 @@ type Names = 'VIEW_MESSAGE_BY_ID' | 'QUERY_CONSUME_QUEUE';
 export interface LookupParts {
   readonly topics: Topics;
   readonly consumers: Consumers;
-  readonly store: Pick<MessageStore, 'findRecord' | 'findServedRecord'>;
+  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findRecord' | 'findServedRecord'>;
 }
 
 const ENTRIES_MAX = 1000;
@@ -26,6 +26,12 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
         ? store.findRecord(offset)
         : store.findServedRecord(offset);
       if (record !== undefined) return { body: bodyOf([record], connection) };
+      if (connection.isReplica && store.awaitsRepair(offset)) {
+        throw new Failure(
+          'SystemBusy',
+          `Cannot read the record at ${offset}: it is being repaired`,
+        );
+      }
       const reason = store.findRecord(offset) === undefined ? '' : `: ${WITHHELD_RECORD}`;
       throw new Failure('InternalError', `can not find message by the offset, ${offset}${reason}`);
     },

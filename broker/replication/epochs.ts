@@ -57,7 +57,8 @@ export class Epochs {
   adoptTerms(store: Pick<MessageStore, 'facts' | 'rawLog'>): void {
     const { rawLog } = store;
     const noted = this.at(rawLog.lastRecord() ?? 0)?.epoch;
-    if (store.facts().wasOurs && noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH)) return;
+    const isSame = noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH);
+    if (store.facts().wasOurs && (isSame || (noted !== undefined && rawLog.endsInDamage))) return;
     const entries = rawLog.findTerms().map(({ term, start }) => ({ epoch: term, start }));
     if (linesOf(entries) !== linesOf(this.#entries)) this.#save(entries);
   }

@@ -51,6 +51,9 @@ export async function hasOtherStart(parts: Readers, master: Address): Promise<bo
 
 async function findBoth({ client, store }: Readers, master: Address, offset: number) {
   const ours = store.findRecord(offset);
+  if (ours === undefined && store.rawLog.check(offset)) {
+    throw new NetworkError('Refused', `the record at ${offset} is being repaired`);
+  }
   if (ours === undefined) return undefined;
   try {
     const { body } = await client.request(master, brokerRequests.VIEW_MESSAGE_BY_ID, {

@@ -11,7 +11,7 @@ import type {
   Log,
   SampledWarning,
 } from '../../runtime/mod.ts';
-import { formatAddress } from '../../runtime/mod.ts';
+import { DiskError, formatAddress } from '../../runtime/mod.ts';
 import { type MessageStore, StoreError } from '../../store/mod.ts';
 import type { ReplicaProtocol } from './protocols.ts';
 
@@ -95,7 +95,7 @@ export class LogSender implements ConnectionEvents {
         this.end(mismatch);
         return;
       }
-      const buffers = this.#take();
+      const buffers = this.#takeOrEnd();
       if (buffers.length === 0) return;
       this.#lastWriteMs = this.#parts.clock.monotonicMs();
       if (this.connection.writeAll(buffers)) this.#giveBack();
@@ -133,6 +133,7 @@ export class LogSender implements ConnectionEvents {
     const facts = { replica: this.replica, reason };
     if (this.#next === undefined) this.#parts.strangers.raise(facts);
     else this.#parts.log.warn(CLOSED, facts);
+    this.#isBusy = true;
     this.connection.destroy();
   }
 
@@ -150,8 +151,12 @@ export class LogSender implements ConnectionEvents {
     }
     if (this.#next === undefined) {
       this.#next = start;
+      this.#parts.store.rawLog.noteCopies();
       // A replica that gets a damaged record connects again, and asks for it first.
-      this.#parts.store.rawLog.check(start);
+      if (this.#parts.store.rawLog.check(start)) {
+        this.end('it needs a record that is being repaired');
+        return;
+      }
       this.#parts.log.info('A replica follows the log', { replica: this.replica, logEnd });
     }
     this.replicaEnd = logEnd;
@@ -191,6 +196,16 @@ export class LogSender implements ConnectionEvents {
     if (replicaEnd > writtenEnd) return 'it has messages that this master does not have';
     if (replicaEnd < minOffset) return 'it lacks messages that this master has already deleted';
     return undefined;
+  }
+
+  #takeOrEnd(): Buffer[] {
+    try {
+      return this.#take();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.end(error.message);
+      return [];
+    }
   }
 
   /** The next frames: headers, and bytes that are borrowed from the log until they are sent. */

@@ -59,6 +59,7 @@ export function replicationStatusHandlers({
       }
       requireSameOptions(config, options);
       connection.isReplica = true;
+      store.rawLog.noteCopies();
       const isWanted = needsSnapshot || !journal.isOn;
       const [snapshot] = isWanted
         ? await Promise.all([journal.writeSnapshot(), light.prepareReplica()])
@@ -118,8 +119,8 @@ function copyHandlers(
     },
 
     COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {
-      const own = replication.epochAt(offset);
-      const isSame = own?.epoch === epoch && own.start === epochStart;
+      const own = replication.epochAt(offset) ?? { epoch: -1, start: -1 };
+      const isSame = own.epoch === epoch && own.start === epochStart;
       return { body: (isSame ? store.rawLog.copyForRepair(offset) : undefined) ?? Buffer.alloc(0) };
     },
   };

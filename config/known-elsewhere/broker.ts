@@ -18,6 +18,8 @@ const refused = {
   }),
   ...atDefault('with it RocketMQ cuts off what this version has written', {
     duplicationEnable: 'false',
+  }),
+  ...atDefault('checksums are verified where records have them, and the others stay valid', {
     forceVerifyPropCRC: 'false',
   }),
 };
@@ -74,9 +76,6 @@ const unsupported = {
   }),
   ...atDefault('connections are made directly', {
     socksProxyConfig: '{}',
-  }),
-  ...atDefault('appended property checksums are not here yet', {
-    enabledAppendPropCRC: 'false',
   }),
   ...atDefault('the record format follows from the length of the topic', {
     autoMessageVersionOnTopicLen: 'true',

@@ -128,6 +128,17 @@ const replicaAlerts = (selector: string): AlertRule[] => [
     action:
       'If the panel *Replication lag* falls, a new or restarted broker is catching up: wait for it. Otherwise compare the throughput of its volume and its network with that of the producers, and choose a faster storage class or more groups.',
   },
+  {
+    alert: 'GantryLogDamaged',
+    severity: 'critical',
+    expr: `gantry_log_damaged_bytes{${selector}} > 0`,
+    for: '5m',
+    summary: 'Broker {{ $labels.pod }} cannot repair a damaged part of its log.',
+    description:
+      'No other broker has given it a copy, or its disk does not take it. Messages may be lost.',
+    action:
+      'Its log names the file and the range. Bring back the brokers of the group that are down: the next scan asks them again. If only this broker has the alert and the others are in sync, replace its volume.',
+  },
 ];
 
 const controllerAlerts = (selector: string): AlertRule[] => [

@@ -28,9 +28,74 @@ type Checksum = (bytes: Uint8Array) => number;
 let ofLarge: Checksum = zlibCrc32;
 
 export function crc32(buffer: Buffer, start: number, end: number): number {
-  if (end - start < CALL_FROM_BYTES) return slicingBy8(buffer, start, end) & MASK;
+  return fullCrc(buffer, start, end) & MASK;
+}
+
+/** With all 32 bits, which `extendCrc` and `joinCrcs` need. */
+export function fullCrc(buffer: Buffer, start: number, end: number): number {
+  if (end - start < CALL_FROM_BYTES) return slicingBy8(buffer, start, end);
   const isWhole = start === 0 && end === buffer.length;
-  return ofLarge(isWhole ? buffer : buffer.subarray(start, end)) & MASK;
+  return ofLarge(isWhole ? buffer : buffer.subarray(start, end)) | 0;
+}
+
+export function maskCrc(full: number): number {
+  return full & MASK;
+}
+
+/** The CRC of the bytes whose CRC is `before`, followed by [start, end). That of no bytes is 0. */
+export function extendCrc(before: number, view: DataView, start: number, end: number): number {
+  const t = table;
+  let crc = ~before;
+  let p = start;
+  for (; p + 8 <= end; p += 8) {
+    const low = view.getInt32(p, true) ^ crc;
+    const high = view.getInt32(p + 4, true);
+    crc =
+      (t[768 + (high & 255)] as number) ^
+      (t[512 + ((high >>> 8) & 255)] as number) ^
+      (t[256 + ((high >>> 16) & 255)] as number) ^
+      (t[high >>> 24] as number) ^
+      (t[1792 + (low & 255)] as number) ^
+      (t[1536 + ((low >>> 8) & 255)] as number) ^
+      (t[1280 + ((low >>> 16) & 255)] as number) ^
+      (t[1024 + (low >>> 24)] as number);
+  }
+  for (; p < end; p++) crc = (crc >>> 8) ^ (t[(crc ^ view.getUint8(p)) & 255] as number);
+  return ~crc;
+}
+
+/** The CRC of two runs of bytes in a row, from the CRC of each. */
+export function joinCrcs(first: number, second: number, secondBytes: number): number {
+  let crc = first;
+  for (let rest = secondBytes; rest !== 0; rest &= rest - 1) {
+    crc = ofWord(zerosTable(31 - Math.clz32(rest & -rest)), crc);
+  }
+  return crc ^ second;
+}
+
+/** By `power`: what 2 ** power bytes of zeros make of each byte of a CRC. */
+const zerosTables: Int32Array[] = [];
+
+function zerosTable(power: number): Int32Array {
+  while (zerosTables.length <= power) addZerosTable(zerosTables.at(-1));
+  return zerosTables[power] as Int32Array;
+}
+
+function addZerosTable(half: Int32Array | undefined): void {
+  const moved = (crc: number): number =>
+    half ? ofWord(half, ofWord(half, crc)) : (crc >>> 8) ^ at(table, crc & 255);
+  const crcOf = (index: number): number => (index & 255) << (24 - 8 * (index >> 8));
+  zerosTables.push(Int32Array.from({ length: 1024 }, (_, index) => moved(crcOf(index))));
+}
+
+/** Looks each of the four bytes up in its own table of 256. */
+function ofWord(tables: Int32Array, word: number): number {
+  return (
+    (tables[768 + (word & 255)] as number) ^
+    (tables[512 + ((word >>> 8) & 255)] as number) ^
+    (tables[256 + ((word >>> 16) & 255)] as number) ^
+    (tables[word >>> 24] as number)
+  );
 }
 
 /**

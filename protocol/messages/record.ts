@@ -18,6 +18,7 @@ import { MalformedFrame } from '../frames/command-header.ts';
 import { PROPERTIES_BYTES_MAX } from '../properties/properties.ts';
 import { isAt } from '../scanning/scanned-fields.ts';
 import { type Host, hostBytes, isHostAt, readHost, writeHost } from './host.ts';
+import { endsWithSeal, SEAL_BYTES } from './record-seal.ts';
 import { SYS_FLAG } from './sys-flag.ts';
 
 /** Positions in a record. Those from `storeTimestamp` on are valid if both hosts are IPv4. */
@@ -75,7 +76,7 @@ export interface StoredMessage {
   /** As stored, possibly compressed. After decoding, a view of the record. */
   readonly body: Buffer;
   readonly topic: string;
-  /** As stored; `parseProperties` reads it. After decoding, a view of the record. */
+  /** `parseProperties` reads it. After decoding, a view of the record without its seal. */
   readonly properties: Buffer;
 }
 
@@ -147,7 +148,8 @@ export class RecordView implements DecodedRecord {
     this.#topicStart = this.#bodyEnd + topicWidth;
     const topicEnd = this.#endOfSpan(this.#bodyEnd, topicWidth);
     this.propertiesStart = topicEnd + 2;
-    this.propertiesEnd = this.#endOfSpan(topicEnd, 2);
+    const end = this.#endOfSpan(topicEnd, 2);
+    this.propertiesEnd = endsWithSeal(bytes, this.propertiesStart, end) ? end - SEAL_BYTES : end;
     return this;
   }
 

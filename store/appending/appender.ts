@@ -206,6 +206,7 @@ export class Appender {
     if (this.#turnMs === 0 || isExact) this.#turnMs = this.#now();
     writer.stamp(chunk, place, this.#turnMs);
     this.#headers?.write(chunk, headerBytes + size);
+    writer.seal(chunk);
 
     output.logOffset = logOffset(chunk.start + chunk.used + headerBytes);
     output.logEnd = logOffset(output.logOffset + size);
@@ -229,14 +230,14 @@ export class Appender {
     this.#log.take(chunk, headerBytes + size);
   }
 
-  #feedLightQueues(topic: StoredTopic, { buffer }: Chunk, output: Appended): void {
-    const { end, propertiesStart, size, sysFlag } = this.#writer;
+  #feedLightQueues(topic: StoredTopic, { buffer, used }: Chunk, output: Appended): void {
+    const { headerBytes, propertiesStart, size, sysFlag } = this.#writer;
     const { logOffset, storeTimestamp } = output;
     this.#light.add(topic, {
       buffer,
       logOffset,
       propertiesStart,
-      propertiesEnd: end,
+      propertiesEnd: used + headerBytes + size,
       size,
       storeTimestamp,
       sysFlag,

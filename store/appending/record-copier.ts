@@ -17,8 +17,8 @@ export interface RecordCopierParts {
   readonly room: () => number;
   /** Records were registered; the newest was stored at `newestMs`. */
   readonly onRegistered: (newestMs: number) => void;
-  /** The copied record that ends at `end` has zeros in its last sector. */
-  readonly onTorn?: (end: number) => void;
+  /** The copied record that ends at `end` may be damaged. */
+  readonly onSuspect: (end: number) => void;
 }
 
 /** At most this many copied records wait to be registered. */
@@ -29,6 +29,8 @@ export class RecordCopier {
   /** The first `#count` records are copied but not yet registered. The objects are reused. */
   readonly #copied: ScannedRecord[] = [];
   #count = 0;
+  /** The offset of the last record that was refused for its seal. */
+  #refused = -1;
 
   constructor(parts: RecordCopierParts) {
     this.#parts = parts;
@@ -54,7 +56,7 @@ export class RecordCopier {
         continue;
       }
       this.#requireNext(record, size);
-      if (record.isTorn) this.#parts.onTorn?.(record.end);
+      if (record.isSuspect) this.#admitSuspect(record);
       const chunk = log.chunkFor(size);
       bytes.copy(chunk.buffer, chunk.used, at, at + size);
       record.moveTo(chunk.buffer, chunk.used - at);
@@ -90,6 +92,18 @@ export class RecordCopier {
       'WrongFileSize',
       `Cannot copy the log at ${appendedEnd}: the file there ends after ${bytes} more bytes, the one here after ${left}. Configure the same log file size for both brokers`,
     );
+  }
+
+  /** A master repairs the record at which a replica connects. If it comes again, none is better. */
+  #admitSuspect({ end, isChanged, start }: ScannedRecord): void {
+    if (isChanged && start !== this.#refused) {
+      this.#refused = start;
+      throw new StoreError(
+        'Unreadable',
+        `Cannot copy the log at ${start}: the received record does not match its checksum`,
+      );
+    }
+    this.#parts.onSuspect(end);
   }
 
   #requireNext(record: ScannedRecord, size: number): void {

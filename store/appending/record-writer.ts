@@ -5,19 +5,25 @@
  */
 import {
   copyUnescaped,
-  crc32,
+  extendCrc,
+  fullCrc,
   type Host,
+  joinCrcs,
   MAGIC_V1,
   MAGIC_V2,
+  maskCrc,
   NAME_SEPARATOR,
   PROPERTIES_BYTES_MAX,
   PROPERTY,
   PROPERTY_SEPARATOR,
   PropertyScan,
   RECORD,
+  RecordSeal,
+  SEAL_BYTES,
   SYS_FLAG,
   writeViewLong,
 } from '../../protocol/mod.ts';
+import { sumEntryHeader } from '../log/entry-layout.ts';
 import type { Chunk } from '../log/log-tail.ts';
 import {
   BEFORE_BODY_BYTES,
@@ -35,7 +41,7 @@ const LOOP_COPY_BYTES = 24;
 const HOST_BYTES_4 = 8;
 const HOST_BYTES_6 = 20;
 /** Size of all fixed fields, and of the bytes that may be added to the message's own. */
-const FIXED_BYTES_MAX = RECORD.bornHost + 2 * HOST_BYTES_6 + BEFORE_BODY_BYTES + 32;
+const FIXED_BYTES_MAX = RECORD.bornHost + 2 * HOST_BYTES_6 + BEFORE_BODY_BYTES + 32 + SEAL_BYTES;
 
 export class RecordWriter {
   readonly scan = new PropertyScan();
@@ -45,14 +51,19 @@ export class RecordWriter {
   bodyBytesMax: number;
   /** Room that is left before each record, for the header of an entry. */
   headerBytes = 0;
+  /** A record gets a seal if it then has at most this size, with its header. 0: none does. */
+  sealedBytesMax = 0;
   /** Size of the last record. */
   size = 0;
   /** System flags of the last record, with the address bits. */
   sysFlag = 0;
-  /** Where in its chunk the last record's properties begin, and where it ends. */
+  /** Where in its chunk the last record's properties begin and end, without its seal. */
   propertiesStart = 0;
   end = 0;
   #storeTimestampAt = 0;
+  #bodyAt = 0;
+  #bodyCrc = 0;
+  readonly #seal = new RecordSeal();
 
   constructor({ address, port }: Host, bodyBytesMax: number) {
     this.#host = Buffer.alloc(address.length + 4);
@@ -108,16 +119,18 @@ export class RecordWriter {
 
     const size = this.end - start;
     if (size > this.bodyBytesMax + BESIDES_BODY_BYTES_MAX && !input.isCopy) return 'recordTooLarge';
-    view.setInt32(start, size);
+    this.size = this.sealedBytesMax === 0 ? size : this.#reserveSeal(chunk) - start;
+    view.setInt32(start, this.size);
     view.setInt32(start + RECORD.magic, isLong ? MAGIC_V2 : MAGIC_V1);
     // Last, because the properties may be a reason not to store the message.
-    view.setInt32(start + RECORD.bodyCrc, copyBody(input, buffer, bodyAt));
+    this.#bodyAt = bodyAt;
+    this.#bodyCrc = copyBody(input, buffer, bodyAt);
+    view.setInt32(start + RECORD.bodyCrc, maskCrc(this.#bodyCrc));
     view.setInt32(start + RECORD.queueId, input.queueId);
     view.setInt32(start + RECORD.flag, input.flag);
     view.setInt32(start + RECORD.sysFlag, this.sysFlag);
     view.setInt32(start + RECORD.bornTimestamp, input.bornTimestampHigh);
     view.setInt32(start + RECORD.bornTimestamp + 4, input.bornTimestampLow);
-    this.size = size;
     return 'stored';
   }
 
@@ -128,6 +141,29 @@ export class RecordWriter {
     writeViewLong(view, start + RECORD.queueOffset, queueOffset);
     writeViewLong(view, start + RECORD.logOffset, chunk.start + start);
     writeViewLong(view, this.#storeTimestampAt, storeTimestamp);
+  }
+
+  /** The last step: writes the seal, if there is room for one. It does not read the body again. */
+  seal({ buffer, start: chunkStart, used, view }: Chunk): void {
+    const start = used + this.headerBytes;
+    const end = start + this.size;
+    if (end === this.end) return;
+    const bodyAt = this.#bodyAt;
+    const bodyBytes = view.getInt32(bodyAt - 4);
+    const crc = joinCrcs(extendCrc(0, view, start, bodyAt), this.#bodyCrc, bodyBytes);
+    const headerSum = start > used ? sumEntryHeader(view, used) : 0;
+    this.#seal
+      .at(buffer, view, start, end)
+      .write(chunkStart + start, headerSum, crc, bodyAt + bodyBytes);
+  }
+
+  /** Returns the end of the record. A message at a size limit is stored without a seal. */
+  #reserveSeal({ buffer, used, view }: Chunk): number {
+    const start = this.propertiesStart;
+    const end = terminate(buffer, start, this.end) + SEAL_BYTES;
+    if (end - start > PROPERTIES_BYTES_MAX || end - used > this.sealedBytesMax) return this.end;
+    view.setInt16(start - 2, end - start);
+    return end;
   }
 
   /** Writes both hosts; returns the position after them. */
@@ -223,11 +259,11 @@ function terminate(buffer: Buffer, start: number, end: number): number {
 function copyBody({ body, bodyStart, bodyEnd }: Append, into: Buffer, at: number): number {
   if (bodyEnd - bodyStart <= LOOP_COPY_BYTES) {
     copy(body, bodyStart, bodyEnd, into, at);
-    return crc32(body, bodyStart, bodyEnd);
+    return fullCrc(body, bodyStart, bodyEnd);
   }
   const view = bodyEnd - bodyStart === body.length ? body : body.subarray(bodyStart, bodyEnd);
   into.set(view, at);
-  return crc32(view, 0, view.length);
+  return fullCrc(view, 0, view.length);
 }
 
 // oxlint-disable-next-line eslint/max-params -- the shape of memcpy; an object would be allocated

@@ -1,12 +1,18 @@
 /** A record of a compacted topic: its key, and whether it says that the key is deleted. */
 import {
-  crc32,
   javaHash,
-  MalformedFrame,
   PROPERTY,
   PropertyList,
+  RECORD,
+  RecordSeal,
   RecordView,
+  SEAL_BYTES,
+  viewOf,
+  writeViewLong,
 } from '../../protocol/mod.ts';
+import { ScannedRecord } from '../log/log-scan.ts';
+
+const [scanned, seal] = [new ScannedRecord(), new RecordSeal()];
 
 export class KeptRecord {
   readonly view = new RecordView();
@@ -21,14 +27,16 @@ export class KeptRecord {
 
   /** Like `read`; false unless it is a whole record that belongs at this place of its files. */
   readsAt(bytes: Buffer, position: number): boolean {
-    try {
-      const { view } = this.read(bytes);
-      const { body, bodyCrc, logOffset } = view;
-      return logOffset === position && (crc32(body, 0, body.length) & 0x7fff_ffff) === bodyCrc;
-    } catch (error) {
-      if (error instanceof MalformedFrame) return false;
-      throw error;
-    }
+    const isWhole = scanned.read(bytes, viewOf(bytes), 0, bytes.length) > 0 && !scanned.isChanged;
+    return isWhole && scanned.headerBytes === 0 && this.read(bytes).view.logOffset === position;
+  }
+
+  /** Gives the shown record, which is in `bytes`, another place. A seal is renewed for it. */
+  moveTo(bytes: Buffer, position: number): void {
+    const { propertiesEnd, size } = this.view;
+    const view = viewOf(bytes);
+    writeViewLong(view, RECORD.logOffset, position);
+    if (size - propertiesEnd === SEAL_BYTES) seal.at(bytes, view, 0, size).write(position, 0);
   }
 
   /** All of `KEYS`, as in RocketMQ. Empty if there is none; such a message is never removed. */

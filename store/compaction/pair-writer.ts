@@ -4,7 +4,7 @@
  *
  * If a writer ends without a commit, the files must be loaded again as torn ones.
  */
-import { MAGIC_BLANK, RECORD, viewOf, writeViewLong } from '../../protocol/mod.ts';
+import { MAGIC_BLANK, viewOf } from '../../protocol/mod.ts';
 import { assert, makeDurableFolder } from '../../runtime/mod.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import { BLANK_BYTES } from '../log/entry-layout.ts';
@@ -62,7 +62,7 @@ export class PairWriter {
       const { queueOffset: first, size, storeTimestamp } = view;
       assert(first >= this.end, 'ascending offsets in a compacted queue');
       const logOffset = (this.#pair as Pair).start + this.#usedBytes;
-      writeViewLong(viewOf(record), RECORD.logOffset, logOffset);
+      this.#record.moveTo(record, logOffset);
       this.#units.push({ logOffset, size, tagsCode, storeTimestamp, first, messages: 1 });
       this.#unwritten.push(record);
       this.#usedBytes += size;

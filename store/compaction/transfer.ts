@@ -5,12 +5,12 @@
  */
 import { MalformedFrame } from '../../protocol/mod.ts';
 import { StoreError } from '../files/store-error.ts';
+import { firstFrom } from '../queues/consume-queue.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { CompactedQueue, WriteRecords } from './compacted-queue.ts';
 import { compactedOf } from './compacted-topic.ts';
 import type { Compaction } from './compaction.ts';
 import { splitRecords } from './kept-record.ts';
-import { firstFrom } from './log-source.ts';
 import { NEW_STATE, type QueueState } from './queue-folders.ts';
 import { endOf, offsetOf } from './rewrite.ts';
 import { resultOf, type Work } from './work.ts';

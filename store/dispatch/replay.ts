@@ -40,6 +40,8 @@ export class Replay {
   #topic: StoredTopic | undefined;
   /** Store time of the newest message; 0 if there was none. */
   lastTimestamp = 0;
+  /** Whether damaged records were left out, which another broker may have. */
+  hasSkipped = false;
 
   /** Queues already have all messages before `queuesEnd`; these are added only to the index. */
   constructor(parts: ReplayParts, queuesEnd: number) {
@@ -78,7 +80,7 @@ export class Replay {
     position.size = record.size;
     position.storeTimestamp = record.storeTimestamp;
     this.#properties.buffer = record.buffer;
-    this.#properties.scan.run(record.buffer, record.propertiesStart, record.propertiesEnd);
+    this.#properties.scan.run(record.buffer, record.propertiesStart, record.ownPropertiesEnd);
     this.#parts.requests.add(reference, topic, position, this.#properties);
     if (this.#properties.scan.namesLightQueues || topic.isLightJournal) {
       this.#parts.light.feed.add(topic, record);
@@ -144,7 +146,7 @@ export class Replay {
       return true;
     }
     // The first messages have expired, or the topic was deleted and created again.
-    if (!queue.hasFiles) queue.skipTo(queueOffset);
+    if (!queue.hasFiles && !this.hasSkipped) queue.skipTo(queueOffset);
     else {
       log.warn('A consume queue lacks entries: they are rebuilt from the log', {
         ...facts,

@@ -9,8 +9,11 @@ import { assert, type FileRange, type OpenFile } from '../../runtime/mod.ts';
 import type { FileRemover } from './file-remover.ts';
 import type { LogFolders } from './log-folders.ts';
 import type { OpenFiles } from './open-files.ts';
-import { StoreError } from './store-error.ts';
+import { requireDiskError, StoreError } from './store-error.ts';
 import { useEntriesFormat } from './store-files.ts';
+
+/** The system reads and writes files in units of this size. */
+export const PAGE_BYTES = 4096;
 
 const NAME = /^\d{20}$/;
 
@@ -45,6 +48,8 @@ export class Segments {
   /** The last path, because most accesses go to the same file as before. */
   #path = '';
   #pathStart = -1;
+  /** Whether other brokers may have the same bytes, so that damage can be repaired. */
+  hasCopies = false;
 
   constructor(deps: SegmentsDeps, folder: string, fileBytes: number) {
     this.folder = folder;
@@ -266,6 +271,18 @@ export class Segments {
     return filled;
   }
 
+  /** A copy of these bytes, with zeros for the pages that are missing or cannot be read. */
+  salvage(position: number, bytes: number): Buffer {
+    const copy = Buffer.alloc(bytes);
+    if (this.#reads(copy, position)) return copy;
+    for (let at = 0; at < bytes; ) {
+      const page = copy.subarray(at, at + PAGE_BYTES - ((position + at) % PAGE_BYTES));
+      if (!this.#reads(page, position + at)) page.fill(0);
+      at += page.length;
+    }
+    return copy;
+  }
+
   /**
    * Truncates the file at `position` and restores its size, so that the rest is zeros without
    * writing them.
@@ -287,6 +304,16 @@ export class Segments {
     while ((this.#starts.at(-1) ?? -1) >= position) {
       this.#remove(this.#starts.at(-1));
       this.#starts.pop();
+    }
+  }
+
+  #reads(into: Buffer, position: number): boolean {
+    try {
+      this.read(into, position);
+      return true;
+    } catch (error) {
+      requireDiskError(error);
+      return false;
     }
   }
 

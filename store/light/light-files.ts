@@ -102,7 +102,7 @@ export class LightFiles {
   }
 
   /** During recovery: adds the records before `start`, where the store's own scan begins. */
-  catchUp(feed: LightFeed, start: number): void {
+  catchUp(feed: LightFeed, start: number, isRepaired = false): void {
     const { runtime, segments } = this.#parts;
     if (!this.isUsed && !this.#isRebuilding) return;
     const onDamage = (from: number, end: number): void => {
@@ -114,14 +114,19 @@ export class LightFiles {
       Math.max(this.state.end, segments.start),
       (record) => {
         const { buffer, topicEnd, topicStart } = record;
-        scan.run(buffer, record.propertiesStart, record.propertiesEnd);
+        scan.run(buffer, record.propertiesStart, record.ownPropertiesEnd);
         if (!scan.namesLightQueues && topicEnd - topicStart !== LIGHT_JOURNAL_TOPIC.length) return;
         const name = buffer.toString('utf8', topicStart, topicEnd);
         const isLightJournal = name === LIGHT_JOURNAL_TOPIC;
         feed.add({ name, isLightJournal, feedsLightQueues: feedsLightQueues(name) }, record);
         feed.advance(record.end);
       },
-      { until: start, validEnd: start, onDamage },
+      {
+        until: start,
+        validEnd: start,
+        onDamage,
+        rejectsChanged: () => segments.hasCopies && !isRepaired,
+      },
     );
     feed.advance(start);
   }
@@ -139,7 +144,15 @@ export class LightFiles {
     const { runtime, segments } = this.#parts;
     const { starts } = this.gaps;
     const scan = new LogScan(segments);
-    const isRepaired = [...starts].some((at) => scan.run(at, () => {}, { until: at + 1 }) > at);
+    const isRepaired = [...starts].some((at) => {
+      let isDamaged = false;
+      scan.run(at, () => {}, {
+        until: at + 1,
+        validEnd: at + 1,
+        onDamage: () => (isDamaged = true),
+      });
+      return !isDamaged;
+    });
     starts.clear();
     if (isRepaired) {
       const { end } = this.state;
@@ -147,7 +160,7 @@ export class LightFiles {
       this.#checkpoint.cancelRound();
       this.#discardTable();
       this.#clearState();
-      this.catchUp(feed, end);
+      this.catchUp(feed, end, true);
       this.state.unsavedFrom = 0;
     }
     this.#unlessFull(() => {

@@ -12,6 +12,7 @@
  */
 import { viewOf } from '../../protocol/mod.ts';
 import type { Segments } from '../files/segments.ts';
+import { requireDiskError } from '../files/store-error.ts';
 
 export const BLOCK_BYTES = 256 * 1024;
 const BLOCKS_MIN = 16;
@@ -63,7 +64,7 @@ export class BlockCache {
 
   /**
    * The block with the byte at `offset`, loaded now if that pays off; otherwise undefined. The
-   * block ends at or before `end`. Throws `DiskError`.
+   * block ends at or before `end`.
    */
   at(offset: number, end: number): LogBlock | undefined {
     const number = Math.floor(offset / BLOCK_BYTES);
@@ -131,8 +132,14 @@ export class BlockCache {
     if (block.number >= 0) this.#gone[block.number % REMEMBERED] = block.number;
     block.number = -1;
     block.reads = 0;
-    const count = this.#segments.read(block.buffer, number * BLOCK_BYTES);
-    if (count < BLOCK_BYTES) return undefined;
+    try {
+      if (this.#segments.read(block.buffer, number * BLOCK_BYTES) < BLOCK_BYTES) return undefined;
+    } catch (error) {
+      // The caller reads only what it needs, which may be readable.
+      requireDiskError(error);
+      this.#counted[number % COUNTED] = -1;
+      return undefined;
+    }
     block.number = number;
     return block;
   }

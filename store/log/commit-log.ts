@@ -9,7 +9,7 @@
  * old data may follow, each write ends with zeros.
  */
 
-import { assert, type BackgroundDisk, DiskError, type FileRange } from '../../runtime/mod.ts';
+import { assert, type BackgroundDisk, type FileRange } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
@@ -17,14 +17,12 @@ import { requireDiskError } from '../files/store-error.ts';
 import { BlockCache } from './block-cache.ts';
 import { headerBytesAt, writeBlank } from './entry-layout.ts';
 import type { FilesEnd } from './files-end.ts';
+import { clearLeftovers, MARK_BYTES, markEnd } from './leftovers.ts';
 import { LogPrefetcher, type MemoryLimit } from './log-prefetcher.ts';
 import { type Chunk, LogTail } from './log-tail.ts';
 import { type LogOffset, logOffset } from './offsets.ts';
 import { Preallocation } from './preallocation.ts';
 import { ReadBuffers, type ZeroCopyBytes } from './zero-copy.ts';
-
-/** Size of a blank record's header. This many zeros end every scan. */
-const MARK_BYTES = 8;
 
 /** Create the next file once fewer than this many bytes remain in the current one. */
 const NEXT_FILE_AHEAD_BYTES = 64 * 1024 * 1024;
@@ -176,17 +174,19 @@ export class CommitLog {
     this.#cut(this.#writtenEnd);
   }
 
-  /** Hides what a failed write has left in the file. Returns false if the disk refuses that too. */
-  markFailedWrite(): boolean {
+  /** Clears the files from the end of the log to `until`. Returns false if the disk refuses that. */
+  clearUpTo(until: number): boolean {
     const end = this.#writtenEnd;
     if (!this.segments.has(end)) return true;
     try {
-      this.#markEnd(end);
+      const changed = clearLeftovers(this.segments, end, until);
+      markEnd(this.segments, end);
+      for (const start of [this.segments.startFor(end), ...changed]) this.#unsynced.add(start);
+      if (changed.size > 0) this.syncNow();
     } catch (error) {
       requireDiskError(error);
       return false;
     }
-    this.#unsynced.add(this.segments.startFor(end));
     return true;
   }
 
@@ -205,8 +205,7 @@ export class CommitLog {
     assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
     this.#finishCreation();
     this.#filesEnd.note(offset);
-    this.#blocks.clear();
-    this.prefetcher.clear();
+    this.dropCaches();
     this.#cut(offset);
     this.#writtenEnd = offset;
     this.#tail.unwrittenFrom = offset;
@@ -224,12 +223,11 @@ export class CommitLog {
 
   /** Replaces damaged bytes with what they should be. Throws `DiskError`. */
   rewrite(bytes: Buffer, offset: number): void {
-    assert(offset + bytes.length <= this.#writtenEnd, `${offset} to be within the log`);
+    assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
     this.segments.write(bytes, offset);
-    const chunk = this.#tail.find(offset);
-    if (chunk !== undefined) bytes.copy(chunk.buffer, offset - chunk.start);
-    this.#blocks.clear();
-    this.prefetcher.clear();
+    this.#unsynced.add(this.segments.startFor(offset));
+    this.#tail.replace(bytes.subarray(0, this.#writtenEnd - offset), offset);
+    this.dropCaches();
   }
 
   /**
@@ -247,7 +245,7 @@ export class CommitLog {
     for (const start of this.segments.starts) {
       if (start + this.segments.fileBytes > unsyncedFrom) this.#unsynced.add(start);
     }
-    this.#markEnd(end);
+    markEnd(this.segments, end);
     this.segments.noteUnsynced();
     this.syncNow();
     syncOrEnd(() => this.segments.syncFolders());
@@ -255,8 +253,7 @@ export class CommitLog {
 
   /** Removes all files, and lets the log begin at `offset`. */
   beginAt(offset: number): void {
-    this.#blocks.clear();
-    this.prefetcher.clear();
+    this.dropCaches();
     this.#finishCreation();
     this.#filesEnd.note(0);
     this.segments.removeFrom(0);
@@ -356,7 +353,7 @@ export class CommitLog {
 
   /**
    * The memory that has these written bytes in one piece, if there is any; valid until the next
-   * read or append. Throws `DiskError`.
+   * read or append.
    */
   findInMemory(offset: number, bytes: number): LogMemory | undefined {
     const memory = this.#tail.find(offset) ?? this.#findLoaded(offset);
@@ -366,6 +363,11 @@ export class CommitLog {
   /** The pages that the next write changes only in part. */
   listRanges(): FileRange[] {
     return [this.segments.rangeAt(this.#writtenEnd, 1), this.#filesEnd.range];
+  }
+
+  dropCaches(): void {
+    this.#blocks.clear();
+    this.prefetcher.clear();
   }
 
   /** Frees memory that readers have not used since the last call. */
@@ -404,24 +406,6 @@ export class CommitLog {
   #fitsMark(end: number): boolean {
     const { fileBytes } = this.segments;
     return end % fileBytes !== 0 && (end % fileBytes) + MARK_BYTES <= fileBytes;
-  }
-
-  /**
-   * Writes the mark even if the file already reads as zeros there: after a failed sync the disk may
-   * differ.
-   */
-  #markEnd(end: number): void {
-    const mark = Buffer.alloc(MARK_BYTES);
-    if (this.segments.read(mark, end) < MARK_BYTES) return;
-    const isMarked = mark.every((byte) => byte === 0);
-    try {
-      this.segments.write(mark.fill(0), end);
-    } catch (error) {
-      // The full disk has no space for the zeros, so this part of the file is a hole, which reads
-      // as zeros anyway.
-      const isHole = isMarked && error instanceof DiskError && error.code === 'NoSpace';
-      if (!isHole) throw error;
-    }
   }
 
   #cut(offset: number): void {

@@ -63,6 +63,15 @@ export function writeEntryHeader(view: DataView, at: number, position: EntryPosi
   view.setInt32(at + ENTRY.recordSize, recordBytes);
 }
 
+/** 12 bits for the record's seal, from the fields that `isEntryAt` cannot check. */
+export function sumEntryHeader(view: DataView, at: number): number {
+  let sum = 0;
+  for (let field = at + ENTRY.index; field < at + ENTRY.recordSize; field += 4) {
+    sum ^= view.getInt32(field);
+  }
+  return (sum ^ (sum >>> 12) ^ (sum >>> 24)) & 0xfff;
+}
+
 export function isFillerAt(view: DataView, at: number): boolean {
   return view.getInt32(at) === MAGIC_FILLER && view.getInt32(at + 4) >= BLANK_BYTES;
 }

@@ -2,8 +2,8 @@
  * `gantry-log-end`: where the last written file of the log ends, in 20 digits. After a crash it shows
  * that files were removed which are newer than the checkpoint.
  *
- * Invariant: it is never beyond the files that the store has left. So it grows after a write, and
- * shrinks before a cut.
+ * Invariant: it is never beyond the files that the store has left, unless records are lost. So it grows
+ * after a write, and shrinks before a cut.
  */
 import type { Disk, FileRange } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
@@ -16,7 +16,7 @@ export class FilesEnd {
   readonly #segments: Segments;
   #end: number;
   /** Whether files were missing at the start. */
-  readonly lacksFiles: boolean;
+  lacksFiles: boolean;
 
   /** `wasOurs`: RocketMQ has not used the store since, so it cannot have cut the log. */
   constructor(disk: Disk, folder: string, segments: Segments, wasOurs: boolean) {
@@ -34,15 +34,23 @@ export class FilesEnd {
     return { path: this.#path, position: 0, bytes: 1 };
   }
 
+  /** The start cuts off records that were stored. Later starts know that too, until the log changes. */
+  noteLoss(): void {
+    this.lacksFiles = true;
+    this.#save(this.#segments.end + this.#segments.fileBytes, true);
+  }
+
   /** The log is written up to `offset`, or will be cut there. */
   note(offset: number): void {
     const { end: filesEnd, fileBytes } = this.#segments;
     const end = Math.min(Math.ceil(offset / fileBytes) * fileBytes, filesEnd);
-    if (end === this.#end) return;
-    const isCut = end < this.#end;
+    if (end !== this.#end) this.#save(end, end < this.#end);
+  }
+
+  #save(end: number, isSynced: boolean): void {
     this.#end = end;
     try {
-      writeText(this.#disk, this.#path, String(end).padStart(20, '0'), isCut);
+      writeText(this.#disk, this.#path, String(end).padStart(20, '0'), isSynced);
     } catch (error) {
       // The log itself is written, so its senders must not be refused.
       requireDiskError(error);

@@ -11,11 +11,14 @@ import {
   MAGIC_V2,
   RECORD,
   RECORD_BYTES_MIN,
+  RecordSeal,
   readViewLong,
+  SEAL_BYTES,
   viewOf,
 } from '../../protocol/mod.ts';
-import type { Log } from '../../runtime/mod.ts';
+import type { DiskError, Log } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
+import { requireDiskError } from '../files/store-error.ts';
 import {
   BLANK_BYTES,
   headerBytesAt,
@@ -23,18 +26,25 @@ import {
   isEntryAt,
   readEntryTerm,
   sizeAt,
+  sumEntryHeader,
 } from './entry-layout.ts';
 import { bodyAt, storeTimestampAt } from './record-layout.ts';
+import { findFirstPlace } from './record-search.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
 /** The size that a disk writes completely or not at all. */
-const SECTOR_BYTES = 512;
+export const SECTOR_BYTES = 512;
 
 /** Results of reading a record; a positive result is its size, with its header if it has one. */
 const NOT_A_RECORD = 0;
 export const BLANK = -1;
 /** The record continues after the available bytes. */
 export const CUT = -2;
+
+export interface LogRange {
+  readonly from: number;
+  readonly end: number;
+}
 
 /** Limits and extra tasks of a scan. */
 export interface ScanOptions {
@@ -44,14 +54,21 @@ export interface ScanOptions {
   readonly rewriteFrom?: number;
   /** Below this offset, invalid bytes are damage: they are reported and skipped. */
   readonly validEnd?: number;
-  readonly onDamage?: (from: number, end: number) => void;
+  /** After `validEnd`: the end of the invalid bytes at `offset`, if they are damage all the same. */
+  readonly findDamageEnd?: ((offset: number) => number | undefined) | undefined;
+  /** With an `error`, the bytes could not be read. That is thrown unless the log has copies. */
+  readonly onDamage?: (from: number, end: number, error?: DiskError) => void;
+  /** Whether a record that `isChanged` counts as invalid. By default it is visited. */
+  readonly rejectsChanged?: (offset: number) => boolean;
   /** The end of the log may have been cut by a power failure or a full disk. */
   readonly mayBeTorn?: boolean;
   /** Of the entry before the start, in a DLedger log. */
   readonly termBefore?: number;
 }
 
-/** A record in a shared buffer, which the next record overwrites. */
+const seal = new RecordSeal();
+
+/** A record in a shared buffer, which the next record overwrites. `read` is what checks records. */
 export class ScannedRecord {
   buffer: Buffer = Buffer.alloc(0);
   logOffset = 0;
@@ -67,6 +84,10 @@ export class ScannedRecord {
   topicEnd = 0;
   propertiesStart = 0;
   propertiesEnd = 0;
+  /** Whether its seal shows that every byte is as it was written. */
+  isSealed = false;
+  /** Whether its seal shows a change. Its lengths and its body are right. */
+  isChanged = false;
 
   /** Where its header begins, or else the record. */
   get start(): number {
@@ -77,15 +98,25 @@ export class ScannedRecord {
     return this.logOffset + this.size;
   }
 
+  /** Before the seal, which is different in each record: no cache of a `PropertyScan` would match. */
+  get ownPropertiesEnd(): number {
+    return this.isSealed ? this.propertiesEnd - SEAL_BYTES : this.propertiesEnd;
+  }
+
   /** RocketMQ leaves the entries that it cuts in the file. Only their older term shows that. */
   isAfterEnd(termBefore: number, mayBeTorn: boolean): boolean {
-    return (this.headerBytes > 0 && this.term < termBefore) || (mayBeTorn && this.isTorn);
+    return (this.headerBytes > 0 && this.term < termBefore) || (mayBeTorn && this.#isTorn);
+  }
+
+  /** Whether another broker may have a better copy. */
+  get isSuspect(): boolean {
+    return this.isChanged || this.#isTorn;
   }
 
   /**
    * Whether the last sector was never written. It then contains zeros, and no checksum covers it.
    */
-  get isTorn(): boolean {
+  get #isTorn(): boolean {
     const { buffer, propertiesEnd, propertiesStart } = this;
     if (buffer[propertiesEnd - 1] !== 0) return false;
     const sectorBytes = this.end % SECTOR_BYTES || SECTOR_BYTES;
@@ -110,6 +141,7 @@ export class ScannedRecord {
     this.term = 0;
     if (size <= 0 || headerBytes === 0) return size;
     this.term = readEntryTerm(view, position);
+    this.isChanged ||= this.isSealed && !seal.hasHeaderSum(sumEntryHeader(view, position));
     const isEntry =
       isEntryAt(view, position, this.start) && sizeAt(view, position) === headerBytes + size;
     return isEntry ? headerBytes + size : NOT_A_RECORD;
@@ -134,8 +166,18 @@ export class ScannedRecord {
     const bodyEnd = bodyStart + view.getInt32(bodyStart - 4);
     if (bodyEnd < bodyStart || bodyEnd + 3 > end) return NOT_A_RECORD;
     if (!this.#findParts(view, bodyEnd, end, magic)) return NOT_A_RECORD;
+    // A whole seal covers the body too.
+    if (this.#readSeal(view, position, end)) return size;
     const crc = view.getInt32(position + RECORD.bodyCrc);
     return crc32(buffer, bodyStart, bodyEnd) === crc ? size : NOT_A_RECORD;
+  }
+
+  #readSeal(view: DataView, start: number, end: number): boolean {
+    const hasRoom = end - this.propertiesStart >= SEAL_BYTES;
+    const state = hasRoom ? seal.at(this.buffer, view, start, end).check(this.logOffset) : 'none';
+    this.isSealed = state === 'whole';
+    this.isChanged = state === 'broken';
+    return this.isSealed;
   }
 
   /** The record was copied to `buffer`, `distance` bytes further. */
@@ -170,6 +212,10 @@ export class LogScan {
   /** Checked bytes from `#rewriteFrom` to `#checkedEnd` must still be written again. */
   #rewriteFrom = Number.POSITIVE_INFINITY;
   #checkedEnd = 0;
+  /** A block before this offset could not be read, so records are read one by one. */
+  #failedEnd = 0;
+  /** Why the last record could not be read. */
+  error: DiskError | undefined;
 
   constructor(segments: Segments) {
     this.#segments = segments;
@@ -191,7 +237,7 @@ export class LogScan {
     let { termBefore = 0 } = options;
     let end = start;
     while (end < until) {
-      const size = this.#recordAt(end);
+      const size = this.#acceptedAt(end, options);
       if (size > 0) {
         if (end >= validEnd && this.#record.isAfterEnd(termBefore, mayBeTorn)) return end;
         termBefore = this.#record.term;
@@ -207,6 +253,11 @@ export class LogScan {
     return end;
   }
 
+  #acceptedAt(offset: number, { rejectsChanged }: ScanOptions): number {
+    const size = this.#recordAt(offset);
+    return size > 0 && this.#record.isChanged && rejectsChanged?.(offset) ? NOT_A_RECORD : size;
+  }
+
   /** Where the log continues after the blank record at `end`; undefined if it ends there. */
   #nextFile(end: number): number | undefined {
     const next = this.#segments.startFor(end) + this.#segments.fileBytes;
@@ -216,31 +267,20 @@ export class LogScan {
   }
 
   /** Where the next record after a damaged part begins; undefined if the log ends here. */
-  #skipDamage(end: number, { validEnd = 0, onDamage }: ScanOptions): number | undefined {
-    if (end >= validEnd) return undefined;
-    const next = this.#findNext(end + 1, validEnd);
-    onDamage?.(end, next);
+  #skipDamage(end: number, options: ScanOptions): number | undefined {
+    const { findDamageEnd, onDamage, validEnd = 0 } = options;
+    const { error } = this;
+    if (error !== undefined && end >= validEnd) throw error;
+    const next = end < validEnd ? this.#findNext(end + 1, validEnd) : findDamageEnd?.(end);
+    if (next !== undefined) onDamage?.(end, next, error);
     return next;
   }
 
-  /**
-   * Finds the next complete record before `limit`. A record contains its own log offset, which must
-   * match.
-   */
+  /** Finds the next complete record before `limit`. */
   #findNext(from: number, limit: number): number {
     this.#rewrite();
-    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
-    const view = viewOf(block);
-    for (let start = from; start < limit; start += BLOCK_BYTES - RECORD_BYTES_MIN) {
-      const filled = this.#segments.read(block, start);
-      for (let at = 0; at + RECORD_BYTES_MIN <= filled; at++) {
-        const magic = view.getInt32(at + RECORD.magic);
-        if (magic !== MAGIC_V1 && magic !== MAGIC_V2) continue;
-        const isInPlace = readViewLong(view, at + RECORD.logOffset) === start + at;
-        if (isInPlace && start + at < limit && this.find(start + at)) return start + at;
-      }
-    }
-    return limit;
+    const isRecord = (offset: number): boolean => this.find(offset) !== undefined;
+    return findFirstPlace(this.#segments, from, limit, isRecord) ?? limit;
   }
 
   /** The record or entry at `offset`, if any. Reads no more. Valid until the next call. */
@@ -250,6 +290,7 @@ export class LogScan {
   }
 
   #recordAt(offset: number, blockBytes = BLOCK_BYTES): number {
+    this.error = undefined;
     for (let isFresh = false; ; isFresh = true) {
       const position = offset - this.#start;
       const isInside = position >= 0 && position < this.#filled;
@@ -267,9 +308,26 @@ export class LogScan {
    * Reads a block from `offset`, or more if the record there is larger, but never beyond the file.
    */
   #fill(offset: number, blockBytes: number): boolean {
-    const { fileBytes } = this.#segments;
-    if (offset < this.#segments.start || offset >= this.#segments.end) return false;
+    if (!this.#segments.has(offset)) return false;
     this.#rewrite();
+    const wanted = offset < this.#failedEnd ? RECORD_BYTES_MIN : blockBytes;
+    try {
+      this.#readBlock(offset, wanted);
+      return true;
+    } catch (error) {
+      if (!this.#segments.hasCopies) throw error;
+      this.#filled = 0;
+      if (wanted > RECORD_BYTES_MIN) {
+        this.#failedEnd = offset + wanted;
+        return this.#fill(offset, RECORD_BYTES_MIN);
+      }
+      this.error = requireDiskError(error);
+      return false;
+    }
+  }
+
+  #readBlock(offset: number, blockBytes: number): void {
+    const { fileBytes } = this.#segments;
     const left = fileBytes - (offset % fileBytes);
     const size = this.#sizeAt(offset);
     const wanted = Math.min(left, Math.max(blockBytes, size <= left ? size : 0));
@@ -279,7 +337,6 @@ export class LogScan {
     }
     this.#start = offset;
     this.#filled = this.#segments.read(this.#buffer.subarray(0, wanted), offset);
-    return true;
   }
 
   /** Writes the checked part of this block again, before the next block replaces it. */

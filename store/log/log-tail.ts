@@ -99,6 +99,14 @@ export class LogTail {
     return this.#chunks.filter((chunk) => chunk.end > offset);
   }
 
+  /** Overwrites what it has of the log from `offset` on. */
+  replace(bytes: Buffer, offset: number): void {
+    for (const { buffer, start, end } of this.chunksFrom(offset)) {
+      const part = bytes.subarray(Math.max(0, start - offset), end - offset);
+      part.copy(buffer, Math.max(0, offset - start));
+    }
+  }
+
   /** Drops the bytes from `offset` on; the next record goes there. */
   cutTo(offset: number): void {
     let last = this.#chunks.at(-1);

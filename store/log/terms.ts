@@ -12,14 +12,17 @@ export interface Term {
 export function findTerms(segments: Segments, end: number): Term[] {
   const scan = new LogScan(segments);
   const starts = segments.starts.filter((start) => start < end);
-  const firstTerms = starts.map((start) => scan.find(start)?.term);
+  const firstTerms = starts.map((start) => {
+    const first = scan.find(start);
+    return first?.isChanged ? undefined : first?.term;
+  });
   let terms: Term[] = [];
   let lastEnd = segments.start;
   const visit = (record: ScannedRecord): void => {
     const { term } = record;
     // After a damaged part, the scan finds a record without its header.
     const isOwnTerm = record.headerBytes > 0 || record.start === lastEnd || terms.length === 0;
-    if (isOwnTerm && term !== terms.at(-1)?.term) {
+    if (isOwnTerm && !record.isChanged && term !== terms.at(-1)?.term) {
       terms = term === 0 ? [{ term, start: segments.start }] : [...terms, { term, start: lastEnd }];
     }
     lastEnd = record.end;

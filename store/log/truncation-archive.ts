@@ -1,11 +1,11 @@
 /**
- * `gantry-cut/`: the parts of the log that were cut off because the master does not have them. They
- * are kept for the retention time, so that an administrator can search them for lost messages. Each
- * is a file named `OFFSET-TIME`.
+ * `gantry-cut/`: the parts of the log that were cut off because the master does not have them, or
+ * that a start has found after the end. They are kept for the retention time, so that an administrator
+ * can search them for lost messages. Each is a file named `OFFSET-TIME`.
  */
-import { assert, type Disk, makeDurableFolder } from '../../runtime/mod.ts';
+import { type Disk, DiskError, makeDurableFolder } from '../../runtime/mod.ts';
 import type { FileRemover } from '../files/file-remover.ts';
-import type { CommitLog } from './commit-log.ts';
+import type { Segments } from '../files/segments.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
 const NAME = /^\d{20}-(\d+)$/;
@@ -13,26 +13,34 @@ const NAME = /^\d{20}-(\d+)$/;
 export class TruncationArchive {
   readonly #disk: Disk;
   readonly #folder: string;
+  readonly #storeFolder: string;
 
   constructor(disk: Disk, storeFolder: string) {
     this.#disk = disk;
+    this.#storeFolder = storeFolder;
     this.#folder = `${storeFolder}/gantry-cut`;
   }
 
-  /** Copies the log from `offset` on to a durable file and returns its path. Throws `DiskError`. */
-  save(log: CommitLog, offset: number, wallMs: number): string {
+  /** Throws `DiskError` if a part of `bytes` would take more than half of the free space. */
+  requireRoom(bytes: number): void {
+    const { freeBytes } = this.#disk.space(this.#storeFolder);
+    if (2 * bytes <= freeBytes) return;
+    throw new DiskError('NoSpace', `Cannot save ${bytes} bytes: only ${freeBytes} are free`);
+  }
+
+  /** Copies [offset, end) of the log to a durable file and returns its path. Throws `DiskError`. */
+  save(segments: Segments, offset: number, end: number, wallMs: number): string {
     makeDurableFolder(this.#disk, this.#folder);
     const path = `${this.#folder}/${String(offset).padStart(20, '0')}-${wallMs}`;
     const file = this.#disk.open(path, 'create');
-    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
-    for (let at = offset; at < log.writtenEnd; ) {
-      const count = log.copy(block, at);
-      assert(count > 0, `the log to have bytes at ${at}`);
-      file.write(block.subarray(0, count), at - offset);
-      at += count;
+    try {
+      for (let at = offset; at < end; at += BLOCK_BYTES) {
+        file.write(segments.salvage(at, Math.min(BLOCK_BYTES, end - at)), at - offset);
+      }
+      file.syncNow();
+    } finally {
+      file.close();
     }
-    file.syncNow();
-    file.close();
     this.#disk.syncFolder(this.#folder);
     return path;
   }

@@ -167,3 +167,15 @@ export abstract class ConsumeQueue {
     return this.maxOffset === 0 ? -1 : this.logOffsetOf(this.maxOffset - 1);
   }
 }
+
+/** The first queue offset from `low` on whose message is not before `logOffset`. */
+export function firstFrom(queue: ConsumeQueue, low: number, logOffset: number): number {
+  let [first, high] = [low, Math.max(low, queue.maxOffset)];
+  if (queue.lastRecord < logOffset) return high;
+  while (first < high) {
+    const middle = first + Math.floor((high - first) / 2);
+    if (queue.logOffsetOf(middle) < logOffset) first = middle + 1;
+    else high = middle;
+  }
+  return first;
+}

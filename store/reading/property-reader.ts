@@ -1,4 +1,4 @@
-/** Reads the properties of single messages in the log, without their bodies, for filters. */
+/** Reads the properties of single messages for filters. Bodies are read only to verify a record. */
 import {
   MAGIC_V2,
   PROPERTIES_BYTES_MAX,
@@ -6,10 +6,12 @@ import {
   type PropertyLookup,
   RECORD,
   RECORD_BYTES_MIN,
+  ViewCache,
   viewOf,
 } from '../../protocol/mod.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { bodyAt, isRecordAt, TOPIC_BYTES_MAX } from '../log/record-layout.ts';
+import type { RecordCheck } from './span-reader.ts';
 
 /** The fields before the body, with IPv6 hosts. */
 const HEAD_BYTES_MAX = 112;
@@ -19,13 +21,16 @@ const TAIL_BYTES_MIN = 1 + 2;
 
 export class PropertyReader {
   readonly #log: CommitLog;
+  readonly #repair: RecordCheck;
+  readonly #views = new ViewCache();
   readonly #head: Buffer = Buffer.alloc(HEAD_BYTES_MAX);
   readonly #headView = viewOf(this.#head);
   readonly #list = new PropertyList();
   #tail: Buffer | undefined;
   #shown: PropertyLookup | undefined;
 
-  constructor(log: CommitLog) {
+  constructor(log: CommitLog, repair: RecordCheck) {
+    this.#repair = repair;
     this.#log = log;
   }
 
@@ -35,6 +40,7 @@ export class PropertyReader {
    */
   find(offset: number, size: number): PropertyLookup | undefined {
     if (size < RECORD_BYTES_MIN) return this.#shown;
+    if (this.#repair.shouldVerifyPull(offset)) return this.#findVerified(offset, size);
     const memory = this.#log.findInMemory(offset, size);
     if (memory === undefined) return this.#findInFiles(offset, size);
     const { buffer, view } = memory;
@@ -52,6 +58,15 @@ export class PropertyReader {
     } finally {
       this.#shown = undefined;
     }
+  }
+
+  #findVerified(offset: number, size: number): PropertyLookup | undefined {
+    this.#tail ??= Buffer.allocUnsafeSlow(TAIL_BYTES_MAX);
+    const record = this.#repair.findRecord(offset, this.#tail);
+    if (record === undefined) return undefined;
+    const bodyEnd = bodyEndOf(this.#views.of(record), 0, offset, size);
+    if (bodyEnd < 0) return undefined;
+    return this.#read(record, bodyEnd, size, record.readInt32BE(RECORD.magic));
   }
 
   #findInFiles(offset: number, size: number): PropertyLookup | undefined {

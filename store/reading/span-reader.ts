@@ -4,34 +4,45 @@
  *
  * Data from files is checked, because the queue's entry or the log itself may be damaged: records
  * must follow each other without a gap, contain their own log offset and belong to the queue.
- * Bodies are checked only if a disk may have changed them and another broker could replace them.
+ * Checksums are verified only if another broker could replace the records.
  */
 
 import { RECORD, RECORD_BYTES_MIN, readViewLong, ViewCache, viewOf } from '../../protocol/mod.ts';
+import { requireDiskError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { isRecordAt } from '../log/record-layout.ts';
 import { ZeroCopyBytes } from '../log/zero-copy.ts';
 import type { QueueRead } from './queue-reader.ts';
 
-/** Finds damaged bodies and has them repaired. */
-export interface BodyCheck {
-  shouldVerify(offset: number): boolean;
-  /** Returns false if one of the `records`, which were read at `offset`, waits for its repair. */
+/** Finds damaged records and has them repaired: `repair/log-repair.ts`. */
+export interface RecordCheck {
+  shouldVerifyPull(offset: number): boolean;
   verify(records: Buffer, offset: number): boolean;
+  findRecord(offset: number, memory?: Buffer): Buffer | undefined;
+  check(offset: number, bytes?: number): boolean;
 }
 
 export class SpanReader {
   readonly #log: CommitLog;
-  readonly #bodies: BodyCheck;
+  readonly #repair: RecordCheck;
   readonly #views = new ViewCache();
 
-  constructor(log: CommitLog, bodies: BodyCheck) {
+  constructor(log: CommitLog, repair: RecordCheck) {
     this.#log = log;
-    this.#bodies = bodies;
+    this.#repair = repair;
   }
 
   /** Copies the spans to `into` at `to`; returns false if they do not match the queue. */
   copy(read: QueueRead, into: Buffer, to: number): boolean {
+    try {
+      return this.#copy(read, into, to);
+    } catch (error) {
+      this.#requireRepair(error, read);
+      return false;
+    }
+  }
+
+  #copy(read: QueueRead, into: Buffer, to: number): boolean {
     const { spans, starts, lengths } = read;
     read.records?.copy(into, to);
     let at = to;
@@ -40,8 +51,8 @@ export class SpanReader {
       const end = at + (lengths[span] as number);
       const isFromFiles = this.#log.copyRun(start, end - at, into, at);
       if (isFromFiles && !areRecords(read, this.#views.of(into), at, end, start)) return false;
-      const mustVerify = this.#bodies.shouldVerify(start);
-      if (mustVerify && !this.#bodies.verify(into.subarray(at, end), start)) return false;
+      const mustVerify = this.#repair.shouldVerifyPull(start);
+      if (mustVerify && !this.#repair.verify(into.subarray(at, end), start)) return false;
       at = end;
     }
     return true;
@@ -55,17 +66,29 @@ export class SpanReader {
       lent.buffers.push(read.records);
       return lent;
     }
-    for (let span = 0; span < spans; span++) {
-      this.#log.lend(starts[span] as number, lengths[span] as number, lent);
+    try {
+      for (let span = 0; span < spans; span++) {
+        this.#log.lend(starts[span] as number, lengths[span] as number, lent);
+      }
+      const mustCheck = lent.isFromFiles || this.#repair.shouldVerifyPull(starts[0] as number);
+      if (!mustCheck || isIntact(read, lent, this.#repair)) return lent;
+    } catch (error) {
+      this.#requireRepair(error, read);
     }
-    const mustCheck = lent.isFromFiles || this.#bodies.shouldVerify(starts[0] as number);
-    if (!mustCheck || isIntact(read, lent, this.#bodies)) return lent;
     lent.giveBack();
     return undefined;
   }
+
+  /** Throws the error of a read, unless a span waits for its repair. */
+  #requireRepair(error: unknown, { lengths, spans, starts }: QueueRead): void {
+    requireDiskError(error);
+    const waits = (start: number, span: number): boolean =>
+      this.#repair.check(start, lengths[span]);
+    if (!starts.slice(0, spans).some(waits)) throw error;
+  }
 }
 
-function isIntact(read: QueueRead, { buffers }: ZeroCopyBytes, bodies: BodyCheck): boolean {
+function isIntact(read: QueueRead, { buffers }: ZeroCopyBytes, repair: RecordCheck): boolean {
   let index = 0;
   for (let span = 0; span < read.spans; span++) {
     let from = read.starts[span] as number;
@@ -74,7 +97,7 @@ function isIntact(read: QueueRead, { buffers }: ZeroCopyBytes, bodies: BodyCheck
       const buffer = buffers[index++];
       if (buffer === undefined) return false;
       if (!areRecords(read, viewOf(buffer), 0, buffer.length, from)) return false;
-      if (bodies.shouldVerify(from) && !bodies.verify(buffer, from)) return false;
+      if (repair.shouldVerifyPull(from) && !repair.verify(buffer, from)) return false;
       from += buffer.length;
     }
   }

@@ -21,10 +21,11 @@ import type { IndexGap } from '../index/index-gap.ts';
 import type { MessageIndex } from '../index/message-index.ts';
 import type { LightQueues } from '../light/light-queues.ts';
 import { ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
-import { LogScan, logDamage, type ScanOptions } from '../log/log-scan.ts';
+import { type LogRange, LogScan, logDamage, type ScanOptions } from '../log/log-scan.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
+import { findDamageEnd } from './log-end.ts';
 
 /** At most this much of the log's end, or its last two files if that is more, is written again. */
 const REWRITE_BYTES_MAX = 1024 * 1024 * 1024;
@@ -58,6 +59,10 @@ export interface Recovered {
   readonly isRebuilt: boolean;
   /** Whether a record follows the end, which must not come back at the next start. */
   readonly hasLeftovers: boolean;
+  /** Whether the log ends at a damaged record. It and those after it may have been acknowledged. */
+  readonly isCutAtDamage: boolean;
+  /** The damaged parts before the end. */
+  readonly skipped: readonly LogRange[];
 }
 
 interface Scan extends ScanOptions {
@@ -81,6 +86,8 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
   const scan = {
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
     validEnd: findValidEnd(parts, mode),
+    findDamageEnd: (at: number) => (at < confirmOffset ? findDamageEnd(segments, at) : undefined),
+    rejectsChanged: () => true,
     confirmOffset,
     termBefore: start === undefined ? 0 : termBefore,
     // Version 0.1 stops normally after a write that a full disk has cut.
@@ -130,10 +137,18 @@ function requireWholeLog({ extents, log, segments }: RecoveryParts): void {
     });
   }
   if (lastRecord < segments.start || new LogScan(segments).find(lastRecord)) return;
+  if (segments.hasCopies && wasWritten(segments, lastRecord)) return;
   throw new StoreError(
     'Unreadable',
     `Cannot open ${segments.pathOf(segments.startFor(lastRecord))}: it is missing or damaged, the log went up to ${end}. Put the file back from a backup; or remove ${extents.folder}/checkpoint to continue without the lost messages`,
   );
+}
+
+/** Whether the record is there, but damaged or unreadable. */
+function wasWritten(segments: Segments, offset: number): boolean {
+  const scan = new LogScan(segments);
+  scan.find(offset);
+  return scan.error !== undefined || findDamageEnd(segments, offset) !== undefined;
 }
 
 /**
@@ -284,8 +299,11 @@ function replay(
 ): Recovered {
   const { checkpoint, dispatch, light, log, segments } = parts;
   const records = new Replay(parts, start);
+  const skipped: LogRange[] = [];
   const onDamage = (from: number, to: number): void => {
-    logDamage(log, segments, from, to);
+    if (segments.hasCopies) records.hasSkipped = true;
+    else logDamage(log, segments, from, to);
+    skipped.push({ from, end: to });
     light.files.noteDamage(from, to);
   };
   light.files.catchUp(light.feed, start);
@@ -302,6 +320,8 @@ function replay(
     },
     { ...options, onDamage },
   );
+  // The repair of a queue reads only what is dispatched.
+  if (skipped.at(-1)?.end === end && end <= confirmOffset) dispatch.end = end;
   return {
     start,
     end,
@@ -309,5 +329,7 @@ function replay(
     scannedBytes: end - start,
     isRebuilt: false,
     hasLeftovers: new LogScan(segments).find(end) !== undefined,
+    isCutAtDamage: findDamageEnd(segments, end) !== undefined,
+    skipped,
   };
 }

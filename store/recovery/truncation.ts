@@ -18,7 +18,8 @@ import type { LightQueues } from '../light/light-queues.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, recordBefore } from '../log/log-scan.ts';
 import type { LogOffset } from '../log/offsets.ts';
-import { hasQueueOffset, isBatch } from '../log/record-layout.ts';
+import { hasQueueOffset } from '../log/record-layout.ts';
+import { firstFrom } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { IndexBuild } from '../repair/index-build.ts';
@@ -50,6 +51,7 @@ export function truncate(
 ): void {
   const { dispatch, extents, log } = parts;
   dispatch.rollBack(offset);
+  parts.repair.forgetFrom(offset);
   if (offset < dispatch.end) cutDerived(parts, writeBehind, offset);
   // The extents may be ahead of the checkpoint, if a crash came between the two writes.
   else if (offset < (extents.log?.end ?? 0)) writeBehind.finishNow();
@@ -68,6 +70,7 @@ export function clear(parts: TruncationParts, writeBehind: WriteBehind): void {
   checkpoint.clearPoint();
   checkpoint.syncNow();
   repair.restart();
+  repair.forgetFrom(0);
   dispatch.clear();
   for (const queue of queues.all()) {
     extents.note(queue);
@@ -110,18 +113,18 @@ function cutDerived(parts: TruncationParts, writeBehind: WriteBehind, offset: Lo
 function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: LogOffset): void {
   const ends = new Map<string, Map<number, number>>();
   const until = dispatch.end;
+  let damageCount = 0;
   new LogScan(log.segments).run(
     offset,
     ({ buffer, queueId, queueOffset, sysFlag, topicStart, topicEnd }) => {
       if (!hasQueueOffset(sysFlag)) return;
       const topic = buffer.toString('utf8', topicStart, topicEnd);
-      if (isBatch(sysFlag) && !queues.hasBatches(topic)) return;
       const ofTopic = ends.get(topic) ?? new Map<number, number>();
       ends.set(topic, ofTopic);
       // A topic that was deleted and created again starts at 0 again.
       ofTopic.set(queueId, Math.min(queueOffset, ofTopic.get(queueId) ?? queueOffset));
     },
-    { until, validEnd: until },
+    { until, validEnd: until, rejectsChanged: () => true, onDamage: () => damageCount++ },
   );
   for (const [topic, ofTopic] of ends) {
     if (!queues.names.has(topic)) continue;
@@ -130,5 +133,10 @@ function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: 
       queue.cutTo(end);
       extents.note(queue);
     }
+  }
+  // Damaged records do not say which queues they are in.
+  for (const queue of damageCount > 0 ? queues.all() : []) {
+    queue.cutTo(firstFrom(queue, queue.minOffset, offset));
+    extents.note(queue);
   }
 }

@@ -14,7 +14,7 @@ import { countMessages } from '../queues/batch-record.ts';
 import type { UnitView } from '../queues/batch-unit.ts';
 import type { Extents } from '../queues/extents.ts';
 import { QueueEntries } from '../queues/queue-entries.ts';
-import { onLogDamage, type QueueRepairParts } from './queue-repair.ts';
+import { type QueueRepairParts, repairingScan } from './queue-repair.ts';
 
 const SLICE_BYTES = 8 * 1024 * 1024;
 const SLICE_DELAY_MS = 5;
@@ -52,6 +52,7 @@ export class BatchRepair {
     queue.entries(offset, 1, run);
     if (run.count === 0) return false;
     const record = this.#scan.find(run.logOffset(0));
+    if (record?.isSuspect && this.#parts.logRepair.request(record.logOffset)) return false;
     const isIts = record !== undefined && isOf(queue, record);
     return isIts || run.isGone(0, this.#parts.log.minOffset);
   }
@@ -96,7 +97,7 @@ export class BatchRepair {
     this.#timer = undefined;
     let delayMs = SLICE_DELAY_MS;
     try {
-      if (!this.#parts.logRepair.isRunning) this.#step();
+      if (this.#parts.logRepair.isReady) this.#step();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#parts.logger.warn('Cannot repair a consume queue: trying again', { error });
@@ -126,7 +127,7 @@ export class BatchRepair {
     const end = this.#scan.run(start, this.#visit, {
       until,
       validEnd: until,
-      onDamage: (from, to) => onLogDamage(this.#parts, from, to),
+      ...repairingScan(this.#parts),
     });
     if (logRepair.isRunning) {
       this.restart();
@@ -149,7 +150,7 @@ export class BatchRepair {
     const isKnown = logOffset < (repaired?.end ?? 0);
     if (repaired === undefined || isKnown || !hasQueueOffset(record.sysFlag)) return;
     const messages = countMessages(record);
-    this.#properties.run(buffer, record.propertiesStart, record.propertiesEnd);
+    this.#properties.run(buffer, record.propertiesStart, record.ownPropertiesEnd);
     const found = { buffer, scan: this.#properties };
     const tagsCode = this.#parts.requests.tagsCode(repaired.queue.topic, storeTimestamp, found);
     const unit = { logOffset, size, tagsCode, storeTimestamp, first: queueOffset, messages };

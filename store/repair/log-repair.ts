@@ -1,136 +1,302 @@
-/** Replaces damaged records of the log with the copies that other brokers have. */
-import { viewOf } from '../../protocol/mod.ts';
-import { DiskError, type Log } from '../../runtime/mod.ts';
-import type { CommitLog } from '../log/commit-log.ts';
-import { BLANK_BYTES, sizeAt } from '../log/entry-layout.ts';
-import { BLANK, LogScan, ScannedRecord } from '../log/log-scan.ts';
-
-const FAILURES_MAX = 1000;
-
 /**
- * Resolves with a copy of the record at `offset` that `isValid` accepts, if there is one. Of the
- * blank record at the end of a file it gives only the size and the magic number.
+ * Verifies what readers get from the log's files, and replaces damaged records with the copies that
+ * other brokers have. Readers wait meanwhile. One repair runs at a time.
+ *
+ * If no broker has a copy, a record whose body is intact is used as it is; any other is lost.
  */
-export type RecordSource = (
-  offset: number,
-  isValid: (record: Buffer) => boolean,
-) => Promise<Buffer | undefined>;
+import { viewOf } from '../../protocol/mod.ts';
+import type { Log } from '../../runtime/mod.ts';
+import { PAGE_BYTES } from '../files/segments.ts';
+import { requireDiskError } from '../files/store-error.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import { sizeAt } from '../log/entry-layout.ts';
+import type { MemoryLimit } from '../log/log-prefetcher.ts';
+import { BLANK, ScannedRecord } from '../log/log-scan.ts';
+import { RecordReader } from '../log/record-reader.ts';
+import { LogDamage } from './log-damage.ts';
+
+/** Beyond this, the oldest failure is forgotten, and tried again when it is read. */
+const FAILURES_MAX = 1000;
+/** Copies are written when there are this many bytes of them. */
+const RUN_BYTES = 1024 * 1024;
+/** Two records that were stored at the same offset differ in more bytes than this. */
+const CHANGED_BYTES_MAX = 2;
+
+export interface WantedRecord {
+  readonly offset: number;
+  /** Of the blank record at the end of a file, a copy has only the size and the magic number. */
+  isValid(copy: Buffer): boolean;
+  /** Whether the damaged bytes still show that they were this record. */
+  resembles(copy: Buffer): boolean;
+  /** An intact record after the damage. A log that has it too is equal to this one before it. */
+  findWitness(): { readonly offset: number; readonly bytes: Buffer } | undefined;
+}
+
+/** Resolves with a valid copy from a log that is equal to this one there, if there is one. */
+export type RecordSource = (wanted: WantedRecord) => Promise<Buffer | undefined>;
 
 export interface LogRepairParts {
   readonly logger: Log;
   readonly log: CommitLog;
-  /** Log offset after the last message in the queues. Other brokers may differ after it. */
-  readonly dispatchEnd: () => number;
-  /** This many of the newest bytes of the log are in the system's cache. */
-  readonly cachedBytes: number;
+  readonly options: { readonly readLimits: MemoryLimit };
 }
 
 export class LogRepair {
   readonly #parts: LogRepairParts;
-  /** Offsets of records that no other broker had. */
-  readonly #failures = new Set<number>();
+  readonly #damage: LogDamage;
+  readonly #reader: RecordReader;
+  /** The ends of the parts that could not be repaired, by their starts. */
+  readonly #failures = new Map<number, number>();
   readonly #record = new ScannedRecord();
-  /** Records before this offset are older than this process, or may have been copied damaged. */
+  /** Records before this offset are older than this process, or may be damaged. */
   #suspectEnd: number;
-  /** Undefined if no other broker has this log, and after the store has closed. */
+  /** Where the log was cut during the running repair. Other records may be there now. */
+  #cutAt = Number.POSITIVE_INFINITY;
+  /** Undefined before the broker has joined its group, and after the store has closed. */
   source: RecordSource | undefined;
   isRunning = false;
+  readonly counts = { found: 0, repairedBytes: 0 };
 
   constructor(parts: LogRepairParts) {
     this.#parts = parts;
     this.#suspectEnd = parts.log.writtenEnd;
+    this.#reader = new RecordReader(parts.log);
+    this.#damage = new LogDamage(parts.log.segments);
   }
 
-  /** Returns false if the record at `offset` is intact or lost. Otherwise wait, and read it again. */
-  request(offset: number): boolean {
-    if (this.#failures.has(offset) || !this.#isConfirmed(offset, 1)) return false;
-    this.check(offset);
-    return this.isRunning;
+  /** Whether a `request` would begin its repair at once. */
+  get isReady(): boolean {
+    return !this.isRunning && (this.source !== undefined || !this.#parts.log.segments.hasCopies);
   }
 
-  /** Begins a repair if no valid record is at `offset`. */
-  check(offset: number): void {
-    if (this.source === undefined || this.isRunning) return;
-    this.isRunning = true;
-    void this.#run(offset);
+  /** Bytes of the log that are known to be damaged, and of which no broker had a copy. */
+  get lostBytes(): number {
+    const { minOffset } = this.#parts.log;
+    const add = (sum: number, [from, end]: [number, number]): number =>
+      sum + Math.max(0, end - Math.max(from, minOffset));
+    return [...this.#failures].reduce(add, 0);
   }
 
-  /** A copied record that ends at `end` may be damaged where no checksum shows it. */
+  /** Returns false if these bytes are intact or lost. Otherwise wait, and read them again. */
+  request(offset: number, bytes = 1): boolean {
+    const end = this.#clip(offset, bytes);
+    const at = this.findSettledEnd(offset, end);
+    if (at < end) this.#begin(at);
+    return at < end;
+  }
+
+  /** Like `request`, but asks again for what is lost there, without letting the caller wait. */
+  check(offset: number, bytes = 1): boolean {
+    if (this.request(offset, bytes)) return true;
+    for (const [from, end] of this.#failures) {
+      if (from < offset + bytes && offset < end) this.#begin(from);
+    }
+    return false;
+  }
+
+  /** Where the first damage in [from, end) begins that is not given up; else the end of a record. */
+  findSettledEnd(from: number, end: number): number {
+    let at = from;
+    while (at < end) {
+      if (this.#findFailureEnd(at) === undefined) at = this.#damage.findIntactEnd(at, end);
+      const next = at < end ? this.#findFailureEnd(at) : undefined;
+      if (next === undefined) break;
+      at = next;
+    }
+    return at;
+  }
+
+  /** Records before `end` may be damaged. */
   suspect(end: number): void {
     this.#suspectEnd = Math.max(this.#suspectEnd, end);
   }
 
-  /** Whether the record at `offset` comes from the disk, and could be repaired. */
+  /** The log is cut at `offset`. */
+  forgetFrom(offset: number): void {
+    this.#cutAt = Math.min(this.#cutAt, offset);
+    for (const [from, end] of this.#failures) if (end > offset) this.#failures.delete(from);
+  }
+
+  /** Whether the record at `offset` comes from a disk, and another broker may have it. */
   shouldVerify(offset: number): boolean {
-    if (this.source === undefined) return false;
-    const { cachedBytes, log } = this.#parts;
-    return offset < this.#suspectEnd || offset < log.writtenEnd - cachedBytes;
+    const { log } = this.#parts;
+    return log.segments.hasCopies && (offset < log.tailStart || offset < this.#suspectEnd);
   }
 
   /**
-   * Checks the bodies of `records`, which were read at `offset` and have valid headers. Returns
-   * false if one of them waits for its repair.
+   * Like `shouldVerify`, but not for what this process has written so recently that the page cache
+   * should still have it. Verifying would double the cost of such a pull.
    */
+  shouldVerifyPull(offset: number): boolean {
+    const { log, options } = this.#parts;
+    if (!this.shouldVerify(offset)) return false;
+    return offset < this.#suspectEnd || offset < log.writtenEnd - options.readLimits.memoryBytes;
+  }
+
+  /** Like `RecordReader.find`, but only a record that may be used. If there is none, see `request`. */
+  findRecord(offset: number, memory?: Buffer): Buffer | undefined {
+    try {
+      const record = this.#reader.find(offset, memory);
+      if (record === undefined || !this.shouldVerify(offset)) return record;
+      return this.verify(record.subarray(0, record.readInt32BE(0)), offset) ? record : undefined;
+    } catch (error) {
+      this.requireRepair(error, offset);
+      return undefined;
+    }
+  }
+
+  /** Whether the `records`, which were read at `offset`, may be used. If not, see `request`. */
   verify(records: Buffer, offset: number): boolean {
     const view = viewOf(records);
     const record = this.#record;
-    for (let at = 0; at < records.length; at += view.getInt32(at)) {
-      const isIntact = record.read(records, view, at, records.length) > 0 && !record.isTorn;
-      if (!isIntact && this.request(offset + at)) return false;
+    for (let at = 0; at < records.length; at += record.size) {
+      const isWhole = record.read(records, view, at, records.length) > 0;
+      if (isWhole && !record.isSuspect) continue;
+      if (this.request(offset + at)) return false;
+      const isLost = this.#findFailureEnd(offset + at) !== undefined;
+      // The file is right, so a cached block may be wrong.
+      if (!isLost) this.#parts.log.dropCaches();
+      if (!isLost || !isWhole) return false;
     }
     return true;
   }
 
+  /** Call it when the read of a record has failed. Throws `error` unless it waits for a repair. */
+  requireRepair(error: unknown, offset: number): void {
+    requireDiskError(error);
+    if (!this.check(offset)) throw error;
+  }
+
+  /** The end of the part of these bytes that can be repaired. */
+  #clip(offset: number, bytes: number): number {
+    const { minOffset, segments, writtenEnd } = this.#parts.log;
+    const isInside = segments.hasCopies && Number.isSafeInteger(offset) && offset >= minOffset;
+    return isInside ? Math.min(offset + bytes, writtenEnd) : offset;
+  }
+
+  #findFailureEnd(offset: number): number | undefined {
+    for (const [from, end] of this.#failures) if (from <= offset && offset < end) return end;
+    return undefined;
+  }
+
+  #begin(from: number): void {
+    if (this.source === undefined || this.isRunning) return;
+    this.isRunning = true;
+    this.suspect(this.#parts.log.tailStart);
+    this.#cutAt = Number.POSITIVE_INFINITY;
+    void this.#run(from).then(() => (this.isRunning = false));
+  }
+
   async #run(from: number): Promise<void> {
-    const { log, logger } = this.#parts;
-    const scan = new LogScan(log.segments);
-    let offset = from;
-    try {
-      while (this.#isDamaged(scan, offset)) {
-        const at = offset;
-        const record = await this.source?.(at, (bytes) => this.#isValid(bytes, at));
-        if (record === undefined || !this.#isConfirmed(at, record.length)) {
-          this.#noteFailure(at);
-          break;
-        }
-        log.rewrite(record, at);
-        offset += sizeAt(viewOf(record), 0);
-      }
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      logger.warn('Cannot repair the commit log', { offset, error });
-      this.#noteFailure(offset);
+    const { logger } = this.#parts;
+    if (!this.#failures.has(from)) {
+      this.counts.found++;
+      logger.warn('The commit log is damaged: asking the other brokers', { from });
     }
-    this.isRunning = false;
-    if (offset === from) return;
-    logger.warn('The commit log was damaged: copied from another broker', { from, end: offset });
+    let end = from;
+    try {
+      end = await this.#copyRun(from);
+      if (end > from) await this.#restoreSealBefore(from);
+    } catch (error) {
+      logger.warn('Cannot repair the commit log', { offset: from, error: requireDiskError(error) });
+    }
+    if (!this.#isInLog(from, 1)) return;
+    if (this.#isDamaged(from)) {
+      this.#noteFailure(from);
+      return;
+    }
+    this.#failures.delete(from);
+    this.counts.repairedBytes += end - from;
+    logger.warn('The commit log was damaged: copied from another broker', { from, end });
   }
 
-  #noteFailure(offset: number): void {
-    if (this.#failures.size >= FAILURES_MAX) this.#failures.clear();
-    this.#failures.add(offset);
+  /**
+   * Replaces the damaged records from `from` on; returns their end. It writes them together, because
+   * the system cannot change a part of a page that it cannot read.
+   */
+  async #copyRun(from: number): Promise<number> {
+    const { log } = this.#parts;
+    const fileEnd = log.segments.startFor(from) + log.segments.fileBytes;
+    let copies: Buffer[] = [];
+    let [written, end] = [from, from];
+    while (end < fileEnd && this.#isDamaged(end)) {
+      const copy = await this.#fetch(end);
+      if (copy === undefined) break;
+      copies.push(copy);
+      end += sizeAt(viewOf(copy), 0);
+      if (end - written < RUN_BYTES || end === fileEnd) continue;
+      const [all, bytes] = [Buffer.concat(copies), end - (end % PAGE_BYTES) - written];
+      log.rewrite(all.subarray(0, bytes), written);
+      copies = [all.subarray(bytes)];
+      written += bytes;
+    }
+    if (end === from || !this.#isInLog(written, end - written)) return written;
+    const rest = Buffer.concat(copies);
+    // Nothing follows a blank record or the end of the log.
+    const isLast = end === fileEnd || end === log.writtenEnd;
+    const pageEnd = Math.min(fileEnd, Math.ceil((written + rest.length) / PAGE_BYTES) * PAGE_BYTES);
+    log.rewrite(isLast ? Buffer.concat([rest], pageEnd - written) : rest, written);
+    return end;
   }
 
-  #isDamaged(scan: LogScan, offset: number): boolean {
-    if (!this.#isConfirmed(offset, 1)) return false;
-    const record = scan.find(offset);
-    if (record !== undefined) return record.isTorn;
-    const mark = Buffer.alloc(BLANK_BYTES);
-    this.#parts.log.segments.read(mark, offset);
-    return !this.#isValid(mark, offset);
+  /** The damage may have begun earlier: a record that has lost its whole seal looks intact. */
+  async #restoreSealBefore(offset: number): Promise<void> {
+    const before = this.#isInLog(offset, 1) ? this.#damage.findBefore(offset) : undefined;
+    if (before === undefined || before.isSealed) return;
+    const { logOffset, size } = before;
+    const copy = await this.#fetch(logOffset);
+    if (copy?.length !== size || !this.#isValid(copy, logOffset)) return;
+    if (this.#record.isSealed) this.#parts.log.rewrite(copy, logOffset);
+  }
+
+  async #fetch(offset: number): Promise<Buffer | undefined> {
+    const { log } = this.#parts;
+    const copy = await this.source?.({
+      offset,
+      isValid: (bytes) => this.#isValid(bytes, offset),
+      resembles: (bytes) => {
+        const own = log.segments.salvage(offset, bytes.length);
+        return bytes.filter((byte, at) => byte !== own[at]).length <= CHANGED_BYTES_MAX;
+      },
+      findWitness: () => {
+        const { logOffset, size = 0 } = this.#damage.findAfter(offset, log.writtenEnd) ?? {};
+        if (logOffset === undefined) return undefined;
+        return { offset: logOffset, bytes: log.segments.salvage(logOffset, size) };
+      },
+    });
+    return copy && this.#isInLog(offset, copy.length) ? copy : undefined;
+  }
+
+  #noteFailure(from: number): void {
+    const { log, logger } = this.#parts;
+    if (this.#failures.has(from)) return;
+    const [oldest = 0] = this.#failures.keys();
+    if (this.#failures.size >= FAILURES_MAX) this.#failures.delete(oldest);
+    const end = this.#damage.findAfter(from, log.writtenEnd)?.logOffset ?? log.writtenEnd;
+    this.#failures.set(from, end);
+    const file = log.segments.pathOf(log.segments.startFor(from));
+    logger.error('The commit log is damaged, and cannot be repaired', { file, from, end });
+  }
+
+  #isDamaged(offset: number): boolean {
+    return this.#isInLog(offset, 1) && this.#damage.findEnd(offset) === undefined;
   }
 
   #isValid(bytes: Buffer, offset: number): boolean {
+    if (!this.#isInLog(offset, bytes.length)) return false;
     const record = this.#record;
     const view = viewOf(bytes);
     const size = record.read(bytes, view, 0, bytes.length);
     const { fileBytes } = this.#parts.log.segments;
-    if (size === BLANK) return sizeAt(view, 0) === fileBytes - (offset % fileBytes);
-    return size > 0 && size === bytes.length && record.start === offset && !record.isTorn;
+    const left = fileBytes - (offset % fileBytes);
+    if (size === BLANK) return sizeAt(view, 0) === left;
+    const fits = size > 0 && size === bytes.length && size < left;
+    return fits && record.start === offset && !record.isSuspect;
   }
 
-  #isConfirmed(offset: number, bytes: number): boolean {
-    const { dispatchEnd, log } = this.#parts;
-    return this.source !== undefined && offset >= log.minOffset && offset + bytes <= dispatchEnd();
+  #isInLog(offset: number, bytes: number): boolean {
+    const { minOffset, writtenEnd } = this.#parts.log;
+    const end = Math.min(writtenEnd, this.#cutAt);
+    return this.source !== undefined && offset >= minOffset && offset + bytes <= end;
   }
 }

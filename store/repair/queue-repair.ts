@@ -10,7 +10,7 @@ import { PropertyScan } from '../../protocol/mod.ts';
 import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
 import type { DispatchRequests } from '../dispatch/dispatch-requests.ts';
 import type { CommitLog } from '../log/commit-log.ts';
-import { LogScan, logDamage, type ScannedRecord } from '../log/log-scan.ts';
+import { LogScan, logDamage, type ScannedRecord, type ScanOptions } from '../log/log-scan.ts';
 import { hasQueueOffset, isBatch } from '../log/record-layout.ts';
 import type { Observers } from '../observers.ts';
 import { QueueEntries } from '../queues/queue-entries.ts';
@@ -93,7 +93,7 @@ export class QueueRepair {
     this.#timer = undefined;
     let delayMs = SLICE_DELAY_MS;
     try {
-      if (!this.#parts.logRepair.isRunning) this.#step();
+      if (this.#parts.logRepair.isReady) this.#step();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#parts.logger.warn('Cannot repair a consume queue: trying again', { error });
@@ -118,7 +118,7 @@ export class QueueRepair {
     this.#position = this.#scan.run(start, this.#visit, {
       until,
       validEnd: this.#end,
-      onDamage: (from, end) => onLogDamage(this.#parts, from, end),
+      ...repairingScan(this.#parts),
     });
     if (logRepair.isRunning) this.restart();
     else if (this.#position >= this.#end) this.#finish();
@@ -149,7 +149,7 @@ export class QueueRepair {
     const key = keyOf(buffer.toString('utf8', topicStart, topicEnd), queueId);
     const range = this.#ranges.get(key);
     if (range === undefined) return;
-    this.#properties.run(buffer, record.propertiesStart, record.propertiesEnd);
+    this.#properties.run(buffer, record.propertiesStart, record.ownPropertiesEnd);
     const found = { buffer, scan: this.#properties };
     const tagsCode = this.#parts.requests.tagsCode(range.queue.topic, record.storeTimestamp, found);
     range.add(record.queueOffset, record.logOffset, record.size, tagsCode);
@@ -223,13 +223,20 @@ export class QueueRepair {
       record.size === run.size(0) &&
       record.buffer.toString('utf8', record.topicStart, record.topicEnd) === queue.topic.name;
     if (!isIts) return undefined;
-    const { isTorn, logOffset } = record;
-    return isTorn && this.#parts.logRepair.request(logOffset) ? undefined : logOffset;
+    const { isSuspect, logOffset } = record;
+    return isSuspect && this.#parts.logRepair.request(logOffset) ? undefined : logOffset;
   }
 }
 
-export function onLogDamage(parts: QueueRepairParts, from: number, end: number): void {
-  if (!parts.logRepair.request(from)) logDamage(parts.logger, parts.log.segments, from, end);
+/** Lets a scan begin the repair of the log. Messages that cannot be read never count as lost. */
+export function repairingScan({ log, logger, logRepair }: QueueRepairParts): ScanOptions {
+  return {
+    rejectsChanged: (offset) => logRepair.request(offset),
+    onDamage(from, end, error) {
+      if (error !== undefined) logRepair.requireRepair(error, from);
+      else if (!logRepair.request(from)) logDamage(logger, log.segments, from, end);
+    },
+  };
 }
 
 function keyOf(topic: string, queueId: number): string {

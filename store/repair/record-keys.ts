@@ -30,7 +30,7 @@ export class RecordKeys {
     const pending = this.#pending;
     this.#position.sysFlag = record.sysFlag;
     this.#properties.buffer = record.buffer;
-    this.#properties.scan.run(record.buffer, record.propertiesStart, record.propertiesEnd);
+    this.#properties.scan.run(record.buffer, record.propertiesStart, record.ownPropertiesEnd);
     this.#requests.add(NO_QUEUE, this.#topicOf(record), this.#position, this.#properties);
     for (let left = pending.firstKeyCount; left > 0; left--) visit(pending.takeKey(), record);
     pending.shift();

@@ -3,16 +3,27 @@ import { BatchQueue } from '../queues/batch-queue.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { SimpleQueue } from '../queues/simple-queue.ts';
 import { BatchRepair, type BatchRepairParts } from './batch-repair.ts';
+import { LogPatrol, type LogPatrolParts } from './log-patrol.ts';
 import { LogRepair, type LogRepairParts } from './log-repair.ts';
 import { QueueRepair } from './queue-repair.ts';
+import { SkippedRecords, type SkippedRecordsParts } from './skipped-records.ts';
 
 export class Repairs {
   readonly #simple: QueueRepair;
   readonly #batches: BatchRepair;
+  readonly #skipped: SkippedRecords;
   readonly log: LogRepair;
+  readonly patrol: LogPatrol;
 
-  constructor(parts: Omit<BatchRepairParts, 'logRepair'> & LogRepairParts) {
+  constructor(
+    parts: Omit<BatchRepairParts, 'logRepair'> &
+      LogRepairParts &
+      LogPatrolParts &
+      SkippedRecordsParts,
+  ) {
     this.log = new LogRepair(parts);
+    this.patrol = new LogPatrol(parts, this.log);
+    this.#skipped = new SkippedRecords(parts, this.log);
     this.#simple = new QueueRepair({ ...parts, logRepair: this.log });
     this.#batches = new BatchRepair({ ...parts, logRepair: this.log });
   }
@@ -44,7 +55,14 @@ export class Repairs {
     this.#batches.restart();
   }
 
+  /** The log is cut at `offset`. */
+  forgetFrom(offset: number): void {
+    for (const part of [this.log, this.patrol, this.#skipped]) part.forgetFrom(offset);
+  }
+
   stop(): void {
+    this.patrol.stop();
+    this.#skipped.stop();
     this.log.source = undefined;
     this.#simple.stop();
     this.#batches.stop();

@@ -82,6 +82,16 @@ export const groupSituations: Readonly<Record<string, Situation>> = {
     }),
     others: [],
   },
+  GantryLogDamaged: {
+    play: after(7, async (group) => {
+      const [, damaged] = group.roles;
+      const rawLog = group.brokerOn(damaged)?.store.rawLog;
+      rawLog?.repairFrom(() => Promise.resolve(undefined));
+      damaged.flipBit(rawLog?.pathOf(0) ?? '', 100);
+      await group.require('the scan finds it', () => rawLog?.damageCounts.found === 1, 90_000);
+    }),
+    others: [],
+  },
   GantryReplicationLag: {
     play: after(12, async (group) => {
       const [master, replica] = group.roles;

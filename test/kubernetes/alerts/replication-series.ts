@@ -47,6 +47,12 @@ export const replicationCases: Readonly<Record<AlertRule['alert'], Case>> = {
     firesAt: '16m',
     labels: broker,
   },
+  GantryLogDamaged: {
+    series: { [series('gantry_log_damaged_bytes', broker)]: '0x9 200x60' },
+    quietAt: '14m',
+    firesAt: '16m',
+    labels: broker,
+  },
   GantryReplicationLag: {
     series: { [series('gantry_replication_lag_bytes', master)]: `${MiB}x9 ${128 * MiB}x60` },
     quietAt: '19m',

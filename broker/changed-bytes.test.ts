@@ -1,0 +1,140 @@
+/** Any byte of any kind of record changes, or becomes unreadable, on any one broker of a group. */
+import { expect, test } from 'vitest';
+import { decodeRecord, decodeRecords, SYS_FLAG } from '../protocol/mod.ts';
+import { ActingPair } from '../simulation/clusters/acting-pair.ts';
+import { Cluster } from '../simulation/life/cluster.ts';
+import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
+import { GroupClient } from '../simulation/life/group-client.ts';
+import type { Host, Simulation } from '../simulation/mod.ts';
+import { byForm, firstSeed } from '../test/form.ts';
+import type { Broker } from './mod.ts';
+
+interface Group {
+  readonly simulation: Simulation;
+  readonly brokers: readonly Host[];
+  readonly master: Host;
+  brokerOn(host: Host): Broker | undefined;
+  /** Starts it again, and makes it the master if roles can change. */
+  bringBack(host: Host): Promise<void>;
+}
+
+const SCAN_MS = 8000;
+const settings = [`logScanBytesPerSecond=${2 ** 25}`, 'messageDelayLevel=4s'];
+
+async function elected(cluster: Cluster): Promise<Group> {
+  cluster.size = 3;
+  for (const host of cluster.brokers) cluster.start(host, settings);
+  await cluster.heal();
+  const bringBack = async (host: Host): Promise<void> => {
+    cluster.start(host, settings);
+    await cluster.heal();
+    await cluster.handOverTo(host);
+  };
+  return Object.assign(cluster, { bringBack });
+}
+
+async function configured(seed: number): Promise<Group> {
+  const { brokers, master, other, simulation, slave } = new ActingPair(seed, { both: settings });
+  other.kill();
+  await simulation.run(5000);
+  const bringBack = (host: Host): Promise<void> => {
+    host.restart();
+    return simulation.run(1000);
+  };
+  const brokerOn = (host: Host) => brokers.get(host);
+  return { simulation, master, brokers: [master, slave], brokerOn, bringBack };
+}
+
+const groups = {
+  controllers: (seed: number) => elected(new Cluster(seed)),
+  DLedger: (seed: number) => elected(new DledgerCluster(seed, 3)),
+  'configured roles': configured,
+};
+
+const QUEUE = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
+const kinds = {
+  plain: '',
+  delayed: 'DELAY\u00011\u0002',
+  timed: 'TIMER_DELAY_MS\u00014000\u0002',
+  committed: 'TRAN_MSG\u0001true\u0002PGROUP\u0001payers\u0002',
+};
+
+/** These also make records of the journals, a note of a transaction, and a retry. */
+async function sendAllKinds(client: GroupClient, bornTimestamp: number): Promise<void> {
+  for (const [body, own] of Object.entries(kinds)) {
+    const sysFlag = body === 'committed' ? SYS_FLAG.transactionPrepared : 0;
+    const properties = `${own}UNIQ_KEY\u0001${body}\u0002`;
+    const answer = await client.attemptSend('orders', body, { properties, sysFlag, bornTimestamp });
+    const { msgId = '', queueOffset = '' } = answer?.fields ?? {};
+    const offset = Number.parseInt(msgId.slice(-16), 16);
+    if (body === 'plain') {
+      await client.ask('CONSUMER_SEND_MSG_BACK', { offset, group: 'readers', delayLevel: 1 });
+    }
+    if (sysFlag === 0) continue;
+    await client.ask('END_TRANSACTION', {
+      commitLogOffset: offset,
+      tranStateTableOffset: queueOffset,
+      producerGroup: 'payers',
+      commitOrRollback: SYS_FLAG.transactionCommit,
+      fromTransactionCheck: 'true',
+    });
+  }
+  const terms = { maxMsgNums: 1, invisibleTime: 600_000, pollTime: 0, initMode: 0 };
+  await client.ask('POP_MESSAGE', { ...QUEUE, ...terms, bornTime: bornTimestamp });
+}
+
+/** Reads the topic twice, because the first pull may only begin a repair. */
+async function readBodies({ simulation }: Group, client: GroupClient): Promise<string[]> {
+  const terms = { maxMsgNums: 32, sysFlag: 4, commitOffset: 0, suspendTimeoutMillis: 0 };
+  const fields = { ...QUEUE, ...terms, queueOffset: 0, subscription: '*', subVersion: 0 };
+  await simulation.settle(client.ask('PULL_MESSAGE', fields));
+  await simulation.run(4500);
+  const answer = await simulation.settle(client.ask('PULL_MESSAGE', fields));
+  const records = [...decodeRecords(answer?.body ?? Buffer.alloc(0))];
+  const whole = records.filter(({ body, properties }) => properties.includes(body));
+  return whole.map(({ body }) => String(body)).sort();
+}
+
+/** A byte of a record or of its header. Each topic is as likely as the others. */
+function chooseByte({ prng }: Simulation, { store }: Broker): number {
+  const starts = store.rawLog.recordStarts(0);
+  const records = starts.map((start) => decodeRecord(store.findRecord(start) as Buffer));
+  const topics = [...new Set(records.map(({ topic }) => topic))];
+  expect(topics.length).toBeGreaterThanOrEqual(7);
+  const chosen = prng.pick(topics);
+  const { logOffset, size } = prng.pick(records.filter(({ topic }) => topic === chosen));
+  return logOffset + size - 1 - prng.below(size + (starts[0] as number));
+}
+
+const length = byForm({ quick: 1, gate: 6, long: 300 });
+const seeds = Array.from({ length }, (_, index) => firstSeed + index);
+const cases = Object.entries(groups).flatMap(([mode, create]) =>
+  seeds.map((seed) => ({ mode, seed, create })),
+);
+
+test.each(cases)('with $mode, all is delivered and repaired: $seed', async ({ create, seed }) => {
+  const group = await create(seed);
+  const { simulation } = group;
+  const runtime = simulation.host('client').boot();
+  const client = new GroupClient(runtime, () => [`${group.master.name}:10911`]);
+  await simulation.settle(sendAllKinds(client, runtime.clock.wallMs()));
+  await simulation.run(300);
+
+  const host = simulation.prng.pick(group.brokers);
+  const broker = group.brokerOn(host) as Broker;
+  const [path, end] = [broker.store.rawLog.pathOf(0), broker.store.writtenEnd];
+  const readLog = (): string => host.readFile(path).toString('latin1', 0, end);
+  const [before, position] = [readLog(), chooseByte(simulation, broker)];
+  const fault = simulation.prng.pick(['changed', 'changed', 'unreadable', 'changed after a kill']);
+  if (fault !== 'changed after a kill') await simulation.settle(broker.close());
+  host.kill();
+  if (fault === 'unreadable') host.failReads(path, position, 1);
+  else host.flipBit(path, position, simulation.prng.below(8));
+  await group.bringBack(host);
+
+  const what = `${fault} on ${host.name}: ${JSON.stringify(before.slice(position, position + 200))}`;
+  expect(await readBodies(group, client), what).toEqual(Object.keys(kinds).sort());
+  await simulation.run(SCAN_MS - 3000);
+  expect(readLog() === before, what).toBe(true);
+  expect(group.brokerOn(host)?.store.rawLog.check(0, end), what).toBe(false);
+});

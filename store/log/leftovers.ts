@@ -1,0 +1,64 @@
+/**
+ * Bytes after the end of the log, from a crash, a failed write or another program. They must go before
+ * the log grows over them: in a power failure, an old sector could complete a new record.
+ *
+ * Only bytes that were seen are overwritten. That needs no free space, and erases nothing unknown.
+ */
+import { DiskError } from '../../runtime/mod.ts';
+import { PAGE_BYTES, type Segments } from '../files/segments.ts';
+
+/** Size of a blank record's header. This many zeros end every scan. */
+export const MARK_BYTES = 8;
+/** The search ends after this many zeros, the size of the largest write. */
+const GAP_BYTES = 8 * 1024 * 1024;
+const BLOCK_BYTES = 64 * 1024;
+const ZEROS = Buffer.alloc(BLOCK_BYTES);
+
+/** The end of the leftovers after `logEnd`, at most the size of a file later; `logEnd` if none. */
+export function findLeftoversEnd(segments: Segments, logEnd: number): number {
+  const limit = Math.min(segments.end, logEnd + segments.fileBytes);
+  let end = logEnd;
+  for (let at = logEnd; at < Math.min(limit, end + GAP_BYTES); at += BLOCK_BYTES) {
+    const block = segments.salvage(at, Math.min(BLOCK_BYTES, limit - at));
+    if (!isZeros(block)) end = at + block.findLastIndex(Boolean) + 1;
+  }
+  return end;
+}
+
+/** Returns the starts of the files that it has changed, which need a sync. Throws `DiskError`. */
+export function clearLeftovers(segments: Segments, from: number, end: number): Set<number> {
+  const changed = new Set<number>();
+  for (let at = from; at < end; ) {
+    const { bytes } = segments.rangeAt(at, Math.min(end - at, PAGE_BYTES - (at % PAGE_BYTES)));
+    const page = segments.salvage(at, bytes);
+    if (!isZeros(page)) {
+      segments.write(ZEROS.subarray(0, page.findLastIndex(Boolean) + 1), at);
+      changed.add(segments.startFor(at));
+    }
+    at += bytes;
+  }
+  return changed;
+}
+
+/**
+ * Writes the mark even if the file already reads as zeros there: after a failed sync the disk may
+ * differ.
+ */
+export function markEnd(segments: Segments, end: number): void {
+  const mark = Buffer.alloc(MARK_BYTES);
+  if (segments.read(mark, end) < MARK_BYTES) return;
+  const isMarked = isZeros(mark);
+  try {
+    segments.write(mark.fill(0), end);
+  } catch (error) {
+    // The full disk has no space for the zeros, so this part of the file is a hole, which reads
+    // as zeros anyway.
+    const isHole = isMarked && error instanceof DiskError && error.code === 'NoSpace';
+    if (!isHole) throw error;
+  }
+}
+
+/** For at most `BLOCK_BYTES`. */
+export function isZeros(bytes: Buffer): boolean {
+  return ZEROS.compare(bytes, 0, bytes.length, 0, bytes.length) === 0;
+}

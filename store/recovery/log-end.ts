@@ -1,0 +1,94 @@
+/**
+ * Invalid bytes after the checkpoint are either a write that was not finished, or damage. The first
+ * leaves sectors of zeros, because the log grows only over zeros (`log/leftovers.ts`).
+ */
+import { endsWithSeal, SEAL_BYTES, sealStartOf } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { Segments } from '../files/segments.ts';
+import { requireDiskError } from '../files/store-error.ts';
+import { BLANK_BYTES, ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
+import { findLeftoversEnd, isZeros } from '../log/leftovers.ts';
+import { LogScan, SECTOR_BYTES } from '../log/log-scan.ts';
+import { findFirstPlace } from '../log/record-search.ts';
+import type { TruncationArchive } from '../log/truncation-archive.ts';
+
+/** How far the seal of a damaged record is searched. */
+const SEARCHED_BYTES = 8 * 1024 * 1024;
+
+/**
+ * The end of the invalid record at `offset`, if it has a seal and was written completely: it was
+ * damaged later. Undefined if the log may just end at `offset`.
+ */
+export function findDamageEnd(segments: Segments, offset: number): number | undefined {
+  const first = segments.salvage(offset, BLANK_BYTES);
+  if (isZeros(first)) return undefined;
+  const scan = new LogScan(segments);
+  const left = segments.fileBytes - (offset % segments.fileBytes);
+  if (wasBlank(first, left)) return scan.find(offset + left)?.isSealed ? offset + left : undefined;
+  const bytes = segments.salvage(offset, Math.min(left, SEARCHED_BYTES));
+  const record = scan.find(offset);
+  const size = record === undefined ? findSealEnd(bytes, offset) : record.end - offset;
+  if (size === undefined || record?.isChanged === false) return undefined;
+  // Zeros in a body are no sign if its checksum fits. Those before a size or a magic number never are.
+  const from =
+    record === undefined
+      ? countLeadingZeros(bytes, size)
+      : size - (record.propertiesEnd - record.topicStart);
+  return lacksSector(bytes, offset, from, size) ? undefined : offset + size;
+}
+
+export interface LeftoverParts {
+  readonly segments: Segments;
+  readonly truncationArchive: TruncationArchive;
+}
+
+/** Archives the records after `logEnd`. Returns up to where the bytes there may be cleared. */
+export function saveLeftovers(
+  { clock, log }: Pick<Runtime, 'clock' | 'log'>,
+  { segments, truncationArchive }: LeftoverParts,
+  logEnd: number,
+): number {
+  const end = findLeftoversEnd(segments, logEnd);
+  if (end === logEnd) return end;
+  const scan = new LogScan(segments);
+  try {
+    const isRecord = (at: number): boolean => scan.find(at) !== undefined;
+    if (findFirstPlace(segments, logEnd, end, isRecord) === undefined) return end;
+    truncationArchive.requireRoom(end - logEnd);
+    const savedAs = truncationArchive.save(segments, logEnd, end, clock.wallMs());
+    log.warn('Removed records after the end of the log', { from: logEnd, end, savedAs });
+    return end;
+  } catch (error) {
+    const facts = { from: logEnd, end, error: requireDiskError(error) };
+    log.warn('Cannot save the records after the end of the log: new ones overwrite them', facts);
+    return logEnd;
+  }
+}
+
+/** A blank record or a filler with the right size, and a magic number in which no byte is missing. */
+function wasBlank(first: Buffer, left: number): boolean {
+  if (first.readInt32BE(0) === left) return !first.subarray(4).includes(0);
+  return first.readInt32BE(4) === left && !first.subarray(0, 4).includes(0);
+}
+
+function findSealEnd(bytes: Buffer, offset: number): number | undefined {
+  for (const logOffset of [offset, offset + ENTRY_HEADER_BYTES]) {
+    const at = bytes.indexOf(sealStartOf(logOffset));
+    const end = at + SEAL_BYTES;
+    if (at > 0 && end <= bytes.length && endsWithSeal(bytes, at, end)) return end;
+  }
+  return undefined;
+}
+
+function countLeadingZeros(bytes: Buffer, size: number): number {
+  return bytes.readInt32BE(0) === 1 ? 3 : Math.clz32(size) >> 3;
+}
+
+/** Whether a sector in `bytes[from, end)` has only zeros, or the write has ended before `end`. */
+function lacksSector(bytes: Buffer, offset: number, from: number, end: number): boolean {
+  const sectorEnd = (at: number): number => at + SECTOR_BYTES - ((offset + at) % SECTOR_BYTES);
+  for (let at = from; at < end; at = sectorEnd(at)) {
+    if (isZeros(bytes.subarray(at, sectorEnd(at)))) return true;
+  }
+  return isZeros(bytes.subarray(end - 1, sectorEnd(end - 1)));
+}

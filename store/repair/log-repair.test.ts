@@ -1,0 +1,160 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { byForm } from '../../test/form.ts';
+import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
+import type { StoreOptions } from '../store-options.ts';
+
+const FILE_BYTES = 8192;
+const numRuns = byForm({ quick: 8, gate: 40, long: 3000 });
+const pathOf = (offset: number): string =>
+  `${FOLDER}/commitlog/${String(offset - (offset % FILE_BYTES)).padStart(20, '0')}`;
+
+/** A store with three files, and a copy of each record as another broker would have it. */
+class Damaged extends DrivenStore {
+  readonly copies = new Map<number, Buffer>();
+  hasOthers = true;
+
+  static async filled(options: Partial<StoreOptions> = {}): Promise<Damaged> {
+    const driven = new Damaged({ hasCopies: true, scanBytesPerSecond: 0, ...options });
+    const { rawLog } = await driven.open();
+    for (let count = 0; count < 40; count++) {
+      const end = driven.store.writtenEnd;
+      const properties = { TAGS: `tag ${count}`, note: 'n'.repeat(count * 10) };
+      driven.put({ queueId: count % 12, body: 'b'.repeat(100), properties });
+      for (const at of [end, driven.output.logOffset]) {
+        driven.copies.set(at, rawLog.copyForRepair(at) as Buffer);
+      }
+    }
+    return driven;
+  }
+
+  override async open(options: Partial<StoreOptions> = {}) {
+    const store = await super.open(options);
+    store.rawLog.repairFrom((wanted) => {
+      const copy = this.hasOthers ? this.copies.get(wanted.offset) : undefined;
+      return Promise.resolve(copy && wanted.isValid(copy) ? copy : undefined);
+    });
+    return store;
+  }
+
+  /** Returns the offset of the record or blank that it has damaged. */
+  damage({ record, byte, bit }: Place, isUnreadable = false): number {
+    const [start, { length }] = [...this.copies].at(record) as [number, Buffer];
+    const position = (start + ((byte + length) % length)) % FILE_BYTES;
+    if (isUnreadable) this.host.failReads(pathOf(start), position, 1);
+    else this.host.flipBit(pathOf(start), position, bit);
+    return start;
+  }
+
+  get log(): string {
+    return Buffer.concat([...this.files('commitlog').values()]).toString('latin1');
+  }
+}
+
+type Place = Readonly<Record<'record' | 'byte' | 'bit', number>>;
+const anyPlace = fc.record({ record: fc.nat(41), byte: fc.nat(1000), bit: fc.nat(7) });
+const IN_PROPERTIES: Place = { record: 5, byte: -40, bit: 0 };
+
+test('no reader gets a changed or unreadable record: it waits for the copy', async () => {
+  const property = fc.asyncProperty(anyPlace, fc.boolean(), async (place, isUnreadable) => {
+    const driven = await Damaged.filled();
+    const { log } = driven;
+    await driven.close();
+    const offset = driven.damage(place, isUnreadable);
+    const store = await driven.open();
+    expect(store.facts().lacksLastFiles).toBe(false);
+    expect(store.findRecord(offset)).toBeUndefined();
+    expect(store.properties.find(offset, driven.copies.get(offset)?.length ?? 0)).toBeUndefined();
+    expect(store.awaitsRepair(offset)).toBe(true);
+    await driven.pass(10);
+    expect(driven.log === log).toBe(true);
+    expect(store.rawLog.damageCounts).toMatchObject({ found: 1, lostBytes: 0 });
+  });
+  await fc.assert(property, { numRuns });
+});
+
+test('a start after a crash cuts nothing that is confirmed, and knows when it cuts more', async () => {
+  const property = fc.asyncProperty(anyPlace, fc.boolean(), async (place, isConfirmed) => {
+    const driven = await Damaged.filled();
+    const [served, end] = [driven.served(), driven.store.writtenEnd];
+    driven.kill();
+    driven.damage(place);
+    const store = await driven.open(isConfirmed ? {} : { confirmBy: () => 0 });
+    await driven.pass(200);
+    expect(store.facts().lacksLastFiles).toBe(store.writtenEnd < end);
+    expect(isConfirmed ? driven.served() : served).toEqual(served);
+  });
+  await fc.assert(property, { numRuns });
+});
+
+test('the scan counts damage that nobody can repair, and asks again in its next pass', async () => {
+  const driven = await Damaged.filled({ scanBytesPerSecond: 2 ** 30 });
+  const { log } = driven;
+  driven.hasOthers = false;
+  const offset = driven.damage(IN_PROPERTIES);
+  const { rawLog } = await driven.reopen();
+  await driven.pass(2000);
+  const bytes = driven.copies.get(offset)?.length;
+  expect(rawLog.damageCounts).toMatchObject({ passes: 1, found: 1, lostBytes: bytes });
+  expect(driven.served()).toHaveLength(40);
+  driven.hasOthers = true;
+  await driven.pass(4000);
+  expect(rawLog.damageCounts).toMatchObject({ found: 1, lostBytes: 0, repairedBytes: bytes });
+  expect(driven.log === log).toBe(true);
+});
+
+test('the scan keeps its rate, goes on after a restart, and rests after a pass', async () => {
+  // One block in ten seconds, and each file needs one.
+  const driven = await Damaged.filled({ scanBytesPerSecond: 52_429, cleanIntervalMs: 10 ** 7 });
+  await driven.pass(5_135_000);
+  expect(driven.store.rawLog.damageCounts.scannedBytes).toBe(2 * FILE_BYTES);
+  await driven.close();
+  const { rawLog, writtenEnd } = await driven.open({ scanBytesPerSecond: 2 ** 30 });
+  await driven.pass(3000);
+  const scannedBytes = writtenEnd - 2 * FILE_BYTES;
+  expect(rawLog.damageCounts).toMatchObject({ passes: 1, scannedBytes });
+});
+
+test('a record whose whole seal is destroyed is repaired together with the next one', async () => {
+  const driven = await Damaged.filled({ scanBytesPerSecond: 2 ** 30 });
+  const { log } = driven;
+  const next = [...driven.copies.keys()][8] as number;
+  driven.write(`commitlog/${'0'.repeat(20)}`, Buffer.alloc(512, 'z'), next - 50);
+  await driven.pass(1000);
+  expect(driven.log === log).toBe(true);
+});
+
+test('a replica refuses a changed record once, so that its master can repair it', async () => {
+  const [master, replica] = [await Damaged.filled(), new DrivenStore()];
+  const store = await replica.open();
+  const bytes = master.copies.get(0) as Buffer;
+  bytes.write('T', bytes.indexOf('tag'));
+  expect(() => store.appendRecords(bytes, 0, bytes.length)).toThrow(/not match its checksum/);
+  expect(store.appendRecords(bytes, 0, bytes.length)).toBe(bytes.length);
+});
+
+test('a cut removes damaged messages from their queues too', async () => {
+  const driven = await Damaged.filled();
+  driven.damage(IN_PROPERTIES);
+  driven.store.truncate(driven.store.rawLog.recordEnd(0));
+  expect(driven.served()).toHaveLength(1);
+});
+
+test.each([true, false])(
+  'a start clears what follows the log, if it has room to save it: %s',
+  async (hasRoom) => {
+    const driven = new DrivenStore();
+    await driven.open();
+    driven.put({ body: 'kept' });
+    const end = driven.store.writtenEnd;
+    driven.put({ body: 'torn' }, { body: 'left over' });
+    driven.kill();
+    driven.write(`commitlog/${'0'.repeat(20)}`, Buffer.alloc(50), end);
+    if (!hasRoom) driven.runtime.disk.space = () => ({ totalBytes: 1000, freeBytes: 0 });
+    await driven.open();
+    const hasIt = (folder: string) =>
+      [...driven.files(folder).values()].join().includes('left over');
+    expect([hasIt('gantry-cut'), hasIt('commitlog')]).toEqual([hasRoom, !hasRoom]);
+    expect(driven.served()).toEqual(['orders/0/0 kept']);
+  },
+);

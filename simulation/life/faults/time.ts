@@ -8,7 +8,7 @@ import { changed } from './overlaps.ts';
 const JUMP_MS = 4 * 86_400_000;
 /** A store removes only files that are before its checkpoint, which it writes this often. */
 const CHECKPOINT_MS = 10_000;
-const SLOW_COPY_SECONDS = 13;
+const SLOW_COPY_SECONDS = 8;
 
 export const timeFaults = {
   'disk replaced after the retention': {
@@ -83,9 +83,11 @@ export const timeFaults = {
       const bytesPerSecond = Math.max(100_000, Math.round(bytes / SLOW_COPY_SECONDS));
       replica.kill();
       replica.replaceDisk();
-      await changed([cluster.simulation.network.faults], { bytesPerSecond }, () =>
-        cluster.heal(60_000),
-      );
+      await changed([cluster.simulation.network.faults], { bytesPerSecond }, async () => {
+        cluster.start(replica);
+        await passCheckpoints(cluster);
+        await cluster.heal(60_000);
+      });
       await takeOver(cluster, replica);
     },
   },
@@ -138,9 +140,17 @@ async function misleadMaster(world: World, byMs: number): Promise<void> {
 /** Afterwards only their age keeps some files. */
 async function makeRemovable({ cluster, fill, requireService }: World): Promise<void> {
   await fill(2);
-  await cluster.skip(CHECKPOINT_MS);
+  await passCheckpoints(cluster);
   await requireService();
   await cluster.heal();
+}
+
+/** Journals let go of a file only some checkpoints later. */
+async function passCheckpoints(cluster: Cluster): Promise<void> {
+  for (let count = 0; count < 3; count++) {
+    await wait(cluster, 600, 600);
+    await cluster.skip(CHECKPOINT_MS);
+  }
 }
 
 async function jump(cluster: Cluster, host: Host, byMs: number): Promise<void> {

@@ -12,6 +12,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import type { DueWalk } from '../timers/due-walk.ts';
 import type { Timers } from '../timers/timers.ts';
+import { ageOf } from '../transactions/half-messages.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { findUnnotedCommit } from '../transactions/unnoted-commit.ts';
 import type { Courier } from './courier.ts';
@@ -114,8 +115,9 @@ export class Escaping {
     for (; open === undefined; open = transactions.findOpen()) yield;
     let committed: string | undefined;
     let visited = 0;
-    for (const { copies, key, logOffset, queueOffset, storeTimestamp } of open) {
-      while (this.#room <= 0 || clock.wallMs() - storeTimestamp < config.transactionTimeOut) yield;
+    for (const half of open) {
+      const { copies, key, logOffset, queueOffset } = half;
+      while (this.#room <= 0 || ageOf(half, clock.wallMs()) < config.transactionTimeOut) yield;
       if (visited === 0) committed = findUnnotedCommit(store)?.key;
       const isLast = queueOffset === copies.at(-1);
       if (isLast && key !== committed && !escapes.halves.has(logOffset)) courier.add(logOffset);

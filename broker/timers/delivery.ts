@@ -61,9 +61,10 @@ export class Delivery {
     return copiesOfTurn(this.#parts.intake);
   }
 
-  /** The key of the message that is recalled by the message at `logOffset`. */
-  readonly recalledBy = (logOffset: number): string | undefined => {
+  /** See `OpenSlotParts`. */
+  readonly recalledBy = (logOffset: number): string | undefined | false => {
     const record = this.#reader.find(logOffset);
+    if (record === undefined && this.#parts.store.awaitsRepair(logOffset)) return false;
     return record && readOrPostpone(this.#parts, record, this.#reader.properties)?.recalls;
   };
 

@@ -7,7 +7,7 @@
  */
 import { PROPERTY, type PropertyLookup, recallKey } from '../../protocol/mod.ts';
 import { DueMessages } from './due-messages.ts';
-import { FLAG, type TimerLog } from './timer-log.ts';
+import { FLAG, type TimerLog, type Unit } from './timer-log.ts';
 import type { TimerWheel } from './timer-wheel.ts';
 
 const MESSAGES_MAX = 262_144;
@@ -17,8 +17,8 @@ export interface OpenSlotParts {
   readonly wheel: TimerWheel;
   readonly timerLog: TimerLog;
   readonly precisionMs: number;
-  /** The key of the message that is recalled by the message at `logOffset`. */
-  readonly recalledBy: (logOffset: number) => string | undefined;
+  /** The key that the message at `logOffset` recalls; false while that message is repaired. */
+  readonly recalledBy: (logOffset: number) => string | undefined | false;
 }
 
 export class OpenSlot {
@@ -59,19 +59,26 @@ export class OpenSlot {
 
   /** Reads up to `count` more units. Returns false if the timer log is damaged. */
   read(count: number): boolean {
-    const { precisionMs, recalledBy, timerLog } = this.#parts;
+    const { timerLog } = this.#parts;
     for (let left = count; left > 0 && this.#unread !== NONE && !this.due.isFull; left--) {
       const position = this.#unread;
       const unit = timerLog.read(position);
       if (unit === undefined || unit.slotMs !== this.startMs || unit.previous >= position) {
         return false;
       }
-      const dueMs = this.startMs + precisionMs - unit.spareMs;
-      const isRecall = (unit.flags & (FLAG.recalls | FLAG.rolls)) === FLAG.recalls;
-      if (isRecall) this.recall(recalledBy(unit.logOffset));
-      else if (dueMs > this.#untilMs) this.due.add(dueMs, unit.logOffset);
+      if (!this.#take(unit)) break;
       this.#unread = unit.previous;
     }
+    return true;
+  }
+
+  /** Returns false if the unit must be read again. */
+  #take({ flags, logOffset, spareMs }: Unit): boolean {
+    if ((flags & (FLAG.recalls | FLAG.rolls)) === FLAG.recalls) {
+      const key = this.#parts.recalledBy(logOffset);
+      if (key === false) return false;
+      this.recall(key);
+    } else if (this.endMs - spareMs > this.#untilMs) this.due.add(this.endMs - spareMs, logOffset);
     return true;
   }
 

@@ -288,6 +288,11 @@ export function keyOf(
   return `${topic} ${properties.get(PROPERTY.UNIQUE_KEY) ?? `at ${logOffset}`}`;
 }
 
+/** A time far ahead is from a wrong clock. It counts as old, or it would hold up all later checks. */
+export function ageOf({ storeTimestamp }: HalfMessage, nowMs: number): number {
+  return Math.abs(nowMs - storeTimestamp);
+}
+
 /** For the log. */
 export function factsOf({ key, topic }: HalfMessage) {
   return { topic, key: key.slice(topic.length + 1) };

@@ -480,3 +480,13 @@ test('checks of large messages go out as fast as the producer reads, and each on
     expect(new Set(producer.asked.map(({ fields }) => fields['msgId'])).size).toBe(24);
     await producer.leave();
   }));
+
+test('a half message from a clock that was days ahead holds up no check', () =>
+  withBroker(quick, async (world) => {
+    world.host.jumpClock(86_400_000);
+    await sendHalf(world, 'ahead');
+    world.host.jumpClock(-86_400_000);
+    await sendHalf(world, 'later');
+    await sleep(world.runtime.clock, 5000);
+    expect((await textsIn(world, HALF_TOPIC, 0)).lastIndexOf('later')).toBeGreaterThan(1);
+  }));

@@ -46,6 +46,7 @@ import { copyOf, findMessage, storeTogether, type WholeMessage } from '../storin
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import {
+  ageOf,
   encodeEnded,
   factsOf,
   type HalfMessage,
@@ -389,7 +390,7 @@ export class Transactions implements LogTable {
     const round = (this.#round ??= this.#halves.all());
     for (let count = 0; count < ROUND_MESSAGES && nextMs === 0; count++) {
       const { done, value: half } = round.next();
-      const isOver = done === true || nowMs - half.storeTimestamp < config.transactionTimeOut;
+      const isOver = done === true || ageOf(half, nowMs) < config.transactionTimeOut;
       if (isOver) {
         this.#round = undefined;
         nextMs = config.transactionCheckInterval;
@@ -425,7 +426,7 @@ export class Transactions implements LogTable {
     this.#readBytes += message.body.length + message.properties.length;
     const properties = parseProperties(message.properties);
     const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
-    if (checks === 0 && nowMs - half.storeTimestamp < immunityMs(properties)) return true;
+    if (checks === 0 && ageOf(half, nowMs) < immunityMs(properties)) return true;
     // The producer of a restored transaction has not been asked since the backup.
     const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
     const bornMs = Math.max(Number(message.bornTimestamp), restoredMs);

@@ -73,26 +73,14 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const escaped = new TakenEscapes();
     const base = { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule };
     const core = createCore(base, options);
-    const { tables, group, storing, journal, clients, delivered, otherBrokers } = core;
-    const { logTables } = core;
+    const { tables, group, storing, logTables, journal, clients, delivered, otherBrokers } = core;
     const { topics, timerCounts } = tables;
     const counted = { config, topics, sent: storing.sent, delivered, timerCounts };
     const delivery = createDelivery(base, core);
     const pulling = createPulling(base, core);
     keepLogFor(store, core, delivery);
     runWithRole(core, delivery);
-    const around = {
-      runtime,
-      tables,
-      group,
-      storing,
-      logTables,
-      journal,
-      pulling,
-      store,
-      schedule,
-    };
-    const light = await openLight(around);
+    const light = await openLight(base, core, pulling);
     return {
       runtime,
       config,

@@ -1,46 +1,23 @@
 /** Connects light queues (`light/`) and lite topics (`lite/`) with the other parts of a broker. */
 import type { brokerRequests } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
-import type { Runtime } from '../runtime/mod.ts';
-import type { MessageStore } from '../store/mod.ts';
-import type { MetadataJournal } from './journal/journal.ts';
+import type { Base, Core } from './core.ts';
 import { openOffsetsFile } from './light/offsets-file.ts';
-import type { LightParts } from './light/parts.ts';
 import { withQueueHandlers } from './light/queue-handlers.ts';
 import { liteConsumerHandlers } from './lite/consumer-handlers.ts';
 import { liteInfoHandlers } from './lite/info-handlers.ts';
 import { LightService } from './lite/light-service.ts';
 import type { OtherBrokers } from './other-brokers.ts';
 import type { PullHandlerParts } from './pulling/pull-request.ts';
-import type { ReplicaGroup } from './replication-mode.ts';
-import type { openTables } from './tables.ts';
 
 type AllHandlers = Handlers<typeof brokerRequests>;
 
-interface Surroundings {
-  readonly runtime: Runtime;
-  readonly store: MessageStore;
-  readonly tables: ReturnType<typeof openTables>;
-  readonly group: ReplicaGroup;
-  readonly storing: Pick<LightParts, 'admission' | 'intake'>;
-  readonly logTables: LightParts['logTables'];
-  readonly journal: MetadataJournal;
-  readonly pulling: PullHandlerParts;
-  readonly schedule: () => void;
-}
-
 /** Call it after the metadata journal was given to the role: a new master needs its tables first. */
-export async function openLight({
-  runtime,
-  store,
-  tables,
-  group,
-  storing,
-  logTables,
-  journal,
-  pulling,
-  schedule,
-}: Surroundings): Promise<LightService> {
+export async function openLight(
+  { runtime, store, schedule }: Base,
+  { tables, group, storing, logTables, journal }: Core,
+  pulling: PullHandlerParts,
+): Promise<LightService> {
   const { topics, groups, offsets, metadata } = tables;
   const { config, consumers, delivered, heldMemory, polling, quotas } = pulling;
   const { role } = group;

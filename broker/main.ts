@@ -131,9 +131,7 @@ export async function startBroker(
   let server: RemotingServer;
   let groupPort: GroupPort | undefined;
   try {
-    if (!parts.journal.load()) replication.onTablesLost();
-    if (role.isMaster) await parts.delivery.transactions.load();
-    await parts.userSharing.catchUp('start');
+    await loadTables(parts);
     const guard = guardOf(parts);
     await replication.elections.listen?.(furtherPorts(parts, guard));
     server = await listen(parts, handlers, guard);
@@ -168,6 +166,12 @@ export async function startBroker(
     close: stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+async function loadTables({ delivery, group, journal, userSharing }: BrokerParts): Promise<void> {
+  if (!journal.load()) group.replication.onTablesLost();
+  if (group.role.isMaster) await delivery.transactions.load();
+  await userSharing.catchUp('start');
 }
 
 /** Closes the parts of a broker that could not start. */

@@ -27,9 +27,9 @@ export interface Endpoints {
 }
 
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
-  const { config, store, journal, otherBrokers, statistics, backups, userSharing: users } = parts;
+  const { config, store, journal, otherBrokers, backups, userSharing: users } = parts;
   const { role, replication } = parts.group;
-  const { logTables } = parts;
+  const { logTables, statistics: counts } = parts;
   const { metadata } = parts.tables;
   const { admission, intake } = parts.storing;
   const { polling, coldReads } = parts.pulling;
@@ -56,11 +56,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     },
     journal: { after: ['metadata'], start: () => journal.start(), stop: () => journal.stop() },
     logTables: { after: ['journal'], start: () => logTables.start(), stop: () => logTables.stop() },
-    statistics: {
-      after: ['store'],
-      start: () => statistics.start(),
-      stop: () => statistics.stop(),
-    },
+    statistics: { after: ['store'], start: () => counts.start(), stop: () => counts.stop() },
     // No request may change a table after its last save, or use a closed client.
     server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },

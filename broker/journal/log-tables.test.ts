@@ -131,8 +131,9 @@ test.each(Object.entries(changes))('%s neither undoes nor repeats a reset', asyn
     return (await group.answerOf('PULL_MESSAGE', fields))?.fields['nextBeginOffset'];
   };
   await group.codeOf('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: 'g' });
-  for (let count = 0; count < 4; count++)
+  for (let count = 0; count < 4; count++) {
     await group.send('orders', 1, '__LITE_TOPIC\u0001a\u0002');
+  }
   for (const { topic } of queues) {
     const reset = { group: 'g', topic, queueId: 0, offset: 1, timestamp: 0, isForce: true };
     expect(await group.codeOf('INVOKE_BROKER_TO_RESET_OFFSET', reset)).toBe(0);

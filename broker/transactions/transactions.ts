@@ -173,7 +173,7 @@ export class Transactions implements LogTable {
   /** Notes are appended with their commits. This saves the progress when all before it is safe. */
   write(): Written {
     if (!this.#isRunning) return 'all';
-    this.#mustNote &&= !this.#catchUp() && !this.#noteUnread();
+    if (this.#mustNote) this.#mustNote = !this.#catchUp() && !this.#noteUnread();
     if (!this.#hasMoved || this.#isSaving || !this.#halves.reader.isCurrent) return 'all';
     const progress = this.#halves.takeProgress();
     this.#hasMoved = false;

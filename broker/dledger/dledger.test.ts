@@ -286,6 +286,18 @@ test('a master whose log nobody can copy steps down', async () => {
   expect(group.hasLogged('Too few brokers copy the log')).toBe(true);
 });
 
+test('a new group serves although nobody reaches the replication port of its first master', async () => {
+  const group = new DledgerWorld(1, 3);
+  let closed: Replicas | undefined;
+  using _ = replace(Replicas.prototype, 'start', (start, replicas) => () => {
+    closed ??= replicas;
+    if (replicas !== closed) start();
+  });
+  group.grow(3);
+  await group.simulation.run(25_000);
+  expect(await group.send('first')).toBe(0);
+});
+
 test('a master whose replicas stay connected but get nothing leaves the group to them', async () => {
   const group = await DledgerWorld.of(3);
   await group.send('before');

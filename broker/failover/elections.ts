@@ -88,7 +88,11 @@ export class ControllerElections implements Elections {
       () => config.controllerAddr,
     ));
     const shared = { ...parts, clock: runtime.clock, client, controllers, replication };
-    this.#updater = new SyncStateSetUpdater({ ...shared, onRefused: () => this.#sync() });
+    this.#updater = new SyncStateSetUpdater({
+      ...shared,
+      onRefused: () => this.#sync(),
+      onChanged: () => void this.forcedCleaning.findOthers(),
+    });
     const { syncStateSet } = this.#updater;
     this.#registration = new ControllerRegistration({ ...shared, syncStateSet });
     // After a power cut the log may end before epochs that it had reached.
@@ -158,8 +162,9 @@ export class ControllerElections implements Elections {
       const error = await this.#askForElection(successor).then(() => undefined, requireExpected);
       if (error === undefined) return role.isMaster ? { failure: 'not elected' } : {};
       // The request has reached no leader.
-      if (error instanceof NetworkError && error.code === 'Refused')
+      if (error instanceof NetworkError && error.code === 'Refused') {
         return { failure: error.message };
+      }
       const { CONTROLLER_ELECT_MASTER_FAILED: declined } = responseCodes;
       if (!(error instanceof RemoteRefusal && error.code === declined)) {
         const failure = `${error.message}; the election may still take effect`;

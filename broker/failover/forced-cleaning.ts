@@ -61,7 +61,7 @@ export class ForcedCleaning {
 
   /** A group is full if the disks of all brokers that answer are filling up, and enough answer for a send. */
   async #countDisks() {
-    const others = await this.#findOthers();
+    const others = await this.findOthers();
     if (others === undefined) return undefined;
     const disks = await Promise.all(
       others.map(async ({ address, isDead }) => (isDead ? 'away' : await this.#diskOf(address))),
@@ -83,7 +83,8 @@ export class ForcedCleaning {
     return addresses === '' || nowMs - this.#away.sinceMs >= AWAY_WAIT_MS;
   }
 
-  async #findOthers(): ReturnType<FindOthers> {
+  /** Call it also when the group changes: later the controllers may be away. */
+  async findOthers(): ReturnType<FindOthers> {
     try {
       this.#others = await this.#parts.findOthers();
     } catch (error) {

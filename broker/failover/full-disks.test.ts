@@ -141,8 +141,7 @@ test('a full master that can serve alone waits a minute for its replicas', async
 
 test('full brokers remove files early while no controller runs', async () => {
   const { group, starts, fill } = await groupWithFiles();
-  fill(87);
-  await group.simulation.run(30_000);
+  await group.simulation.run(1000);
   for (const host of group.controllers) host.kill();
   fill(87, 87, 87);
   await group.simulation.run(30_000);

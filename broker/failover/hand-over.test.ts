@@ -132,6 +132,15 @@ test.each([
   },
 );
 
+test('a master that becomes a slave again does not use the confirm offset of an earlier master', async () => {
+  const group = await asyncGroup();
+  const [, successor] = group.roles;
+  const follower = group.brokerOn(successor)?.replication.follower;
+  expect(follower?.confirmedByMaster).toBeGreaterThan(0);
+  await group.handOverTo(successor);
+  expect(follower?.confirmedByMaster).toBe(0);
+});
+
 test('a message that arrives during a hand-over is stored if that fails', async () => {
   const group = await Group.ofThree();
   await group.send('orders');

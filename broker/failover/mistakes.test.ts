@@ -5,8 +5,10 @@ import { brokerRequests, decodeRecords, responseCodes } from '../../protocol/mod
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readBytes, replaceFile } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
+import { replace as plant } from '../../simulation/scenarios/planted-defects.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { Replicas } from '../replication/replicas.ts';
 
 const { SUCCESS } = responseCodes;
 const CONFIG = '/data/store/config';
@@ -192,6 +194,45 @@ test.each([
     }
   },
 );
+
+test('a broker that ran alone follows again if it was elected, and died before anybody copied', async () => {
+  const group = await Group.ofThree();
+  const [master, second, alone] = group.roles;
+  await group.send('orders');
+  await group.simulation.run(1000);
+  for (const host of [...group.controllers, ...group.roles]) host.kill();
+  await runAlone(group, alone, 3);
+  {
+    using _ = plant(Replicas.prototype, 'start', () => () => undefined);
+    for (const host of [alone, second]) group.start(host);
+    for (const host of group.controllers) host.restart();
+    await group.require('it leads', () => group.brokerOn(alone)?.role.isMaster === true);
+    alone.kill();
+  }
+  group.start(master);
+  await group.simulation.run(5000);
+  expect(await group.send('orders')).toBe(1);
+  await group.heal();
+});
+
+test('a replica that has only the empty spare file of its log copies the log again', async () => {
+  const group = await Group.ofThree();
+  const [, emptied] = group.roles;
+  for (let count = 0; count < 7; count++) await group.send('orders', 30_000);
+  await group.simulation.run(1000);
+  const end = group.brokerOn(emptied)?.store.writtenEnd ?? 0;
+  await group.stop(emptied);
+  const { disk } = emptied.boot();
+  const folder = '/data/store/commitlog';
+  for (const { name } of disk.list(folder)) {
+    if (Number(name) < end) await group.simulation.settle(disk.remove(`${folder}/${name}`));
+  }
+  expect(disk.list(folder)).toHaveLength(1);
+  emptied.kill();
+  await group.heal();
+  await group.handOverTo(emptied);
+  expect([group.brokerOn(emptied)?.store.minOffset, await group.send('orders')]).toEqual([0, 7]);
+});
 
 test('a broker that has deleted a topic without its group does not follow it again', async () => {
   const group = await Group.ofThree();

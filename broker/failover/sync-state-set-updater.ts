@@ -15,6 +15,7 @@ export interface SyncStateSetUpdaterParts extends ReplicationParts {
   readonly controllers: Controllers;
   /** The controllers did not accept a proposal: they may have elected another master. */
   readonly onRefused: () => void;
+  readonly onChanged: () => void;
 }
 
 /** The set as a controller knows it. */
@@ -56,8 +57,10 @@ export class SyncStateSetUpdater {
   follow(known: KnownSet): void {
     const { replication, runtime } = this.#parts;
     const { syncStateSet: members, syncStateSetEpoch: epoch } = known;
-    if (epoch > this.syncStateSet.epoch)
+    if (epoch > this.syncStateSet.epoch) {
       runtime.log.info('Other replicas are in sync', { members });
+      this.#parts.onChanged();
+    }
     this.syncStateSet.follow(members, epoch, known.hasEligibleReplicas);
     if (epoch === this.syncStateSet.epoch) this.#announcedCopies = known.requiredCopies;
     replication.step({ kind: 'quorumChanged' });

@@ -54,7 +54,7 @@ export const replicating = {
     fallback: 3000,
     ...milliseconds,
     live: true,
-    doc: 'Milliseconds that a send waits for slaves. After that, the answer says that the message is stored, but not on enough slaves.',
+    doc: 'Milliseconds that a send waits for slaves. After that, a configured master answers that the message is stored, but not on enough slaves. An elected master answers with an error.',
   }),
   slaveReadEnable: flag({
     fallback: false,

@@ -52,8 +52,9 @@ export class ConfiguredRoles implements Elections {
       );
     }
     // It has promised nobody a second copy, so its log is the measure.
-    if (config.brokerRole === 'ASYNC_MASTER' && state.epochs.last === undefined)
+    if (config.brokerRole === 'ASYNC_MASTER' && state.epochs.last === undefined) {
       state.noteComplete();
+    }
     const { lack } = state.saved;
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && lack === 'lost';
     replication.mayLackTail = isSync && lack !== undefined && !hasSyncedAll;

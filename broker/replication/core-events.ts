@@ -63,7 +63,7 @@ export interface ElectionResult {
   readonly unsureMs?: number;
 }
 
-/** The work for the driver, to be done in order. One that causes an event is the last. */
+/** The work for the driver, to be done in order. */
 export type Effect =
   /** Stop acknowledging to the former master at once, and copy from this one. */
   | { readonly kind: 'copyFrom'; readonly master: Master | undefined }

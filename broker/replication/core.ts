@@ -94,7 +94,7 @@ export class ReplicaCore {
       case 'quorumChanged':
         return [{ kind: 'recheckWaiting' }, ...this.#admitSends(facts)];
       case 'tick':
-        return [...this.#checkContact(facts), ...this.#checkOffice(event.elapsedMs, facts)];
+        return [...this.#checkOffice(event.elapsedMs, facts), ...this.#checkContact(facts)];
       case 'handOver':
         return this.#onHandOverRequest(event.wanted, facts);
       case 'woken':

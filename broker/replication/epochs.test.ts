@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readText } from '../../runtime/mod.ts';
+import { readText, replaceFile } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { commonEnd, type Epoch, Epochs } from './epochs.ts';
 
@@ -16,6 +16,18 @@ test("the file is RocketMQ's, and is read again", async () => {
     return Promise.resolve();
   });
 });
+
+test('a long list loses only epochs whose records have expired', () =>
+  simulated(1, ({ disk }) => {
+    const lines = Array.from({ length: 600 }, (_, epoch) => `${epoch}-${10 * epoch}`);
+    replaceFile(disk, PATH, `600\n0\n${lines.join('\n')}`);
+    const epochs = new Epochs(disk, PATH);
+    epochs.shorten(35);
+    expect(epochs.all[0]).toEqual({ epoch: 3, start: 30 });
+    epochs.shorten(6000);
+    expect(epochs.all).toHaveLength(500);
+    return Promise.resolve();
+  }));
 
 test('a master that wrote nothing leaves no trace, so an epoch names its bytes uniquely', async () => {
   await simulated(1, ({ disk }) => {

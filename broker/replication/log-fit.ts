@@ -80,11 +80,18 @@ export function fitLog(own: OwnLog, master: MasterLog): Fit {
   const refusal = (gap === undefined ? refuseCut : refuseCopy)(own, master, shared);
   if (refusal !== undefined) return { kind: 'refuse', reason: refusal };
   if (gap !== undefined) return { kind: 'copyAnew', reason: gap };
-  if (shared === own.end) return { kind: 'follow' };
-  const at = shared ?? (master.history === undefined ? -1 : 0);
-  if (at < own.start) return { kind: 'copyAnew', reason: 'the master has none of its records' };
-  if (own.isBoundary(at)) return { kind: 'cut', at };
-  return { kind: 'refuse', reason: NOTHING_SHARED[own.mode] };
+  return shared === own.end
+    ? { kind: 'follow' }
+    : cutBack(own, shared ?? (master.history ? 0 : -1));
+}
+
+/** Only a cut saves what it removes. So a log that cannot be cut is replaced only without messages. */
+function cutBack(own: OwnLog, at: number): Fit {
+  if (at >= own.start && own.isBoundary(at)) return { kind: 'cut', at };
+  // In a DLedger group, `refuseCut` has shown that none of them was confirmed.
+  return own.hasMessagesFrom(0) && !(own.mode === 'dledger' && at < own.start)
+    ? { kind: 'refuse', reason: NOTHING_SHARED[own.mode] }
+    : { kind: 'copyAnew', reason: 'it has no message to keep, and no record of the master' };
 }
 
 /** Why following cannot make this log complete. No record needs to be compared then. */

@@ -117,8 +117,9 @@ export class Replication<Source extends Elections = Elections> {
     this.replicas.announce(store.confirmOffset, elapsedMs);
     // What this master wrote outside the group belongs to it once a quorum has some of it.
     const { exit } = this.state.saved;
-    if (exit !== undefined && this.#confirmLimit > exit.offset)
+    if (exit !== undefined && this.#confirmLimit > exit.offset) {
       this.state.note({ exit: undefined });
+    }
   }
 
   /** Lets a replica that is in sync become the master. Resolves with its id; rejects with a `Failure`. */
@@ -301,8 +302,9 @@ export class Replication<Source extends Elections = Elections> {
       if (failure === undefined) {
         runtime.log.info('Handed over', { successor });
         this.#handOver.resolve(successor);
-      } else
+      } else {
         this.#handOver.reject(new Failure('ElectMasterFailed', `Cannot hand over: ${failure}`));
+      }
     },
     recheckWaiting: (_, { schedule }) => schedule(),
   };

@@ -8,7 +8,7 @@
  * such a version would trust the log after a rollback.
  */
 import { crc32 } from '../../protocol/mod.ts';
-import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
+import { type Disk, DiskError, type OpenFile, readText, replaceFile } from '../../runtime/mod.ts';
 
 const COPY_BYTES = 4096;
 
@@ -130,7 +130,10 @@ export class StateFile {
       .map(([name, { warning }]) => ({ name, text: warning?.(saved) }))
       .filter(({ name, text }) => text !== this.#markers.get(name));
     // All removals first: they work on a full disk.
-    for (const { name } of changed) this.#removeMarker(name);
+    for (const { name } of changed) {
+      this.#removeMarker(name);
+      this.#markers.delete(name);
+    }
     for (const { name, text } of changed) {
       if (text === undefined) continue;
       unlessDiskFails(() => {
@@ -149,9 +152,13 @@ export class StateFile {
   }
 
   #write(copy: Buffer, place: number, isSynced: boolean): void {
-    const file = this.#disk.open(this.#path, 'existing');
+    this.#change(this.#path, isSynced, (file) => file.write(copy, place * COPY_BYTES));
+  }
+
+  #change(path: string, isSynced: boolean, change: (file: OpenFile) => void): void {
+    const file = this.#disk.open(path, 'existing');
     try {
-      file.write(copy, place * COPY_BYTES);
+      change(file);
       if (isSynced) file.syncNow();
     } finally {
       file.close();
@@ -167,13 +174,13 @@ export class StateFile {
     return Number(sum) === sumOf(json) ? (JSON.parse(json) as Saved) : undefined;
   }
 
-  /** By a rename, because a removal ends later, and could hit the next marker of this name. */
   #removeMarker(name: string): void {
-    if (!this.#markers.has(name)) return;
     const [path, removed] = [`${this.#folder}/${name}`, `${this.#path}.removed`];
-    if (this.#disk.exists(path)) this.#disk.rename(path, removed);
-    this.#disk.syncFolder(this.#folder);
-    this.#markers.delete(name);
+    if (!this.#disk.exists(path)) return;
+    // An empty marker says nothing, and even a rename may need space.
+    this.#change(path, true, (file) => file.resize(0));
+    // A removal ends later, and could hit the next marker of this name.
+    unlessDiskFails(() => this.#disk.rename(path, removed));
     this.#disk.remove(removed).catch(() => undefined);
   }
 }

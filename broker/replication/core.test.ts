@@ -1,0 +1,222 @@
+/** Transcripts of broker 1 in a group of three. Each line is an input, and after `->` its effects. */
+import { expect, test } from 'vitest';
+import { ReplicaCore } from './core.ts';
+import type { Event, Facts } from './core-events.ts';
+import type { Quorum } from './quorum.ts';
+
+const ALL = [1, 2, 3];
+const IN_SYNC: Quorum = { voters: ALL, votes: 3, copies: 1, inSyncMin: 2, electable: ALL };
+const ASYNC: Quorum = { ...IN_SYNC, votes: 0, inSyncMin: 1 };
+const MAJORITY: Quorum = { ...IN_SYNC, votes: 2, electable: 'majority' };
+const ELECTED = `
+  won 5            -> copyFrom, saveEpoch 5
+  epochSaved 5 100 -> admitSends 1, becomeMaster, moveClients isFirst`;
+const SERVING = `${ELECTED}
+  log 200
+  replicas 200 200
+  confirm          -> 200
+  tick 25          -> admitSends 3`;
+
+test('a replica takes over, is cut off, and follows its successor', () =>
+  expectTranscript(
+    IN_SYNC,
+    `
+  lost 4           -> becomeSlave, copyFrom master, moveClients isFirst
+  won 5            -> copyFrom, saveEpoch 5
+  epochSaved 5 100 -> admitSends 1, becomeMaster, moveClients
+  replicas 100 60
+  tick 25          -> admitSends 2
+  confirm          -> 60
+  log 200
+  replicas
+  isolated
+  tick 25          -> admitSends 1, sendClientsAway
+  confirm          -> 0
+  lost 6           -> becomeSlave, copyFrom master, moveClients`,
+  ));
+
+test('a broker without a role, or whose disk refuses the epoch, confirms nothing and enters no route', () =>
+  expectTranscript(
+    IN_SYNC,
+    `
+  replicas 100 100
+  won 5            -> copyFrom, saveEpoch 5
+  epochRefused     -> becomeSlave, copyFrom, moveClients
+  confirm          -> 0
+  handOver         -> refuseHandOver Cannot hand over to a replica: this is a slave`,
+  ));
+
+test('a majority confirms older records only together with one of this epoch', () =>
+  expectTranscript(
+    MAJORITY,
+    `${ELECTED}
+  replicas 100 100
+  tick 25          -> appendEmptyRecord, admitSends 1
+  confirm          -> 0
+  log 150
+  replicas 120 100
+  tick 25          -> admitSends 2
+  confirm          -> 120`,
+  ));
+
+test('a master that nobody copies resigns, and takes back only an epoch without promises', () => {
+  expectTranscript(
+    MAJORITY,
+    `${ELECTED}
+  log 150
+  tick 15000       -> resign 100`,
+  );
+  expectTranscript(
+    MAJORITY,
+    `${SERVING}
+  replicas
+  tick 15000       -> resign`,
+  );
+});
+
+test.each([IN_SYNC, MAJORITY])(
+  'a hand-over waits for the successor and for the answers',
+  (quorum) =>
+    expectTranscript(
+      quorum,
+      `${SERVING}
+  log 300
+  replicas 200 250
+  handOver         -> holdSends 3, wakeSoon
+  handOver 2       -> refuseHandOver Cannot hand over to 2: a hand-over is under way
+  woken            -> wakeSoon
+  replicas 300 300
+  woken            -> wakeSoon
+  confirm          -> 300
+  woken            -> elect 3
+  lost 6           -> becomeSlave, copyFrom master, moveClients
+  electionEnded    -> recheckWaiting, endHandOver 3`,
+    ),
+);
+
+test('a hand-over fails if the successor stays behind, or if another broker is elected', () =>
+  expectTranscript(
+    IN_SYNC,
+    `${SERVING}
+  log 300
+  handOver 2       -> holdSends 2, wakeSoon
+  tick 3000        -> admitSends 1
+  woken            -> recheckWaiting, endHandOver 2 broker 2 lacked messages after 3000 ms
+  handOver 2       -> holdSends 2, wakeSoon
+  noMaster         -> becomeSlave, copyFrom, moveClients
+  woken            -> recheckWaiting, endHandOver 2 this broker is no longer the master`,
+  ));
+
+test('a master that waits for nobody waits for a successor as long as that may be elected', () =>
+  expectTranscript(
+    ASYNC,
+    `${SERVING}
+  handOver 2       -> holdSends 2, wakeSoon
+  woken            -> elect 2
+  electionLate 500 -> recheckWaiting, endHandOver 2 late
+  log 300
+  upToDate         -> recheckWaiting
+  confirm          -> 200
+  tick 500         -> admitSends 3
+  upToDate         -> recheckWaiting
+  confirm          -> 300`,
+  ));
+
+test.each([IN_SYNC, MAJORITY])(
+  'a master hands over if it is full, or clients cannot find it',
+  (quorum) => {
+    expectTranscript(
+      quorum,
+      `${SERVING}
+  full
+  tick 25          -> admitSends 3, holdSends 2 the disk is full, wakeSoon`,
+    );
+    expectTranscript(
+      quorum,
+      `${SERVING}
+  tick 20000       -> admitSends 3
+  listed 3
+  tick 14000       -> admitSends 3
+  tick 1000        -> admitSends 3, holdSends 3 this broker reaches no name server, wakeSoon`,
+    );
+  },
+);
+
+test.each([
+  ['won 5', 'one election for an epoch'],
+  ['lost 4', 'an epoch that does not fall'],
+  ['log 150\ntick 25', 'all that it has promised'],
+])('%j breaks an invariant', (lines, invariant) => {
+  expect(() => expectTranscript(IN_SYNC, `${SERVING}\n${lines}`)).toThrow(invariant);
+});
+
+function expectTranscript(quorum: Quorum, transcript: string): void {
+  const inputs = inputsOf(quorum);
+  for (const line of transcript.trim().split('\n')) {
+    const [input = '', expected] = line.split('->').map((part) => part.trim());
+    const [name = '', ...numbers] = input.split(' ');
+    expect(inputs).toHaveProperty(name);
+    expect([input, inputs[name]?.(...numbers.map(Number))]).toEqual([input, expected]);
+  }
+}
+
+function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => string | undefined> {
+  const core = new ReplicaCore({
+    dLegerElectionTimeoutMillis: 1000,
+    flushDiskType: 'ASYNC_FLUSH',
+    haMaxTimeSlaveNotCatchup: 2000,
+    syncFlushTimeout: 5000,
+  });
+  const log = {
+    appendedEnd: 100,
+    writtenEnd: 100,
+    flushedEnd: 0,
+    confirmOffset: 0,
+    isWritable: true,
+  };
+  let [nowMs, listedId, ends] = [0, 0, new Map<number, number>()];
+  let contact: Facts['contact'] = 'electors';
+  const replicas = { ends: () => ends, endOf: (id: number) => ends.get(id) ?? 0 };
+  const step = (event: Event): string => {
+    const peers = [2, 3].map((id) => ({ id, isListed: id === listedId, isPreferred: false }));
+    const own = { ownId: 1, isListed: false, log, promisedEnd: log.confirmOffset };
+    return core
+      .step(event, { ...own, nowMs, quorum, peers, contact, replicas })
+      .map((one) => show(one))
+      .join(', ');
+  };
+  return {
+    won: (epoch) => step({ kind: 'won', epoch, mayUseSpare: false }),
+    lost: (epoch) => step({ kind: 'lost', epoch, master: { address: { host: 'b', port: 1 } } }),
+    noMaster: () => step({ kind: 'noMaster' }),
+    epochSaved: (epoch, start) => step({ kind: 'epochSaved', epoch, start }),
+    epochRefused: () => step({ kind: 'epochRefused' }),
+    handOver: (wanted) => step({ kind: 'handOver', wanted }),
+    woken: () => step({ kind: 'woken' }),
+    electionEnded: () => step({ kind: 'electionEnded' }),
+    electionLate: (unsureMs) => step({ kind: 'electionEnded', failure: 'late', unsureMs }),
+    upToDate: () => step({ kind: 'upToDate', asOfMs: nowMs }),
+    tick: (elapsedMs) => {
+      nowMs += elapsedMs;
+      return step({ kind: 'tick', elapsedMs });
+    },
+    confirm: () => {
+      const limit = Math.min(log.writtenEnd, core.confirmLimit(quorum, 1, replicas));
+      log.confirmOffset = Math.max(log.confirmOffset, limit);
+      return String(limit);
+    },
+    log: (end) => void (log.appendedEnd = log.writtenEnd = end),
+    replicas: (...all) => void (ends = new Map(all.map((end, place) => [place + 2, end]))),
+    isolated: () => void (contact = 'none'),
+    full: () => void (log.isWritable = false),
+    listed: (id) => void (listedId = id),
+  };
+}
+
+/** Numbers and texts as they are, and the names of the other fields that are set. */
+function show(effect: object): string {
+  return Object.entries(effect)
+    .filter(([, value]) => value !== undefined && value !== false)
+    .map(([name, value]) => (value === true || typeof value === 'object' ? name : String(value)))
+    .join(' ');
+}

@@ -1,0 +1,104 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { LogHistory } from './epochs.ts';
+import { fitLog, type MasterLog, type Mode, type OwnLog } from './log-fit.ts';
+
+const RECORD = 10;
+
+/** A log is the epoch of each of its records. */
+function historyOf(log: readonly number[]): LogHistory {
+  const epochs = [...new Set(log)].map((epoch) => ({ epoch, start: log.indexOf(epoch) * RECORD }));
+  return { epochs, end: log.length * RECORD };
+}
+
+const records = (epochs: number[], minLength = 0) =>
+  fc
+    .array(fc.constantFrom(...epochs), { minLength, maxLength: 4 })
+    .map((all) => all.toSorted((one, other) => one - other));
+const offsets = fc.nat(8).map((count) => count * RECORD);
+
+/** Two logs of one group that part after `shared`. One of them may have more of the last common epoch. */
+const pairs = fc
+  .record({
+    mode: fc.constantFrom<Mode>('configured', 'controllers', 'dledger'),
+    common: records([1, 2], 1),
+    ours: records([2, 3, 5]),
+    theirs: records([4, 6]),
+    promised: offsets,
+    messagesEnd: offsets,
+    masterStart: fc.oneof(fc.constant(0), offsets),
+  })
+  .map(({ common, masterStart, messagesEnd, mode, ours, promised, theirs }) => {
+    const [history, masters] = [historyOf([...common, ...ours]), historyOf([...common, ...theirs])];
+    const [shared, promisedEnd] = [common.length * RECORD, Math.min(promised, history.end)];
+    const own: OwnLog = {
+      ...history,
+      mode,
+      saved: { acknowledgedEnd: promisedEnd },
+      start: 0,
+      mayLackStart: false,
+      exitOffset: Infinity,
+      confirmOffset: promisedEnd,
+      hasMessagesFrom: (offset) => offset < Math.min(messagesEnd, history.end),
+      hasDeletionFrom: () => false,
+      isBoundary: (offset) => offset % RECORD === 0,
+      hasExpired: () => false,
+    };
+    const master: MasterLog = {
+      minOffset: Math.min(masterStart, masters.end),
+      lossEpoch: 0,
+      ...(mode === 'configured' ? { sharedEnd: shared } : { history: masters }),
+    };
+    return { own, master, shared };
+  });
+
+function forAll(check: (pair: { own: OwnLog; master: MasterLog; shared: number }) => void): void {
+  fc.assert(fc.property(pairs, check), { numRuns: 500 });
+}
+
+test('a replica goes on with exactly what the logs share, and gives up no promised message', () =>
+  forAll(({ master, own, shared }) => {
+    const fit = fitLog(own, master);
+    fc.pre(fit.kind !== 'refuse');
+    expect(shared < own.confirmOffset && own.hasMessagesFrom(shared)).toBe(false);
+    const fitting = shared === own.end ? { kind: 'follow' } : { kind: 'cut', at: shared };
+    expect(fit).toMatchObject(own.end < (master.minOffset ?? 0) ? { kind: 'copyAnew' } : fitting);
+  }));
+
+test('no elected master is refused that has all that was confirmed, or whose loss was accepted', () =>
+  forAll(({ master, own, shared }) => {
+    fc.pre(own.mode !== 'configured');
+    const withControllers = { ...own, mode: 'controllers' as const };
+    const fits = [
+      fitLog({ ...own, confirmOffset: Math.min(own.confirmOffset, shared) }, master),
+      fitLog(withControllers, { ...master, lossEpoch: 6 }),
+      // What it has confirmed outside its group does not count.
+      fitLog({ ...withControllers, saved: { exit: { epoch: 1, offset: shared } } }, master),
+    ];
+    expect(fits.map(({ kind }) => kind)).not.toContain('refuse');
+  }));
+
+test('a log that lacks its start is never continued, and one without records is always copied anew', () =>
+  forAll(({ master, own }) => {
+    const whole = { ...master, minOffset: 0 };
+    const { kind } = fitLog({ ...own, start: RECORD, mayLackStart: true }, whole);
+    expect(['copyAnew', 'refuse']).toContain(kind);
+    expect(fitLog({ ...own, start: own.end }, whole).kind).toBe('copyAnew');
+  }));
+
+test('after an accepted loss, messages that no cut can save are kept', () =>
+  forAll(({ master, own, shared }) => {
+    const later = { ...own, start: shared + RECORD, end: own.end + 2 * RECORD };
+    const { kind } = fitLog(
+      { ...later, mode: 'controllers' },
+      { ...master, minOffset: 0, lossEpoch: 6 },
+    );
+    expect(kind).toBe(own.hasMessagesFrom(0) ? 'refuse' : 'copyAnew');
+  }));
+
+test('the messages of an unrelated log are kept, even if none counts as confirmed', () =>
+  forAll(({ master, own }) => {
+    const stranger = { history: master.history, hasOtherStart: true };
+    const { kind } = fitLog({ ...own, confirmOffset: 0 }, stranger);
+    expect(kind === 'refuse').toBe(own.hasMessagesFrom(0));
+  }));

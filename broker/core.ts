@@ -97,7 +97,10 @@ export function createCore(base: Base, ports: CorePorts): Core {
     dropTopic: ports.dropTopic,
   };
   const group = openGroup({
-    ...base,
+    runtime,
+    config,
+    store,
+    schedule,
     tables: copied,
     journal: () => journal,
     address: addressOf(config),

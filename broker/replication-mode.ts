@@ -19,20 +19,43 @@ export interface ReplicaGroup {
 }
 
 export function openGroup(given: Omit<ReplicationParts, 'mode' | 'role'>): ReplicaGroup {
-  const { config, runtime, store } = given;
+  const { address, admission, config, journal, ports, runtime, schedule, store, tables, topics } =
+    given;
   const mode = modeOf(config);
   const role = new BrokerRole(1);
-  const parts = { ...given, mode, role };
+  const open = <Source extends Elections>(create: (replication: Replication) => Source) =>
+    new Replication(
+      {
+        mode,
+        runtime,
+        config,
+        store,
+        tables,
+        journal,
+        address,
+        role,
+        admission,
+        topics,
+        ports,
+        schedule,
+      },
+      create,
+    );
   // The store accepts messages only while the role is that of the master.
   store.fence(true);
   role.onChange(() => store.fence(!role.isMaster));
   if (mode === 'configured') {
     role.become(config.brokerRole === 'SLAVE' ? config.brokerId : 0);
-    const replication = new Replication(parts, (one) => new ConfiguredRoles(parts, one));
+    const replication = open(
+      (one) => new ConfiguredRoles({ runtime, config, store, schedule }, one),
+    );
     return { role, replication, configured: replication };
   }
-  const Source = mode === 'dledger' ? DledgerElections : ControllerElections;
-  const replication = new Replication<Elections>(parts, (one) => new Source(parts, one));
+  const replication = open<Elections>((one) =>
+    mode === 'dledger'
+      ? new DledgerElections({ runtime, config, store, role, ports, journal }, one)
+      : new ControllerElections({ runtime, config, store, role, ports, address, schedule }, one),
+  );
   role.become(replication.ownId || 1);
   showRole(config, role);
   role.onChange(() => {

@@ -30,6 +30,8 @@ const TERMS_BEGIN_MS = Date.UTC(2020, 0);
 const STAND_BACK_MS = 300_000;
 const POLL_MS = 2;
 
+type Parts = Pick<ReplicationParts, 'config' | 'journal' | 'ports' | 'role' | 'runtime' | 'store'>;
+
 export class DledgerElections implements Elections {
   readonly quorum: Quorum;
   readonly forcedCleaning: ForcedCleaning;
@@ -39,7 +41,7 @@ export class DledgerElections implements Elections {
       return { body: brokerReplicas.encode({ replicasInfoTable }) };
     },
   };
-  readonly #parts: ReplicationParts;
+  readonly #parts: Parts;
   readonly #replication: Replication;
   readonly #members: readonly Member[];
   readonly #raft: StreamRaft;
@@ -60,7 +62,7 @@ export class DledgerElections implements Elections {
   #leaderlessTicks = 0;
   #installTicks = 0;
 
-  constructor(parts: ReplicationParts, replication: Replication) {
+  constructor(parts: Parts, replication: Replication) {
     const { config, runtime, store } = parts;
     this.#parts = parts;
     this.#replication = replication;
@@ -84,15 +86,17 @@ export class DledgerElections implements Elections {
       onClosed: (id) => this.#raft.suspect(id),
     });
     this.#client = new RemotingClient(withinGroup(runtime, config), { connectTimeoutMs: 500 });
-    const group = { clock: runtime.clock, client: this.#client, findOthers: this.#findOthers };
-    this.forcedCleaning = new ForcedCleaning({ ...group, store, replication });
+    const [{ clock }, client, findOthers] = [runtime, this.#client, this.#findOthers];
+    this.forcedCleaning = new ForcedCleaning({ clock, client, findOthers, store, replication });
     // A slave may know no other broker than its master.
     const asked = {
       epochAt: (at: number) => replication.epochAt(at),
       requiredCopies: Math.min(2, votes),
     };
     const isStopped = (): boolean => this.#isStopped;
-    store.rawLog.repairFrom(recordSource({ ...group, replication: asked, isStopped }));
+    store.rawLog.repairFrom(
+      recordSource({ clock, client, findOthers, replication: asked, isStopped }),
+    );
   }
 
   get term(): number {

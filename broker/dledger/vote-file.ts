@@ -8,7 +8,7 @@ import { type Disk, readText } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { peersOf } from '../options/dledger.ts';
-import { finishReplacing, replaceWithSpare } from '../replication/spare-file.ts';
+import { finishReplacing, replaceWithSpare } from '../replication/state/spare-file.ts';
 
 export class VoteFile {
   readonly #disk: Disk;

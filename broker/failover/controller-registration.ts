@@ -20,7 +20,8 @@ const UNKNOWN_CODES: readonly number[] = [
 
 const { BROKER_HEARTBEAT: heartbeat } = controllerRequests;
 
-export interface ControllerRegistrationParts extends ReplicationParts {
+export interface ControllerRegistrationParts
+  extends Pick<ReplicationParts, 'address' | 'config' | 'role' | 'runtime' | 'store'> {
   readonly replication: Replication;
   readonly controllers: Controllers;
   readonly syncStateSet: { readonly epoch: number };

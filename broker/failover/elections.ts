@@ -37,6 +37,11 @@ const LISTED_ID = 'listedBrokerId';
 
 const { EXCHANGE_BROKER_HA_INFO: exchange } = brokerRequests;
 
+type Parts = Pick<
+  ReplicationParts,
+  'address' | 'config' | 'ports' | 'role' | 'runtime' | 'schedule' | 'store'
+>;
+
 export class ControllerElections implements Elections {
   contact: Facts['contact'] = 'electors';
   readonly forcedCleaning: ForcedCleaning;
@@ -50,7 +55,7 @@ export class ControllerElections implements Elections {
       return {};
     },
   };
-  readonly #parts: ReplicationParts;
+  readonly #parts: Parts;
   readonly #replication: Replication;
   readonly #clients: Record<'client' | 'steadyClient', RemotingClient>;
   readonly #controllers: Controllers;
@@ -71,8 +76,8 @@ export class ControllerElections implements Elections {
   /** The replicas that a name server knows. Only a master that none knows asks them. */
   #listed: readonly number[] = [];
 
-  constructor(parts: ReplicationParts, replication: Replication) {
-    const { config, runtime, store } = parts;
+  constructor(parts: Parts, replication: Replication) {
+    const { address, config, role, runtime, schedule, store } = parts;
     const { epochs } = replication;
     this.#parts = parts;
     this.#replication = replication;
@@ -87,19 +92,33 @@ export class ControllerElections implements Elections {
       this.#clients,
       () => config.controllerAddr,
     ));
-    const shared = { ...parts, clock: runtime.clock, client, controllers, replication };
     this.#updater = new SyncStateSetUpdater({
-      ...shared,
+      runtime,
+      config,
+      store,
+      schedule,
+      replication,
+      controllers,
       onRefused: () => this.#sync(),
       onChanged: () => void this.forcedCleaning.findOthers(),
     });
     const { syncStateSet } = this.#updater;
-    this.#registration = new ControllerRegistration({ ...shared, syncStateSet });
+    this.#registration = new ControllerRegistration({
+      runtime,
+      config,
+      store,
+      address,
+      role,
+      replication,
+      controllers,
+      syncStateSet,
+    });
     // After a power cut the log may end before epochs that it had reached.
     epochs.cutAt(store.writtenEnd + 1);
-    const group = { ...shared, findOthers: this.#findOthers, isStopped: () => this.#isStopped };
-    store.rawLog.repairFrom(recordSource(group));
-    this.forcedCleaning = new ForcedCleaning(group);
+    const [{ clock }, findOthers] = [runtime, this.#findOthers];
+    const isStopped = (): boolean => this.#isStopped;
+    store.rawLog.repairFrom(recordSource({ clock, client, findOthers, replication, isStopped }));
+    this.forcedCleaning = new ForcedCleaning({ clock, store, replication, client, findOthers });
   }
 
   get quorum(): Quorum {

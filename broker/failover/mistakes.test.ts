@@ -4,6 +4,7 @@ import { syncStateSet } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, decodeRecords, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readBytes, replaceFile } from '../../runtime/mod.ts';
+import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { replace as plant } from '../../simulation/scenarios/planted-defects.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
@@ -227,7 +228,8 @@ test('a replica that has only the empty spare file of its log copies the log aga
   for (const { name } of disk.list(folder)) {
     if (Number(name) < end) await group.simulation.settle(disk.remove(`${folder}/${name}`));
   }
-  expect(disk.list(folder)).toHaveLength(1);
+  const spare = String(end - (end % LOG_FILE_BYTES) + LOG_FILE_BYTES).padStart(20, '0');
+  replaceFile(disk, `${folder}/${spare}`, Buffer.alloc(LOG_FILE_BYTES));
   emptied.kill();
   await group.heal();
   await group.handOverTo(emptied);

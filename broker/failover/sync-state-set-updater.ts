@@ -10,7 +10,8 @@ import { type Controllers, UNSURE_MS } from './controllers.ts';
 
 const RETRY_MS = 100;
 
-export interface SyncStateSetUpdaterParts extends ReplicationParts {
+export interface SyncStateSetUpdaterParts
+  extends Pick<ReplicationParts, 'config' | 'runtime' | 'schedule' | 'store'> {
   readonly replication: Replication;
   readonly controllers: Controllers;
   /** The controllers did not accept a proposal: they may have elected another master. */

@@ -20,6 +20,8 @@ export interface FollowedMaster {
   readonly startMs: number | undefined;
 }
 
+type Parts = Pick<ReplicationParts, 'config' | 'runtime' | 'schedule' | 'store'>;
+
 export class ConfiguredRoles implements Elections {
   readonly contact = 'electors';
   readonly peers = [];
@@ -29,13 +31,13 @@ export class ConfiguredRoles implements Elections {
       throw new Failure('InternalError', 'this request only for controllerMode ');
     },
   };
-  readonly #parts: ReplicationParts;
+  readonly #parts: Parts;
   readonly #replication: Replication;
   readonly #quorum = { voters: [], votes: 0, copies: 1, inSyncMin: 1, electable: [] };
   #saving: Timer | undefined;
   #aliveCount = Number.POSITIVE_INFINITY;
 
-  constructor(parts: ReplicationParts, replication: Replication) {
+  constructor(parts: Parts, replication: Replication) {
     const { config, runtime } = parts;
     const { follower, isSync, state } = replication;
     this.#parts = parts;

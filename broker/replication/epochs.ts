@@ -12,7 +12,7 @@
 import { crc32 } from '../../protocol/mod.ts';
 import { type Disk, readText } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import { replaceWithSpare } from './spare-file.ts';
+import { replaceWithSpare } from './state/spare-file.ts';
 
 export interface Epoch {
   readonly epoch: number;

@@ -36,8 +36,8 @@ import { MetadataCopy } from './metadata-copy.ts';
 import { PlainMaster } from './plain-protocol.ts';
 import type { MasterProtocol } from './protocols.ts';
 import { replicaDialer } from './replica-gate.ts';
-import type { ReplicaState } from './replica-state.ts';
 import { sharedOptionsOf } from './shared-options.ts';
+import type { ReplicaState } from './state/replica-state.ts';
 
 /** A master with large tables needs some seconds for a snapshot. */
 const PREPARE_MS = 10_000;

@@ -6,7 +6,7 @@
  * person, or a master that did not wait, has accepted that loss.
  */
 import { commonEnd, type LogHistory } from './epochs.ts';
-import type { Saved } from './state-file.ts';
+import type { Saved } from './state/state-file.ts';
 
 /** Who decides which broker is the master. */
 export type Mode = 'configured' | 'controllers' | 'dledger';

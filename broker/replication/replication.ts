@@ -19,9 +19,9 @@ import { Follower, type FollowerParts, type Prepared } from './follower.ts';
 import type { MasterConnection } from './master-link.ts';
 import { PlainReplica } from './plain-protocol.ts';
 import { ReplicaGate, replicationTlsOf } from './replica-gate.ts';
-import { ReplicaState } from './replica-state.ts';
 import { Replicas } from './replicas.ts';
-import { unlessDiskFails } from './state-file.ts';
+import { ReplicaState } from './state/replica-state.ts';
+import { unlessDiskFails } from './state/state-file.ts';
 
 const WAKE_MS = 2;
 const NO_QUORUM = 'in-sync replicas not enough: no quorum has stored the message in time';

@@ -2,7 +2,7 @@
  * Replaces a small file also on a full disk. `NAME.spare` holds the room for that: it is overwritten,
  * and then changes places with the file. After a crash in between, the old version is `NAME.bak`.
  */
-import { type Disk, DiskError, readBytes, readText, replaceFile } from '../../runtime/mod.ts';
+import { type Disk, DiskError, readBytes, readText, replaceFile } from '../../../runtime/mod.ts';
 
 /** Durable when it returns. Throws `DiskError`. */
 export function replaceWithSpare(

@@ -2,10 +2,10 @@
  * What this broker knows about its own log: whether it may lack records, and which part is from its
  * group. A process that is killed loses nothing that it has written; a machine that stops does.
  */
-import { type LogState, UNKNOWN_EPOCHS } from '../../protocol/mod.ts';
-import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
-import { Epochs } from './epochs.ts';
+import { type LogState, UNKNOWN_EPOCHS } from '../../../protocol/mod.ts';
+import type { Runtime } from '../../../runtime/mod.ts';
+import type { MessageStore } from '../../../store/mod.ts';
+import { Epochs } from '../epochs.ts';
 import {
   LACKS,
   type Lack,

@@ -7,8 +7,14 @@
  * state, so it wins, and is then removed. Three remain for as long as their warning holds, because
  * such a version would trust the log after a rollback.
  */
-import { crc32 } from '../../protocol/mod.ts';
-import { type Disk, DiskError, type OpenFile, readText, replaceFile } from '../../runtime/mod.ts';
+import { crc32 } from '../../../protocol/mod.ts';
+import {
+  type Disk,
+  DiskError,
+  type OpenFile,
+  readText,
+  replaceFile,
+} from '../../../runtime/mod.ts';
 
 const COPY_BYTES = 4096;
 

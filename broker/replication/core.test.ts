@@ -17,9 +17,10 @@ const SERVING = `${ELECTED}
   confirm          -> 200
   tick 25          -> admitSends 3`;
 
-test('a replica takes over, is cut off, and follows its successor', () =>
-  expectTranscript(
-    IN_SYNC,
+test.each([
+  [
+    'a replica takes over, is cut off, and follows its successor',
+    [IN_SYNC],
     `
   lost 4           -> becomeSlave, copyFrom master, moveClients isFirst
   won 5            -> copyFrom, saveEpoch 5
@@ -33,22 +34,20 @@ test('a replica takes over, is cut off, and follows its successor', () =>
   tick 25          -> admitSends 1, sendClientsAway
   confirm          -> 0
   lost 6           -> becomeSlave, copyFrom master, moveClients`,
-  ));
-
-test('a broker without a role, or whose disk refuses the epoch, confirms nothing and enters no route', () =>
-  expectTranscript(
-    IN_SYNC,
+  ],
+  [
+    'a broker without a role, or whose disk refuses the epoch, confirms nothing and enters no route',
+    [IN_SYNC],
     `
   replicas 100 100
   won 5            -> copyFrom, saveEpoch 5
   epochRefused     -> becomeSlave, copyFrom, moveClients
   confirm          -> 0
   handOver         -> refuseHandOver Cannot hand over to a replica: this is a slave`,
-  ));
-
-test('a majority confirms older records only together with one of this epoch', () =>
-  expectTranscript(
-    MAJORITY,
+  ],
+  [
+    'a majority confirms older records only together with one of this epoch',
+    [MAJORITY],
     `${ELECTED}
   replicas 100 100
   tick 25          -> appendEmptyRecord, admitSends 1
@@ -57,29 +56,25 @@ test('a majority confirms older records only together with one of this epoch', (
   replicas 120 100
   tick 25          -> admitSends 2
   confirm          -> 120`,
-  ));
-
-test('a master that nobody copies resigns, and takes back only an epoch without promises', () => {
-  expectTranscript(
-    MAJORITY,
+  ],
+  [
+    'a master that nobody copies resigns, and takes its epoch back',
+    [MAJORITY],
     `${ELECTED}
   log 150
   tick 15000       -> resign 100`,
-  );
-  expectTranscript(
-    MAJORITY,
+  ],
+  [
+    'a master that resigns keeps an epoch with promises',
+    [MAJORITY],
     `${SERVING}
   replicas
   tick 15000       -> resign`,
-  );
-});
-
-test.each([IN_SYNC, MAJORITY])(
-  'a hand-over waits for the successor and for the answers',
-  (quorum) =>
-    expectTranscript(
-      quorum,
-      `${SERVING}
+  ],
+  [
+    'a hand-over waits for the successor and for the answers',
+    [IN_SYNC, MAJORITY],
+    `${SERVING}
   log 300
   replicas 200 250
   handOver         -> holdSends 3, wakeSoon
@@ -91,12 +86,10 @@ test.each([IN_SYNC, MAJORITY])(
   woken            -> elect 3
   lost 6           -> becomeSlave, copyFrom master, moveClients
   electionEnded    -> recheckWaiting, endHandOver 3`,
-    ),
-);
-
-test('a hand-over fails if the successor stays behind, or if another broker is elected', () =>
-  expectTranscript(
-    IN_SYNC,
+  ],
+  [
+    'a hand-over fails if the successor stays behind, or if another broker is elected',
+    [IN_SYNC],
     `${SERVING}
   log 300
   handOver 2       -> holdSends 2, wakeSoon
@@ -105,11 +98,10 @@ test('a hand-over fails if the successor stays behind, or if another broker is e
   handOver 2       -> holdSends 2, wakeSoon
   noMaster         -> becomeSlave, copyFrom, moveClients
   woken            -> recheckWaiting, endHandOver 2 this broker is no longer the master`,
-  ));
-
-test('a master that waits for nobody waits for a successor as long as that may be elected', () =>
-  expectTranscript(
-    ASYNC,
+  ],
+  [
+    'a master that waits for nobody waits for a successor as long as that may be elected',
+    [ASYNC],
     `${SERVING}
   handOver 2       -> holdSends 2, wakeSoon
   woken            -> elect 2
@@ -120,44 +112,52 @@ test('a master that waits for nobody waits for a successor as long as that may b
   tick 500         -> admitSends 3
   upToDate         -> recheckWaiting
   confirm          -> 300`,
-  ));
-
-test.each([IN_SYNC, MAJORITY])(
-  'a master hands over if it is full, or clients cannot find it',
-  (quorum) => {
-    expectTranscript(
-      quorum,
-      `${SERVING}
+  ],
+  [
+    'a full master hands over',
+    [IN_SYNC, MAJORITY],
+    `${SERVING}
   full
   tick 25          -> admitSends 3, holdSends 2 the disk is full, wakeSoon`,
-    );
-    expectTranscript(
-      quorum,
-      `${SERVING}
+  ],
+  [
+    'a master that clients cannot find hands over',
+    [IN_SYNC, MAJORITY],
+    `${SERVING}
   tick 20000       -> admitSends 3
   listed 3
   tick 14000       -> admitSends 3
   tick 1000        -> admitSends 3, holdSends 3 this broker reaches no name server, wakeSoon`,
-    );
-  },
-);
+  ],
+])('%s', (_, quorums, transcript) => {
+  for (const quorum of quorums) expect(play(quorum, transcript)).toEqual(linesOf(transcript));
+});
 
 test.each([
   ['won 5', 'one election for an epoch'],
   ['lost 4', 'an epoch that does not fall'],
   ['log 150\ntick 25', 'all that it has promised'],
 ])('%j breaks an invariant', (lines, invariant) => {
-  expect(() => expectTranscript(IN_SYNC, `${SERVING}\n${lines}`)).toThrow(invariant);
+  expect(() => play(IN_SYNC, `${SERVING}\n${lines}`)).toThrow(invariant);
 });
 
-function expectTranscript(quorum: Quorum, transcript: string): void {
+function linesOf(transcript: string): string[] {
+  return transcript
+    .trim()
+    .split('\n')
+    .map((line) => line.trim().replaceAll(/ +/g, ' '));
+}
+
+/** The same inputs, with the effects that they really have. */
+function play(quorum: Quorum, transcript: string): string[] {
   const inputs = inputsOf(quorum);
-  for (const line of transcript.trim().split('\n')) {
-    const [input = '', expected] = line.split('->').map((part) => part.trim());
+  return linesOf(transcript).map((line) => {
+    const [input = ''] = line.split(' -> ');
     const [name = '', ...numbers] = input.split(' ');
     expect(inputs).toHaveProperty(name);
-    expect([input, inputs[name]?.(...numbers.map(Number))]).toEqual([input, expected]);
-  }
+    const effects = inputs[name]?.(...numbers.map(Number));
+    return effects === undefined ? input : `${input} -> ${effects}`;
+  });
 }
 
 function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => string | undefined> {

@@ -35,7 +35,7 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
     prepare: cutOffReplica,
     to: 'false',
     observe: (world) => world.send(),
-    before: 12,
+    before: 1,
     after: 0,
   },
   slaveTimeout: {
@@ -62,7 +62,7 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
     prepare: cutOffReplica,
     to: '500',
     observe: (world) => world.send(),
-    before: 12,
+    before: 1,
     after: 0,
   },
   groupReconnectMillis: {

@@ -54,9 +54,11 @@ function ofOneGroup(all: readonly Backup[], { cluster, id, group }: Wish): Backu
 
 /** After a lost disk, the last backup is that of the empty group, which nobody wants by default. */
 function requireSameLog(backups: readonly Backup[]): void {
-  const restart = backups.findLast(
-    ({ followsMs, start }, at) => followsMs === 0 && start < (backups[at - 1]?.end ?? 0),
-  );
+  const restart = backups.findLast(({ followsMs, start, timeMs }) => {
+    if (followsMs !== 0) return false;
+    // Two brokers may take a backup of the same moment, and neither continues the other.
+    return start < (backups.findLast((before) => before.timeMs < timeMs)?.end ?? 0);
+  });
   if (restart === undefined) return;
   throw refusal(
     `the backups from ${showTime(restart.timeMs)} on may lack earlier messages, as after a lost disk. Name a time with \`until\`: ${showWindows(backups)}`,

@@ -88,3 +88,9 @@ test('a restore must name every group that the set had at that time', () => {
   expect(() => choose(all, { ...wish, setGroups: ['main-0'] })).toThrow('also have main-1. Raise');
   expect(choose(all, { ...wish, setGroups: ['main-0', 'main-1'] }).top.timeMs).toBe(40);
 });
+
+test('first backups of the same moment by two brokers are no sign of a lost disk', () => {
+  const first = { ...ORIGIN, timeMs: HOUR_MS, followsMs: 0, start: 0, end: 5 };
+  const wish = { ...ORIGIN, until: '', setGroups: [] };
+  expect(choose([first, { ...first, end: 6 }], wish).untilMs).toBe(HOUR_MS);
+});

@@ -83,12 +83,13 @@ export class MessageModel implements Model {
   async #consume(client: GroupClient): Promise<never> {
     const { clock, random } = client.runtime;
     const place = { consumerGroup: READERS, topic: this.queue.topic, queueId: 0 };
+    // In a light queue a commit expires with its messages, and the first offset takes its place.
+    const setZeroIfNotFound = this.#stream.lightQueue !== undefined;
     for (let hasFailed = true; ; ) {
       await client.pause(Math.max(150, this.#stream.pauseMs));
       if (!this.hasJournal) this.#excused = this.queue.repeats;
       if (hasFailed || random.below(10) === 0) {
-        const ask = () =>
-          client.ask('QUERY_CONSUMER_OFFSET', { ...place, setZeroIfNotFound: false });
+        const ask = () => client.ask('QUERY_CONSUMER_OFFSET', { ...place, setZeroIfNotFound });
         this.#checkCommitted(Number((await client.readFromMaster(ask)).fields['offset'] ?? -1));
       }
       hasFailed = !(await this.queue.receive(client));

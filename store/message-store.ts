@@ -290,7 +290,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   /**
    * Gives the topic's queues the `ends`, by queue id, that they had on the master at the confirmed
    * log offset `at`. Without any, the topic was deleted there. Returns false if a queue must be
-   * repaired first; ask again later. Throws `DiskError`.
+   * repaired or confirmed first; ask again later. Throws `DiskError`.
    */
   alignQueues(name: string, ends: ReadonlyMap<number, number>, at: number): boolean {
     assert(at < this.#confirmOffset, 'a confirmed record to align queues with');
@@ -298,7 +298,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.parts.copier.register();
     const undecided = findUndecided(this.parts, { name, ends, at });
     for (const queue of undecided) this.parts.repair.request(queue, queue.maxOffset - 1);
-    if (undecided.length > 0) return false;
+    if (undecided.length > 0 || this.parts.dispatch.hasJump(name)) return false;
     if (!alignQueues(this.parts, { name, ends, at })) this.removeTopic(name);
     return true;
   }

@@ -94,9 +94,10 @@ export class StoredMessages {
     return this.parts.queues.hasBatches(topic);
   }
 
-  /** The topic's queues hold batches from now on. */
-  useBatches(topic: string): void {
-    this.parts.queues.useBatches(topic);
+  /** What the topic's settings say. Queues with batches stay until the topic is deleted. */
+  useBatches(topic: string, hasBatches = true): void {
+    if (hasBatches) this.parts.queues.useBatches(topic);
+    else this.parts.queues.doubtBatches(topic, 'settings');
   }
 
   /** A topic that is no longer compacted is another one, and loses its files. Throws `DiskError`. */

@@ -23,7 +23,7 @@ const PLAIN_NAME_BYTES_MAX = 127;
 /** The part of the store that topics need. */
 export interface StoredTopics {
   topic(name: string): StoredTopic;
-  useBatches(topic: string): void;
+  useBatches(topic: string, hasBatches: boolean): void;
   setCleanup(topic: string, rule: CleanupRule): void;
 }
 
@@ -146,7 +146,7 @@ export class Topic {
     const cleanup = cleanupOf(attributes);
     this.isLite = liteExpirationOf(attributes) !== undefined;
     this.keptMs = cleanup.keptMs;
-    if (attributes.get('queue.type') === 'BatchCQ') this.#store.useBatches(this.name);
+    this.#store.useBatches(this.name, attributes.get('queue.type') === 'BatchCQ');
     if (this.unsupported === undefined) this.#store.setCleanup(this.name, cleanup);
   }
 

@@ -124,9 +124,7 @@ test('a replica that learns of batches late loses no message, and can take over'
     master.put(...plan.later);
     replicate(master, replica, 5000);
     await replica.pass(100);
-    // A start that finds a queue without its entries dispatches pending messages early.
-    const shown = replica.served().filter((line) => !plan.isKilled || visible.includes(line));
-    expect(shown).toEqual(visible);
+    expect(replica.served()).toEqual(visible);
 
     confirmOffset = Number.POSITIVE_INFINITY;
     replica.store.confirm();
@@ -265,3 +263,65 @@ test('a replica that receives much in one turn writes it before its tail must gr
   store.commit();
   expect(replica.served()).toEqual(master.served());
 });
+
+test('a replica shows nothing unconfirmed when queues restart, and can be cut anywhere', async () => {
+  const anySteps = fc.array(fc.constantFrom('orders', 'bills', 'deletion'), { maxLength: 10 });
+  const property = fc.asyncProperty(anySteps, fc.nat(), async (steps, choice) => {
+    const [master, replica, uncut] = [await opened(), await opened(), await opened()];
+    const ends = steps.map((topic, index) => {
+      if (topic === 'deletion') master.store.removeTopic('orders');
+      else master.put({ topic, body: String(index) });
+      if (index <= choice % steps.length) replicate(master, uncut, 5000);
+      return master.store.writtenEnd;
+    });
+    replica.store.confirmBy(() => 0);
+    replicate(master, replica, 5000);
+    expect(replica.served()).toEqual([]);
+    replica.store.truncate(logOffset(ends[choice % steps.length] ?? 0));
+    replica.store.confirmBy(({ writtenEnd }) => writtenEnd);
+    for (const driven of [replica, uncut]) driven.put({ body: 'next' });
+    expect(replica.served()).toEqual(uncut.served());
+    const offsets = replica.servedOf('orders', 0).map(({ queueOffset }) => queueOffset);
+    expect(offsets).toEqual([...offsets.keys()]);
+  });
+  await fc.assert(property, { numRuns: 30 });
+});
+
+test('a replica that stops just after it has learned of batches still knows it', async () => {
+  const [master, replica] = [await opened(), await opened()];
+  master.store.useBatches('orders');
+  master.put({});
+  replicate(master, replica, 5000);
+  const cut = replica.store.writtenEnd;
+  master.put({ messages: 3 });
+  replicate(master, replica, 5000);
+  const store = await replica.reopen();
+  store.truncate(cut);
+  expect([store.hasBatches('orders'), store.topic('orders').queue(0).nextOffset]).toEqual([
+    true,
+    1,
+  ]);
+});
+
+test.each([0, 1])(
+  'a topic that comes back without batches gets simple queues: %d',
+  async (first) => {
+    const [master, replica] = [await opened(), await opened()];
+    master.store.useBatches('orders');
+    master.put({ messages: 3 }, { messages: 2, queueId: 1 }, { topic: 'journal' });
+    const deletedAt = master.output.logOffset;
+    master.store.removeTopic('orders');
+    master.put({ body: 'new' });
+    replicate(master, replica, 5000);
+    const news = [
+      () => replica.store.alignQueues('orders', new Map(), deletedAt),
+      () => replica.store.useBatches('orders', false),
+    ];
+    news[first]?.();
+    expect(replica.store.hasBatches('orders')).toBe(true);
+    news[1 - first]?.();
+    await replica.pass(100);
+    expect((await replica.reopen()).hasBatches('orders')).toBe(false);
+    expect(replica.served()).toEqual(master.served());
+  },
+);

@@ -2,8 +2,7 @@
  * Adds confirmed messages of the log to their queues and to the index.
  *
  * Invariant: queues and index hold exactly the messages that end at or before `end`, and `end`
- * passes the confirm offset only by `advanceEarly`. Apart from that case, messages that consumers have
- * seen are not cut from the log later.
+ * never passes what is confirmed. So messages that consumers have seen are not cut from the log later.
  */
 
 import type { MessageIndex } from '../index/message-index.ts';
@@ -13,6 +12,15 @@ import type { Extents } from '../queues/extents.ts';
 import { NO_QUEUE, PendingRing } from '../queues/pending-ring.ts';
 
 const NONE: readonly number[] = [];
+
+/** A queue's offsets jump at the pending record that begins at `logOffset`. */
+interface Jump {
+  readonly logOffset: number;
+  readonly topic: string;
+  /** The queue's next offset before that record. */
+  readonly former: number;
+  readonly change: (queue: ConsumeQueue) => void;
+}
 
 export class Dispatch {
   readonly pending: PendingRing;
@@ -24,6 +32,8 @@ export class Dispatch {
   /** Queues with entries that are not yet in a file. */
   readonly dirty: ConsumeQueue[] = [];
   readonly #grown: ConsumeQueue[] = [];
+  /** In the order of the log; at most one for each pending record. */
+  readonly #jumps: Jump[] = [];
   /** Follows `end`, and is rolled back with the pending messages. */
   light: Pick<LightFeed, 'advance' | 'rollBack'> | undefined = undefined;
   /** Log offset after the last message in queues and index. */
@@ -52,14 +62,12 @@ export class Dispatch {
    * once.
    */
   advance(confirmed: number): void {
-    this.advanceEarly(confirmed);
-    this.confirmedEnd = Math.max(this.confirmedEnd, Math.min(this.end, confirmed));
-  }
-
-  /** Dispatches up to `offset`, confirmed or not. A queue needs that before its offsets jump. */
-  advanceEarly(offset: number): void {
     const { pending } = this;
-    while (pending.firstEnd <= offset) this.#move();
+    while (pending.firstEnd <= confirmed) {
+      if (this.#jumps.length > 0) this.#jumpIfDue();
+      this.#move();
+    }
+    this.confirmedEnd = Math.max(this.confirmedEnd, Math.min(this.end, confirmed));
     this.light?.advance(this.end);
     const grown = this.#grown;
     for (let index = 0; index < grown.length; index++) {
@@ -68,6 +76,26 @@ export class Dispatch {
       this.#onArrival(queue);
     }
     grown.length = 0;
+  }
+
+  /**
+   * Lets the queue go on at the offset of a record, which must be registered next. `change` does
+   * that to the entries, after the queue's earlier messages are dispatched.
+   */
+  jump(
+    queue: ConsumeQueue,
+    { logOffset, queueOffset }: { readonly logOffset: number; readonly queueOffset: number },
+    change: Jump['change'],
+  ): void {
+    const [topic, former] = [queue.topic.name, queue.nextOffset];
+    if (former === queue.maxOffset && !this.hasJump(topic)) change(queue);
+    else this.#jumps.push({ logOffset, topic, former, change });
+    queue.nextOffset = queueOffset;
+  }
+
+  /** Until it is made, `nextOffset` and `maxOffset` of the topic's queues cannot be compared. */
+  hasJump(topic: string): boolean {
+    return this.#jumps.some((jump) => jump.topic === topic);
   }
 
   /** Log offsets of the pending messages with a key, ascending. */
@@ -82,6 +110,7 @@ export class Dispatch {
   /** Forgets all pending messages. */
   clear(): void {
     this.light?.rollBack(-1);
+    this.#jumps.length = 0;
     while (this.pending.popAfter(-1) !== undefined);
   }
 
@@ -91,7 +120,13 @@ export class Dispatch {
     for (;;) {
       const reference = this.pending.popAfter(offset);
       if (reference === undefined) return;
-      if (reference !== NO_QUEUE) (this.queues[reference] as ConsumeQueue).nextOffset--;
+      if (reference === NO_QUEUE) continue;
+      const queue = this.queues[reference] as ConsumeQueue;
+      queue.nextOffset--;
+      const jump = this.#jumps.at(-1);
+      if (jump === undefined || jump.logOffset <= (this.pending.newestStart ?? -1)) continue;
+      queue.nextOffset = jump.former;
+      this.#jumps.pop();
     }
   }
 
@@ -100,6 +135,17 @@ export class Dispatch {
     this.end = end;
     this.confirmedEnd = Math.min(this.confirmedEnd, end);
     this.lastRecord = lastRecord;
+  }
+
+  #jumpIfDue(): void {
+    const { change, logOffset } = this.#jumps[0] as Jump;
+    if (logOffset >= this.pending.firstEnd) return;
+    this.#jumps.shift();
+    // The topic may have got another kind of queues meanwhile.
+    const queue = this.queues[this.pending.firstQueue] as ConsumeQueue;
+    const { isRemoved, nextOffset } = queue;
+    if (!isRemoved) change(queue);
+    queue.nextOffset = nextOffset;
   }
 
   #move(): void {

@@ -114,15 +114,16 @@ export class Replay {
    * Adjusts the queue if its next offset is not the record's. Returns false if the queue has no
    * place for the record.
    */
-  #fit(queue: ConsumeQueue, { queueOffset, logOffset }: ScannedRecord): boolean {
-    const { dispatch, extents, log, queues } = this.#parts;
+  #fit(queue: ConsumeQueue, record: ScannedRecord): boolean {
+    const { dispatch, log } = this.#parts;
+    const { logOffset, queueOffset } = record;
     const next = queue.nextOffset;
     const facts = { topic: queue.topic.name, queueId: queue.queueId };
     // The repair will find the message.
     if (queueOffset > 0 && queue.topic.hasBatches && queueOffset >= queue.damagedFrom) return false;
     const isBehind = queueOffset < next && queueOffset > 0;
     if (isBehind && queue.minOffset === next && !queue.topic.hasBatches) {
-      this.#restartStale(queue, queueOffset, logOffset);
+      dispatch.jump(queue, record, (stale) => this.#restartStale(stale, queueOffset));
       return true;
     }
     if (isBehind) {
@@ -136,38 +137,41 @@ export class Replay {
       );
       return false;
     }
-    // Dispatch pending messages first: they belong before the change.
-    dispatch.advanceEarly(logOffset);
+    dispatch.jump(queue, record, (moved) => this.#goOnAt(moved, queueOffset));
+    return true;
+  }
+
+  #goOnAt(queue: ConsumeQueue, queueOffset: number): void {
+    const { extents, log, queues } = this.#parts;
     extents.note(queue);
     if (queueOffset === 0) {
       // The topic was deleted and created again.
       queue.clear(0);
       extents.restart(queue);
-      return true;
+      return;
     }
     // The first messages have expired, or the topic was deleted and created again.
     if (!queue.hasFiles && !this.hasSkipped) queue.skipTo(queueOffset);
     else {
       log.warn('A consume queue lacks entries: they are rebuilt from the log', {
-        ...facts,
-        end: next,
+        topic: queue.topic.name,
+        queueId: queue.queueId,
+        end: queue.maxOffset,
         goesOnAt: queueOffset,
       });
       queues.leaveHole(queue, queueOffset);
     }
-    return true;
   }
 
   /** A slave of RocketMQ has kept this queue of a deleted topic, and its messages have expired. */
-  #restartStale(queue: ConsumeQueue, queueOffset: number, logOffset: number): void {
-    const { dispatch, extents, log, queues } = this.#parts;
+  #restartStale(queue: ConsumeQueue, queueOffset: number): void {
+    const { extents, log, queues } = this.#parts;
     log.warn('A consume queue is ahead of the log: it is rebuilt from the log', {
       topic: queue.topic.name,
       queueId: queue.queueId,
-      end: queue.nextOffset,
+      end: queue.maxOffset,
       goesOnAt: queueOffset,
     });
-    dispatch.advanceEarly(logOffset);
     extents.note(queue);
     queue.clear(0);
     extents.restart(queue);

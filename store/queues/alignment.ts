@@ -36,6 +36,7 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
     queue.clear(ends.get(queue.queueId) ?? 0);
     extents.restart(queue);
   }
+  if (ends.size === 0) queues.doubtBatches(name, 'deletion');
   return true;
 }
 

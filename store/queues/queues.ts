@@ -5,10 +5,11 @@
  */
 
 import { isLightName } from '../../protocol/mod.ts';
-import type { FileRange, Log } from '../../runtime/mod.ts';
+import { type FileRange, type Log, makeDurableFolder } from '../../runtime/mod.ts';
 import { folderRange } from '../files/cold-files.ts';
 import type { FileRemover } from '../files/file-remover.ts';
 import { Segments, type SegmentsDeps } from '../files/segments.ts';
+import { requireDiskError } from '../files/store-error.ts';
 import { foldersIn } from '../files/store-files.ts';
 import { BatchFiles, UnitPage } from './batch-files.ts';
 import { BatchQueue } from './batch-queue.ts';
@@ -23,6 +24,8 @@ import { StoredTopic } from './stored-topic.ts';
 import { topicFolder } from './topic-folder.ts';
 
 const QUEUE_NAME = /^\d{1,10}$/;
+
+type Doubt = 'deletion' | 'settings';
 
 export type DamageListener = (queue: ConsumeQueue, first: number, end: number) => void;
 
@@ -53,6 +56,8 @@ export class Queues implements Unchecked {
   readonly #names: Set<string>;
   readonly #batchFolder: string;
   readonly #batchTopics: Set<string>;
+  /** What speaks against the batches of a topic. */
+  readonly #doubts = new Map<string, Doubt>();
   /** Paths. Kept in memory, because each checkpoint needs their number. */
   readonly #topicFolders = new Set<string>();
   /** Those that existed at the start. In the others, all queues are open. */
@@ -119,14 +124,29 @@ export class Queues implements Unchecked {
    * from the log: a replica gets a new topic's messages before its settings.
    */
   useBatches(name: string): void {
-    if (this.hasBatches(name)) return;
+    if (this.#doubts.get(name) === 'settings') this.#doubts.delete(name);
+    if (!this.hasBatches(name)) this.#changeKind(name, true);
+  }
+
+  /**
+   * A replica keeps the queues of a deleted topic if they already have messages of its successor.
+   * They become simple ones when it has seen both the deletion and settings without batches, in any
+   * order. Settings alone may be the defaults for a topic whose own were lost.
+   */
+  doubtBatches(name: string, doubt: Doubt): void {
+    if (!this.hasBatches(name)) return;
+    if ((this.#doubts.get(name) ?? doubt) === doubt) this.#doubts.set(name, doubt);
+    else this.#changeKind(name, false);
+  }
+
+  #changeKind(name: string, hasBatches: boolean): void {
     const former = this.#names.has(name) ? this.queuesOf(name) : [];
     // Read before the removal, which resets the next offset.
     const ends = former.map((old) => ({ old, end: old.maxOffset, next: old.nextOffset }));
     // The extents stay: after a crash before the repair, they show that entries are missing.
     for (const old of former) this.#deps.extents.note(old);
     this.remove(name);
-    this.#batchTopics.add(name);
+    if (hasBatches) this.#batchTopics.add(name);
     for (const { old, end, next } of ends) {
       const queue = this.topic(name).queue(old.queueId);
       if (end > 0) {
@@ -136,6 +156,18 @@ export class Queues implements Unchecked {
       // The repair reads only the confirmed log. Later messages come from the pending ring.
       this.#table.redirect(old, queue);
       queue.nextOffset = next;
+    }
+    if (hasBatches && ends.some(({ next }) => next > 0)) this.#saveKind(name);
+  }
+
+  /** The next start knows the kind by the folder, even if the repair has written nothing yet. */
+  #saveKind(name: string): void {
+    try {
+      makeDurableFolder(this.#deps.files.disk, this.#folderOf(name));
+      this.#topicFolders.add(this.#folderOf(name));
+    } catch (error) {
+      // The first write makes the folder too.
+      requireDiskError(error);
     }
   }
 
@@ -226,6 +258,7 @@ export class Queues implements Unchecked {
     this.#removeFolder(this.#options.folder, name, this.#deps.remover);
     this.#removeFolder(this.#batchFolder, name, this.#deps.batchRemover);
     this.#batchTopics.delete(name);
+    this.#doubts.delete(name);
   }
 
   /**

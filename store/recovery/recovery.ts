@@ -159,8 +159,11 @@ function extendToExtents({ dispatch, extents, queues }: RecoveryParts): void {
   for (const queue of queues.opened()) {
     const end = extents.find(queue.topic.name, queue.queueId)?.end ?? 0;
     if (queue.nextOffset >= end) continue;
-    // Dispatch pending messages first: they belong before the missing entries.
-    dispatch.advanceEarly(Number.MAX_SAFE_INTEGER);
+    // Its pending messages are before the missing ones, which were confirmed.
+    const { pending } = dispatch;
+    while (queue.maxOffset !== queue.nextOffset && pending.length > 0) {
+      dispatch.advance(pending.firstEnd);
+    }
     queues.leaveHole(queue, end);
   }
   queues.isRecovered = true;

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { DiskError } from '../../runtime/mod.ts';
 import { byForm } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import type { StoreOptions } from '../store-options.ts';
@@ -158,3 +159,21 @@ test.each([true, false])(
     expect(driven.served()).toEqual(['orders/0/0 kept']);
   },
 );
+
+test('a write that a full disk has cut leaves nothing after the log', async () => {
+  const driven = new DrivenStore();
+  const { disk } = driven.runtime;
+  const open = disk.open.bind(disk);
+  disk.open = (...given) => {
+    const file = open(...given);
+    const write = file.write.bind(file);
+    file.write = (bytes, position) => {
+      write(bytes, position);
+      if (bytes.includes('refused')) throw new DiskError('NoSpace', 'the disk is full');
+    };
+    return file;
+  };
+  await driven.open();
+  driven.put({ body: 'refused' });
+  expect(driven.host.readFile(pathOf(0)).some(Boolean)).toBe(false);
+});

@@ -1,10 +1,13 @@
 /** What all tables in the log promise when the master changes. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { decodeRecords, SYS_FLAG } from '../../protocol/mod.ts';
+import { assert } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { MessageStore } from '../../store/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { findLastRecord, Journal } from '../pop/journal.ts';
+import { PopService } from '../pop/pop-service.ts';
 import { QueueChanges } from './queue-changes.ts';
 
 const COUNT = 600;
@@ -19,7 +22,13 @@ async function many<T>(group: Group, make: (index: number) => Promise<T>): Promi
 /** Resolves with the header of its commit. */
 async function begin(group: Group, key: string) {
   const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001p\u0002UNIQ_KEY\u0001${key}\u0002`;
-  const answer = await group.sendSoon('orders', properties, SYS_FLAG.transactionPrepared);
+  // A check would store it again, after those that have ended.
+  const immunity = 'CHECK_IMMUNITY_TIME_IN_SECONDS\u00013600\u0002';
+  const answer = await group.sendSoon(
+    'orders',
+    properties + immunity,
+    SYS_FLAG.transactionPrepared,
+  );
   const { msgId = '', queueOffset } = answer?.fields ?? {};
   return {
     producerGroup: 'p',
@@ -113,6 +122,37 @@ test('a topic takes messages and commits while other queues still wait for their
   expect(await group.send('orders')).toBe(1);
   const commit = { consumerGroup: 'readers', topic: 'orders', queueId: 0, commitOffset: 1 };
   expect(await group.codeOf('UPDATE_CONSUMER_OFFSET', commit)).toBe(0);
+});
+
+test.each([1, 2] as const)('replica %d is not elected while it lacks a table', async (index) => {
+  const group = await Group.ofThree();
+  const [lacking, whole] = [group.roles[index], group.roles[3 - index]];
+  const transfer = group.brokerOn(lacking)?.store.compactedTransfer;
+  assert(transfer !== undefined, 'a running replica');
+  vi.spyOn(transfer, 'awaitsOffer', 'get').mockReturnValue(true);
+  await group.simulation.run(2000);
+  await failOver(group);
+  expect(group.master.name).toBe(whole?.name);
+});
+
+test('a replica that has followed a rewrite of the POP journal has all that is in flight', async () => {
+  const group = await Group.ofThree();
+  for (let count = 0; count < 3; count++) await group.send('orders');
+  await group.simulation.settle(pop(group));
+  {
+    // Each record counts as a change, and 10,000 changes cause a rewrite.
+    using writes = vi.spyOn(Journal.prototype, 'write');
+    await group.simulation.settle(pop(group));
+    const journal = writes.mock.contexts[0] as Journal;
+    for (let count = 0; count < 10_000; count++) journal.write();
+  }
+  await group.simulation.run(2000);
+  using starts = vi.spyOn(PopService.prototype, 'start');
+  await failOver(group);
+  const { parts, state } = starts.mock.contexts[0] as PopService;
+  expect(findLastRecord(parts.store)?.from).toBeGreaterThan(0);
+  expect(state?.openCount).toBe(2);
+  expect(await group.simulation.settle(pop(group))).toEqual([2]);
 });
 
 const changes: Record<string, (group: Group) => Promise<void>> = {

@@ -167,3 +167,17 @@ test('a killed replica that has lost log files and its checkpoint is not elected
   await group.heal();
   expect(await countMessages(group)).toBe(COUNT);
 });
+
+test('a repeated send is stored once, although the first one is damaged', async () => {
+  const group = await Group.ofThree();
+  const properties = 'UNIQ_KEY\u0001once\u0002__IDEMPOTENT\u0001true\u0002';
+  const send = () => group.send('orders', BODY.length, properties);
+  await send();
+  await group.send('other');
+  await group.simulation.run(1000);
+  await group.handOverTo(await damageReplica(group, damages['a changed body']));
+  await group.heal();
+  await send();
+  await group.simulation.run(1000);
+  expect([await send(), await group.send('orders')]).toEqual([0, 1]);
+});

@@ -26,7 +26,7 @@ export interface DuplicatesParts {
   readonly config: Pick<BrokerConfig, 'idempotenceWindow'>;
   readonly store: Pick<
     MessageStore,
-    'confirmOffset' | 'findRecord' | 'isWritable' | 'keys' | 'write' | 'writtenEnd'
+    'awaitsRepair' | 'confirmOffset' | 'findRecord' | 'isWritable' | 'keys' | 'write' | 'writtenEnd'
   >;
 }
 
@@ -112,6 +112,10 @@ export class Duplicates {
     let at = start;
     for (const message of messages.slice(0, readsMax)) {
       const record = findMessage(this.#parts.store, at);
+      if (record === undefined && this.#parts.store.awaitsRepair(at)) {
+        const reason = 'an earlier message with its key is being repaired';
+        throw new Failure('SystemBusy', `Cannot store the message only once: ${reason}`);
+      }
       const isThere = record?.topic === storedIn.name && this.#isInQueue(storedIn, record);
       if (!isThere || !isSame(record, message, topic)) break;
       found.push(record);

@@ -81,21 +81,11 @@ export function createCore(base: Base, ports: CorePorts): Core {
   const { runtime, config, store, metrics, escaped, schedule } = base;
   const { clock, log } = runtime;
   const tables = openTables(base);
-  const { topics, mappings, groups, offsets, delays, modes, timerCounts } = tables;
+  const { topics, offsets, timerCounts } = tables;
   const admission = new Admission(clock, config.startAcceptSendRequestTimeStamp);
   // A circle: replication copies the progress of timers, which store through the intake, which waits
   // for replication.
-  const copied: CopiedTables = {
-    topics,
-    mappings,
-    groups,
-    offsets,
-    delays,
-    modes,
-    timers: () => timers,
-    ownTopics: predefinedTopics(config).map(({ topicName }) => topicName),
-    dropTopic: ports.dropTopic,
-  };
+  const copied: CopiedTables = copiedOf(config, tables, ports, () => timers);
   const group = openGroup({
     runtime,
     config,
@@ -166,6 +156,16 @@ function repairFromRegistered({ config, runtime, store }: Base, others: OtherBro
       isStopped: () => others.isClosed,
     }),
   );
+}
+
+function copiedOf(
+  config: BrokerConfig,
+  { topics, mappings, groups, offsets, delays, modes }: Tables,
+  { dropTopic }: CorePorts,
+  timers: CopiedTables['timers'],
+): CopiedTables {
+  const ownTopics = predefinedTopics(config).map(({ topicName }) => topicName);
+  return { topics, mappings, groups, offsets, delays, modes, timers, ownTopics, dropTopic };
 }
 
 function createStoring(

@@ -25,16 +25,10 @@ export interface StatusParts {
   readonly isFromBroker: (command: Command) => boolean;
 }
 
-export function replicationStatusHandlers({
-  config,
-  isFromBroker,
-  journal,
-  light,
-  replication,
-  role,
-  store,
-  wallMs,
-}: StatusParts): Pick<Handlers<typeof brokerRequests>, Copies | Names> {
+export function replicationStatusHandlers(
+  parts: StatusParts,
+): Pick<Handlers<typeof brokerRequests>, Copies | Names> {
+  const { config, isFromBroker, journal, light, replication, role, store, wallMs } = parts;
   let masterFlushOffset = 0;
   // A master's answer has these fields too, with empty values.
   const ofSlave = () => {

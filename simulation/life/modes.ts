@@ -1,7 +1,11 @@
 /** The three ways in which a group gets its master, one row each. */
+
+import type { Broker } from '../../broker/mod.ts';
+import type { BrokerGroup } from '../../controller/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
+import type { Outgoing } from '../../remoting/mod.ts';
 import type { Host } from '../host.ts';
-import type { Cluster } from './cluster.ts';
+import type { Simulation } from '../simulation.ts';
 
 export const modeNames = ['configured', 'controllers', 'dledger'] as const;
 export type ModeName = (typeof modeNames)[number];
@@ -19,12 +23,34 @@ export function existsIn(mode: ModeName, { only }: { readonly only?: Limit }): b
 /** A running slave learns of another master when it next registers. */
 const REGISTRATION_MS = 30_000;
 
+/** What a mode uses of a `Cluster`. */
+interface Group {
+  readonly simulation: Simulation;
+  readonly machines: readonly Host[];
+  readonly brokers: readonly Host[];
+  readonly size: number;
+  readonly members: number;
+  readonly master: Host;
+  readonly state: BrokerGroup | undefined;
+  configuredMaster: Host;
+  brokerOn(host: Host): Broker | undefined;
+  idOf(host: Host): number;
+  termOf(host: Host): number;
+  endOf(host: Host): number;
+  ask(host: Host, request: Outgoing): Promise<boolean>;
+  stop(host: Host): Promise<void>;
+  skip(durationMs: number): Promise<void>;
+  endFaults(): void;
+  heal(): Promise<void>;
+  require(what: string, isMet: () => boolean | Promise<boolean>): Promise<void>;
+}
+
 interface Mode {
-  readonly settingsOf: (cluster: Cluster, host: Host) => string[];
-  readonly findMaster: (cluster: Cluster) => Host | undefined;
+  readonly settingsOf: (cluster: Group, host: Host) => string[];
+  readonly findMaster: (cluster: Group) => Host | undefined;
   /** Whether every broker could take over. `end` was that of the master's log a moment ago. */
-  readonly areInSync: (cluster: Cluster, end: number) => boolean;
-  readonly handOver: (cluster: Cluster, successor: Host) => Promise<void>;
+  readonly areInSync: (cluster: Group, end: number) => boolean;
+  readonly handOver: (cluster: Group, successor: Host) => Promise<void>;
 }
 
 export const modes: Readonly<Record<ModeName, Mode>> = {
@@ -85,7 +111,7 @@ export const modes: Readonly<Record<ModeName, Mode>> = {
 };
 
 /** Consumers of a configured master read what no slave has yet, so a failover by hand stops them. */
-export async function stopClients(cluster: Cluster, slaves: readonly Host[]): Promise<void> {
+export async function stopClients(cluster: Group, slaves: readonly Host[]): Promise<void> {
   const end = cluster.endOf(cluster.master);
   cluster.simulation.network.partition('clients', cluster.master.name);
   const isCopied = (): boolean => slaves.some((host) => cluster.endOf(host) >= end);
@@ -93,7 +119,7 @@ export async function stopClients(cluster: Cluster, slaves: readonly Host[]): Pr
 }
 
 /** Makes a slave the configured master. The former one must be down. */
-export async function promote(cluster: Cluster, slave: Host): Promise<void> {
+export async function promote(cluster: Group, slave: Host): Promise<void> {
   await cluster.stop(slave);
   cluster.configuredMaster = slave;
   cluster.endFaults();
@@ -102,7 +128,7 @@ export async function promote(cluster: Cluster, slave: Host): Promise<void> {
   await cluster.heal();
 }
 
-async function askForHandOver(cluster: Cluster, successor: Host): Promise<void> {
+async function askForHandOver(cluster: Group, successor: Host): Promise<void> {
   const fields = { brokerId: String(cluster.idOf(successor)) };
   const request = { code: brokerRequests.HAND_OVER.code, fields };
   await cluster.require(`${successor.name} takes over`, async () => {

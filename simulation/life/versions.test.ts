@@ -38,18 +38,23 @@ beforeAll(async () => {
 
 afterAll(() => folder[Symbol.dispose]());
 
-async function expectRollback(seed: number, options: LifeOptions): Promise<void> {
+async function findViolation(seed: number, options: LifeOptions): Promise<string | undefined> {
   const { lines, violation } = await liveWholeLife(seed, [ROLLBACK, 'disk replaced'], options);
-  expect(violation, [replay(seed), ...lines.slice(-40)].join('\n')).toBeUndefined();
+  return violation && [violation, replay(seed), ...lines.slice(-40)].join('\n');
 }
 
 test.each(SEEDS)('a group is rolled back to 0.1 and upgraded again (seed %i)', (seed) =>
-  expectRollback(seed, { earlier: first, features: FIRST_FEATURES }),
+  expect(
+    findViolation(seed, { earlier: first, features: FIRST_FEATURES }),
+  ).resolves.toBeUndefined(),
 );
 
 test.each(modeNames.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)))(
   'a group is rolled back to 0.2 and upgraded again (%s, seed %i)',
-  (mode, seed) => expectRollback(seed, { mode, earlier: second, features: SECOND_FEATURES }),
+  (mode, seed) =>
+    expect(
+      findViolation(seed, { mode, earlier: second, features: SECOND_FEATURES }),
+    ).resolves.toBeUndefined(),
 );
 
 test('the models notice that 0.1 alone undoes changes', async () => {

@@ -151,8 +151,9 @@ async function convert(cluster: Cluster, mode: ModeName, order: readonly Host[])
   for (const host of order) await cluster.stop(host);
   cluster.enter(mode);
   cluster.durability = quorumOf(cluster.size);
-  if (mode === 'controllers')
+  if (mode === 'controllers') {
     await cluster.require('a controller leads', () => cluster.leader !== undefined);
+  }
   cluster.start(master);
   await cluster.require('the former master starts', () => cluster.brokerOn(master) !== undefined);
   await cluster.heal();

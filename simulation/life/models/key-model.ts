@@ -35,8 +35,9 @@ export class KeyModel implements Model {
 
   async start(connect: Connect): Promise<void> {
     const client = connect();
-    for (const topic of [TOPIC, IDLE])
+    for (const topic of [TOPIC, IDLE]) {
       await client.createTopic(topic, '+cleanup.policy=COMPACTION');
+    }
     while ((await client.send(IDLE, IDLE, 'KEYS\u0001only')) === undefined);
     void this.#send(client);
   }
@@ -59,8 +60,9 @@ export class KeyModel implements Model {
       if (found === undefined ? this.#deleted.has(key) : found >= offset) continue;
       this.#complain(`${key} was at ${offset}, and is now at ${found}`);
     }
-    if ((await readQueue(client, IDLE, 0)).at(-1)?.body !== IDLE)
+    if ((await readQueue(client, IDLE, 0)).at(-1)?.body !== IDLE) {
       this.#complain('the idle topic is empty');
+    }
     this.kept = shown.length;
   }
 

@@ -76,6 +76,14 @@ export class LiteModel implements Model {
     });
     if (answer.fields['lacksSubscription'] === 'true') this.#subscribed.delete(broker);
     const messages = LiteClient.messagesIn(answer);
+    this.#check(messages, finished);
+    if (messages.length > 0 && random.below(10) === 0) {
+      await client.changeInvisibleTime(messages[0] as LiteMessage, 200, true);
+    } else for (const message of messages) await client.ack(message);
+  }
+
+  /** `finished` is from before the pop. */
+  #check(messages: readonly LiteMessage[], finished: ReadonlySet<string>): void {
     for (const { liteTopic, offset, text } of messages) {
       this.#note(liteTopic, offset, text);
       if (finished.has(text)) this.#complain(`${text} came again after a later message`);
@@ -84,9 +92,6 @@ export class LiteModel implements Model {
       const before = isFirst ? this.#seen.get(liteTopic)?.[offset - 1] : undefined;
       if (before !== undefined) this.#finished.add(before);
     }
-    if (messages.length > 0 && random.below(10) === 0) {
-      await client.changeInvisibleTime(messages[0] as LiteMessage, 200, true);
-    } else for (const message of messages) await client.ack(message);
   }
 
   #note(name: string, offset: number, text: string): void {

@@ -107,8 +107,9 @@ export class MessageModel implements Model {
   #checkCommitted(offset: number): void {
     const commits = this.#commits;
     const safe = this.hasJournal ? safeOffsetOf(commits) : -1;
-    if (offset > this.queue.next)
+    if (offset > this.queue.next) {
       this.#complain(`${this.queue.topic}: the group skips to ${offset}`);
+    }
     if (offset < safe) {
       this.#complain(
         `${this.queue.topic}: the group goes back to ${offset}, although ${safe} was committed`,

@@ -1,3 +1,4 @@
+/** What the models of all features have in common. They learn only what clients can see. */
 import { NetworkError } from '../../../runtime/mod.ts';
 import type { GroupClient } from '../group-client.ts';
 

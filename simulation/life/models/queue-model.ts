@@ -78,15 +78,17 @@ export class QueueModel {
     const shown = await readQueue(client, this.topic, from);
     for (const message of shown) this.#noteShown(message);
     const count = shown.filter(({ offset }) => offset >= from && offset < end).length;
-    if (count < end - from)
+    if (count < end - from) {
       this.#complain(`a message is lost: ${this.topic} has ${count} of ${end - from}`);
+    }
   }
 
   #noteShown({ body, offset, properties }: Shown): void {
     const content = properties + body;
     this.note(offset, body);
-    if (content !== (this.#contents.get(offset) ?? content))
+    if (content !== (this.#contents.get(offset) ?? content)) {
       this.#complain(`${this.topic}@${offset} has changed`);
+    }
     this.#contents.set(offset, content);
   }
 

@@ -19,7 +19,8 @@ export const CLEANUP_REQUESTS: readonly Name[] = [
 const FAR_REACHING: readonly Name[] = ['HAND_OVER', 'RESET_MASTER_FLUSH_OFFSET'];
 
 export const ADMIN_REQUESTS = (Object.keys(brokerRequests) as Name[]).filter((name) => {
-  const { actions = [], oneway, onlyFrom }: RequestRow = brokerRequests[name];
+  const row: RequestRow = brokerRequests[name];
+  const { actions = [], oneway, onlyFrom } = row;
   const isOfAdmins = actions.some((action) => action !== 'pub' && action !== 'sub');
   return isOfAdmins && oneway !== true && onlyFrom === undefined && !FAR_REACHING.includes(name);
 });

@@ -16,7 +16,7 @@ export interface Stream {
   readonly send: (client: GroupClient, name: string, queue: QueueModel) => Promise<boolean>;
 }
 
-export const LIGHT_QUEUE = '%LMQ%room';
+const LIGHT_QUEUE = '%LMQ%room';
 
 export const streams = {
   plain: { ...placed('orders'), pauseMs: 60 },

@@ -79,7 +79,7 @@ export interface Core {
 
 export function createCore(base: Base, ports: CorePorts): Core {
   const { runtime, config, store, metrics, escaped, schedule } = base;
-  const { clock, log } = runtime;
+  const { clock, internalErrors, log } = runtime;
   const tables = openTables(base);
   const { topics, offsets, timerCounts } = tables;
   const admission = new Admission(clock, config.startAcceptSendRequestTimeStamp);
@@ -105,11 +105,11 @@ export function createCore(base: Base, ports: CorePorts): Core {
     ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics, escaped })
     : undefined;
   const clients = createClients(base, tables);
-  const logTables = new LogTables({ clock, log, store, replication, schedule });
+  const logTables = new LogTables({ clock, log, internalErrors, store, replication, schedule });
   const journal: MetadataJournal = new MetadataJournal({
     clock,
     log,
-    internalErrors: runtime.internalErrors,
+    internalErrors,
     config,
     store,
     intake,

@@ -1,13 +1,14 @@
 /** What all tables in the log promise when the master changes. */
 import { expect, test, vi } from 'vitest';
-import { decodeRecords, SYS_FLAG } from '../../protocol/mod.ts';
-import { assert } from '../../runtime/mod.ts';
+import { decodeRecords, HALF_TOPIC, SYS_FLAG } from '../../protocol/mod.ts';
+import { assert, changeState } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { MessageStore } from '../../store/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { findLastRecord, Journal } from '../pop/journal.ts';
 import { PopService } from '../pop/pop-service.ts';
+import { HalfMessages } from '../transactions/half-messages.ts';
 import { QueueChanges } from './queue-changes.ts';
 
 const COUNT = 600;
@@ -110,6 +111,43 @@ test('brokers that start read a table in slices', async () => {
   const reads = await readsOf(group, () => restart(group, group.brokers));
   expect(Math.max(...reads)).toBeLessThan(COUNT);
   await check?.();
+});
+
+test('a bug in reading a table ends no broker, and the table is whole afterwards', async () => {
+  const group = await Group.ofThree();
+  const onContained = vi.fn();
+  for (const host of group.brokers) host.onContained = onContained;
+  for (let count = 0; count < 2; count++) await group.send('orders');
+  await group.simulation.settle(pop(group));
+  await group.simulation.settle(begin(group, 'open'));
+  const commit = await group.simulation.settle(begin(group, 'ended'));
+  await group.codeOf('END_TRANSACTION', commit);
+  {
+    const bug = () => (): never => changeState(() => JSON.parse('') as never);
+    using _pops = replace(Journal.prototype, 'apply', bug);
+    using _halves = replace(HalfMessages.prototype, 'forget', bug);
+    await restart(group, group.brokers);
+    await failOver(group);
+    expect(await group.codeOf('END_TRANSACTION', commit)).not.toBe(0);
+    expect(await group.send('orders')).toBe(3);
+  }
+  await group.simulation.run(5000);
+  expect(onContained).toHaveBeenCalled();
+  expect(await group.codeOf('END_TRANSACTION', commit)).toBe(0);
+  expect(await group.send('orders')).toBe(4);
+  expect(await group.simulation.settle(pop(group))).toEqual([1]);
+});
+
+test('ended transactions let go of the log although the slaves are late', async () => {
+  const group = new Group(1);
+  group.enter('configured');
+  await group.begin();
+  const commit = await group.simulation.settle(begin(group, 'ended'));
+  for (const host of group.replicas()) host.pause(5000);
+  await group.codeOf('END_TRANSACTION', commit);
+  await group.simulation.run(1000);
+  const progress = { consumerGroup: 'CID_RMQ_SYS_TRANS', topic: HALF_TOPIC, queueId: 0 };
+  expect((await group.answerOf('QUERY_CONSUMER_OFFSET', progress))?.fields['offset']).toBe('1');
 });
 
 test('a topic takes messages and commits while other queues still wait for their check', async () => {

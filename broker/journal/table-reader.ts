@@ -7,6 +7,8 @@ import {
   type Clock,
   continueSoon,
   DiskError,
+  FatalError,
+  type InternalErrors,
   ITEMS_PER_SLICE,
   type Log,
   SampledWarning,
@@ -18,6 +20,7 @@ import { WAITING_MAX } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 
 const RETRY_MS = 50;
+const RETRY_AFTER_BUG_MS = 5000;
 /** The work of reading a record, in items of a slice. */
 const RECORD_ITEMS = 2;
 const BYTES_PER_ITEM = 8192;
@@ -40,6 +43,7 @@ export interface ReadTable {
 export interface TableReaderParts {
   readonly clock: Clock;
   readonly log: Log;
+  readonly internalErrors: InternalErrors;
   readonly store: MessageStore;
 }
 
@@ -136,14 +140,14 @@ export class TableReader {
   readSlice(items: number = ITEMS_PER_SLICE): boolean {
     let outcome: Outcome = 'blocked';
     try {
-      outcome = this.#read(items);
+      const read = this.#read(items);
       if (this.#state !== 'new') this.#table.onRead?.();
+      outcome = read;
     } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      this.#warning.raise({ topic: this.#table.topics[0], error });
+      this.#onError(error);
     }
     this.#isBehind = outcome !== 'done';
-    if (this.#isBehind) this.wake(outcome === 'blocked');
+    if (this.#isBehind) this.wake(outcome === 'blocked' ? RETRY_MS : 0);
     return outcome === 'more';
   }
 
@@ -153,16 +157,37 @@ export class TableReader {
   }
 
   /** There may be records to read. */
-  wake(isLater = false): void {
+  wake(delayMs = 0): void {
     const { clock } = this.#parts;
     if (this.#timer !== undefined || !this.#isRunning || !this.#table.isFollowing()) return;
-    this.#timer = isLater ? clock.after(RETRY_MS, this.#onTime) : continueSoon(clock, this.#onTime);
+    this.#timer =
+      delayMs > 0 ? clock.after(delayMs, this.#onTime) : continueSoon(clock, this.#onTime);
   }
 
   readonly #onTime = (): void => {
     this.#timer = undefined;
     if (this.#table.isFollowing()) this.readSlice();
   };
+
+  /**
+   * All brokers of a group read a record, so a bug must not end them. Skipping it could lose a
+   * message. So the table is given up, with any half change in it, and read again later.
+   */
+  #onError(error: unknown): void {
+    const [topic] = this.#table.topics;
+    if (error instanceof DiskError) {
+      this.#warning.raise({ topic, error });
+      return;
+    }
+    if (this.#table.begin === undefined) throw error;
+    // Only a failed change has a cause. A failed sync still ends the process.
+    const bug = error instanceof FatalError ? (error.cause ?? error) : error;
+    this.#parts.internalErrors.contain('a table in the log', bug, { topic });
+    this.#state = 'new';
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.wake(RETRY_AFTER_BUG_MS);
+  }
 
   #read(items: number): Outcome {
     if (!this.#prepare()) return 'blocked';

@@ -182,7 +182,8 @@ export class Transactions implements LogTable {
     this.#answers.tell({
       onSafety: (safety) => {
         this.#isSaving = false;
-        if (safety === 'safe' && this.#isRunning) this.#halves.saveProgress(progress);
+        // A slave that is always late must not hold the retention up.
+        if (!(safety instanceof Failure) && this.#isRunning) this.#halves.saveProgress(progress);
         if (this.#hasMoved) this.#parts.schedule();
       },
     });

@@ -180,7 +180,7 @@ async function abandon(parts: BrokerParts): Promise<void> {
   userSharing.stop();
   await otherBrokers.close();
   await group.replication.elections.stop();
-  // After a clean close of the store, the next start does not apply the journal again.
+  // An older version applies the journal again only after a crash.
   if (journal.isOn && !tables.metadata.stop()) store.requireRecovery();
   await store.close();
 }

@@ -16,7 +16,7 @@ const chains: readonly (readonly Name[])[] = [
   ['admission', 'longPolling', 'coldReads', 'registration'],
   ['admission', 'transactions', 'registration'],
   ['admission', 'delayLevels', 'registration'],
-  ['admission', 'timerDelivery', 'registration', 'role', 'timerFiles', 'store'],
+  ['admission', 'timerDelivery', 'registration', 'role', 'timerFiles', 'journal', 'store'],
   ['role', 'replicationClient'],
   ['server', 'otherBrokers'],
 ];

@@ -39,8 +39,6 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     // It passes clients on to the master until the very end.
     groupPort: { after: [], stop: () => groupPort?.close() },
     store: { after: ['groupPort'], stop: () => store.close(() => replication.onLastSync()) },
-    // Their last save waits until the store has synced the delivered messages.
-    timerFiles: { after: ['store'], start: () => timers?.open(), stop: () => timers?.close() },
     replicationClient: { after: ['store'], stop: () => replication.follower.client.close() },
     otherBrokers: { after: ['store'], stop: () => otherBrokers.close() },
     metadata: {
@@ -50,11 +48,13 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
         metadata.start(config.flushConsumerOffsetInterval);
       },
       stop: () => {
-        // After a clean stop, the next start does not apply the journal again.
+        // An older version applies the journal again only after a crash.
         if (!metadata.stop() && journal.isOn) store.requireRecovery();
       },
     },
     journal: { after: ['metadata'], start: () => journal.start(), stop: () => journal.stop() },
+    // Their last save waits until the store has synced the delivered messages.
+    timerFiles: { after: ['journal'], start: () => timers?.open(), stop: () => timers?.close() },
     logTables: { after: ['journal'], start: () => logTables.start(), stop: () => logTables.stop() },
     statistics: { after: ['store'], start: () => counts.start(), stop: () => counts.stop() },
     // No request may change a table after its last save, or use a closed client.

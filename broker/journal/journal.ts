@@ -152,8 +152,9 @@ export class MetadataJournal implements LogTable {
     }
     if (metadata.journalOffset === undefined) return true;
     const { maxOffset, nextOffset } = this.#records.queue;
-    // A clean stop has saved all records. Another program may have made later changes without any.
-    if (!store.facts().wasOwnCrash) metadata.journalOffset = maxOffset;
+    const { wasCrash, wasOurs, wasOwnCrash } = store.facts();
+    // Another program may have made later changes without any record.
+    if (!(wasCrash ? wasOwnCrash : wasOurs)) metadata.journalOffset = maxOffset;
     this.#moveBackTo(Math.min(metadata.journalOffset, nextOffset));
     this.#applyConfirmed();
     return true;
@@ -173,14 +174,15 @@ export class MetadataJournal implements LogTable {
     this.#armTick();
   }
 
-  /** Call it before the last save of the files. */
+  /** Call it after the last save of the timers, and before that of the other files. */
   stop(): void {
     this.#isRunning = false;
     for (const timer of [this.#tick, this.#batch]) timer?.cancel();
     const { metadata, store, tables } = this.#parts;
     if (this.isOn) this.#applyConfirmed();
-    const isDurable =
-      tables.delays.isSettled && this.#queueChanges.lastDeletion < store.checkpointEnd;
+    // Deliveries that are not confirmed are only in the journal, so the next start must apply it.
+    const hasDeliveries = tables.delays.isSettled && tables.timers.isSaved;
+    const isDurable = hasDeliveries && this.#queueChanges.lastDeletion < store.checkpointEnd;
     if (this.isOn && isDurable) metadata.journalOffsetAtStop = this.#doneOffset;
   }
 

@@ -25,7 +25,7 @@ export function* advanceSavedOffset(parts: SavedOffsetParts): Generator<void, ne
     yield;
     const [offset, logEnd] = [doneOffset(), store.appendedEnd];
     if (offset === metadata.journalOffset) continue;
-    while (store.checkpointEnd < logEnd) yield;
+    while (Math.min(store.checkpointEnd, store.confirmOffset) < logEnd) yield;
     delays.settle(store);
     const isSaved = metadata.watchSaves();
     while (!isSaved()) yield;

@@ -19,6 +19,10 @@ export class TimerTable {
     this.#timers = timers;
   }
 
+  get isSaved(): boolean {
+    return this.#timers?.isSaved ?? true;
+  }
+
   watch(onChange: OnChange): void {
     this.#onChange = onChange;
     const timers = this.#timers;

@@ -171,6 +171,7 @@ describe('timercheck', () => {
   const saved = {
     readMs: 1_700_000_000_000,
     untilMs: 0,
+    lateEnd: 0,
     logEnd: 0x68,
     queueOffset: 2,
     savedMs: 1_700_000_000_500,
@@ -202,6 +203,18 @@ describe('timercheck', () => {
 
     disk.open(path, 'existing').write(Buffer.alloc(4096), 0);
     expect(new TimerCheck(disk, STORE).load()).toEqual({ ...saved, ours });
+  });
+
+  test('has no `lateEnd` after an older version has written its part', () => {
+    const { disk } = onDisk();
+    const check = new TimerCheck(disk, STORE);
+    const ours = { next: 7, sum: -3 };
+    const older = Buffer.alloc(96);
+    check.write({ ...saved, counter: 6, ours })[0]?.read(older, 0);
+    const files = check.write({ ...saved, lateEnd: 7, ours });
+    expect(check.load()?.lateEnd).toBe(7);
+    for (const file of files) file.write(older, 0);
+    expect(check.load()).toEqual({ ...saved, counter: 6, ours });
   });
 
   test('no damaged byte makes it say something else', () => {

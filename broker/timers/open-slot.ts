@@ -84,7 +84,7 @@ export class OpenSlot {
 
   /** The time up to which messages are delivered, if all read messages due before `nowMs` are. */
   deliveredUntil(nowMs: number): number {
-    return this.#unread === NONE ? Math.min(nowMs, this.due.firstMs - 1) : this.#untilMs;
+    return Math.min(this.#unread === NONE ? nowMs : this.#untilMs, this.due.firstMs - 1);
   }
 
   /** Whether units are left to read before the first message can be delivered. */

@@ -7,7 +7,7 @@ test('a master that stops while it is behind skips nothing of the next slot', ()
   const units = [1000, 2000].map((slotMs) => {
     return { slotMs, spareMs: 900, logOffset: slotMs, previous: -1, flags: 0 };
   });
-  const progress = new TimerProgress({ readMs: 1000, untilMs: 0, queueOffset: 2 });
+  const progress = new TimerProgress({ readMs: 1000, untilMs: 0, lateEnd: 0, queueOffset: 2 });
   const store = { appendedEnd: 100, confirmOffset: 100, flushedEnd: 100 };
   const delivered: number[] = [];
   const slots = new SlotDelivery({

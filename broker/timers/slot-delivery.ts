@@ -121,7 +121,8 @@ export class SlotDelivery {
     const { due, startMs } = this.#slot;
     const queueOffset = due.firstMs <= startMs ? progress.now.queueOffset : index.next;
     const untilMs = this.#slot.deliveredUntil(this.#deliveredMs);
-    progress.move({ readMs: startMs, untilMs, queueOffset, logEnd: store.appendedEnd });
+    const lateEnd = index.next;
+    progress.move({ readMs: startMs, untilMs, queueOffset, lateEnd, logEnd: store.appendedEnd });
     progress.settle(store, true);
   }
 
@@ -137,7 +138,8 @@ export class SlotDelivery {
   /** Whether the wheel still gets messages that the progress includes already. */
   get #isRefilling(): boolean {
     const { index, progress } = this.#parts;
-    return index.next < Math.min(progress.now.queueOffset, index.queue.maxOffset);
+    const { lateEnd, queueOffset } = progress.now;
+    return index.next < Math.min(Math.max(queueOffset, lateEnd), index.queue.maxOffset);
   }
 
   get #isIdle(): boolean {

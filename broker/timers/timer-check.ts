@@ -7,6 +7,7 @@
  *     ours, from byte 64:    "GNTT" | i32 CRC of all the rest and RocketMQ's 56 bytes
  *                            i64 offset of the next message for the wheel | i64 sum of the wheel
  *                            i64 time until which the first slot is delivered
+ *     from byte 96:          i64 `lateEnd` | i32 CRC of all before it. Older versions leave both as they are.
  *
  * After RocketMQ has written its part, the CRC no longer matches, and our part is ignored. There is a
  * second copy, because without the file everything would be delivered again.
@@ -23,17 +24,25 @@ const NEXT_AT = OURS + 8;
 const SUM_AT = OURS + 16;
 const UNTIL_AT = OURS + 24;
 const OURS_END = OURS + 32;
+const LATE_CRC_AT = OURS_END + 8;
+const USED_BYTES = LATE_CRC_AT + 4;
 /** No sum: those have 32 bits. */
 const NO_SUM = 2 ** 40;
 
 /**
  * Messages of the timer topic below `queueOffset` are delivered if their slot is before `readMs`, or
- * if they are in that slot and due until `untilMs`. All others still wait.
+ * if they are in that slot and due until `untilMs`.
  */
 export interface Delivered {
   readonly readMs: number;
   readonly untilMs: number;
   readonly queueOffset: number;
+  /**
+   * A message that arrives after its slot waits in the open one, and `queueOffset` stays before it.
+   * After a clock was ahead, all do so, perhaps for days. Those below this offset are delivered if
+   * they are due until `untilMs`. All others still wait.
+   */
+  readonly lateEnd: number;
 }
 
 export interface SavedTimers extends Delivered {
@@ -47,7 +56,10 @@ export interface SavedTimers extends Delivered {
 }
 
 /** As RocketMQ stores it and sends it to replicas. */
-export function encodeJavaPart(saved: Omit<SavedTimers, 'ours' | 'untilMs'>, into: Buffer): void {
+export function encodeJavaPart(
+  saved: Omit<SavedTimers, 'ours' | 'untilMs' | 'lateEnd'>,
+  into: Buffer,
+): void {
   const { counter, logEnd, queueOffset, readMs, savedMs } = saved;
   const numbers = [readMs, logEnd, queueOffset, queueOffset, 0, savedMs, counter];
   for (const [index, number] of numbers.entries()) writeLong(into, number, 8 * index);
@@ -56,12 +68,13 @@ export function encodeJavaPart(saved: Omit<SavedTimers, 'ours' | 'untilMs'>, int
 /** Undefined if the bytes are damaged. `JAVA_BYTES` are enough. */
 export function decode(part: Buffer): SavedTimers | undefined {
   if (part.length < JAVA_BYTES) return undefined;
-  const bytes = Buffer.alloc(Math.max(part.length, OURS_END));
+  const bytes = Buffer.alloc(Math.max(part.length, USED_BYTES));
   part.copy(bytes);
   const isOurs = bytes.readInt32BE(OURS) === MAGIC && bytes.readInt32BE(CRC_AT) === crcOf(bytes);
   const saved = {
     readMs: readLong(bytes, 0),
     untilMs: 0,
+    lateEnd: 0,
     logEnd: readLong(bytes, 8),
     // The second offset is that of the master, which delivers.
     queueOffset: Math.min(readLong(bytes, 16), readLong(bytes, 24)),
@@ -71,7 +84,9 @@ export function decode(part: Buffer): SavedTimers | undefined {
   if (isOurs) {
     const sum = readLong(bytes, SUM_AT);
     const ours = { next: readLong(bytes, NEXT_AT), sum: sum === NO_SUM ? undefined : sum };
-    return { ...saved, untilMs: readLong(bytes, UNTIL_AT), ours };
+    const hasLate = bytes.readInt32BE(LATE_CRC_AT) === crc32(bytes, 0, LATE_CRC_AT);
+    const lateEnd = hasLate ? readLong(bytes, OURS_END) : 0;
+    return { ...saved, untilMs: readLong(bytes, UNTIL_AT), lateEnd, ours };
   }
   const hasOurs = bytes.readInt32BE(OURS) === MAGIC;
   const isPossible = Object.values(saved).every((value) => value >= 0 && value < 2 ** 48);
@@ -122,7 +137,9 @@ export class TimerCheck {
     writeLong(bytes, saved.ours?.sum ?? NO_SUM, SUM_AT);
     writeLong(bytes, saved.untilMs, UNTIL_AT);
     bytes.writeInt32BE(crcOf(bytes), CRC_AT);
-    for (const file of this.#files) file.write(bytes.subarray(0, OURS_END), 0);
+    writeLong(bytes, saved.lateEnd, OURS_END);
+    bytes.writeInt32BE(crc32(bytes, 0, LATE_CRC_AT), LATE_CRC_AT);
+    for (const file of this.#files) file.write(bytes.subarray(0, USED_BYTES), 0);
     return this.#files;
   }
 

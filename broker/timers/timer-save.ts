@@ -40,6 +40,8 @@ export class TimerSave {
   #counter: number;
   #isSaving = false;
   #isStopped = false;
+  /** The progress that the last complete round has saved. */
+  durable: SafelyDelivered | undefined;
 
   constructor(parts: TimerSaveParts, counter: number) {
     this.#parts = parts;
@@ -97,12 +99,14 @@ export class TimerSave {
     try {
       timerLog.flush();
       const saved = this.#saved({ next: queueOffset, sum: wheel.sum }, timerLog.end);
-      if (isBehind(progress.settled)) this.changed();
+      const { settled } = progress;
+      if (isBehind(settled)) this.changed();
       wheel.beginRound();
       for (const file of timerLog.takeUnsynced()) await durable(file);
       while (!wheel.writeSome(PAGES_AT_ONCE)) await endOfTurn(this.#parts.clock);
       if (wheel.file !== undefined) await durable(wheel.file);
       for (const file of this.#parts.check.write(saved)) await durable(file);
+      this.durable = settled;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       log.warn('Cannot save the timers; trying again', { error });
@@ -114,9 +118,7 @@ export class TimerSave {
 
   #saved(ours: SavedTimers['ours'], logEnd: number): SavedTimers {
     const { clock, progress } = this.#parts;
-    const { queueOffset, readMs, untilMs } = progress.settled;
-    const delivered = { readMs, untilMs, queueOffset };
-    return { ...delivered, logEnd, counter: ++this.#counter, savedMs: clock.wallMs(), ours };
+    return { ...progress.settled, logEnd, counter: ++this.#counter, savedMs: clock.wallMs(), ours };
   }
 }
 

@@ -66,8 +66,8 @@ const RETRY_MS = 100;
 /** How often a new master checks whether its log is safe up to the adopted progress. */
 const SETTLE_MS = 5;
 const CLEAN_MS = 30_000;
-/** Size of the checkpoint for slaves: RocketMQ's numbers and two of ours. */
-const CHECKPOINT_BYTES = JAVA_BYTES + 16;
+/** Size of the checkpoint for slaves: RocketMQ's numbers and three of ours. */
+const CHECKPOINT_BYTES = JAVA_BYTES + 24;
 /** How long a stop waits for the disk. */
 const CLOSE_MS = 1000;
 const CLOSE_POLL_MS = 2;
@@ -119,7 +119,12 @@ export class Timers {
     this.#saved = saved && this.#precision.fit(saved, this.#timerLog, queueEnd());
     if (this.#precision.hasChanged) this.#damage = 'timerPrecisionMs has changed';
     this.#knowsProgress = this.#saved !== undefined;
-    const nothing = { readMs: this.#slotAt(clock.wallMs()), untilMs: 0, queueOffset: 0 };
+    const nothing = {
+      readMs: this.#slotAt(clock.wallMs()),
+      untilMs: 0,
+      queueOffset: 0,
+      lateEnd: 0,
+    };
     this.#progress = new TimerProgress(this.#saved ?? nothing);
     const [wheel, timerLog] = [this.#wheel, this.#timerLog];
     this.#index = new TimerIndex({
@@ -220,6 +225,7 @@ export class Timers {
     encodeJavaPart({ ...progress, ...times, logEnd: this.#timerLog.end }, bytes);
     writeLong(bytes, progress.logEnd, JAVA_BYTES);
     writeLong(bytes, progress.untilMs, JAVA_BYTES + 8);
+    writeLong(bytes, progress.lateEnd, JAVA_BYTES + 16);
     return bytes;
   }
 
@@ -270,17 +276,16 @@ export class Timers {
   adopt(checkpoint: Buffer): void {
     const theirs = decode(checkpoint);
     if (theirs === undefined || this.#isMaster) return;
-    const { store } = this.#parts;
-    const isOurs = checkpoint.length >= CHECKPOINT_BYTES;
-    const logEnd = isOurs ? readLong(checkpoint, JAVA_BYTES) : store.writtenEnd;
-    const untilMs = isOurs ? readLong(checkpoint, JAVA_BYTES + 8) : 0;
+    const ours = (at: number, fallback = 0): number =>
+      checkpoint.length >= JAVA_BYTES + at + 8 ? readLong(checkpoint, JAVA_BYTES + at) : fallback;
     // RocketMQ's master may have another precision. Then one slot may be delivered again.
     const readMs = this.#slotAt(theirs.readMs);
     this.#progress.adopt({
       ...theirs,
       readMs,
-      untilMs: readMs < theirs.readMs ? 0 : untilMs,
-      logEnd,
+      untilMs: readMs < theirs.readMs ? 0 : ours(8),
+      lateEnd: ours(16),
+      logEnd: ours(0, this.#parts.store.writtenEnd),
     });
     this.settleAdopted();
   }
@@ -316,6 +321,11 @@ export class Timers {
   /** The progress that is true at the present end of the log. */
   get newest(): SafelyDelivered {
     return this.#progress.adopted ?? this.#progress.now;
+  }
+
+  /** Whether the files have the `newest` progress. */
+  get isSaved(): boolean {
+    return !this.#isUsed || this.newest === this.#save.durable;
   }
 
   /**

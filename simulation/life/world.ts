@@ -38,6 +38,7 @@ export class World {
   readonly models = new Map<FeatureName, Model>();
   /** Whether the log has a reason to stay beyond the retention time. */
   holdsLog: boolean;
+  wasClockAhead = false;
   readonly #auditors = new Map<Model, GroupClient>();
   readonly #filler: GroupClient;
 
@@ -127,6 +128,14 @@ export class World {
       await this.cluster.simulation.run(POLLED_MS);
       for (const model of this.models.values()) model.hasJournal = true;
     }, 'journal');
+
+  /** After a master's clock was ahead, earlier versions repeat timed messages at each election. */
+  async beforeRollback(): Promise<void> {
+    const timed = this.models.get('timed') as MessageModel | undefined;
+    if (timed === undefined || !this.wasClockAhead) return;
+    await timed.finish();
+    timed.mayRepeat = true;
+  }
 
   /** Adds this many files to the log. */
   readonly fill = (files: number): Promise<void> => {

@@ -118,6 +118,7 @@ export const operations = {
     async run(world) {
       const { cluster, earlier, stage } = world;
       assert(earlier !== undefined, 'a version to roll back to');
+      await world.beforeRollback();
       const roll = async (): Promise<void> => {
         for (const version of [earlier.version, cluster.version]) {
           cluster.version = version;

@@ -135,6 +135,7 @@ async function misleadMaster(world: World, byMs: number): Promise<void> {
   await world.quietly(() => jump(cluster, cluster.master, byMs), 'right clock');
   // Messages with a time in the future expire later.
   world.holdsLog ||= byMs > 0;
+  world.wasClockAhead ||= byMs > 0;
 }
 
 /** Afterwards only their age keeps some files. */

@@ -20,7 +20,7 @@ export class MessageModel implements Model {
   acknowledged = 0;
   isSending = true;
   hasJournal = true;
-  /** True if a message may also come through another broker group. */
+  /** True if repeats have no bound, as when a message may also come through another group. */
   mayRepeat = false;
   readonly #complain: Complain;
   readonly #stream: Stream;

@@ -15,8 +15,8 @@ class World {
   errorMs = 0;
   expiry = this.#open();
 
-  store(): void {
-    const stampMs = Math.max(this.expiry.wallMs(), this.messages.at(-1)?.stampMs ?? 0);
+  store(clock: Pick<ExpiryClock, 'wallMs'> = this.expiry): void {
+    const stampMs = Math.max(clock.wallMs(), this.messages.at(-1)?.stampMs ?? 0);
     this.messages.push({ stampMs, realMs: this.realMs });
   }
 
@@ -30,9 +30,27 @@ class World {
 
   restart(downHours: number, jumpHours = 0): void {
     this.expiry.save();
+    this.crash(downHours, jumpHours);
+  }
+
+  crash(downHours: number, jumpHours = 0): void {
     this.run(downHours);
     this.jump(jumpHours);
     this.expiry = this.#open();
+  }
+
+  /** A program without this clock stores a message every hour. */
+  runOther(hours: number): void {
+    for (let hour = 0; hour < hours; hour++) {
+      this.run(1);
+      this.store(this.runtime.clock);
+    }
+  }
+
+  rollBack(hours: number, jumpHours = 0): void {
+    this.expiry.save();
+    this.runOther(hours);
+    this.crash(0, jumpHours);
   }
 
   /** A new replica with another clock follows for some time, and is elected. */
@@ -65,12 +83,14 @@ class World {
 
 test('whatever the clocks do, nothing expires early, and all expires in the end', () => {
   const [hours, jump] = [fc.nat(100), fc.integer({ min: -200, max: 200 })];
-  const step = fc.tuple(fc.constantFrom('store', 'run', 'jump', 'restart', 'elect'), hours, jump);
+  const names = fc.constantFrom('store', 'run', 'jump', 'restart', 'crash', 'rollBack', 'elect');
+  const step = fc.tuple(names, hours, jump);
   fc.assert(
     fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
       const world = new World();
       for (const [name, passed, jumped] of steps) {
         if (name === 'jump') world.jump(jumped);
+        else if (name === 'store') world.store();
         else world[name](passed, jumped);
         expect(Math.min(...world.expired)).toBeGreaterThanOrEqual(KEPT_HOURS);
       }
@@ -100,4 +120,21 @@ test('with a damaged file, the time goes on from the newest record', () => {
   world.expiry.save = () => replaceFile(disk, '/store/gantry-time', text.replace(' 1', ' 9'));
   world.restart(0, 100);
   expect(world.expired).toEqual([]);
+});
+
+test('the time of a rollback counts as age', () => {
+  const world = new World();
+  world.rollBack(100);
+  expect(Math.min(...world.expired)).toBe(KEPT_HOURS + 1);
+});
+
+test('a new replica of a master that tells no time knows the age of what it copies', () => {
+  const world = new World();
+  world.expiry.isReplica = () => true;
+  world.runOther(100);
+  for (const message of world.messages.splice(0)) {
+    world.messages.push(message);
+    world.expiry.save();
+  }
+  expect(Math.min(...world.expired)).toBe(KEPT_HOURS + 1);
 });

@@ -3,11 +3,15 @@
  * jumps ahead, or is later at a start than at the last stop, the time between is a gap and does not
  * count: nobody can tell a long stop from a wrong clock, or which side of a jump was right.
  *
- * A replica does not read its own clock. It counts on from the time of its master, so a difference
+ * A replica does not go by its own clock. It counts on from the time of its master, so a difference
  * between the two clocks becomes a gap when it is elected.
  *
- * `gantry-time` has the last time, the bounds of the gaps and a CRC. Without it, the last time is that
- * of the newest record.
+ * RocketMQ and older versions tell their time only by their records: as a master, or in this store
+ * during a rollback. So the time by which a record is later than all known times counts too, as far as
+ * the clock agrees. A gap must therefore be saved before a record gets a time after it.
+ *
+ * `gantry-time` has a CRC, the latest known time, the last time and the bounds of the gaps. Without it,
+ * the last time is that of the newest record.
  */
 import { crc32 } from '../../protocol/mod.ts';
 import { type Runtime, readText } from '../../runtime/mod.ts';
@@ -33,6 +37,10 @@ interface ExpiryTime {
   readonly gaps: readonly Gap[];
 }
 
+interface SavedTime extends ExpiryTime {
+  readonly latestMs: number;
+}
+
 type ClockRuntime = Pick<Runtime, 'clock' | 'disk' | 'log'>;
 
 export class ExpiryClock {
@@ -41,6 +49,8 @@ export class ExpiryClock {
   readonly #newestRecordMs: () => number;
   #nowMs: number;
   #gaps: readonly Gap[];
+  /** The highest time that a clock or a record has shown. */
+  #latestMs: number;
   /** The monotonic time of `#nowMs`. */
   #readMs: number;
   /** Where `#nowMs` came from. */
@@ -55,6 +65,7 @@ export class ExpiryClock {
     const saved = decode(readText(runtime.disk, this.#path));
     this.#nowMs = saved?.nowMs || newestRecordMs();
     this.#gaps = saved?.gaps ?? [];
+    this.#latestMs = saved?.latestMs ?? 0;
     this.#readMs = runtime.clock.monotonicMs();
   }
 
@@ -83,34 +94,49 @@ export class ExpiryClock {
 
   /** Goes on from what a master has read. */
   adopt({ gaps, nowMs }: ExpiryTime): void {
+    const isJump = gaps.at(-1)?.toMs !== this.#gaps.at(-1)?.toMs;
+    this.#countOn(nowMs);
     this.#nowMs = nowMs;
     this.#gaps = gaps;
-    this.#readMs = this.#runtime.clock.monotonicMs();
     this.#source = 'master';
+    if (isJump) this.#write(true);
   }
 
   save(): void {
+    this.#advance();
+    this.#write(false);
+  }
+
+  #write(isSynced: boolean): void {
+    const time = { latestMs: this.#latestMs, nowMs: this.#nowMs, gaps: this.#gaps };
     try {
-      writeText(this.#runtime.disk, this.#path, encode(this.read()), false);
+      writeText(this.#runtime.disk, this.#path, encode(time), isSynced);
     } catch (error) {
-      // An older time only makes the next gap longer.
+      // The next save tries again.
       requireDiskError(error);
     }
   }
 
   #advance(): void {
-    const { clock } = this.#runtime;
-    const readMs = clock.monotonicMs();
-    const expectedMs = this.#nowMs === 0 ? 0 : this.#nowMs + readMs - this.#readMs;
-    this.#readMs = readMs;
-    if (this.isReplica()) {
-      // RocketMQ and older versions tell their time only by their records.
-      const recordMs = this.#source === 'store' ? this.#newestRecordMs() : 0;
-      this.#step(expectedMs, Math.max(expectedMs, recordMs));
-      return;
+    const wallMs = this.#runtime.clock.wallMs();
+    this.#countOn(wallMs);
+    if (this.isReplica()) return;
+    const expectedMs = this.#nowMs;
+    if (this.#step(expectedMs, wallMs)) {
+      this.#write(true);
+      this.#report(wallMs - expectedMs);
     }
-    if (this.#step(expectedMs, clock.wallMs())) this.#report(this.#nowMs - expectedMs);
     this.#source = 'clock';
+  }
+
+  #countOn(wallMs: number): void {
+    const readMs = this.#runtime.clock.monotonicMs();
+    const recordMs = this.#newestRecordMs();
+    if (this.#nowMs !== 0) this.#nowMs += readMs - this.#readMs;
+    this.#readMs = readMs;
+    const knownMs = Math.max(this.#latestMs, this.#nowMs);
+    if (this.#source === 'store') this.#nowMs += Math.max(0, Math.min(recordMs, wallMs) - knownMs);
+    this.#latestMs = Math.max(knownMs, recordMs);
   }
 
   /** Returns whether it is a jump. */
@@ -139,17 +165,18 @@ export class ExpiryClock {
   }
 }
 
-function encode({ gaps, nowMs }: ExpiryTime): string {
-  const text = [nowMs, ...gaps.map(({ fromMs, toMs }) => `${fromMs}:${toMs}`)].join(' ');
+function encode({ gaps, latestMs, nowMs }: SavedTime): string {
+  const bounds = gaps.map(({ fromMs, toMs }) => `${fromMs}:${toMs}`);
+  const text = [Math.floor(latestMs), Math.floor(nowMs), ...bounds].join(' ');
   return `${crc32(Buffer.from(text), 0, text.length)} ${text}`.padEnd(FILE_BYTES);
 }
 
-function decode(text: string): ExpiryTime | undefined {
-  const [, now, ...bounds] = text.trimEnd().split(' ');
+function decode(text: string): SavedTime | undefined {
+  const [, latest, now, ...bounds] = text.trimEnd().split(' ');
   const gaps = bounds.map((pair) => {
     const [from, to] = pair.split(':');
     return { fromMs: Number(from), toMs: Number(to) };
   });
-  const time = { nowMs: Number(now), gaps };
+  const time = { latestMs: Number(latest), nowMs: Number(now), gaps };
   return encode(time) === text ? time : undefined;
 }

@@ -208,6 +208,18 @@ test('the command refuses a store that has files', async () => {
   await expect(restoring).rejects.toThrow(`${STORE} is not empty`);
 });
 
+test('backups of one log that know nothing of each other are no sign of a lost disk', async () => {
+  const { world, host, bodies } = await backedUp();
+  const { objects } = world.bucket;
+  const unseen = [...objects];
+  objects.clear();
+  await world.send(host, 'later');
+  await world.backUp(host);
+  for (const [key, object] of unseen) objects.set(key, object);
+  const restored = await world.startAlone(world.restoring());
+  expect(await world.bodiesOf(restored)).toEqual([...bodies, 'later']);
+});
+
 test('after a lost disk, a restore needs a time, so that it is not that of the empty group', async () => {
   const world = new BackupWorld();
   const first = await world.startAlone(BACKED_UP);

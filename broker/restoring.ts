@@ -11,9 +11,9 @@ import { parseIp } from '../protocol/mod.ts';
 import { DiskError, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
 import { MessageStore, StoreError } from '../store/mod.ts';
 import { type Backup, listBackups, requireManifest } from './backup/catalog.ts';
-import { type Chosen, choose } from './backup/choice.ts';
+import { type Chosen, choose, findRestart, type Wish } from './backup/choice.ts';
 import { offerOf } from './backup/compacted.ts';
-import { download } from './backup/download.ts';
+import { download, isSameLog } from './backup/download.ts';
 import { bucketOf, type OpenBucket, originOf } from './backups.ts';
 import type { BrokerConfig } from './config.ts';
 import { showTime } from './options/times.ts';
@@ -40,7 +40,7 @@ export async function restoreFromBucket(
     const bucket = await open(bucketOf(config, 'restore'));
     const setGroups = config.restoreSetGroups.split(';').filter((name) => name !== '');
     const wish = { cluster, id: config.restoreId, group, until, setGroups };
-    const chosen = choose(await listBackups(bucket, cluster), wish);
+    const chosen = await chooseIn(bucket, wish);
     await requireFittingOptions(bucket, config, chosen);
     await makeStore(runtime, config, bucket, chosen);
     const restoredUntil = showTime(chosen.untilMs);
@@ -67,6 +67,16 @@ function requireRoom(runtime: Runtime, config: BrokerConfig): void {
     'Backup',
     'storePathCommitLog names another folder. Restore without it, then move the folder commitlog there',
   );
+}
+
+/** First backups that two brokers took side by side look like a lost disk. Their bytes tell. */
+async function chooseIn(bucket: Bucket, wish: Wish): Promise<Chosen> {
+  const all = await listBackups(bucket, wish.cluster);
+  for (;;) {
+    const restart = findRestart(all, wish);
+    if (restart === undefined || !(await isSameLog(bucket, restart))) return choose(all, wish);
+    all.splice(all.indexOf(restart.base), 1);
+  }
 }
 
 async function requireFittingOptions(

@@ -26,7 +26,7 @@ export function choose(all: readonly Backup[], wish: Wish): Chosen {
     throw refusal(`"${wish.until}" is no time, expected one such as 2030-01-31T12:00:00Z`);
   }
   const backups = ofOneGroup(all, wish);
-  if (untilMs === undefined) requireSameLog(backups);
+  requireSameLog(backups, wish);
   const span = findSpan(backups, untilMs);
   if (span === undefined) {
     throw refusal(`the backups do not cover ${wish.until}, only ${showWindows(backups)}`);
@@ -52,13 +52,24 @@ function ofOneGroup(all: readonly Backup[], { cluster, id, group }: Wish): Backu
   throw refusal(`name the id of one of the clusters "${cluster}": ${each.join(', ')}`);
 }
 
-/** After a lost disk, the last backup is that of the empty group, which nobody wants by default. */
-function requireSameLog(backups: readonly Backup[]): void {
-  const restart = backups.findLast(({ followsMs, start, timeMs }) => {
-    if (followsMs !== 0) return false;
+/**
+ * The last backup that begins anew although the one before it has a part of its offsets, if that
+ * stands in the way of the wish. Throws a `StoreError`.
+ */
+export function findRestart(all: readonly Backup[], wish: Wish): Span | undefined {
+  if (wish.until !== '') return undefined;
+  const backups = ofOneGroup(all, wish);
+  for (const top of backups.filter(({ followsMs }) => followsMs === 0).reverse()) {
     // Two brokers may take a backup of the same moment, and neither continues the other.
-    return start < (backups.findLast((before) => before.timeMs < timeMs)?.end ?? 0);
-  });
+    const base = backups.findLast(({ timeMs }) => timeMs < top.timeMs);
+    if (base !== undefined && top.start < base.end) return { base, top };
+  }
+  return undefined;
+}
+
+/** After a lost disk, the last backup is that of the empty group, which nobody wants by default. */
+function requireSameLog(backups: readonly Backup[], wish: Wish): void {
+  const restart = findRestart(backups, wish)?.top;
   if (restart === undefined) return;
   throw refusal(
     `the backups from ${showTime(restart.timeMs)} on may lack earlier messages, as after a lost disk. Name a time with \`until\`: ${showWindows(backups)}`,

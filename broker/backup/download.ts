@@ -6,8 +6,9 @@ import type { Bucket } from '../../bucket/mod.ts';
 import { viewOf } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { ScannedRecord, StoreError } from '../../store/mod.ts';
-import { linkOf, listParts, offsetName, type Part, requirePart } from './catalog.ts';
+import { beginSum, linkOf, listParts, offsetName, type Part, requirePart } from './catalog.ts';
 import type { Chosen } from './choice.ts';
+import type { Span } from './coverage.ts';
 
 /** Each takes several times its size in memory, until the garbage is collected. */
 const PARTS_AT_ONCE = 2;
@@ -45,10 +46,24 @@ export async function download(parts: DownloadParts, chosen: Chosen): Promise<nu
   return end;
 }
 
+/** Whether `top` has the last part of `base`. Records have store times, so it is the same log then. */
+export async function isSameLog(bucket: Bucket, { base, top }: Span): Promise<boolean> {
+  const stored = await listParts(bucket, top);
+  const last = stored.find((part) => linkOf(part) === base.head);
+  if (last === undefined) return false;
+  const chain = chainOf(stored, { base: top, top });
+  const around = chain.filter(({ start, end }) => start < last.end && last.start < end);
+  const hash = beginSum(last.previous);
+  for await (const [{ start }, bytes] of readAll(bucket, top, around)) {
+    hash.update(bytes.subarray(Math.max(0, last.start - start), last.end - start));
+  }
+  return hash.digest('hex') === last.sum;
+}
+
 const WHOLE = { recordBytes: 0, isCut: false };
 
 /** The parts from the start of `base` to the end of `top`. */
-function chainOf(stored: readonly Part[], { base, top }: Chosen): Part[] {
+function chainOf(stored: readonly Part[], { base, top }: Span): Part[] {
   const byLink = new Map(stored.map((part) => [linkOf(part), part]));
   const chain: Part[] = [];
   for (let [link, end] = [top.head, top.end]; end > base.start; ) {

@@ -116,6 +116,40 @@ test('all brokers remove files when the decision of the master is confirmed, and
   expect(startsOf(group)).not.toContain(0);
 });
 
+test.each([
+  ['controllers', () => new Cluster(1)],
+  ['DLedger', () => new DledgerCluster(1, 3)],
+])('replicas that are too full for the record get rid of expired files: %s', async (_, create) => {
+  const group: Cluster = create();
+  const { simulation } = group;
+  const client = new GroupClient(simulation.host('client').boot(), () => [
+    `${group.master.name}:10911`,
+  ]);
+  const send = () => simulation.settle(client.send('orders', 'x'.repeat(30_000)));
+  let isFilled = false;
+  await group.begin();
+  for (const host of group.replicas()) {
+    await group.stop(host);
+    host.start((runtime) => {
+      const isFull = () => isFilled && group.brokerOn(host)?.store.minOffset === 0;
+      runtime.disk.space = () => ({ totalBytes: 100e9, freeBytes: isFull() ? 1e9 : 50e9 });
+      return group.programOf(host)(runtime);
+    });
+    await group.heal();
+  }
+  for (let count = 0; count < 8; count++) await send();
+  isFilled = true;
+  await simulation.run(CHECKPOINT_MS);
+  expect(await send()).toBeUndefined();
+  await simulation.run(20_000);
+  await group.configure(group.brokers, ['fileReservedTime=0']);
+  await simulation.run(120_000, () => !startsOf(group).includes(0));
+  expect(startsOf(group)).not.toContain(0);
+  await simulation.run(CHECKPOINT_MS);
+  await group.heal();
+  expect(await send()).toBeGreaterThanOrEqual(8);
+});
+
 test('a replica that gets no record follows the start that its master reports', async () => {
   const group = await groupWithFiles();
   const [master, ...replicas] = group.roles;

@@ -3,8 +3,8 @@
  * where the log begins and appends that to the journal, with its time for expiry. Every broker removes
  * files when that record is confirmed.
  *
- * A master that needs room removes first, because a full group cannot store the record. A replica that
- * gets no record, from such a master or an older one, asks where the master's log begins.
+ * A master removes first if it needs room, or if a full replica may be what holds the record up. A
+ * replica that gets no record, from such a master or an older one, asks where the master's log begins.
  */
 import type { RemovalsEntry } from '../protocol/bodies/mod.ts';
 import type { Clock } from '../runtime/mod.ts';
@@ -78,19 +78,24 @@ export class Removals {
 
   #lead({ expiredEnd, forcedEnd }: RemovalProposal): void {
     const { group, hasJournal, store } = this.#parts;
+    const { forcedCleaning } = group.replication.elections;
+    const needsRoom = forcedEnd > store.minOffset;
+    const waitingEnd = Math.max(this.#decided, this.#appended.logStart);
+    const isWaiting = waitingEnd > Math.max(this.#confirmed.logStart, store.minOffset);
     const makeRoom = (): void => {
       this.#decide(forcedEnd);
       store.retention.removeBefore(forcedEnd, true);
     };
-    if (forcedEnd > store.minOffset) {
-      const disks = group.replication.elections.forcedCleaning;
-      if (disks === undefined) makeRoom();
-      else {
-        void this.#ask(
-          () => disks.isGroupFull(),
-          (isFull) => isFull && makeRoom(),
-        );
-      }
+    if (forcedCleaning === undefined) {
+      if (needsRoom) makeRoom();
+    } else if (needsRoom || isWaiting) {
+      void this.#ask(
+        () => forcedCleaning.countDisks(),
+        ({ isAnyFull, isGroupFull }) => {
+          if (needsRoom && isGroupFull) makeRoom();
+          else if (isAnyFull) store.retention.removeBefore(waitingEnd);
+        },
+      );
     }
     this.#decide(expiredEnd);
     const canRecord = hasJournal() && !store.isFull;
@@ -106,14 +111,22 @@ export class Removals {
     remove(isConfigured ? Math.max(Math.min(logStart, expiredEnd), forcedEnd) : logStart);
     const proposed = Math.max(expiredEnd, forcedEnd);
     if (proposed <= Math.max(logStart, store.minOffset)) return;
+    const { follower } = group.replication;
+    // A master with room would wait for its `deleteWhen`.
+    if (Math.min(expiredEnd, forcedEnd) > store.minOffset) {
+      follower.askForCleanup().catch(requireExpected);
+    }
     void this.#ask(
-      () => group.replication.follower.askForLogStart(),
+      () => follower.askForLogStart(),
       (masterStart) => remove(Math.min(masterStart, proposed)),
     );
   }
 
   /** After a failure or a change of the role, the next proposal asks again. */
-  async #ask<T>(question: () => Promise<T>, use: (answer: T) => unknown): Promise<void> {
+  async #ask<T>(
+    question: () => Promise<T | undefined>,
+    use: (answer: T) => unknown,
+  ): Promise<void> {
     if (this.#isAsking) return;
     const { role } = this.#parts.group;
     const [changes, wasLeading] = [role.changes, this.#isLeading];

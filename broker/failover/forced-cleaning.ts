@@ -6,7 +6,7 @@ import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { askForFacts } from '../replication/broker-facts.ts';
-import type { FindOthers, OtherBroker } from '../replication/elections.ts';
+import type { FindOthers, GroupDisks, OtherBroker } from '../replication/elections.ts';
 import { requireExpected } from './controllers.ts';
 
 /** Equal disks do not reach a level at the same time. One this close to it counts as filling up. */
@@ -48,19 +48,15 @@ export class ForcedCleaning {
     this.#others = undefined;
   }
 
-  async isGroupFull(): Promise<boolean> {
-    return (await this.#countDisks())?.isGroupFull === true;
-  }
-
   /** Whether enough other brokers have room for a send, or may return with room. */
   async mayOthersServe(): Promise<boolean> {
-    const disks = await this.#countDisks();
+    const disks = await this.countDisks();
     const needed = Math.max(1, this.#parts.replication.requiredCopies);
     return disks === undefined || (!disks.isGroupFull && disks.notFull >= needed);
   }
 
   /** A group is full if the disks of all brokers that answer are filling up, and enough answer for a send. */
-  async #countDisks() {
+  async countDisks(): Promise<GroupDisks | undefined> {
     const others = await this.findOthers();
     if (others === undefined) return undefined;
     const disks = await Promise.all(
@@ -71,6 +67,7 @@ export class ForcedCleaning {
     const areEnough = 1 + others.length - away.length >= this.#parts.replication.requiredCopies;
     return {
       isGroupFull: hasWaited && !disks.includes('hasRoom') && areEnough,
+      isAnyFull: disks.includes('isFull'),
       notFull: disks.filter((disk) => disk !== 'isFull').length,
     };
   }

@@ -20,7 +20,10 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   readonly runtimeInfo?: Readonly<Record<string, string>>;
   /** The present term of Raft. */
   readonly term?: number;
-  readonly forcedCleaning?: { readonly isElected: boolean; isGroupFull(): Promise<boolean> };
+  readonly forcedCleaning?: {
+    readonly isElected: boolean;
+    countDisks(): Promise<GroupDisks | undefined>;
+  };
   /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;
@@ -41,3 +44,10 @@ export interface OtherBroker {
 
 /** The other brokers of the group, if they are known. May reject like a request to a server. */
 export type FindOthers = () => Promise<readonly OtherBroker[] | undefined>;
+
+/** What a master knows about the disks of the other brokers. */
+export interface GroupDisks {
+  readonly isGroupFull: boolean;
+  readonly isAnyFull: boolean;
+  readonly notFull: number;
+}

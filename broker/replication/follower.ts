@@ -179,6 +179,12 @@ export class Follower {
     return this.master && (await this.#askMaster(this.master, true))?.snapshotEnd;
   }
 
+  /** The master removes what has expired by its own settings. */
+  async askForCleanup(): Promise<void> {
+    const { DELETE_EXPIRED_COMMITLOG: row } = brokerRequests;
+    if (this.master !== undefined) await this.client.request(this.master, row, { header: {} });
+  }
+
   async askForLogStart(): Promise<number> {
     const facts = this.master && (await askForFacts(this.client, this.master));
     return Number(facts?.get('commitLogMinOffset') ?? 0);

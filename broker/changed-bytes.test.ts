@@ -1,6 +1,6 @@
 /** Any byte of any kind of record changes, or becomes unreadable, on any one broker of a group. */
 import { expect, test } from 'vitest';
-import { decodeRecord, decodeRecords, SYS_FLAG } from '../protocol/mod.ts';
+import { decodeRecord, decodeRecords, encodeBatch, SYS_FLAG } from '../protocol/mod.ts';
 import { ActingPair } from '../simulation/clusters/acting-pair.ts';
 import { Cluster } from '../simulation/life/cluster.ts';
 import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
@@ -125,16 +125,34 @@ test.each(cases)('with $mode, all is delivered and repaired: $seed', async ({ cr
   const [path, end] = [broker.store.rawLog.pathOf(0), broker.store.writtenEnd];
   const readLog = (): string => host.readFile(path).toString('latin1', 0, end);
   const [before, position] = [readLog(), chooseByte(simulation, broker)];
-  const fault = simulation.prng.pick(['changed', 'changed', 'unreadable', 'changed after a kill']);
-  if (fault !== 'changed after a kill') await simulation.settle(broker.close());
+  const fault = simulation.prng.pick(['changed', 'changed', 'unreadable', 'in an unreadable page']);
+  // A configured master does not start if it cannot read the end of its log.
+  const isReplica = broker.replication.hasElections || host !== group.master;
+  const isKilled = (isReplica || fault === 'changed') && simulation.prng.chance(1, 2);
+  if (!isKilled) await simulation.settle(broker.close());
   host.kill();
-  if (fault === 'unreadable') host.failReads(path, position, 1);
-  else host.flipBit(path, position, simulation.prng.below(8));
+  if (fault === 'changed') host.flipBit(path, position, simulation.prng.below(8));
+  else if (fault === 'unreadable' || !isReplica) host.failReads(path, position, 1);
+  else host.failReads(path, position - (position % 4096), 4096);
   await group.bringBack(host);
 
-  const what = `${fault} on ${host.name}: ${JSON.stringify(before.slice(position, position + 200))}`;
+  const what = `${fault} on ${host.name}, killed ${isKilled}: ${JSON.stringify(before.slice(position, position + 200))}`;
   expect(await readBodies(group, client), what).toEqual(Object.keys(kinds).sort());
   await simulation.run(SCAN_MS - 3000);
   expect(readLog() === before, what).toBe(true);
   expect(group.brokerOn(host)?.store.rawLog.check(0, end), what).toBe(false);
+});
+
+test('a repeated batch is stored once, although DLedger has headers between its records', async () => {
+  const { master, simulation } = await groups.DLedger(1);
+  const client = new GroupClient(simulation.host('client').boot(), () => [`${master.name}:10911`]);
+  const items = ['a', 'b', 'c'].map((name) => ({
+    flag: 0,
+    body: Buffer.from(name),
+    properties: Buffer.from(`UNIQ_KEY\u0001${name}\u0002__IDEMPOTENT\u0001true\u0002`),
+  }));
+  const fields = { batch: true, properties: '__IDEMPOTENT\u0001true\u0002' };
+  const send = () => simulation.settle(client.attemptSend('orders', encodeBatch(items), fields));
+  const first = { fields: { queueOffset: '0' } };
+  expect([await send(), await send()]).toMatchObject([first, first]);
 });

@@ -54,6 +54,7 @@ export function storeOptions(
     flushMode: config.flushDiskType,
     ...(confirmBy !== undefined && { confirmBy }),
     hasCopies: confirmBy !== undefined || config.brokerRole !== 'ASYNC_MASTER',
+    startsAsReplica: confirmBy !== undefined || config.brokerRole === 'SLAVE',
     sealsRecords: config.enabledAppendPropCRC,
     scanBytesPerSecond: config.logScanBytesPerSecond,
     get flushIntervalMs() {

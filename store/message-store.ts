@@ -184,8 +184,9 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.parts.copier.register();
     if (this.parts.log.stagedBytes > STAGED_BYTES_MAX) this.#writeStaged();
     const hasRoom = this.isWritable || (input.topic?.usesReserve === true && this.hasReserve);
-    if (hasRoom) this.parts.appender.append(input, output);
-    else output.status = this.#isFenced ? 'fenced' : 'notWritable';
+    if (!hasRoom) output.status = this.#isFenced ? 'fenced' : 'notWritable';
+    else if (this.parts.repair.skipped.holdsAppends) output.status = 'busy';
+    else this.parts.appender.append(input, output);
   }
 
   /** Lets the log of an empty store begin at `offset`. Its messages are copied from there on. */

@@ -46,6 +46,7 @@ import { LightQueues } from './light/light-queues.ts';
 import { CommitLog, type LogFiles } from './log/commit-log.ts';
 import { ExpiryClock } from './log/expiry-clock.ts';
 import { FilesEnd } from './log/files-end.ts';
+import { clearUnreadable } from './log/leftovers.ts';
 import { recordBefore } from './log/log-scan.ts';
 import { TruncationArchive } from './log/truncation-archive.ts';
 import { findMissingLog } from './misfits.ts';
@@ -150,7 +151,7 @@ type Held = Pick<StoreParts, 'lock' | 'background'>;
 /** `committed`: how far RocketMQ had committed the DLedger log that this log has just been. */
 function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, committed = 0) {
   const { clock, disk, log: logger } = runtime;
-  const { folder } = options;
+  const { folder, startsAsReplica } = options;
   const startedMs = clock.monotonicMs();
   const found = openFiles(runtime, options, held.background, committed);
   const { wasCrash, segments, checkpoint, extents, indexGap: gap } = found;
@@ -161,7 +162,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   queues.onDamage = (...damage) => damaged.push(damage);
   const mode: StartMode = wasCrash ? 'afterCrash' : 'afterStop';
   const recovered = recover(
-    { ...derived, log: logger, segments, checkpoint, extents, gap },
+    { ...derived, log: logger, segments, checkpoint, extents, gap, startsAsReplica },
     mode,
     options.confirmBy === undefined ? Number.POSITIVE_INFINITY : found.confirmedEnd,
   );
@@ -438,8 +439,9 @@ function openLog(
     files.filesEnd.noteLoss();
   }
   const leftoversEnd = saveLeftovers(runtime, files, end);
+  if (isCutAtDamage) clearUnreadable(files.segments, end, leftoversEnd);
   const log = new CommitLog(files, end, options);
-  if (mode === 'afterCrash' || isRebuilt || hasLeftovers) log.repairEnd(start);
+  if (mode === 'afterCrash' || isRebuilt || hasLeftovers || isCutAtDamage) log.repairEnd(start);
   if (leftoversEnd > end) log.clearUpTo(leftoversEnd);
   return log;
 }

@@ -50,6 +50,8 @@ export interface StoreOptions {
   readonly confirmBy?: ConfirmPolicy;
   /** Whether other brokers are known to have this log. See `RawLog.noteCopies`. */
   readonly hasCopies: boolean;
+  /** Whether a master will send again what the start cuts off the log. */
+  readonly startsAsReplica: boolean;
   /** Whether new records get a seal even if the log has no copies. */
   readonly sealsRecords: boolean;
   /** How fast a log with copies is searched for damage; 0: not at all. */
@@ -102,6 +104,7 @@ export const defaultStoreOptions: Omit<StoreOptions, 'folder' | 'storeHost'> = {
   bodyBytesMax: 4 * 1024 * 1024,
   flushMode: 'ASYNC_FLUSH',
   hasCopies: false,
+  startsAsReplica: false,
   sealsRecords: false,
   scanBytesPerSecond: 4 * 1024 * 1024,
   flushIntervalMs: 10,

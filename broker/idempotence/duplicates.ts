@@ -26,7 +26,14 @@ export interface DuplicatesParts {
   readonly config: Pick<BrokerConfig, 'idempotenceWindow'>;
   readonly store: Pick<
     MessageStore,
-    'awaitsRepair' | 'confirmOffset' | 'findRecord' | 'isWritable' | 'keys' | 'write' | 'writtenEnd'
+    | 'awaitsRepair'
+    | 'confirmOffset'
+    | 'findRecord'
+    | 'isWritable'
+    | 'keys'
+    | 'rawLog'
+    | 'write'
+    | 'writtenEnd'
   >;
 }
 
@@ -120,7 +127,7 @@ export class Duplicates {
       if (!isThere || !isSame(record, message, topic)) break;
       found.push(record);
       // A batch is stored in one piece.
-      at += record.size;
+      at = this.#parts.store.rawLog.skipHeader(at + record.size);
     }
     return found;
   }

@@ -274,10 +274,10 @@ export class Segments {
   /** A copy of these bytes, with zeros for the pages that are missing or cannot be read. */
   salvage(position: number, bytes: number): Buffer {
     const copy = Buffer.alloc(bytes);
-    if (this.#reads(copy, position)) return copy;
+    if (this.tryRead(copy, position)) return copy;
     for (let at = 0; at < bytes; ) {
       const page = copy.subarray(at, at + PAGE_BYTES - ((position + at) % PAGE_BYTES));
-      if (!this.#reads(page, position + at)) page.fill(0);
+      if (!this.tryRead(page, position + at)) page.fill(0);
       at += page.length;
     }
     return copy;
@@ -307,7 +307,8 @@ export class Segments {
     }
   }
 
-  #reads(into: Buffer, position: number): boolean {
+  /** Like `read`, but returns false after a `DiskError`. */
+  tryRead(into: Buffer, position: number): boolean {
     try {
       this.read(into, position);
       return true;

@@ -2,7 +2,7 @@
  * Bytes after the end of the log, from a crash, a failed write or another program. They must go before
  * the log grows over them: in a power failure, an old sector could complete a new record.
  *
- * Only bytes that were seen are overwritten. That needs no free space, and erases nothing unknown.
+ * Only bytes that were seen, or that nobody can read, are overwritten. That needs no free space.
  */
 import { DiskError } from '../../runtime/mod.ts';
 import { PAGE_BYTES, type Segments } from '../files/segments.ts';
@@ -38,6 +38,22 @@ export function clearLeftovers(segments: Segments, from: number, end: number): S
     at += bytes;
   }
   return changed;
+}
+
+/**
+ * For a log that is cut at damage: overwrites the unreadable pages among its leftovers. The system
+ * cannot change a part of such a page, so the log could not grow there. Throws `DiskError`.
+ */
+export function clearUnreadable(segments: Segments, logEnd: number, leftoversEnd: number): void {
+  const file = segments.startFor(logEnd);
+  const limit = Math.min(file + segments.fileBytes, leftoversEnd + GAP_BYTES);
+  const memory = Buffer.alloc(PAGE_BYTES);
+  for (let at = logEnd - ((logEnd - file) % PAGE_BYTES); at < limit; at += PAGE_BYTES) {
+    const page = memory.subarray(0, segments.rangeAt(at, PAGE_BYTES).bytes);
+    if (segments.tryRead(page, at)) continue;
+    segments.salvage(at, Math.max(0, logEnd - at)).copy(page.fill(0));
+    segments.write(page, at);
+  }
 }
 
 /**

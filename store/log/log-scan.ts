@@ -54,6 +54,8 @@ export interface ScanOptions {
   readonly rewriteFrom?: number;
   /** Below this offset, invalid bytes are damage: they are reported and skipped. */
   readonly validEnd?: number;
+  /** After `validEnd`: whether the log ends at an unreadable record. By default the error is thrown. */
+  readonly endsIfUnreadable?: (offset: number) => boolean;
   /** After `validEnd`: the end of the invalid bytes at `offset`, if they are damage all the same. */
   readonly findDamageEnd?: ((offset: number) => number | undefined) | undefined;
   /** With an `error`, the bytes could not be read. That is thrown unless the log has copies. */
@@ -268,9 +270,12 @@ export class LogScan {
 
   /** Where the next record after a damaged part begins; undefined if the log ends here. */
   #skipDamage(end: number, options: ScanOptions): number | undefined {
-    const { findDamageEnd, onDamage, validEnd = 0 } = options;
+    const { endsIfUnreadable, findDamageEnd, onDamage, validEnd = 0 } = options;
     const { error } = this;
-    if (error !== undefined && end >= validEnd) throw error;
+    if (error !== undefined && end >= validEnd) {
+      if (endsIfUnreadable?.(end)) return undefined;
+      throw error;
+    }
     const next = end < validEnd ? this.#findNext(end + 1, validEnd) : findDamageEnd?.(end);
     if (next !== undefined) onDamage?.(end, next, error);
     return next;

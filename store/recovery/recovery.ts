@@ -43,6 +43,7 @@ export interface RecoveryParts {
   readonly extents: Extents;
   readonly gap: IndexGap;
   readonly light: LightQueues;
+  readonly startsAsReplica: boolean;
 }
 
 export interface Recovered {
@@ -87,6 +88,7 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
     validEnd: findValidEnd(parts, mode),
     findDamageEnd: (at: number) => (at < confirmOffset ? findDamageEnd(segments, at) : undefined),
+    endsIfUnreadable: (at: number) => parts.startsAsReplica && at >= (parts.extents.log?.end ?? 0),
     rejectsChanged: () => true,
     confirmOffset,
     termBefore: start === undefined ? 0 : termBefore,
@@ -312,7 +314,8 @@ function replay(
   light.files.catchUp(light.feed, start);
   dispatch.end = start;
   dispatch.confirmedEnd = checkpoint.point === undefined ? start : Math.min(start, confirmOffset);
-  const end = new LogScan(segments).run(
+  const scan = new LogScan(segments);
+  const end = scan.run(
     start,
     (record) => {
       records.add(record);
@@ -332,7 +335,7 @@ function replay(
     scannedBytes: end - start,
     isRebuilt: false,
     hasLeftovers: new LogScan(segments).find(end) !== undefined,
-    isCutAtDamage: findDamageEnd(segments, end) !== undefined,
+    isCutAtDamage: scan.error !== undefined || findDamageEnd(segments, end) !== undefined,
     skipped,
   };
 }

@@ -1,8 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { viewOf } from '../../protocol/mod.ts';
 import { DiskError } from '../../runtime/mod.ts';
 import { byForm } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
+import { PAGE_BYTES } from '../files/segments.ts';
+import { BLANK_BYTES } from '../log/entry-layout.ts';
 import type { StoreOptions } from '../store-options.ts';
 
 const FILE_BYTES = 8192;
@@ -14,14 +17,16 @@ const pathOf = (offset: number): string =>
 class Damaged extends DrivenStore {
   readonly copies = new Map<number, Buffer>();
   hasOthers = true;
+  /** As with configured roles, if no intact record follows. */
+  mustResemble = false;
 
-  static async filled(options: Partial<StoreOptions> = {}): Promise<Damaged> {
+  static async filled(options: Partial<StoreOptions> = {}, letter = 'b'): Promise<Damaged> {
     const driven = new Damaged({ hasCopies: true, scanBytesPerSecond: 0, ...options });
     const { rawLog } = await driven.open();
     for (let count = 0; count < 40; count++) {
       const end = driven.store.writtenEnd;
       const properties = { TAGS: `tag ${count}`, note: 'n'.repeat(count * 10) };
-      driven.put({ queueId: count % 12, body: 'b'.repeat(100), properties });
+      driven.put({ queueId: count % 12, body: letter.repeat(100), properties });
       for (const at of [end, driven.output.logOffset]) {
         driven.copies.set(at, rawLog.copyForRepair(at) as Buffer);
       }
@@ -33,7 +38,8 @@ class Damaged extends DrivenStore {
     const store = await super.open(options);
     store.rawLog.repairFrom((wanted) => {
       const copy = this.hasOthers ? this.copies.get(wanted.offset) : undefined;
-      return Promise.resolve(copy && wanted.isValid(copy) ? copy : undefined);
+      const isGood = copy && wanted.isValid(copy) && (!this.mustResemble || wanted.resembles(copy));
+      return Promise.resolve(isGood ? copy : undefined);
     });
     return store;
   }
@@ -86,6 +92,73 @@ test('a start after a crash cuts nothing that is confirmed, and knows when it cu
     expect(isConfirmed ? driven.served() : served).toEqual(served);
   });
   await fc.assert(property, { numRuns });
+});
+
+test('no new message gets the queue offset of one that the start has skipped', async () => {
+  const property = fc.asyncProperty(anyPlace, async (place) => {
+    const driven = await Damaged.filled();
+    const served = driven.served();
+    driven.kill();
+    driven.damage({ ...place, record: -1 - (place.record % 12) });
+    await driven.open();
+    for (let queueId = 0; queueId < 12; queueId++) {
+      while (driven.append({ queueId, body: 'new' }).status === 'busy') await driven.pass(10);
+      driven.store.commit();
+    }
+    await driven.pass(200);
+    expect(driven.served().filter((line) => !line.endsWith('new'))).toEqual(served);
+    expect(driven.served()).toHaveLength(served.length + 12);
+  });
+  await fc.assert(property, { numRuns });
+});
+
+test('appends do not wait for ever for the repair of a skipped record', async () => {
+  const driven = await Damaged.filled();
+  driven.kill();
+  driven.damage(IN_PROPERTIES);
+  (await driven.open()).rawLog.repairFrom(() => new Promise(() => undefined));
+  await driven.pass(91_000);
+  expect(driven.append().status).toBe('stored');
+});
+
+test('a replica cuts its log at an unreadable page after the checkpoint; a master does not', async () => {
+  const property = fc.asyncProperty(fc.nat(4), async (page) => {
+    const driven = await Damaged.filled();
+    const [{ log }, served] = [driven, driven.served()];
+    driven.kill();
+    driven.host.failReads(pathOf(page * PAGE_BYTES), (page * PAGE_BYTES) % FILE_BYTES, PAGE_BYTES);
+    await expect(driven.open()).rejects.toThrow(DiskError);
+    driven.kill();
+    await driven.open({ startsAsReplica: true });
+    driven.crash();
+    const store = await driven.open();
+    expect(store.facts().lacksLastFiles).toBe(true);
+    for (const [at, copy] of driven.copies) {
+      if (at < store.appendedEnd) continue;
+      if (copy.length === BLANK_BYTES) store.appendBlank(viewOf(copy));
+      else store.appendRecords(copy, 0, copy.length);
+    }
+    store.commit();
+    expect([driven.served(), driven.log === log]).toEqual([served, true]);
+  });
+  await fc.assert(property, { numRuns });
+});
+
+test('what is left of a record tells its copy from that of a diverged log', async () => {
+  const diverged = await Damaged.filled({}, 'c');
+  const property = fc.asyncProperty(fc.nat(500), fc.boolean(), async (byte, isDiverged) => {
+    const driven = await Damaged.filled();
+    const [start, { length }] = [...driven.copies].at(-1) as [number, Buffer];
+    await driven.reopen();
+    const file = pathOf(start).slice(FOLDER.length + 1);
+    driven.write(file, Buffer.alloc(50, 'z'), (start % FILE_BYTES) + byte);
+    driven.mustResemble = true;
+    if (isDiverged) driven.copies.set(start, diverged.copies.get(start) as Buffer);
+    expect(driven.store.awaitsRepair(start)).toBe(true);
+    await driven.pass(10);
+    expect(driven.store.rawLog.damageCounts.repairedBytes).toBe(isDiverged ? 0 : length);
+  });
+  await fc.assert(property, { numRuns, examples: [[0, false]] });
 });
 
 test('the scan counts damage that nobody can repair, and asks again in its next pass', async () => {

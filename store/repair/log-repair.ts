@@ -4,12 +4,12 @@
  *
  * If no broker has a copy, a record whose body is intact is used as it is; any other is lost.
  */
-import { viewOf } from '../../protocol/mod.ts';
+import { RECORD, SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
-import { sizeAt } from '../log/entry-layout.ts';
+import { headerBytesAt, sizeAt } from '../log/entry-layout.ts';
 import type { MemoryLimit } from '../log/log-prefetcher.ts';
 import { BLANK, ScannedRecord } from '../log/log-scan.ts';
 import { RecordReader } from '../log/record-reader.ts';
@@ -254,10 +254,7 @@ export class LogRepair {
     const copy = await this.source?.({
       offset,
       isValid: (bytes) => this.#isValid(bytes, offset),
-      resembles: (bytes) => {
-        const own = log.segments.salvage(offset, bytes.length);
-        return bytes.filter((byte, at) => byte !== own[at]).length <= CHANGED_BYTES_MAX;
-      },
+      resembles: (bytes) => this.#resembles(bytes, offset),
       findWitness: () => {
         const { logOffset, size = 0 } = this.#damage.findAfter(offset, log.writtenEnd) ?? {};
         if (logOffset === undefined) return undefined;
@@ -265,6 +262,20 @@ export class LogRepair {
       },
     });
     return copy && this.#isInLog(offset, copy.length) ? copy : undefined;
+  }
+
+  /** Each of these names a record: its seal, and its first fields with their checksum and times. */
+  #resembles(copy: Buffer, offset: number): boolean {
+    const own = this.#parts.log.segments.salvage(offset, copy.length);
+    const view = viewOf(copy);
+    const isSame = (from: number, end?: number): boolean =>
+      own.subarray(from, end).equals(copy.subarray(from, end));
+    const isSealed = this.#record.read(copy, view, 0, copy.length) > 0 && this.#record.isSealed;
+    return (
+      (isSealed && isSame(-SEAL_BYTES)) ||
+      isSame(0, headerBytesAt(view, 0) + RECORD.storeHost) ||
+      copy.filter((byte, at) => byte !== own[at]).length <= CHANGED_BYTES_MAX
+    );
   }
 
   #noteFailure(from: number): void {

@@ -11,7 +11,7 @@ import { SkippedRecords, type SkippedRecordsParts } from './skipped-records.ts';
 export class Repairs {
   readonly #simple: QueueRepair;
   readonly #batches: BatchRepair;
-  readonly #skipped: SkippedRecords;
+  readonly skipped: SkippedRecords;
   readonly log: LogRepair;
   readonly patrol: LogPatrol;
 
@@ -23,7 +23,7 @@ export class Repairs {
   ) {
     this.log = new LogRepair(parts);
     this.patrol = new LogPatrol(parts, this.log);
-    this.#skipped = new SkippedRecords(parts, this.log);
+    this.skipped = new SkippedRecords(parts, this.log);
     this.#simple = new QueueRepair({ ...parts, logRepair: this.log });
     this.#batches = new BatchRepair({ ...parts, logRepair: this.log });
   }
@@ -57,12 +57,12 @@ export class Repairs {
 
   /** The log is cut at `offset`. */
   forgetFrom(offset: number): void {
-    for (const part of [this.log, this.patrol, this.#skipped]) part.forgetFrom(offset);
+    for (const part of [this.log, this.patrol, this.skipped]) part.forgetFrom(offset);
   }
 
   stop(): void {
     this.patrol.stop();
-    this.#skipped.stop();
+    this.skipped.stop();
     this.log.source = undefined;
     this.#simple.stop();
     this.#batches.stop();

@@ -1,6 +1,7 @@
 /**
  * Has the damage repaired that a start has found. A later message shows that its queue lacks an entry.
- * But if the damaged message was the last of its queue, only the repaired record shows that.
+ * But if the damaged message was the last of its queue, only the repaired record shows that. Until
+ * then, a new message could get its queue offset.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
@@ -12,6 +13,8 @@ import type { Queues } from '../queues/queues.ts';
 import type { LogRepair } from './log-repair.ts';
 
 const CHECK_MS = 20;
+/** Longer than one repair waits for a broker that is away. */
+const HOLD_MS_MAX = 90_000;
 
 export interface SkippedRecordsParts {
   readonly clock: Clock;
@@ -25,12 +28,20 @@ export class SkippedRecords {
   readonly #repair: LogRepair;
   readonly #timer: Timer | undefined;
   #ranges: readonly LogRange[];
+  /** Whether the next offsets of the queues are not known yet. */
+  holdsAppends: boolean;
 
   constructor(parts: SkippedRecordsParts, repair: LogRepair) {
     this.#parts = parts;
     this.#repair = repair;
     this.#ranges = parts.skipped;
-    if (parts.skipped.length > 0) this.#timer = parts.clock.every(CHECK_MS, () => this.#check());
+    this.holdsAppends = parts.skipped.length > 0 && parts.log.segments.hasCopies;
+    if (parts.skipped.length === 0) return;
+    const holdEndMs = parts.clock.monotonicMs() + HOLD_MS_MAX;
+    this.#timer = parts.clock.every(CHECK_MS, () => {
+      this.#check();
+      this.holdsAppends &&= this.#ranges.length > 0 && parts.clock.monotonicMs() < holdEndMs;
+    });
   }
 
   /** The log is cut at `offset`. */

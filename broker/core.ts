@@ -126,7 +126,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
   });
   const nameServers = new NameServerList(runtime, config);
   const otherBrokers = new OtherBrokers(runtime, nameServers);
-  if (!replication.hasElections) repairFromRegistered(base, otherBrokers);
+  if (!replication.hasElections) repairFromRegistered(base, otherBrokers, group);
   return {
     tables,
     group,
@@ -143,14 +143,16 @@ export function createCore(base: Base, ports: CorePorts): Core {
 }
 
 /** With configured roles, only the name servers know the brokers that have copies of the log. */
-function repairFromRegistered({ config, runtime, store }: Base, others: OtherBrokers): void {
+function repairFromRegistered(
+  { config, runtime, store }: Base,
+  others: OtherBrokers,
+  { replication }: Core['group'],
+): void {
   const { brokerClusterName: clusterName, brokerId, brokerName } = config;
   store.rawLog.repairFrom(
     recordSource({
       clock: runtime.clock,
-      get client() {
-        return others.client;
-      },
+      client: replication.follower.client,
       findOthers: () => others.findMembers({ brokerName, clusterName }, brokerId),
       replication: { epochAt: () => undefined, requiredCopies: 0 },
       isStopped: () => others.isClosed,

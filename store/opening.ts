@@ -150,8 +150,7 @@ type Held = Pick<StoreParts, 'lock' | 'background'>;
 
 /** `committed`: how far RocketMQ had committed the DLedger log that this log has just been. */
 function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, committed = 0) {
-  const { clock, disk, log: logger } = runtime;
-  const { folder, startsAsReplica } = options;
+  const [{ clock, disk, log: logger }, { folder, startsAsReplica }] = [runtime, options];
   const startedMs = clock.monotonicMs();
   const found = openFiles(runtime, options, held.background, committed);
   const { wasCrash, segments, checkpoint, extents, indexGap: gap } = found;
@@ -190,7 +189,8 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   writeAbort(disk, folder);
   for (const remover of found.removers) remover.prepare();
   reportOpened(runtime, folder, { log, recovered, wasCrash }, startedMs);
-  const replay = new Replay({ ...derived, log: logger, extents }, log.writtenEnd);
+  const hasSkipped = (): boolean => repair.skipped.holdsAppends;
+  const replay = new Replay({ ...derived, log: logger, extents, hasSkipped }, log.writtenEnd);
   const copier = new RecordCopier({
     log,
     replay,

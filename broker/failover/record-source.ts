@@ -31,9 +31,10 @@ export function recordSource(parts: RecordSourceParts): RecordSource {
       if (Buffer.isBuffer(result)) return result;
       // A group that cannot take messages waits without a limit.
       if (result.answered < parts.replication.requiredCopies) continue;
-      if (result.away === 0 || ++attempts === ATTEMPTS_MAX) break;
+      if (result.away === 0 || ++attempts === ATTEMPTS_MAX) return undefined;
     }
-    return undefined;
+    // Without a copy the record would count as lost, and the readers that still run would skip it.
+    return Promise.withResolvers<undefined>().promise;
   };
 }
 

@@ -76,7 +76,7 @@ export type AppendStatus =
   | 'notWritable'
   /** The owner of the store refuses messages. */
   | 'fenced'
-  /** Too many messages wait for confirmation. */
+  /** Too many messages wait for confirmation, or the start's damage waits for its repair. */
   | 'busy'
   /** The message has a property named in `Append.reserved`: use the slow path. */
   | 'reserved'

@@ -29,6 +29,8 @@ export interface ReplayParts {
   readonly requests: DispatchRequests;
   readonly extents: Extents;
   readonly light: LightQueues;
+  /** Whether damaged records were left out, which another broker may have. */
+  readonly hasSkipped: () => boolean;
 }
 
 export class Replay {
@@ -40,8 +42,6 @@ export class Replay {
   #topic: StoredTopic | undefined;
   /** Store time of the newest message; 0 if there was none. */
   lastTimestamp = 0;
-  /** Whether damaged records were left out, which another broker may have. */
-  hasSkipped = false;
 
   /** Queues already have all messages before `queuesEnd`; these are added only to the index. */
   constructor(parts: ReplayParts, queuesEnd: number) {
@@ -151,7 +151,7 @@ export class Replay {
       return;
     }
     // The first messages have expired, or the topic was deleted and created again.
-    if (!queue.hasFiles && !this.hasSkipped) queue.skipTo(queueOffset);
+    if (!queue.hasFiles && !this.#parts.hasSkipped()) queue.skipTo(queueOffset);
     else {
       log.warn('A consume queue lacks entries: they are rebuilt from the log', {
         topic: queue.topic.name,

@@ -303,11 +303,11 @@ function replay(
   { confirmOffset, ...options }: Scan,
 ): Recovered {
   const { checkpoint, dispatch, light, log, segments } = parts;
-  const records = new Replay(parts, start);
   const skipped: LogRange[] = [];
+  const hasSkipped = (): boolean => segments.hasCopies && skipped.length > 0;
+  const records = new Replay({ ...parts, hasSkipped }, start);
   const onDamage = (from: number, to: number): void => {
-    if (segments.hasCopies) records.hasSkipped = true;
-    else logDamage(log, segments, from, to);
+    if (!segments.hasCopies) logDamage(log, segments, from, to);
     skipped.push({ from, end: to });
     light.files.noteDamage(from, to);
   };

@@ -112,6 +112,21 @@ test('no new message gets the queue offset of one that the start has skipped', a
   await fc.assert(property, { numRuns });
 });
 
+test('a slave keeps a skipped message, if the next one of its queue comes before the repair', async () => {
+  const [master, slave] = [await Damaged.filled(), await Damaged.filled()];
+  for (const driven of [master, slave]) driven.put({ topic: 'young' });
+  const { logOffset, logEnd } = slave.output;
+  slave.copies.set(logOffset, master.store.rawLog.copyForRepair(logOffset) as Buffer);
+  slave.kill();
+  slave.damage({ ...IN_PROPERTIES, record: -1 });
+  master.put({ topic: 'young' });
+  const next = master.store.rawLog.copyForRepair(logEnd) as Buffer;
+  (await slave.open()).appendRecords(next, 0, next.length);
+  slave.store.commit();
+  await slave.pass(200);
+  expect(slave.served()).toEqual(master.served());
+});
+
 test('appends do not wait for ever for the repair of a skipped record', async () => {
   const driven = await Damaged.filled();
   driven.kill();

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { RECORD } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { STORE } from '../../simulation/clusters/servers.ts';
+import { Simulation } from '../../simulation/mod.ts';
+import { ClosedCluster, ENFORCED_TLS } from '../../test/fakes/closed-cluster.ts';
+import { recordSource } from './record-source.ts';
+
+test('a configured pair that demands signatures and TLS repairs its log, without useTLS', async () => {
+  await ClosedCluster.run({}, async (cluster) => {
+    const tls = ENFORCED_TLS.filter((setting) => !setting.startsWith('useTLS'));
+    const both = [...tls, 'brokerName=pair', `logScanBytesPerSecond=${2 ** 30}`];
+    const master = await cluster.addGroup('first', both);
+    await cluster.addGroup('second', [...both, 'brokerRole=SLAVE', 'brokerId=1']);
+    const path = `${STORE}/commitlog/${'0'.repeat(20)}`;
+    const before = master.readFile(path)[RECORD.flag];
+    master.flipBit(path, RECORD.flag);
+    await cluster.sleep(5000);
+    expect(master.readFile(path)[RECORD.flag]).toBe(before);
+  });
+});
+
+test('a broker that stops does not give up a record that it has asked for', async () => {
+  const simulation = new Simulation(1);
+  const runtime = simulation.host('broker').boot();
+  const state = { isStopped: false, isGivenUp: false };
+  const source = recordSource({
+    clock: runtime.clock,
+    client: new RemotingClient(runtime),
+    findOthers: () => Promise.resolve(undefined),
+    replication: { epochAt: () => undefined, requiredCopies: 2 },
+    isStopped: () => state.isStopped,
+  });
+  const checks = { isValid: () => true, resembles: () => true, findWitness: () => undefined };
+  void source({ offset: 0, ...checks }).then(() => (state.isGivenUp = true));
+  state.isStopped = true;
+  await simulation.run(5000);
+  expect(state.isGivenUp).toBe(false);
+});

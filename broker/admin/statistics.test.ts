@@ -51,7 +51,10 @@ test.each([1, 500])(
 /** Topics with one message each, which the group `g` has read. Each total that is read is work. */
 function busyTopics(count: number) {
   const turns = new Turns();
-  const topics = new Topics(() => 7, { setCleanup: () => undefined } as unknown as StoredTopics);
+  const topics = new Topics(() => 7, {
+    setCleanup() {},
+    useBatches() {},
+  } as unknown as StoredTopics);
   const delivered = new DeliveryCounts();
   const names = Array.from({ length: count }, (_, at) => `t${at}`);
   for (const name of names) {

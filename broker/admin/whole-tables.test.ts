@@ -26,7 +26,10 @@ interface Answer {
 
 function largeTables() {
   const turns = new Turns();
-  const topics = new Topics(() => 7, { setCleanup: () => undefined } as unknown as StoredTopics);
+  const topics = new Topics(() => 7, {
+    setCleanup() {},
+    useBatches() {},
+  } as unknown as StoredTopics);
   const mappings = new QueueMappings(() => 7, topics);
   const groups = new SubscriptionGroups(
     () => 7,

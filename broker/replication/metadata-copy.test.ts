@@ -23,7 +23,7 @@ import { MetadataCopy, type MetadataCopyParts } from './metadata-copy.ts';
 const MASTER = { host: '127.0.0.1', port: 10911 };
 
 const newTopics = () =>
-  new Topics(() => 0, { setCleanup: () => undefined } as unknown as StoredTopics);
+  new Topics(() => 0, { setCleanup() {}, useBatches() {} } as unknown as StoredTopics);
 
 function emptyTables() {
   const topics = newTopics();

@@ -7,6 +7,7 @@ import type { Disk } from '../runtime/mod.ts';
 import { defaultStoreOptions, findMisfits, type StoreOptions } from '../store/mod.ts';
 import type { BrokerConfig } from './config.ts';
 import { delayLevelsOf } from './delays/delay-levels.ts';
+import { peersOf } from './options/dledger.ts';
 import { logFoldersOf } from './options/storing.ts';
 
 /**
@@ -54,7 +55,7 @@ export function storeOptions(
     flushMode: config.flushDiskType,
     ...(confirmBy !== undefined && { confirmBy }),
     hasCopies: confirmBy !== undefined || config.brokerRole !== 'ASYNC_MASTER',
-    startsAsReplica: confirmBy !== undefined || config.brokerRole === 'SLAVE',
+    startsAsReplica: isNeverOnlyCopy(config),
     sealsRecords: config.enabledAppendPropCRC,
     scanBytesPerSecond: config.logScanBytesPerSecond,
     get flushIntervalMs() {
@@ -128,4 +129,12 @@ function readLimits(config: BrokerConfig, memoryBytes: number): StoreOptions['re
       return config.maxTransferCountOnMessageInDisk;
     },
   };
+}
+
+/** Whether another broker has every acknowledged message of this one. */
+function isNeverOnlyCopy(config: BrokerConfig): boolean {
+  if (config.enableDLegerCommitLog) return peersOf(config).length > 1;
+  if (config.enableControllerMode)
+    return config.allAckInSyncStateSet && config.minInSyncReplicas > 1;
+  return config.brokerRole === 'SLAVE';
 }

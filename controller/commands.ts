@@ -9,8 +9,8 @@
 
 /** The log that a broker had before it got its id: a past that the controllers do not know. */
 export interface EarlierLog extends Pick<Candidate, 'epoch' | 'maxOffset'> {
-  /** Its store had an id in this group. A backup has none. */
-  readonly wasMember?: boolean | undefined;
+  /** The brokers that this group had, if its store remembers that. A backup does not. */
+  readonly groupSize?: number | undefined;
 }
 
 export interface Replica {

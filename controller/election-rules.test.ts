@@ -17,7 +17,7 @@ function broker(brokerId: number, logState: LogState, maxOffset = 100, epoch = 3
     startId: `s${brokerId}`,
     setEpoch: undefined,
     seenSetEpoch: undefined,
-    groupSize: undefined,
+    isInstalling: false,
     ...log,
     ...rest,
   };

@@ -127,7 +127,9 @@ function withHistory(situation: Situation): Heartbeat | string {
   const { group, alive, confirmed } = situation;
   const complete = completeReplicas(group);
   const candidates = alive.filter(({ brokerId }) => complete.includes(brokerId));
-  const certain = chooseBest(candidates.filter(({ logState }) => logState === 'complete'));
+  const whole = candidates.filter(({ logState }) => logState === 'complete');
+  const certain =
+    chooseBest(whole.filter(({ isInstalling }) => !isInstalling)) ?? chooseBest(whole);
   if (certain !== undefined) return certain;
   const best = chooseBest(candidates);
   if (best === undefined) return NONE_ALIVE;

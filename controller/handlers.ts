@@ -77,8 +77,8 @@ const ofBrokers = {
 
   async CONTROLLER_APPLY_BROKER_ID({ header }, { proposals }) {
     const { clusterName = '', brokerName = '', registerCheckCode: checkCode = '' } = header;
-    const { appliedBrokerId: brokerId = 0, logEpoch: epoch = -1, logEnd = 0, wasMember } = header;
-    const earlierLog = logEnd > 0 ? { epoch, maxOffset: logEnd, wasMember } : undefined;
+    const { appliedBrokerId: brokerId = 0, logEpoch: epoch = -1, logEnd = 0, groupSize } = header;
+    const earlierLog = logEnd > 0 ? { epoch, maxOffset: logEnd, groupSize } : undefined;
     const kind = 'apply-broker-id';
     await proposals.propose({ kind, clusterName, brokerName, brokerId, checkCode, earlierLog });
     return { header: { clusterName, brokerName } };
@@ -112,7 +112,7 @@ const ofBrokers = {
       const alive = requiredCopies === undefined ? [...heard, ...present] : asked.syncStateSet;
       const cause = { timestamp: clock.wallMs(), heard };
       const change = { brokerName, masterId, masterEpoch, ...asked, alive, requiredCopies, cause };
-      const reason = before && findReasonToWait(before, change, live.lastOf(brokerName, masterId));
+      const reason = before && findReasonToWait(before, change);
       if (!before || !reason) return propose({ kind: 'alter-sync-state-set', ...change });
       elections.warnOnce(before, 'A group takes no messages yet', reason);
       throw new Failure('AlterSyncStateSetFailed', reason);
@@ -143,7 +143,8 @@ const ofBrokers = {
     if (brokerId !== undefined && !isRegistered(group, brokerId, startId)) {
       throw new Failure('BrokerNotRegistered', `Broker ${brokerId} must register again`);
     }
-    return { header: masterFieldsOf(group), body: bodies.syncStateSet.encode(group) };
+    const header = { ...masterFieldsOf(group), replicaCount: group.replicas.size };
+    return { header, body: bodies.syncStateSet.encode(group) };
   },
 
   async CONTROLLER_GET_SYNC_STATE_DATA({ body }, { groups, live, proposals }) {

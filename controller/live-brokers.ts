@@ -49,7 +49,7 @@ export function heartbeatOf(header: RequestHeader<typeof controllerRequests, 'BR
     isMaster: header.isMaster ?? false,
     setEpoch: header.setEpoch,
     seenSetEpoch: header.seenSetEpoch,
-    groupSize: header.groupSize,
+    isInstalling: header.isInstalling ?? false,
   };
 }
 

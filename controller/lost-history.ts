@@ -27,23 +27,25 @@ export function isOutdated(group: BrokerGroup, alive: readonly Heartbeat[]): boo
   );
   if (agreeing.length >= Math.max(1, requiredCopies)) return false;
   const isMajority = requiredCopies > 1 && later.length >= requiredCopies;
-  return isMajority || later.some(({ brokerId }) => completeReplicas(group).includes(brokerId));
+  // Such a store gets no role. So without one, a single broker is believed only if none disagrees.
+  const believed = later.filter(
+    (it) => agreeing.length === 0 || it.isMaster || it.logState === 'complete',
+  );
+  return isMajority || believed.some(({ brokerId }) => completeReplicas(group).includes(brokerId));
 }
 
 /**
  * A master that was chosen among too few logs may lack confirmed records. A broker that has them does
- * not follow it, so it gets a set that can confirm only when all brokers follow. This does not hold
- * for a restored backup: a person has chosen it.
+ * not follow it, so it gets a set that can confirm only when all brokers follow. The stores say how
+ * many those are. A backup does not, and needs nobody else: a person has chosen it.
  */
 export function findReasonToWait(
   group: BrokerGroup,
   { syncStateSet, requiredCopies = 0 }: Omit<AlterSyncStateSet, 'kind'>,
-  master: Heartbeat | undefined,
 ): string | undefined {
-  const hasPast = hasAny(group.replicas.values(), (it) => it.earlierLog?.wasMember === true);
-  const total = master?.groupSize ?? 0;
-  const size = total >= requiredCopies ? total : 2 * requiredCopies - 1;
-  const isPart = requiredCopies > 1 && syncStateSet.length < size;
-  if (!safetyOf(group).isBlank || !hasPast || !isPart) return undefined;
-  return `The controllers have no history of this group, and a missing broker may have more messages: start all ${size} brokers, set groupSize if there are fewer, or see \`gantry admin broker force-election\``;
+  const sizes = Array.from(group.replicas.values(), (it) => it.earlierLog?.groupSize ?? 0);
+  // A group with this majority has no more brokers, even if the store is from a larger one.
+  const size = Math.min(Math.max(0, ...sizes), 2 * requiredCopies - 1);
+  if (!safetyOf(group).isBlank || syncStateSet.length >= size) return undefined;
+  return `The controllers have no history of this group, and a missing broker may have more messages: start all ${size} brokers, or see \`gantry admin broker force-election\``;
 }

@@ -2,7 +2,7 @@
  * What the controllers know of this broker: its id, the start id of this process, and, from its
  * heartbeats, the state of its log.
  */
-import { controllerRequests, type LogState, responseCodes } from '../../protocol/mod.ts';
+import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../config.ts';
@@ -39,8 +39,7 @@ export class ControllerRegistration {
   /** The newest state with a master that they have told. It shows them if theirs is older. */
   #seen: GroupState | undefined;
   #conflictSinceMs: number | undefined;
-  #reportedState: LogState | undefined;
-  #reportedSetEpoch: number | undefined;
+  #reportedNews = '';
 
   constructor(parts: ControllerRegistrationParts) {
     const { config, controllers, replication, runtime } = parts;
@@ -51,8 +50,9 @@ export class ControllerRegistration {
       const { end, epoch } = replication.requiredCopies > 1 ? (loneRank ?? rank) : rank;
       return { logEpoch: epoch, logEnd: end };
     };
+    const groupSize = () => replication.state.saved.groupSize;
     this.#parts = parts;
-    this.#identity = new Identity({ disk, clock, config, controllers, address, log });
+    this.#identity = new Identity({ disk, clock, config, controllers, address, log, groupSize });
     this.#epochAtStart = replication.epochs.last?.epoch ?? -1;
     this.#startId = random.bytes(8).toString('hex');
   }
@@ -105,6 +105,7 @@ export class ControllerRegistration {
       const { masterEpoch = 0, syncStateSetEpoch = 0 } = this.#seen ?? {};
       const lead = state.masterEpoch - masterEpoch || state.syncStateSetEpoch - syncStateSetEpoch;
       if (state.masterId !== undefined && lead > 0) this.#seen = state;
+      this.#noteGroupSize(state, answer.header.replicaCount);
       return state;
     } catch (error) {
       if (error instanceof RemoteRefusal && UNKNOWN_CODES.includes(error.code)) {
@@ -116,18 +117,28 @@ export class ControllerRegistration {
 
   sendHeartbeat(): void {
     if (!this.isRegistered) return;
-    const header = this.#heartbeat;
-    this.#reportedState = header.logState;
-    this.#reportedSetEpoch = header.setEpoch;
-    this.#parts.controllers.broadcast(heartbeat, header);
+    this.#reportedNews = this.#news;
+    this.#parts.controllers.broadcast(heartbeat, this.#heartbeat);
   }
 
   /** Call it often: an election should not wait for the next heartbeat. */
   reportChanges(): void {
-    const setEpoch = this.#parts.syncStateSet.epoch;
-    const { logState } = this.#parts.replication;
-    const isNews = logState !== this.#reportedState || setEpoch !== this.#reportedSetEpoch;
-    if (isNews) this.sendHeartbeat();
+    if (this.#news !== this.#reportedNews) this.sendHeartbeat();
+  }
+
+  get #news(): string {
+    const { replication, syncStateSet } = this.#parts;
+    return `${replication.logState} ${replication.isInstalling} ${syncStateSet.epoch}`;
+  }
+
+  /** The most brokers that were in sync together, unless some were removed from the group since. */
+  #noteGroupSize({ syncStateSet: { length } }: GroupState, replicaCount = 0): void {
+    const { requiredCopies, state } = this.#parts.replication;
+    // Controllers without a history do not know all brokers yet.
+    if (length < Math.max(1, requiredCopies)) return;
+    const { groupSize: before = 0 } = state.saved;
+    const groupSize = Math.min(Math.max(before, length), replicaCount);
+    if (groupSize !== before) state.note({ groupSize });
   }
 
   async #onRefusal({ code, message }: RemoteRefusal): Promise<void> {
@@ -160,7 +171,7 @@ export class ControllerRegistration {
       maxOffset: end,
       confirmOffset: Math.min(store.confirmOffset, end),
       heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
-      groupSize: config.groupSize || config.totalReplicas,
+      isInstalling: replication.isInstalling,
       setEpoch: this.#parts.syncStateSet.epoch,
       electionPriority: config.brokerElectionPriority,
       startId: this.#startId,

@@ -33,6 +33,8 @@ export interface IdentityParts {
   readonly address: string;
   /** The log that the broker has now. */
   readonly log: () => { readonly logEpoch: number; readonly logEnd: number };
+  /** The brokers of the group from which that log is. */
+  readonly groupSize: () => number | undefined;
 }
 
 export class Identity {
@@ -46,7 +48,7 @@ export class Identity {
 
   /** The id from the file, unless the controllers do not know it; otherwise a new one. */
   async obtain(isUnknown: boolean): Promise<number> {
-    const { address, clock, config, controllers, log } = this.#parts;
+    const { address, clock, config, controllers, groupSize, log } = this.#parts;
     const { brokerClusterName: clusterName, brokerName } = config;
     // None if the store belongs to another group.
     const known = this.#read(this.#path)?.brokerId;
@@ -61,7 +63,7 @@ export class Identity {
       this.#write(this.#appliedPath, applied.brokerId, `#${checkCode}`);
     }
     const { brokerId: appliedBrokerId, checkCode: registerCheckCode } = applied;
-    const past = { ...log(), wasMember: this.#wasMember };
+    const past = { ...log(), groupSize: this.#wasMember ? groupSize() : undefined };
     try {
       await controllers.ask(apply, {
         header: { clusterName, brokerName, appliedBrokerId, registerCheckCode, ...past },

@@ -1,7 +1,8 @@
 /** A group whose controllers have no history of it, on simulated hosts. */
 import { expect, test } from 'vitest';
-import { responseCodes } from '../../protocol/mod.ts';
-import { quorumOf } from '../../simulation/life/cluster.ts';
+import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { GROUP, quorumOf } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 
@@ -18,7 +19,7 @@ test('one restored store starts a group alone, and fills two empty ones', async 
 });
 
 test('a backup, which has no id, serves with as many brokers as a send needs', async () => {
-  const before = await Group.ofThree();
+  const before = await groupOf(3);
   await before.send('orders');
   const group = new Group(2);
   const [restored] = group.machines as [Host];
@@ -40,7 +41,7 @@ test('an empty broker that was elected first follows one whose log begins later'
   group.machines[1]?.replaceDisk(before.master.snapshot());
   group.grow(2);
   await group.simulation.run(1000);
-  await group.configure(group.brokers, ['groupSize=2']);
+  group.grow(3);
   await group.heal();
   expect(await group.send('orders')).toBe(1);
 });
@@ -90,7 +91,7 @@ test('a stale broker that has led alone does not win when the controllers lose t
 });
 
 test('nor do two stale brokers of five', async () => {
-  const group = await groupOfFive();
+  const group = await groupOf(5);
   const stale = group.replicas().slice(0, 2);
   await group.send('orders');
   for (const host of stale) await group.stop(host);
@@ -108,7 +109,7 @@ test('nor do two stale brokers of five', async () => {
 });
 
 test('three brokers of five serve as soon as the third is back', async () => {
-  const group = await groupOfFive();
+  const group = await groupOf(5);
   await group.send('orders');
   for (const host of group.brokers) host.kill();
   loseControllers(group);
@@ -153,12 +154,31 @@ test.each([0, 8_980_000])(
   },
 );
 
-async function groupOfFive(): Promise<Group> {
+/** After a second, all brokers know its size. */
+async function groupOf(size: number, copies = quorumOf(size).minInSyncReplicas): Promise<Group> {
   const group = new Group(1);
-  group.durability = quorumOf(5);
-  group.grow(5);
+  group.durability = { allAckInSyncStateSet: true, minInSyncReplicas: copies };
+  group.grow(size);
   await group.heal();
+  await group.simulation.run(1100);
   return group;
+}
+
+async function askLeader(
+  { leader, simulation }: Group,
+  name: keyof typeof controllerRequests,
+  more: Record<string, string>,
+): Promise<void> {
+  const client = new RemotingClient(simulation.host('person').boot());
+  const request = { code: controllerRequests[name].code, fields: { brokerName: GROUP, ...more } };
+  expect((await simulation.settle(client.call(`${leader?.name}:9878`, request))).code).toBe(0);
+}
+
+/** The processes end first, so that the client knows that its connection is gone. */
+async function cutPower({ brokers, simulation }: Group): Promise<void> {
+  for (const host of brokers) host.kill();
+  await simulation.run(10);
+  for (const host of brokers) host.crash();
 }
 
 function epochOf({ state }: Group): number {
@@ -206,7 +226,7 @@ test.each([
 test.each([0, 15_000])(
   'a stale broker, and an empty one %i ms later, wait for the complete one',
   async (pauseMs) => {
-    const group = await Group.ofThree();
+    const group = await groupOf(3);
     const [, empty, stale] = group.roles;
     await group.send('orders');
     await group.stop(stale);
@@ -222,6 +242,68 @@ test.each([0, 15_000])(
     expect(await group.send('orders')).toBeUndefined();
     await group.heal();
     expect(await group.send('orders')).toBe(2);
+  },
+);
+
+test.each([
+  { size: 2, copies: 2, before: 2 },
+  { size: 3, copies: 3, before: 3 },
+  { size: 4, copies: 3, before: 4 },
+  { size: 2, copies: 2, before: 3 },
+])(
+  'all $size brokers, formerly $before, serve with $copies copies after a power cut and new controllers',
+  async ({ before, copies, size }) => {
+    const group = await groupOf(before, copies);
+    await group.send('orders');
+    for (const host of group.brokers.slice(size)) {
+      const brokerControllerIdsToClean = String(group.idOf(host));
+      await group.stop(host);
+      await group.simulation.run(500);
+      await askLeader(group, 'CLEAN_BROKER_DATA', { brokerControllerIdsToClean });
+    }
+    group.size = size;
+    await group.simulation.run(1100);
+    await cutPower(group);
+    loseControllers(group);
+    await group.heal();
+    expect(await group.send('orders')).toBe(1);
+  },
+);
+
+test('a forced election ends the wait for a broker that will not come', async () => {
+  const group = await groupOf(3);
+  await group.send('orders');
+  await group.simulation.run(100);
+  await cutPower(group);
+  loseControllers(group);
+  group.size = 2;
+  group.endFaults();
+  await group.simulation.run(6000);
+  expect(await group.send('orders')).toBeUndefined();
+  await askLeader(group, 'CONTROLLER_FORCE_ELECTION', { masterEpoch: String(epochOf(group)) });
+  await group.heal();
+  expect(await group.send('orders')).toBe(1);
+});
+
+test.each([2, 3])(
+  'a store from elsewhere with a later epoch does not take over %i brokers that are all needed',
+  async (size) => {
+    const [group, elsewhere] = [await groupOf(size, size), await groupOf(size, size)];
+    const [master, wrong] = group.roles;
+    await group.send('orders');
+    await elsewhere.handOverTo(elsewhere.roles[1]);
+    await elsewhere.heal();
+    await elsewhere.send('other');
+    const twin = elsewhere.brokers.find((host) => elsewhere.idOf(host) === group.idOf(wrong));
+    wrong.kill();
+    wrong.replaceDisk(twin?.snapshot());
+    group.start(wrong);
+    await group.simulation.run(6000);
+    expect(group.master.name).toBe(master.name);
+    wrong.kill();
+    wrong.replaceDisk();
+    await group.heal();
+    expect(await group.send('orders')).toBe(1);
   },
 );
 

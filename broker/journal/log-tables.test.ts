@@ -173,6 +173,21 @@ test.each([1, 2] as const)('replica %d is not elected while it lacks a table', a
   expect(group.master.name).toBe(whole?.name);
 });
 
+test('the only replica with the whole log is elected although it lacks a table', async () => {
+  const group = await Group.ofThree();
+  const [master, lacking, behind] = group.roles;
+  const transfer = group.brokerOn(lacking)?.store.compactedTransfer;
+  assert(transfer !== undefined, 'a running replica');
+  vi.spyOn(transfer, 'awaitsOffer', 'get').mockReturnValue(true);
+  behind.kill();
+  await group.simulation.run(500);
+  await group.send('orders');
+  master.kill();
+  group.start(behind);
+  await group.simulation.run(3000);
+  expect(await group.send('orders')).toBe(1);
+});
+
 test('a replica that has followed a rewrite of the POP journal has all that is in flight', async () => {
   const group = await Group.ofThree();
   for (let count = 0; count < 3; count++) await group.send('orders');

@@ -104,13 +104,6 @@ export const electing = {
     live: true,
     doc: 'With a controller, whether a sender is answered only when every replica that may be elected has the message. Without it, which is the default of RocketMQ, an election can lose acknowledged messages.',
   }),
-  groupSize: integer({
-    fallback: 0,
-    live: true,
-    min: 0,
-    max: 16,
-    doc: 'The number of brokers for which controllers wait if they have lost their data and too few brokers have a log. 0: `totalReplicas` if that is enough for a send, otherwise 2 × `minInSyncReplicas` − 1. An option of Gantry.',
-  }),
   minInSyncReplicas: integer({
     fallback: 1,
     live: true,

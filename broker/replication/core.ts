@@ -5,14 +5,17 @@
  *
  * A failover:
  *
- * 1. A master confirms a record when its quorum has it (`confirmLimit`). Only then is the sender
- *    answered, and only then do consumers see it. Elections choose a broker with all such records.
- * 2. The master dies or is cut off. One broker gets `won` with a higher epoch. It stops copying, saves
- *    where its epoch begins, and only then becomes the master.
- * 3. The others get `lost`. They leave the former master, which so has no quorum and confirms nothing
- *    more, even if it never hears of the election. They cut what the new master lacks (`log-fit.ts`),
- *    which was never confirmed, and copy the rest.
- * 4. At each `tick` the new master counts who has caught up. With enough of them it admits sends.
+ * 1. A master confirms a record when its quorum has it (`confirmLimit`): all of the SyncStateSet with
+ *    controllers, a majority with Raft. Only then is the sender answered, and only then do consumers
+ *    see it. Elections choose a broker with all such records, except with `Async` or by force.
+ * 2. The electors miss the master's heartbeats. One broker gets `won` with a higher epoch. It stops
+ *    copying, saves where its epoch begins, and only then becomes the master and gets the clients.
+ * 3. The others get `lost`. They leave the former master, which cannot make its quorum smaller by
+ *    itself. So it confirms nothing more, even if it never hears of the election. They cut what the
+ *    new master lacks, and copy the rest. `log-fit.ts` refuses that if it would break a promise.
+ * 4. At each `tick` the new master counts who has caught up. It admits sends, and confirms the log
+ *    that it has inherited, when the controllers have taken enough of `caughtUp` into the set
+ *    (`quorumChanged`); with Raft, when a majority has a record of its own epoch.
  * 5. The former master returns, gets `lost`, refuses the senders that still wait, and does step 3.
  *
  * A hand-over is a failover that the master begins: it holds sends back, waits until its successor has

@@ -133,12 +133,13 @@ export class Replication<Source extends Elections = Elections> {
     return !this.hasElections || this.core.epoch >= 0;
   }
 
-  /** A broker that still installs its snapshot has the log, but another one would serve sooner. */
   get logState(): LogState {
-    const { journal, role } = this.#parts;
-    const { logState } = this.follower;
-    const isReady = role.isMaster || journal().isInstalled;
-    return logState === 'complete' && !isReady ? 'restarted' : logState;
+    return this.follower.logState;
+  }
+
+  /** Such a broker may have the whole log, but another one would serve sooner. */
+  get isInstalling(): boolean {
+    return !this.#parts.journal().isInstalled;
   }
 
   /** Whether this process has not had the whole log of its elected master yet. */

@@ -82,7 +82,6 @@ function replicationOf(
     controllerAddr: controllers.join(';'),
     allAckInSyncStateSet: String(spec.durability !== 'Async'),
     minInSyncReplicas: String(inSyncReplicas(spec)),
-    ...(spec.replicas < 2 * inSyncReplicas(spec) - 1 && { groupSize: String(spec.replicas) }),
   };
 }
 

@@ -85,7 +85,8 @@ export const controllerRequests = {
       brokerId: optional(long),
       startId: optional(text),
     }),
-    response: header(master),
+    /** `replicaCount`, only in Gantry: the brokers with an id. */
+    response: header({ ...master, replicaCount: optional(int) }),
   },
   CONTROLLER_GET_METADATA_INFO: {
     code: 1005,
@@ -163,8 +164,8 @@ export const controllerRequests = {
       /** Only in Gantry: the last epoch and the end of the log that it has already. */
       logEpoch: optional(int),
       logEnd: optional(long),
-      /** Whether its store has had an id in this group. */
-      wasMember: optional(flag),
+      /** The brokers that this group had, if its store remembers that. */
+      groupSize: optional(int),
     }),
     response: header(named),
   },

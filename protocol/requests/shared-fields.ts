@@ -43,7 +43,8 @@ export const brokerHeartbeat = header({
   setEpoch: optional(int),
   /** The newest such epoch that the controllers have told it. */
   seenSetEpoch: optional(int),
-  groupSize: optional(int),
+  /** Whether it still lacks a table, so that another broker would serve sooner. */
+  isInstalling: optional(flag),
 });
 
 /**

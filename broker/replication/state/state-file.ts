@@ -41,6 +41,8 @@ export interface Saved {
   readonly exit?: { readonly epoch: number; readonly offset: number } | undefined;
   /** The rank of the log before controllers without a history elected it, for up to `lastEpoch`. */
   readonly lone?: ({ readonly lastEpoch: number } & Rank) | undefined;
+  /** Controllers that have lost their data may have to wait for so many brokers. */
+  readonly groupSize?: number | undefined;
   /** The rest is for configured roles. The last start at which the log may have lost its end. */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
   /** Whether the last master of this store waited for it. */

@@ -138,6 +138,7 @@ test('a master that becomes a slave again does not use the confirm offset of an 
   const follower = group.brokerOn(successor)?.replication.follower;
   expect(follower?.confirmedByMaster).toBeGreaterThan(0);
   await group.handOverTo(successor);
+  await group.heal();
   expect(follower?.confirmedByMaster).toBe(0);
 });
 

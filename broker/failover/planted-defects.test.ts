@@ -24,7 +24,7 @@ const defects: readonly Defect[] = [
   {
     defect: 'a master does not wait for a replica that it has proposed',
     found: 'replicas in sync have every message that a sender was told is safe',
-    seed: 42,
+    seed: 52,
     plant: () => {
       const planted = new DisposableStack();
       planted.use(replace(SyncStateSet.prototype, 'expect', () => noop));

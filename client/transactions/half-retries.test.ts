@@ -38,13 +38,26 @@ test('a half message that is sent again is delivered once', () =>
     expect(count).toBe(1);
   }));
 
-test('no local work is done for a half message that is not safe', () =>
+test('no local work is done for a half message that no quorum has', () =>
   withClientWorld(
     ['syncFlushTimeout=200', 'slaveTimeout=200'],
     async ({ asAdmin, cluster, runtime }) => {
       await using producer = await TransactionProducer.start(runtime, { ...asAdmin, ...options });
       cluster.brokerHosts.find((host) => host !== cluster.masterHost)?.pause(1000);
       const sending = producer.send(message, () => expect.unreachable());
-      await expect(sending).rejects.toThrow('answered FLUSH_SLAVE_TIMEOUT, expected SEND_OK');
+      await expect(sending).rejects.toThrow('no quorum has stored the message in time');
+    },
+  ));
+
+test('no local work is done for a half message that is stored, but not on disk', () =>
+  withClientWorld(
+    ['flushDiskType=SYNC_FLUSH', 'syncFlushTimeout=200'],
+    async ({ asAdmin, cluster, runtime }) => {
+      await using producer = await TransactionProducer.start(runtime, { ...asAdmin, ...options });
+      for (const { diskFaults } of cluster.brokerHosts) {
+        diskFaults.syncUsMin = diskFaults.syncUsMax = 600_000;
+      }
+      const sending = producer.send(message, () => expect.unreachable());
+      await expect(sending).rejects.toThrow('answered FLUSH_DISK_TIMEOUT, expected SEND_OK');
     },
   ));

@@ -101,7 +101,7 @@ export const operationRequests = {
   DELETE_EXPIRED_COMMITLOG: {
     ...bare,
     code: 329,
-    doc: 'Deletes commit log files that are past their time now. A slave deletes only what its master has given up.',
+    doc: 'Deletes expired commit log files now; on a slave only those that its master has given up.',
     actions: ['update'],
   },
   CHECK_ROCKSDB_CQ_WRITE_PROGRESS: {

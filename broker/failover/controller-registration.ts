@@ -132,10 +132,10 @@ export class ControllerRegistration {
   }
 
   /** The most brokers that were in sync together, unless some were removed from the group since. */
-  #noteGroupSize({ syncStateSet: { length } }: GroupState, replicaCount = 0): void {
+  #noteGroupSize({ syncStateSet: { length } }: GroupState, replicaCount?: number): void {
     const { requiredCopies, state } = this.#parts.replication;
-    // Controllers without a history do not know all brokers yet.
-    if (length < Math.max(1, requiredCopies)) return;
+    // Controllers without a history do not know all brokers yet, and older ones do not count them.
+    if (replicaCount === undefined || length < Math.max(1, requiredCopies)) return;
     const { groupSize: before = 0 } = state.saved;
     const groupSize = Math.min(Math.max(before, length), replicaCount);
     if (groupSize !== before) state.note({ groupSize });

@@ -88,7 +88,9 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
     validEnd: findValidEnd(parts, mode),
     findDamageEnd: (at: number) => (at < confirmOffset ? findDamageEnd(segments, at) : undefined),
-    endsIfUnreadable: (at: number) => parts.startsAsReplica && at >= (parts.extents.log?.end ?? 0),
+    // Without a checkpoint the scan covers old files too, and a cut could remove most of the log.
+    endsIfUnreadable: (at: number) =>
+      parts.startsAsReplica && at >= (parts.extents.log?.end ?? Number.POSITIVE_INFINITY),
     rejectsChanged: () => true,
     confirmOffset,
     termBefore: start === undefined ? 0 : termBefore,

@@ -20,10 +20,15 @@ class Damaged extends DrivenStore {
   /** As with configured roles, if no intact record follows. */
   mustResemble = false;
 
-  static async filled(options: Partial<StoreOptions> = {}, letter = 'b'): Promise<Damaged> {
+  static async filled(
+    options: Partial<StoreOptions> = {},
+    letter = 'b',
+    checkpointAt = -1,
+  ): Promise<Damaged> {
     const driven = new Damaged({ hasCopies: true, scanBytesPerSecond: 0, ...options });
     const { rawLog } = await driven.open();
     for (let count = 0; count < 40; count++) {
+      if (count === checkpointAt) await driven.pass(30_000);
       const end = driven.store.writtenEnd;
       const properties = { TAGS: `tag ${count}`, note: 'n'.repeat(count * 10) };
       driven.put({ queueId: count % 12, body: letter.repeat(100), properties });
@@ -137,8 +142,8 @@ test('appends do not wait for ever for the repair of a skipped record', async ()
 });
 
 test('a replica cuts its log at an unreadable page after the checkpoint; a master does not', async () => {
-  const property = fc.asyncProperty(fc.nat(4), async (page) => {
-    const driven = await Damaged.filled();
+  const property = fc.asyncProperty(fc.integer({ min: 1, max: 4 }), async (page) => {
+    const driven = await Damaged.filled({}, 'b', 1);
     const [{ log }, served] = [driven, driven.served()];
     driven.kill();
     driven.host.failReads(pathOf(page * PAGE_BYTES), (page * PAGE_BYTES) % FILE_BYTES, PAGE_BYTES);
@@ -157,6 +162,13 @@ test('a replica cuts its log at an unreadable page after the checkpoint; a maste
     expect([driven.served(), driven.log === log]).toEqual([served, true]);
   });
   await fc.assert(property, { numRuns });
+});
+
+test('without a checkpoint, a read error cuts nothing from the log of a replica', async () => {
+  const driven = await Damaged.filled();
+  driven.kill();
+  driven.host.failReads(pathOf(0), PAGE_BYTES, PAGE_BYTES);
+  await expect(driven.open({ startsAsReplica: true })).rejects.toThrow(DiskError);
 });
 
 test('what is left of a record tells its copy from that of a diverged log', async () => {

@@ -143,7 +143,7 @@ test.each([
   expect(await send()).toBeUndefined();
   await simulation.run(20_000);
   await group.configure(group.brokers, ['fileReservedTime=0']);
-  await simulation.run(120_000, () => !startsOf(group).includes(0));
+  await simulation.run(120_000, () => startsOf(group).every((start) => start !== 0));
   expect(startsOf(group)).not.toContain(0);
   await simulation.run(CHECKPOINT_MS);
   await group.heal();

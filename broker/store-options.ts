@@ -134,7 +134,8 @@ function readLimits(config: BrokerConfig, memoryBytes: number): StoreOptions['re
 /** Whether another broker has every acknowledged message of this one. */
 function isNeverOnlyCopy(config: BrokerConfig): boolean {
   if (config.enableDLegerCommitLog) return peersOf(config).length > 1;
-  if (config.enableControllerMode)
+  if (config.enableControllerMode) {
     return config.allAckInSyncStateSet && config.minInSyncReplicas > 1;
+  }
   return config.brokerRole === 'SLAVE';
 }

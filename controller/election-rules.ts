@@ -123,13 +123,17 @@ function hasUnknownPast(group: BrokerGroup): boolean {
   );
 }
 
+/** Of the brokers that have caught up, one with all its tables serves sooner. */
+function chooseWhole(candidates: readonly Heartbeat[]): Heartbeat | undefined {
+  const whole = candidates.filter(({ logState }) => logState === 'complete');
+  return chooseBest(whole.filter(({ isInstalling }) => !isInstalling)) ?? chooseBest(whole);
+}
+
 function withHistory(situation: Situation): Heartbeat | string {
   const { group, alive, confirmed } = situation;
   const complete = completeReplicas(group);
   const candidates = alive.filter(({ brokerId }) => complete.includes(brokerId));
-  const whole = candidates.filter(({ logState }) => logState === 'complete');
-  const certain =
-    chooseBest(whole.filter(({ isInstalling }) => !isInstalling)) ?? chooseBest(whole);
+  const certain = chooseWhole(candidates);
   if (certain !== undefined) return certain;
   const best = chooseBest(candidates);
   if (best === undefined) return NONE_ALIVE;

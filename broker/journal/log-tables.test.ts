@@ -115,7 +115,7 @@ test('brokers that start read a table in slices', async () => {
 
 test('a bug in reading a table ends no broker, and the table is whole afterwards', async () => {
   const group = await Group.ofThree();
-  const onContained = vi.fn();
+  const onContained = vi.fn<() => void>();
   for (const host of group.brokers) host.onContained = onContained;
   for (let count = 0; count < 2; count++) await group.send('orders');
   await group.simulation.settle(pop(group));

@@ -106,7 +106,7 @@ export class CompactedQueue {
     const isUnknown = queue.nextOffset === 0 && this.#parts.log.minOffset > 0;
     if (isUnknown && this.state.isDamaged) runNow(this.#parts.files.disk, this.repair(Infinity));
     const { state } = this;
-    const isAhead = state.copiedEnd > queue.nextOffset && this.logStart === queue.nextOffset;
+    const isAhead = state.copiedEnd > queue.nextOffset && this.#hasLeftLog;
     // The log says nothing about this queue, so only the files know its end.
     if (isAhead && this.#parts.log.minOffset > 0) this.restartAt(state.copiedEnd);
     else this.followCut();
@@ -210,10 +210,17 @@ export class CompactedQueue {
   /** The queue, of which the log has no message, goes on at `end`. With 0 its files are removed. */
   restartAt(end: number): void {
     const { queue } = this;
-    assert(this.logStart === queue.nextOffset, 'no message in the log of a queue that jumps');
+    assert(this.#hasLeftLog, 'no message in the log of a queue that jumps');
     this.#parts.extents.note(queue);
     queue.clear(end);
     this.#parts.extents.restart(queue);
+  }
+
+  /** `logStart` alone does not show it: a power cut may have zeroed the queue's first entries. */
+  get #hasLeftLog(): boolean {
+    const { lastRecord, maxOffset, nextOffset } = this.queue;
+    if (this.logStart === nextOffset) return true;
+    return maxOffset === nextOffset && lastRecord < this.#parts.log.minOffset;
   }
 
   *#replace(fill: Fill, requireWanted?: () => void): Work {

@@ -19,9 +19,9 @@ class Keys {
   /** The offset of the last message of each key. */
   readonly newest = new Map<string, number>();
 
-  constructor(seed = 1) {
+  constructor(seed = 1, more = {}) {
     const options = { compaction, reservedHours: 0, deleteHours: [], checkpointIntervalMs: 500 };
-    this.driven = new DrivenStore(options, {}, seed);
+    this.driven = new DrivenStore({ ...options, ...more }, {}, seed);
   }
 
   async open(): Promise<this> {
@@ -219,3 +219,21 @@ test('a closed store removes no more files, so that a restore can move its folde
   await driven.close();
   expect(disk.list(`${FOLDER}/compaction/gantry-removed`)).toEqual([]);
 });
+
+test.each([0, 3, 25])(
+  'a power cut that leaves only the middle of an expired queue loses no key: %i entries zeroed',
+  async (zeroed) => {
+    const keys = new Keys(1, { consumeQueueFileBytes: 2000 });
+    const { driven } = await keys.open();
+    keys.put(60);
+    await keys.expire();
+    driven.store.topic('orders').queue(0).clear(60);
+    await driven.pass(1000);
+    driven.kill();
+    for (const name of ['checkpoint', 'gantry-extents']) await driven.remove(name);
+    driven.write(`consumequeue/orders/0/${FIRST}`, Buffer.alloc(zeroed * 20));
+    driven.write(`consumequeue/orders/0/${FIRST}`, Buffer.alloc(9 * 20), 51 * 20);
+    await keys.open();
+    expect(await keys.read()).toEqual(keys.newest);
+  },
+);

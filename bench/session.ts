@@ -47,7 +47,7 @@ export const takesPart = (side: SideName, part: Part): boolean =>
 class Contest {
   readonly #plan: SessionPlan;
   readonly #outcome: Outcome;
-  readonly #running = new Set<Contestant>();
+  #running = new Set<Contestant>();
 
   constructor(plan: SessionPlan, outcome: Outcome) {
     this.#plan = plan;
@@ -89,6 +89,7 @@ class Contest {
         ofSide[run] = { ...ofSide[run], ...figures };
         others = Math.max(others, otherCores);
       });
+      this.#reverseOrder();
     }
     await this.#inTurn(name, async (one) => {
       problems.push(...(await one.checkTotals()).map((text) => `${one.side}, ${name}: ${text}`));
@@ -97,6 +98,11 @@ class Contest {
     if (others > OTHER_CORES_MAX && !brief) doubts.push(`${name}: ${disturbance}`);
     const seconds = Math.round((performance.now() - startedMs) / 1000);
     console.log(`  ${name}: ${seconds} s${brief ? '' : `; ${disturbance}`}`);
+  }
+
+  /** A disturbance that comes at regular times must not always hit the same side. */
+  #reverseOrder(): void {
+    this.#running = new Set([...this.#running].reverse());
   }
 
   /** The smoke run measures nothing, so its sides need not wait for each other. */

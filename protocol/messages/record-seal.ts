@@ -34,8 +34,9 @@ export class RecordSeal implements ViewedBuffer {
 
   /** Shows another record. */
   at(buffer: Buffer, view: DataView, start: number, end: number): this {
-    this.buffer = buffer;
-    this.view = view;
+    // To store a reference to a young object costs more than to compare it.
+    if (buffer !== this.buffer) this.buffer = buffer;
+    if (view !== this.view) this.view = view;
     this.start = start;
     this.end = end;
     return this;

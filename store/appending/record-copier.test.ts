@@ -168,6 +168,16 @@ test('records that do not belong at the end of the log are refused, and none is 
   expect(replica.store.appendedEnd).toBe(0);
 });
 
+test('the records before a refused one are kept whole', async () => {
+  const [master, replica] = [await opened(), await opened()];
+  for (const body of ['a', 'b']) master.put({ body });
+  const good = Buffer.concat([...blocks(master, 0, 5000)]);
+  const twice = Buffer.concat([good, good]);
+  expect(() => replica.store.appendRecords(twice, 0, twice.length)).toThrow(/not the next record/);
+  replica.store.write();
+  expect(Buffer.concat([...blocks(replica, 0, 5000)])).toEqual(good);
+});
+
 test('a log with another file size is refused', async () => {
   const master = await opened();
   const replica = new DrivenStore({ commitLogFileBytes: 16_384 });

@@ -8,7 +8,8 @@ import type { Replay } from '../dispatch/replay.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { isFillerAt, sizeAt } from '../log/entry-layout.ts';
-import { BLANK, CUT, ScannedRecord } from '../log/log-scan.ts';
+import { BLANK, ScannedRecord } from '../log/log-scan.ts';
+import type { Chunk } from '../log/log-tail.ts';
 
 export interface RecordCopierParts {
   readonly log: CommitLog;
@@ -41,30 +42,47 @@ export class RecordCopier {
    * begins. Throws `StoreError` if a record does not belong at the end of the log.
    */
   copy(bytes: Buffer, start: number, end: number): number {
-    const { log, room } = this.#parts;
     const view = viewOf(bytes);
     let at = start;
-    while (at < end && this.#count < room()) {
-      const record = (this.#copied[this.#count] ??= new ScannedRecord());
-      const size = record.read(bytes, view, at, end);
-      if (size === CUT) break;
-      if (size === BLANK) {
-        const blankBytes = this.#requireBlank(sizeAt(view, at));
-        if (at + blankBytes > end) break;
-        log.roll(isFillerAt(view, at));
-        at += blankBytes;
-        continue;
-      }
-      this.#requireNext(record, size);
-      if (record.isSuspect) this.#admitSuspect(record);
-      const chunk = log.chunkFor(size);
-      bytes.copy(chunk.buffer, chunk.used, at, at + size);
-      record.moveTo(chunk.buffer, chunk.used - at);
-      log.take(chunk, size);
-      at += size;
-      if (++this.#count === COPIED_MAX) this.register();
+    for (;;) {
+      const next = this.#copyRun(bytes, view, at, end);
+      if (this.#count === COPIED_MAX) this.register();
+      if (next === at || next === end) return next;
+      at = next;
     }
-    return at;
+  }
+
+  /** Appends one blank, or the records that go into one chunk: these need only one copy. */
+  #copyRun(bytes: Buffer, view: DataView, start: number, end: number): number {
+    const { log, room } = this.#parts;
+    const countMax = Math.min(COPIED_MAX, room());
+    let chunk: Chunk | undefined;
+    let at = start;
+    try {
+      while (at < end && this.#count < countMax) {
+        const record = (this.#copied[this.#count] ??= new ScannedRecord());
+        const size = record.read(bytes, view, at, end);
+        if (size === BLANK && at === start) return this.#copyWholeBlank(view, at, end);
+        if (size < 0 || chunk?.hasRoom(size) === false) break;
+        this.#admit(record, size);
+        chunk ??= log.chunkFor(size);
+        record.moveTo(chunk.buffer, chunk.used - at);
+        log.take(chunk, size);
+        at += size;
+        this.#count++;
+      }
+      return at;
+    } finally {
+      if (chunk !== undefined) bytes.copy(chunk.buffer, chunk.used - (at - start), start, at);
+    }
+  }
+
+  /** Returns the end of the blank at `at`, or `at` if a part of it has not come. */
+  #copyWholeBlank(view: DataView, at: number, end: number): number {
+    const blankEnd = at + this.#requireBlank(sizeAt(view, at));
+    if (blankEnd > end) return at;
+    this.#parts.log.roll(isFillerAt(view, at));
+    return blankEnd;
   }
 
   /** Appends a blank record or a filler, of which `view` has only the first bytes. */
@@ -106,13 +124,15 @@ export class RecordCopier {
     this.#parts.onSuspect(end);
   }
 
-  #requireNext(record: ScannedRecord, size: number): void {
+  #admit(record: ScannedRecord, size: number): void {
     const { log } = this.#parts;
     const { appendedEnd } = log;
-    if (size > 0 && record.start === appendedEnd && log.fits(size)) return;
-    throw new StoreError(
-      'Unreadable',
-      `Cannot copy the log at ${appendedEnd}: the received bytes are not the next record`,
-    );
+    if (size === 0 || record.start !== appendedEnd || !log.fits(size)) {
+      throw new StoreError(
+        'Unreadable',
+        `Cannot copy the log at ${appendedEnd}: the received bytes are not the next record`,
+      );
+    }
+    if (record.isSuspect) this.#admitSuspect(record);
   }
 }

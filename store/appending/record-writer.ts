@@ -5,6 +5,7 @@
  */
 import {
   copyUnescaped,
+  copyWithCrc,
   extendCrc,
   fullCrc,
   type Host,
@@ -261,9 +262,7 @@ function copyBody({ body, bodyStart, bodyEnd }: Append, into: Buffer, at: number
     copy(body, bodyStart, bodyEnd, into, at);
     return fullCrc(body, bodyStart, bodyEnd);
   }
-  const view = bodyEnd - bodyStart === body.length ? body : body.subarray(bodyStart, bodyEnd);
-  into.set(view, at);
-  return fullCrc(view, 0, view.length);
+  return copyWithCrc(body, bodyStart, bodyEnd, into, at);
 }
 
 // oxlint-disable-next-line eslint/max-params -- the shape of memcpy; an object would be allocated

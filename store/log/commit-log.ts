@@ -119,7 +119,9 @@ export class CommitLog {
   /** Whether a record of `bytes` fits into the current file. */
   fits(bytes: number): boolean {
     const { fileBytes } = this.segments;
-    return (this.#appendedEnd % fileBytes) + bytes + MARK_BYTES <= fileBytes;
+    // `%` is slow for numbers beyond 32 bits.
+    const fileEnd = (Math.floor(this.#appendedEnd / fileBytes) + 1) * fileBytes;
+    return this.#appendedEnd + bytes + MARK_BYTES <= fileEnd;
   }
 
   /** Whether any file can hold a record of `bytes`. */

@@ -37,6 +37,10 @@ export class Chunk {
   get end(): number {
     return this.start + this.used;
   }
+
+  hasRoom(bytes: number): boolean {
+    return this.used + bytes + SPARE_BYTES <= this.buffer.length;
+  }
 }
 
 export class LogTail {
@@ -64,8 +68,7 @@ export class LogTail {
   /** The chunk for the next `bytes`: the current one, or a new one after it. */
   chunkFor(bytes: number): Chunk {
     const { current } = this;
-    if (current.used + bytes + SPARE_BYTES <= current.buffer.length) return current;
-    return this.#begin(current.end, bytes);
+    return current.hasRoom(bytes) ? current : this.#begin(current.end, bytes);
   }
 
   /**

@@ -86,7 +86,7 @@ function keepRestored({ config, store }: Sources): void {
 
 /** Without elections, each broker that has the options takes backups. */
 function isChosen({ replication }: ReplicaGroup): Promise<boolean> {
-  return replication.elections.isChosenForBackups();
+  return Promise.resolve(replication.elections.isChosenForBackups());
 }
 
 function takeFrom(

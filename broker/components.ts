@@ -305,12 +305,10 @@ function keepLogFor(store: MessageStore, { group, logTables }: Core, delivery: D
  */
 function runWithRole(core: Core, delivery: Delivery): void {
   const { role, replication } = core.group;
-  const { locks } = core.clients;
+  const { groupLocks } = core.tables;
   role.whileMaster(core.journal.masterSide);
   role.whileMaster(core.lostOffsets);
-  if (replication.hasElections) {
-    role.whileSlave({ start: () => locks.pause(), stop: () => locks.resume() });
-  }
+  role.whileSlave({ start: () => groupLocks?.pause(), stop: () => groupLocks?.resume() });
   const { delayService, timers, transactions, lateMessages, pop } = delivery;
   const services = [replication.replicas, delayService, timers, transactions, lateMessages, pop];
   for (const service of services) if (service !== undefined) role.whileMaster(service);

@@ -121,7 +121,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
       users: tables.users,
       removals: new Removals({ clock, store, group, hasJournal: () => journal.isOn }),
       timers: new TimerTable(timers),
-      locks: replication.hasElections ? clients.locks : undefined,
+      locks: tables.groupLocks,
     },
   });
   const nameServers = new NameServerList(runtime, config);

@@ -34,8 +34,8 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
   observeConnections(parts);
   observeLag(parts);
   observeStorage(parts);
-  const { config, group, metrics } = parts;
-  observeReplication({ config, metrics, ...group });
+  const { group, metrics } = parts;
+  observeReplication(metrics, group.replication);
   const { pop, timers } = parts.delivery;
   observePop(pop);
   if (timers !== undefined) observeTimers(metrics, timers, parts.tables.timerCounts);

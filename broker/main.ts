@@ -179,7 +179,7 @@ async function abandon(parts: BrokerParts): Promise<void> {
   const { group, journal, otherBrokers, store, tables, userSharing } = parts;
   userSharing.stop();
   await otherBrokers.close();
-  await group.replication.elections.stop();
+  await group.replication.stop();
   // An older version applies the journal again only after a crash.
   if (journal.isOn && !tables.metadata.stop()) store.requireRecovery();
   await store.close();
@@ -362,13 +362,13 @@ function confirm({ store, group, logTables, light }: BrokerParts, turn: EndingTu
 /** Must be called before the first request, so that no loss of a message goes unnoticed. */
 function watchStore(parts: BrokerParts, schedule: () => void): void {
   const { store, logTables, light } = parts;
-  const { role, replication } = parts.group;
+  const { role } = parts.group;
   const { intake } = parts.storing;
   const { polling } = parts.pulling;
   const { delayService, timers, transactions, pop } = parts.delivery;
   let { flushedEnd } = store;
   role.onChange(() => {
-    if (role.isMaster || !replication.hasElections) return;
+    if (role.isMaster) return;
     intake.refuse(0, DEPOSED);
     polling.wakeAll();
   });

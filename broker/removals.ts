@@ -73,7 +73,7 @@ export class Removals {
   /** An elected broker may need room before it can take its role. */
   get #isLeading(): boolean {
     const { replication, role } = this.#parts.group;
-    return replication.elections.forcedCleaning?.isElected ?? role.isMaster;
+    return replication.core.isElected ? !replication.isStopped() : role.isMaster;
   }
 
   #lead({ expiredEnd, forcedEnd }: RemovalProposal): void {

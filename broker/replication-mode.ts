@@ -23,7 +23,7 @@ export function openGroup(given: Omit<ReplicationParts, 'mode' | 'role'>): Repli
     given;
   const mode = modeOf(config);
   const role = new BrokerRole(1);
-  const open = <Source extends Elections>(create: (replication: Replication) => Source) =>
+  const open = <Source extends Elections>(Kind: new (replication: Replication) => Source) =>
     new Replication(
       {
         mode,
@@ -39,23 +39,18 @@ export function openGroup(given: Omit<ReplicationParts, 'mode' | 'role'>): Repli
         ports,
         schedule,
       },
-      create,
+      Kind,
     );
   // The store accepts messages only while the role is that of the master.
   store.fence(true);
   role.onChange(() => store.fence(!role.isMaster));
   if (mode === 'configured') {
     role.become(config.brokerRole === 'SLAVE' ? config.brokerId : 0);
-    const replication = open(
-      (one) => new ConfiguredRoles({ runtime, config, store, schedule }, one),
-    );
+    const replication = open(ConfiguredRoles);
     return { role, replication, configured: replication };
   }
-  const replication = open<Elections>((one) =>
-    mode === 'dledger'
-      ? new DledgerElections({ runtime, config, store, role, ports, journal }, one)
-      : new ControllerElections({ runtime, config, store, role, ports, address, schedule }, one),
-  );
+  const replication = open<Elections>(mode === 'dledger' ? DledgerElections : ControllerElections);
+  store.confirmBy(replication.findConfirmed);
   role.become(replication.ownId || 1);
   showRole(config, role);
   role.onChange(() => {

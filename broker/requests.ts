@@ -22,7 +22,6 @@ import { backupInfo } from './backup/reporting.ts';
 import { clientHandlers } from './clients/client-handlers.ts';
 import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
-import { roleHandlers } from './failover/role-handlers.ts';
 import { withSafeAnswers } from './journal/safe-answers.ts';
 import { withLightQueues } from './light-queues.ts';
 import { LiteLags } from './lite/lite-lag.ts';
@@ -37,7 +36,7 @@ import { pullHandlers } from './pulling/pull.ts';
 import { searchHandlers } from './pulling/search-handlers.ts';
 import { memberHandlers } from './registration/member-handlers.ts';
 import type { Registration } from './registration/registration.ts';
-import { replicationStatusHandlers } from './replication/status-handlers.ts';
+import { copyHandlers, roleHandlers } from './replication/replication-handlers.ts';
 import { sendBackHandlers } from './retries/send-back.ts';
 import { recallHandlers } from './sending/recall.ts';
 import { replyHandlers } from './sending/reply.ts';
@@ -69,7 +68,7 @@ export function handlersOf(
     store,
     role,
     hasElections,
-    mayBeDeposed: () => replication.mayBeDeposed,
+    mayBeDeposed: () => replication.core.mayBeDeposed(replication.elections),
   };
   const ordinary = withSafeAnswers(safety, {
     ...producerHandlers(parts),
@@ -154,21 +153,15 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
 
 /** Requests of the other brokers of the group, of controllers and of name servers. */
 function replicaGroupHandlers(parts: BrokerParts, registration: Registration): BrokerHandlers {
-  const { runtime, config, store, address } = parts;
-  const { role, replication } = parts.group;
-  const wallMs = (): number => runtime.clock.wallMs();
+  const { replication } = parts.group;
   return {
-    ...replicationStatusHandlers({
-      config,
-      store,
+    ...copyHandlers({
       replication,
       journal: parts.journal,
       light: parts.light,
-      role,
-      wallMs,
       isFromBroker: (command) => hasRole(parts.tables.users.findSigner(command), 'broker'),
     }),
-    ...roleHandlers({ address, config, store, role, replication }),
+    ...roleHandlers(replication),
     ...memberHandlers(registration),
     ...timerHandlers({ timers: parts.delivery.timers, timerCounts: parts.tables.timerCounts }),
   };

@@ -38,7 +38,10 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
   return table({
     // It passes clients on to the master until the very end.
     groupPort: { after: [], stop: () => groupPort?.close() },
-    store: { after: ['groupPort'], stop: () => store.close(() => replication.onLastSync()) },
+    store: {
+      after: ['groupPort'],
+      stop: () => store.close(() => replication.state.note({ stoppedAt: store.writtenEnd })),
+    },
     replicationClient: { after: ['store'], stop: () => replication.follower.client.close() },
     otherBrokers: { after: ['store'], stop: () => otherBrokers.close() },
     metadata: {
@@ -72,7 +75,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     membership: {
       after: ['pendingAnswers'],
       start: () => replication.elections.start(),
-      stop: () => replication.elections.stop(),
+      stop: () => replication.stop(),
     },
     // A stop first leaves the routes, so that clients use other brokers. A broker without a role
     // must not be in any route: with elections, `onAssigned` starts the registration.
@@ -133,7 +136,7 @@ async function waitForAnswers(parts: BrokerParts): Promise<void> {
 
 /** A master lets another broker take over, if there is one. */
 async function handOver({ group: { replication, role }, runtime }: BrokerParts): Promise<void> {
-  if (!replication.hasElections || !role.isMaster) return;
+  if (!replication.core.isElected || !role.isMaster) return;
   try {
     await replication.handOver();
   } catch (error) {

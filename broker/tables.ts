@@ -57,14 +57,13 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   const modes = new RequestModes();
   const orders = new OrderTable();
   const locks = new QueueLocks(clock);
+  // An elected master inherits the locks. With configured roles, each broker grants its own.
+  const groupLocks = hasElections(config) ? locks : undefined;
   const users = new Users(new ConfiguredUsers(runtime, config));
   const saved = { users, topics, mappings, groups, offsets, delays, timerCounts, modes, orders };
   const metadata = new Metadata(
     { runtime, folder: `${config.storePathRootDir}/config`, schedule },
-    {
-      ...saved,
-      locks: hasElections(config) ? locks : undefined,
-    },
+    { ...saved, locks: groupLocks },
   );
   metadata.load();
   warnOfJavaUsers(runtime, config.storePathRootDir, users);
@@ -75,6 +74,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   return {
     ...saved,
     locks,
+    groupLocks,
     metadata,
     offsetLimit,
     retryOwners: new RetryOwners({ config, groups, offsets }),

@@ -53,7 +53,7 @@ export function actingHandlers(
           'Cannot take the progress: this broker is a slave',
         );
       }
-      const { startMs } = replication;
+      const { startMs } = replication.elections;
       if (header.startMs === startMs) master.take(header, slaveProgress.decode(body));
       return { header: { startMs } };
     },

@@ -151,7 +151,7 @@ export class MasterSide implements OffsetWatcher {
     }
     const { elections: roles } = replication;
     roles.countAlive(1 + members.othersThan(0).length);
-    if (replication.isSync) admission.inSync(roles.inSyncCount, roles.quorum.copies);
+    if (roles.isSync) admission.inSync(roles.inSyncCount, roles.quorum.copies);
     else admission.inSync(1, 1);
   }
 
@@ -164,7 +164,8 @@ export class MasterSide implements OffsetWatcher {
     this.#answeredMs ??= clock.monotonicMs();
     // The name servers may have restarted with this machine, and then they know no slave yet.
     const isEarly = slaves.length === 0 && clock.monotonicMs() - this.#answeredMs < SEARCH_MS;
-    if (isEarly && (replication.mayLackTail || !replication.follower.hasMessagesFrom(0))) return;
+    const { elections: roles, follower } = replication;
+    if (isEarly && (roles.mayLackTail || !follower.hasMessagesFrom(0))) return;
     this.#isAsking = true;
     const isDone = await Promise.all(slaves.map((slave) => this.#hasHandedOver(...slave)));
     this.#isAsking = false;
@@ -185,10 +186,11 @@ export class MasterSide implements OffsetWatcher {
   /** RocketMQ's slaves hand nothing over, and older versions of Gantry never act as master. */
   async #hasHandedOver(id: number, slave: string): Promise<boolean> {
     const { addresses, client, config, replication } = this.#parts;
+    const { startMs } = replication.elections;
     const { brokerName } = config;
     try {
       const { header } = await client.request(slave, brokerRequests.EXCHANGE_BROKER_HA_INFO, {
-        header: { ...addresses, brokerName, masterFlushOffset: 0, startMs: replication.startMs },
+        header: { ...addresses, brokerName, masterFlushOffset: 0, startMs },
         outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
         timeoutMs: ASK_MS,
       });

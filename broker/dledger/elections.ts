@@ -5,17 +5,16 @@
  */
 import { brokerReplicas } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import { type LogPosition, StreamRaft, type Vote } from '../../raft/mod.ts';
-import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
-import { DiskError, formatAddress, SampledWarning, sleep, type Timer } from '../../runtime/mod.ts';
+import { type LogPosition, type StreamMessage, StreamRaft, type Vote } from '../../raft/mod.ts';
+import { formatAddress, SampledWarning, sleep } from '../../runtime/mod.ts';
 import { ForcedCleaning } from '../failover/forced-cleaning.ts';
 import { recordSource } from '../failover/record-source.ts';
-import { listOf, type Peer as Member, peersOf } from '../options/dledger.ts';
-import type { ElectionResult, Facts, Peer } from '../replication/core-events.ts';
-import type { Elections, FindOthers, Members, OpenPort } from '../replication/elections.ts';
+import { listOf, type Peer, peersOf } from '../options/dledger.ts';
+import type { ElectionResult, Facts } from '../replication/core-events.ts';
+import type { Elections, OpenPort } from '../replication/elections.ts';
 import { PLAIN_EPOCH } from '../replication/epochs.ts';
-import type { Quorum } from '../replication/quorum.ts';
-import type { Replication, ReplicationParts } from '../replication/replication.ts';
+import type { Replication } from '../replication/replication.ts';
+import { findDiskError } from '../replication/state/spare-file.ts';
 import { RaftPort } from './raft-port.ts';
 import { VoteFile } from './vote-file.ts';
 
@@ -30,31 +29,24 @@ const TERMS_BEGIN_MS = Date.UTC(2020, 0);
 const STAND_BACK_MS = 300_000;
 const POLL_MS = 2;
 
-type Parts = Pick<ReplicationParts, 'config' | 'journal' | 'ports' | 'role' | 'runtime' | 'store'>;
-
 export class DledgerElections implements Elections {
-  readonly quorum: Quorum;
+  readonly quorum: Facts['quorum'];
   readonly forcedCleaning: ForcedCleaning;
   readonly handlers: Elections['handlers'] = {
-    CONTROLLER_GET_SYNC_STATE_DATA: () => {
-      const replicasInfoTable = new Map([[this.#parts.config.brokerName, this.#describeMembers()]]);
-      return { body: brokerReplicas.encode({ replicasInfoTable }) };
-    },
+    CONTROLLER_GET_SYNC_STATE_DATA: () => ({ body: this.#describeMembers() }),
   };
-  readonly #parts: Parts;
+  readonly isChosenForBackups = (): boolean => this.#replication.role.isMaster;
   readonly #replication: Replication;
-  readonly #members: readonly Member[];
+  readonly #members: readonly Peer[];
   readonly #raft: StreamRaft;
   readonly #port: RaftPort;
   readonly #file: VoteFile;
-  readonly #client: RemotingClient;
   readonly #unsaved: SampledWarning;
   readonly #noMaster: SampledWarning;
   readonly #tickMs: number;
   /** By its file; the settings later show the elected role. */
   readonly #wasSlave: boolean;
-  #timer: Timer | undefined;
-  #isStopped = false;
+  #isRunning = false;
   /** Until then, this broker becomes the master only if no other does. */
   #standsBackUntilMs = Number.NEGATIVE_INFINITY;
   /** The term of the leader that this broker is or follows; undefined without one. */
@@ -62,12 +54,11 @@ export class DledgerElections implements Elections {
   #leaderlessTicks = 0;
   #installTicks = 0;
 
-  constructor(parts: Parts, replication: Replication) {
-    const { config, runtime, store } = parts;
-    this.#parts = parts;
+  constructor(replication: Replication) {
+    const { config, isStopped, runtime, store } = replication;
     this.#replication = replication;
-    this.#members = peersOf(config);
-    replication.ownId = this.#members.find(({ id }) => id === config.dLegerSelfId)?.brokerId ?? 0;
+    const members = (this.#members = peersOf(config));
+    replication.ownId = members.find(({ id }) => id === config.dLegerSelfId)?.brokerId ?? 0;
     // Raft accepts no loss.
     replication.follower.lossEpoch = -1;
     const voters = this.#members.map(({ brokerId }) => brokerId);
@@ -79,21 +70,18 @@ export class DledgerElections implements Elections {
     this.#unsaved = new SampledWarning(runtime, 'Cannot save the term: this broker does not vote');
     this.#noMaster = new SampledWarning(runtime, 'The DLedger group has no master');
     this.#raft = this.#createRaft(this.#openLog());
-    this.#port = new RaftPort({
-      runtime,
-      config,
-      onMessage: (message) => this.#run(() => this.#raft.step(message)),
-      onClosed: (id) => this.#raft.suspect(id),
-    });
-    this.#client = new RemotingClient(withinGroup(runtime, config), { connectTimeoutMs: 500 });
-    const [{ clock }, client, findOthers] = [runtime, this.#client, this.#findOthers];
+    const { heard } = (this.#port = new RaftPort(replication));
+    const [{ clock }, client] = [runtime, replication.createClient()];
+    const findOthers = () => {
+      const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
+      return Promise.resolve(known.map((one) => ({ address: formatAddress(one), isDead: false })));
+    };
     this.forcedCleaning = new ForcedCleaning({ clock, client, findOthers, store, replication });
     // A slave may know no other broker than its master.
     const asked = {
       epochAt: (at: number) => replication.epochAt(at),
       requiredCopies: Math.min(2, votes),
     };
-    const isStopped = (): boolean => this.#isStopped;
     store.rawLog.repairFrom(
       recordSource({ clock, client, findOthers, replication: asked, isStopped }),
     );
@@ -107,8 +95,8 @@ export class DledgerElections implements Elections {
     return this.#raft.mayBeDeposed || this.#leaderlessTicks >= ELECTION_TICKS ? 'none' : 'electors';
   }
 
-  get peers(): Peer[] {
-    const { dLegerSelfId, preferredLeaderId } = this.#parts.config;
+  get peers(): Facts['peers'] {
+    const { dLegerSelfId, preferredLeaderId } = this.#replication.config;
     const preferred = listOf(preferredLeaderId);
     const fit = this.#members.filter(({ id }) => this.#raft.isFit(id));
     return fit.map(({ brokerId, id }) => ({
@@ -119,25 +107,25 @@ export class DledgerElections implements Elections {
   }
 
   async listen(open: OpenPort): Promise<void> {
-    await this.#port.listen(open);
+    const take = (message: StreamMessage) => this.#run(() => this.#raft.step(message));
+    await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
     // A master without this port would be elected again and again, and confirm nothing.
     await this.#replication.replicas.holdPort();
   }
 
   start(): void {
-    this.#timer = this.#parts.runtime.clock.every(this.#tickMs, () => this.#tick());
+    this.#isRunning = true;
+    this.#replication.every(this.#tickMs, () => this.#tick());
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#timer?.cancel();
-    this.forcedCleaning.follow();
-    await Promise.all([this.#port.close(), this.#client.close()]);
+    this.#isRunning = false;
+    await this.#port.server?.close();
     await this.#replication.replicas.releasePort();
   }
 
   async elect(successor?: number): Promise<ElectionResult> {
-    const { clock } = this.#parts.runtime;
+    const { clock } = this.#replication.runtime;
     const id = this.#members.find(({ brokerId }) => brokerId === successor)?.id;
     // Otherwise it could win again. If it is preferred, it would get the group back.
     if (id === undefined) this.#standsBackUntilMs = clock.monotonicMs() + STAND_BACK_MS;
@@ -151,13 +139,8 @@ export class DledgerElections implements Elections {
     return leader === id ? {} : { failure: `${leader} was elected instead of ${id}` };
   }
 
-  isChosenForBackups(): Promise<boolean> {
-    return Promise.resolve(this.#parts.role.isMaster);
-  }
-
   #openLog(): Vote {
-    const { store } = this.#parts;
-    const { epochs, state } = this.#replication;
+    const { epochs, state, store } = this.#replication;
     // After a crash, only the checkpoint would show that log files were removed.
     const { lacksCheckpoint, wasCrash, wasOwnCrash } = store.facts();
     const hasLostAll = store.writtenEnd === 0 && epochs.last !== undefined;
@@ -174,8 +157,7 @@ export class DledgerElections implements Elections {
   }
 
   #createRaft(vote: Vote): StreamRaft {
-    const { config, ports, runtime, store } = this.#parts;
-    const { follower } = this.#replication;
+    const { config, follower, isListed, journal, runtime, store } = this.#replication;
     const options = {
       id: config.dLegerSelfId,
       members: this.#members,
@@ -187,11 +169,11 @@ export class DledgerElections implements Elections {
     const log = {
       position: () => this.#position,
       mayLackEntries: () => follower.logState === 'mayLackTail',
-      isListed: ports.isListed,
+      isListed,
       isFit: () =>
         !follower.lacksTables &&
         !store.isFull &&
-        (this.#parts.journal().isInstalled || this.#installTicks >= INSTALL_TICKS_MAX) &&
+        (journal().isInstalled || this.#installTicks >= INSTALL_TICKS_MAX) &&
         runtime.clock.monotonicMs() >= this.#standsBackUntilMs,
     };
     return new StreamRaft(options, log, vote);
@@ -199,7 +181,7 @@ export class DledgerElections implements Elections {
 
   /** Received bytes count before they are written, because they are acknowledged in the same turn. */
   get #position(): LogPosition {
-    const { appendedEnd } = this.#parts.store;
+    const { appendedEnd } = this.#replication.store;
     const last = appendedEnd === 0 ? undefined : this.#replication.epochs.at(appendedEnd - 1);
     const lastTerm = last?.epoch ?? PLAIN_EPOCH;
     // Of equal plain logs the master's wins: a slave may lack its first files and newest tables.
@@ -208,10 +190,10 @@ export class DledgerElections implements Elections {
   }
 
   #tick(): void {
-    this.#installTicks = this.#parts.journal().isInstalled ? 0 : this.#installTicks + 1;
+    this.#installTicks = this.#replication.journal().isInstalled ? 0 : this.#installTicks + 1;
     this.#run(() => this.#raft.tick());
     const needs =
-      this.#replication.logState === 'mayLackTail'
+      this.#replication.follower.logState === 'mayLackTail'
         ? 'this store is new or may have lost messages, so an election needs all brokers, or a majority without this one'
         : 'an election needs a majority of brokers whose stores have lost nothing, or all brokers';
     if (this.#termOfRole === undefined && ++this.#leaderlessTicks % WARN_TICKS === 0) {
@@ -221,7 +203,7 @@ export class DledgerElections implements Elections {
   }
 
   #run(event: () => void): void {
-    if (this.#timer === undefined || this.#isStopped) return;
+    if (!this.#isRunning) return;
     event();
     const isSaved = this.#saveVote();
     if (!isSaved) this.#raft.stepDown();
@@ -235,74 +217,51 @@ export class DledgerElections implements Elections {
   #saveVote(): boolean {
     const vote = this.#raft.unsavedVote;
     if (vote === undefined) return true;
-    const { clock } = this.#parts.runtime;
+    const { clock } = this.#replication.runtime;
     const startMs = clock.monotonicMs();
-    try {
-      this.#file.save(vote);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      this.#unsaved.raise({ reason: error.message });
-      return false;
-    }
-    this.#raft.onSaved(vote, Math.floor((clock.monotonicMs() - startMs) / this.#tickMs));
-    return true;
+    const error = findDiskError(() => this.#file.save(vote));
+    if (error !== undefined) this.#unsaved.raise({ reason: error.message });
+    else this.#raft.onSaved(vote, Math.floor((clock.monotonicMs() - startMs) / this.#tickMs));
+    return error === undefined;
   }
 
   #takeRole(): void {
-    const { role, runtime } = this.#parts;
+    const { role, runtime } = this.#replication;
     const { isLeader, leaderToFollow: leader, term } = this.#raft;
     const termOfRole = isLeader || leader !== undefined ? term : undefined;
     if (termOfRole === this.#termOfRole) return;
     this.#termOfRole = termOfRole;
-    this.forcedCleaning.follow();
-    if (isLeader) this.#win(term);
-    else if (leader === undefined) {
+    // Raft has let the brokers with room campaign first.
+    const mayUseSpare = true;
+    if (leader !== undefined) {
+      runtime.log.info('This broker is a slave', { leader, term });
+      this.#replication.step({ kind: 'lost', epoch: term, master: this.#port.heard.get(leader) });
+    } else if (!isLeader) {
       if (role.isMaster) runtime.log.info('This broker is no longer the master', { term });
       this.#replication.step({ kind: 'noMaster' });
-    } else {
-      runtime.log.info('This broker is a slave', { leader, term });
-      const known = this.#port.addressesOf(leader);
-      const master = known && { address: known.master, log: known.log };
-      this.#replication.step({ kind: 'lost', epoch: term, master });
+    } else if (!this.#replication.lead(term, mayUseSpare, { term })) {
+      this.#raft.stepDown();
+      this.#termOfRole = undefined;
     }
     if (this.#termOfRole !== undefined) this.#leaderlessTicks = 0;
   }
 
-  #win(term: number): void {
-    const { role, runtime, store } = this.#parts;
-    const facts = { term, logEnd: store.writtenEnd };
-    this.forcedCleaning.lead();
-    // Raft has let the brokers with room campaign first.
-    this.#replication.step({ kind: 'won', epoch: term, mayUseSpare: true });
-    if (role.isMaster) runtime.log.info('This broker is the master', facts);
-    else {
-      this.#raft.stepDown();
-      this.#termOfRole = undefined;
-    }
-  }
-
-  readonly #findOthers: FindOthers = () => {
-    const known = this.#members.flatMap(({ id }) => this.#port.addressesOf(id)?.master ?? []);
-    return Promise.resolve(known.map((one) => ({ address: formatAddress(one), isDead: false })));
-  };
-
   /** The group as controllers would describe it. */
-  #describeMembers(): Members {
-    const { config, role } = this.#parts;
-    const { core, follower, ownId, replicas } = this.#replication;
+  #describeMembers(): Buffer {
+    const { config, core, follower, ownId, replicas, role } = this.#replication;
     if (follower.master !== undefined) {
       const reason = `this is a slave; ask the master at ${formatAddress(follower.master)}`;
       throw new Failure('ServiceNotAvailable', `Cannot list the replicas: ${reason}`);
     }
     const all = this.#members.map(({ brokerId, id, place: { host } }) => {
-      const port = this.#port.addressesOf(id)?.master.port ?? config.listenPort;
+      const port = this.#port.heard.get(id)?.address.port ?? config.listenPort;
       const alive = brokerId === ownId || replicas.ends().has(brokerId);
       const brokerAddress = formatAddress({ host, port });
       return { alive, brokerAddress, brokerId, brokerName: config.brokerName };
     });
     const inSync = core.caughtUp.members;
     const master = role.isMaster ? all.find(({ brokerId }) => brokerId === ownId) : undefined;
-    return {
+    const members = {
       masterAddress: master?.brokerAddress,
       masterBrokerId: master?.brokerId,
       masterEpoch: this.term,
@@ -310,5 +269,6 @@ export class DledgerElections implements Elections {
       inSyncReplicas: all.filter(({ brokerId }) => inSync.includes(brokerId)),
       notInSyncReplicas: all.filter(({ brokerId }) => !inSync.includes(brokerId)),
     };
+    return brokerReplicas.encode({ replicasInfoTable: new Map([[config.brokerName, members]]) });
   }
 }

@@ -4,28 +4,13 @@
  */
 import { dledgerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
 import { decodeStreamMessage, encodeStreamMessage, type StreamMessage } from '../../raft/mod.ts';
-import {
-  dispatcher,
-  type Handlers,
-  NO_ANSWER,
-  PeerSender,
-  RemotingClient,
-  type RemotingServer,
-  type ServerConnection,
-  withinGroup,
-} from '../../remoting/mod.ts';
-import {
-  type Address,
-  changeState,
-  formatAddress,
-  type Runtime,
-  SampledWarning,
-} from '../../runtime/mod.ts';
-import type { BrokerConfig } from '../config.ts';
+import { dispatcher, NO_ANSWER, PeerSender, type RemotingServer } from '../../remoting/mod.ts';
+import { type Address, changeState, formatAddress, SampledWarning } from '../../runtime/mod.ts';
 import { type Peer, peersOf } from '../options/dledger.ts';
+import type { Master } from '../replication/core-events.ts';
 import type { OpenPort } from '../replication/elections.ts';
+import type { Replication } from '../replication/replication.ts';
 
-const CONNECT_MS = 500;
 const MIXED =
   'A DLedger group cannot have brokers of both RocketMQ and Gantry: stop all, and start all as one kind';
 
@@ -33,59 +18,53 @@ const { DLEDGER_RAFT_MESSAGE: row } = dledgerRequests;
 
 type Header = RequestHeader<typeof dledgerRequests, 'DLEDGER_RAFT_MESSAGE'>;
 
-export interface RaftPortParts {
-  readonly runtime: Runtime;
-  readonly config: BrokerConfig;
-  readonly onMessage: (message: StreamMessage) => void;
-  /** The connection on which this broker sent its last message has closed. */
-  readonly onClosed: (id: string) => void;
-}
-
-/** Where a broker serves clients, and where it sends its log from. */
-export interface PeerAddresses {
-  readonly master: Address;
-  readonly log: Address;
-}
-
 export class RaftPort {
-  readonly #parts: RaftPortParts;
   readonly #peers: readonly Peer[];
+  /** The brokers that have sent a message, by their ids. */
+  readonly heard = new Map<string, Master & { readonly connection: object }>();
+  readonly #replication: Replication;
   readonly #header: Header;
-  readonly #client: RemotingClient;
   readonly #sender: PeerSender;
-  readonly #heard = new Map<string, PeerAddresses & { readonly connection: object }>();
-  readonly #mixed: SampledWarning;
   readonly #strangers: SampledWarning;
-  #server: RemotingServer | undefined;
+  server: RemotingServer | undefined;
 
-  constructor(parts: RaftPortParts) {
-    const { config, runtime } = parts;
+  constructor(replication: Replication) {
+    const { config, runtime } = replication;
     const { brokerName, dLegerGroup: group, haListenPort, listenPort } = config;
-    this.#parts = parts;
+    this.#replication = replication;
     this.#peers = peersOf(config);
     const ids = this.#peers.map(({ id }) => id);
-    const peers = ids.toSorted().join(';');
-    this.#header = { group, brokerName, peers, listenPort, haListenPort };
-    this.#client = new RemotingClient(withinGroup(runtime, config), {
-      connectTimeoutMs: CONNECT_MS,
-    });
-    this.#sender = new PeerSender(runtime.clock, this.#client);
-    this.#mixed = new SampledWarning(runtime, MIXED);
+    this.#header = { group, brokerName, peers: ids.sort().join(';'), listenPort, haListenPort };
+    this.#sender = new PeerSender(runtime.clock, replication.createClient());
     this.#strangers = new SampledWarning(runtime, 'Refused a message of another DLedger group');
   }
 
-  /** Undefined until that broker has sent a message. */
-  addressesOf(id: string): PeerAddresses | undefined {
-    return this.#heard.get(id);
-  }
-
-  async listen(open: OpenPort): Promise<void> {
-    const { config, onClosed, runtime } = this.#parts;
+  /** `onLost`: the connection on which that broker sent its last message has closed. */
+  async listen(open: OpenPort, take: (one: StreamMessage) => void, onLost: (id: string) => void) {
+    const { config, runtime } = this.#replication;
+    const mixed = new SampledWarning(runtime, MIXED);
+    const refuse = ({ connection }: { connection: { remote: Address } }): never => {
+      mixed.raise({ remote: formatAddress(connection.remote) });
+      throw new Failure('IllegalOperation', MIXED);
+    };
     const port = this.#peers.find(({ id }) => id === config.dLegerSelfId)?.place.port ?? 0;
-    this.#server = await open(port, {
-      dispatcher: dispatcher(runtime, dledgerRequests, this.#handlers()),
+    this.server = await open(port, {
+      dispatcher: dispatcher(runtime, dledgerRequests, {
+        DLEDGER_VOTE: refuse,
+        DLEDGER_HEART_BEAT: refuse,
+        DLEDGER_RAFT_MESSAGE: ({ body, connection, header }) => {
+          const message = read(body);
+          const { host } = this.#requireSender(header, message, connection).place;
+          const address = { host, port: header.listenPort };
+          const log = { host, port: header.haListenPort };
+          this.heard.set(message.from, { address, log, connection });
+          this.#sender.onMessageFrom(message.from, connection.remote.host);
+          changeState(() => take(message));
+          return NO_ANSWER;
+        },
+      }),
       onClosed: (closed) => {
-        for (const [id, { connection }] of this.#heard) if (connection === closed) onClosed(id);
+        for (const [id, { connection }] of this.heard) if (connection === closed) onLost(id);
       },
     });
   }
@@ -97,37 +76,12 @@ export class RaftPort {
     this.#sender.send(peer, { code: row.code, fields, body: encodeStreamMessage(message) });
   }
 
-  async close(): Promise<void> {
-    await Promise.all([this.#client.close(), this.#server?.close()]);
-  }
-
-  #handlers(): Handlers<typeof dledgerRequests> {
-    const refuse = ({ connection }: { connection: { remote: Address } }): never => {
-      this.#mixed.raise({ remote: formatAddress(connection.remote) });
-      throw new Failure('IllegalOperation', MIXED);
-    };
-    return {
-      DLEDGER_VOTE: refuse,
-      DLEDGER_HEART_BEAT: refuse,
-      DLEDGER_RAFT_MESSAGE: ({ body, connection, header }) => {
-        const message = read(body);
-        const { host } = this.#requireSender(header, message, connection).place;
-        const master = { host, port: header.listenPort };
-        const log = { host, port: header.haListenPort };
-        this.#heard.set(message.from, { master, log, connection });
-        this.#sender.onMessageFrom(message.from, connection.remote.host);
-        changeState(() => this.#parts.onMessage(message));
-        return NO_ANSWER;
-      },
-    };
-  }
-
   /**
    * Brokers with different lists of peers would count different majorities. A master with another
    * `brokerName` would leave the group without a master in the routes.
    */
-  #requireSender(header: Header, { from, to }: StreamMessage, connection: ServerConnection): Peer {
-    const { brokerName: ownName, dLegerSelfId: ownId } = this.#parts.config;
+  #requireSender(header: Header, { from, to }: StreamMessage, connection: { destroy(): void }) {
+    const { brokerName: ownName, dLegerSelfId: ownId } = this.#replication.config;
     const describe = (id: string, { brokerName = ownName, group, peers }: Header): string =>
       `"${id}" of "${group}" with the name "${brokerName}" and the peers ${peers}`;
     const [found, expected] = [describe(to, header), describe(ownId, this.#header)];

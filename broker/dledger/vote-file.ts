@@ -47,6 +47,6 @@ export class VoteFile {
   save({ term, votedFor = '', isBehind }: Vote): void {
     const ours = isBehind === true ? 'gantryBehind=true' : `gantryMembers=${this.#members}`;
     const text = `currTerm=${term}\nvoteLeader=${votedFor}\n${ours}\n`;
-    replaceWithSpare(this.#disk, this.#path, text, true);
+    replaceWithSpare(this.#disk, this.#path, text);
   }
 }

@@ -1,185 +1,202 @@
 /**
  * What the controllers know of this broker: its id, the start id of this process, and, from its
- * heartbeats, the state of its log.
+ * heartbeats, the state of its log. The id is kept in RocketMQ's files:
+ *
+ *     brokerIdentity:       cluster#broker name#id
+ *     brokerIdentity-temp:  cluster#broker name#id#check code
+ *
+ * The second one is written before the id is applied for. So a broker that stops in between asks for
+ * the same id again, and the check code proves that it is the same broker.
  */
-import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
-import { formatAddress } from '../../runtime/mod.ts';
+import { syncStateSet } from '../../protocol/bodies/mod.ts';
+import { type ResponseHeader, controllerRequests as rows } from '../../protocol/mod.ts';
+import { formatAddress, readText, replaceFile } from '../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../config.ts';
-import type { Replication, ReplicationParts } from '../replication/replication.ts';
-import type { Controllers } from './controllers.ts';
-import { type GroupState, stateOf } from './group-state.ts';
-import { Identity } from './identity.ts';
+import type { Replication } from '../replication/replication.ts';
+import { type Controllers, isRefusal, requireExpected } from './controllers.ts';
 
 /** If its id is in use for this many heartbeat timeouts, the user is no earlier process of its own. */
 const CONFLICT_TIMEOUTS = 3;
-const UNKNOWN_CODES: readonly number[] = [
-  responseCodes.CONTROLLER_BROKER_METADATA_NOT_EXIST,
-  responseCodes.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED,
-];
+/** The controllers have lost their state, or this broker was removed from the group. */
+const UNKNOWN = [
+  'CONTROLLER_BROKER_METADATA_NOT_EXIST',
+  'CONTROLLER_BROKER_NEED_TO_BE_REGISTERED',
+] as const;
 
-const { BROKER_HEARTBEAT: heartbeat } = controllerRequests;
+type Decision = ResponseHeader<typeof rows, 'CONTROLLER_ELECT_MASTER'>;
+export type GroupState = ReturnType<typeof stateOf>;
 
-export interface ControllerRegistrationParts
-  extends Pick<ReplicationParts, 'address' | 'config' | 'role' | 'runtime' | 'store'> {
-  readonly replication: Replication;
-  readonly controllers: Controllers;
-  readonly syncStateSet: { readonly epoch: number };
+/** The state of a broker group, as a controller reports it. */
+export function stateOf({ body, header }: { readonly body: Buffer; readonly header: Decision }) {
+  const set = body.length === 0 ? syncStateSet.fallback() : syncStateSet.decode(body);
+  const { masterEpoch = 0, syncStateSetEpoch = set.syncStateSetEpoch } = header;
+  return { ...header, masterEpoch, syncStateSet: set.syncStateSet, syncStateSetEpoch };
 }
 
 export class ControllerRegistration {
-  readonly #parts: ControllerRegistrationParts;
-  readonly #identity: Identity;
+  isRegistered = false;
   readonly #startId: string;
+  readonly #replication: Replication;
+  readonly #controllers: Controllers;
+  readonly #set: { readonly epoch: number };
+  readonly #path: string;
   /** The newest epoch that the log had at the start. */
   readonly #epochAtStart: number;
-  isRegistered = false;
-  /** The controllers do not know this broker's id. */
-  #isUnknown = false;
-  /** The newest state with a master that they have told. It shows them if theirs is older. */
+  /** The store has had an id, even if it has given it up since. */
+  #wasMember = false;
+  #isIdUnknown = false;
+  /** The newest state with a master that the controllers have told. It shows them if theirs is older. */
   #seen: GroupState | undefined;
   #conflictSinceMs: number | undefined;
   #reportedNews = '';
 
-  constructor(parts: ControllerRegistrationParts) {
-    const { config, controllers, replication, runtime } = parts;
-    const address = formatAddress(parts.address);
-    const { clock, disk, random } = runtime;
-    const log = () => {
-      const { loneRank, rank } = replication.state;
-      const { end, epoch } = replication.requiredCopies > 1 ? (loneRank ?? rank) : rank;
-      return { logEpoch: epoch, logEnd: end };
-    };
-    const groupSize = () => replication.state.saved.groupSize;
-    this.#parts = parts;
-    this.#identity = new Identity({ disk, clock, config, controllers, address, log, groupSize });
+  constructor(replication: Replication, controllers: Controllers, set: { readonly epoch: number }) {
+    this.#replication = replication;
+    this.#controllers = controllers;
+    this.#set = set;
+    this.#path = `${replication.config.storePathRootDir}/brokerIdentity`;
     this.#epochAtStart = replication.epochs.last?.epoch ?? -1;
-    this.#startId = random.bytes(8).toString('hex');
+    this.#startId = replication.runtime.random.bytes(8).toString('hex');
+  }
+
+  /** All that this broker says about itself. Each request takes the fields that its row names. */
+  get header() {
+    const { address, config, core, follower, journal, ownId } = this.#replication;
+    const { requiredCopies, role, runtime, state, store } = this.#replication;
+    const { loneRank, rank } = state;
+    const sharedRank = requiredCopies > 1 ? (loneRank ?? rank) : rank;
+    return {
+      clusterName: config.brokerClusterName,
+      brokerName: config.brokerName,
+      brokerAddr: formatAddress(address),
+      brokerAddress: formatAddress(address),
+      brokerId: ownId,
+      startId: this.#startId,
+      invokeTime: runtime.clock.wallMs(),
+      heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
+      electionPriority: config.brokerElectionPriority,
+      isMaster: role.isMaster,
+      masterEpoch: Math.max(core.epoch, this.#epochAtStart),
+      setEpoch: this.#set.epoch,
+      seenSetEpoch: this.#seen?.syncStateSetEpoch,
+      groupSize: this.#wasMember ? state.saved.groupSize : undefined,
+      requiredCopies,
+      epoch: rank.epoch,
+      maxOffset: rank.end,
+      logEpoch: sharedRank.epoch,
+      logEnd: sharedRank.end,
+      confirmOffset: Math.min(store.confirmOffset, rank.end),
+      logState: follower.logState,
+      isInstalling: !journal().isInstalled,
+    };
   }
 
   /** Whether the state names this process as the master. */
-  isElected({ masterId, masterStartId = this.#startId }: GroupState): boolean {
-    return masterId === this.#parts.replication.ownId && masterStartId === this.#startId;
+  isElected({ masterBrokerId, masterStartId = this.#startId }: GroupState): boolean {
+    return masterBrokerId === this.#replication.ownId && masterStartId === this.#startId;
   }
 
   async register(): Promise<GroupState> {
-    const { config, controllers, replication, runtime } = this.#parts;
-    const brokerAddress = formatAddress(this.#parts.address);
-    const { brokerClusterName: clusterName, brokerName } = config;
-    const brokerId = await this.#identity.obtain(this.#isUnknown);
-    this.#isUnknown = false;
-    replication.ownId = brokerId;
+    const [id] = this.#read(this.#path);
+    this.#wasMember ||= id !== undefined;
+    this.#replication.ownId = id === undefined || this.#isIdUnknown ? await this.#applyFor(id) : id;
+    this.#isIdUnknown = false;
+    const { header } = this;
     try {
       // The registration may start an election, which needs the state of this log.
-      await controllers.ask(heartbeat, { header: this.#heartbeat });
-      const [invokeTime, startId] = [runtime.clock.wallMs(), this.#startId];
-      const { body, header } = await controllers.ask(
-        controllerRequests.CONTROLLER_REGISTER_BROKER,
-        {
-          header: { clusterName, brokerName, brokerId, brokerAddress, invokeTime, startId },
-        },
-      );
+      await this.#controllers.ask(rows.BROKER_HEARTBEAT, { header });
+      const answer = await this.#controllers.ask(rows.CONTROLLER_REGISTER_BROKER, { header });
       this.isRegistered = true;
       this.#conflictSinceMs = undefined;
       this.sendHeartbeat();
-      return stateOf(header, body);
+      return stateOf(answer);
     } catch (error) {
-      if (error instanceof RemoteRefusal) await this.#onRefusal(error);
+      await this.#onFailure(requireExpected(error));
       throw error;
     }
   }
 
   /** If the controllers do not know this process, it rejects, and `isRegistered` becomes false. */
   async askForState(): Promise<GroupState> {
-    const { config, controllers, replication } = this.#parts;
-    const header = {
-      brokerName: config.brokerName,
-      brokerId: replication.ownId,
-      startId: this.#startId,
-    };
+    const { header } = this;
     try {
-      const answer = await controllers.ask(controllerRequests.CONTROLLER_GET_REPLICA_INFO, {
-        header,
-      });
-      const state = stateOf(answer.header, answer.body);
+      const answer = await this.#controllers.ask(rows.CONTROLLER_GET_REPLICA_INFO, { header });
+      const state = stateOf(answer);
       const { masterEpoch = 0, syncStateSetEpoch = 0 } = this.#seen ?? {};
       const lead = state.masterEpoch - masterEpoch || state.syncStateSetEpoch - syncStateSetEpoch;
-      if (state.masterId !== undefined && lead > 0) this.#seen = state;
-      this.#noteGroupSize(state, answer.header.replicaCount);
+      if (state.masterBrokerId !== undefined && lead > 0) this.#seen = state;
+      this.#noteGroupSize(state.syncStateSet.length, answer.header.replicaCount);
       return state;
     } catch (error) {
-      if (error instanceof RemoteRefusal && UNKNOWN_CODES.includes(error.code)) {
-        this.isRegistered = false;
-      }
+      if (isRefusal(error, ...UNKNOWN)) this.isRegistered = false;
       throw error;
     }
   }
 
-  sendHeartbeat(): void {
-    if (!this.isRegistered) return;
-    this.#reportedNews = this.#news;
-    this.#parts.controllers.broadcast(heartbeat, this.#heartbeat);
-  }
-
-  /** Call it often: an election should not wait for the next heartbeat. */
-  reportChanges(): void {
-    if (this.#news !== this.#reportedNews) this.sendHeartbeat();
-  }
-
-  get #news(): string {
-    const { replication, syncStateSet } = this.#parts;
-    return `${replication.logState} ${replication.isInstalling} ${syncStateSet.epoch}`;
+  /** Call it often with `onlyNews`: an election should not wait for the next regular heartbeat. */
+  sendHeartbeat({ onlyNews = false } = {}): void {
+    const { follower, journal } = this.#replication;
+    const news = `${follower.logState} ${journal().isInstalled} ${this.#set.epoch}`;
+    if (!this.isRegistered || (onlyNews && news === this.#reportedNews)) return;
+    this.#reportedNews = news;
+    this.#controllers.broadcast(rows.BROKER_HEARTBEAT, this.header);
   }
 
   /** The most brokers that were in sync together, unless some were removed from the group since. */
-  #noteGroupSize({ syncStateSet: { length } }: GroupState, replicaCount?: number): void {
-    const { requiredCopies, state } = this.#parts.replication;
+  #noteGroupSize(inSyncCount: number, replicaCount?: number): void {
+    const { requiredCopies, state } = this.#replication;
     // Controllers without a history do not know all brokers yet, and older ones do not count them.
-    if (replicaCount === undefined || length < Math.max(1, requiredCopies)) return;
-    const { groupSize: before = 0 } = state.saved;
-    const groupSize = Math.min(Math.max(before, length), replicaCount);
-    if (groupSize !== before) state.note({ groupSize });
+    if (replicaCount === undefined || inSyncCount < Math.max(1, requiredCopies)) return;
+    const groupSize = Math.min(Math.max(state.saved.groupSize ?? 0, inSyncCount), replicaCount);
+    state.note({ groupSize });
   }
 
-  async #onRefusal({ code, message }: RemoteRefusal): Promise<void> {
-    const { config, runtime } = this.#parts;
-    // The controllers have lost their state, or this broker was removed from the group.
-    this.#isUnknown = UNKNOWN_CODES.includes(code);
-    if (this.#isUnknown) this.#seen = undefined;
-    if (code !== responseCodes.CONTROLLER_BROKER_ID_INVALID) return;
-    const nowMs = runtime.clock.monotonicMs();
-    this.#conflictSinceMs ??= nowMs;
-    const limitMs =
-      CONFLICT_TIMEOUTS * heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills');
-    if (nowMs - this.#conflictSinceMs < limitMs) return;
-    runtime.log.warn('Another broker has the id in this store: taking a new one', {
-      reason: message,
-    });
+  async #applyFor(formerId: number | undefined): Promise<number> {
+    const { disk } = this.#replication.runtime;
+    const { brokerAddress, brokerName, clusterName, invokeTime } = this.header;
+    const [applied, names] = [`${this.#path}-temp`, `${clusterName}#${brokerName}`];
+    let [id, checkCode] = formerId === undefined ? this.#read(applied) : [formerId];
+    checkCode ??= `${brokerAddress};${invokeTime}`;
+    if (id === undefined) {
+      const { CONTROLLER_GET_NEXT_BROKER_ID: row } = rows;
+      id = (await this.#controllers.ask(row, { header: this.header })).header.nextBrokerId ?? 1;
+      replaceFile(disk, applied, `${names}#${id}#${checkCode}`);
+    }
+    try {
+      const header = { ...this.header, appliedBrokerId: id, registerCheckCode: checkCode };
+      await this.#controllers.ask(rows.CONTROLLER_APPLY_BROKER_ID, { header });
+    } catch (error) {
+      if (isRefusal(error, 'CONTROLLER_BROKER_ID_INVALID')) await this.#giveUpId();
+      throw error;
+    }
+    replaceFile(disk, this.#path, `${names}#${id}`);
+    await disk.remove(applied);
+    return id;
+  }
+
+  async #onFailure(error: Error): Promise<void> {
+    const { clock, log } = this.#replication.runtime;
+    this.#isIdUnknown = isRefusal(error, ...UNKNOWN);
+    if (this.#isIdUnknown) this.#seen = undefined;
+    if (!isRefusal(error, 'CONTROLLER_BROKER_ID_INVALID')) return;
+    this.#conflictSinceMs ??= clock.monotonicMs();
+    const limitMs = CONFLICT_TIMEOUTS * this.header.heartbeatTimeoutMills;
+    if (clock.monotonicMs() - this.#conflictSinceMs < limitMs) return;
+    const reason = error.message;
+    log.warn('Another broker has the id in this store: taking a new one', { reason });
     this.#conflictSinceMs = undefined;
-    await this.#identity.giveUp();
+    await this.#giveUpId();
   }
 
-  get #heartbeat() {
-    const { address, config, replication, role, store } = this.#parts;
-    const { end, epoch } = replication.state.rank;
-    return {
-      clusterName: config.brokerClusterName,
-      brokerName: config.brokerName,
-      brokerAddr: formatAddress(address),
-      brokerId: replication.ownId,
-      epoch,
-      maxOffset: end,
-      confirmOffset: Math.min(store.confirmOffset, end),
-      heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
-      isInstalling: replication.isInstalling,
-      setEpoch: this.#parts.syncStateSet.epoch,
-      electionPriority: config.brokerElectionPriority,
-      startId: this.#startId,
-      seenSetEpoch: this.#seen?.syncStateSetEpoch,
-      logState: replication.logState,
-      requiredCopies: replication.requiredCopies,
-      masterEpoch: Math.max(replication.core.epoch, this.#epochAtStart),
-      isMaster: role.isMaster,
-    };
+  async #giveUpId(): Promise<void> {
+    for (const end of ['-temp', '']) await this.#replication.runtime.disk.remove(this.#path + end);
+  }
+
+  /** Nothing if the file is from another group. */
+  #read(path: string): [id?: number, checkCode?: string] {
+    const { config, runtime } = this.#replication;
+    const [cluster, name, id = '', checkCode = ''] = readText(runtime.disk, path).trim().split('#');
+    const isOurs = cluster === config.brokerClusterName && name === config.brokerName;
+    return isOurs && /^\d+$/.test(id) ? [Number(id), checkCode] : [];
   }
 }

@@ -18,7 +18,7 @@ test('the name of the leader is looked up again if it has led to another control
   const address = { host: 'c', port: 9878 };
   await simulation.settle(RemotingServer.listen(server, { address }, { dispatcher: follower }));
   const client = new RemotingClient(simulation.host('broker').boot());
-  const controllers = new Controllers({ client, steadyClient: client }, () => [address]);
+  const controllers = new Controllers(client, client, () => [address]);
   await expect(simulation.settle(controllers.askForMembers('g'))).rejects.toThrow('does not lead');
   await simulation.run(100);
   expect(client.connected).toEqual([]);

@@ -12,7 +12,7 @@ import {
   type TypedRow,
 } from '../../remoting/mod.ts';
 import { type Address, formatAddress, NetworkError } from '../../runtime/mod.ts';
-import type { FindOthers, Members } from '../replication/elections.ts';
+import type { Members } from '../replication/elections.ts';
 
 const ASK_MS = 1000;
 /** After this time, a request whose answer was lost can no longer take effect. */
@@ -26,7 +26,7 @@ interface Route {
 
 export class Controllers {
   readonly #client: RemotingClient;
-  readonly #steadyClient: RemotingClient;
+  readonly #steady: RemotingClient;
   readonly #addresses: () => readonly Address[];
   #route: Route | undefined;
   /** The controllers that gave no answer since the leader last gave one directly. */
@@ -34,17 +34,11 @@ export class Controllers {
 
   /**
    * `client` closes a connection whose answer is late, and controllers take a broker without
-   * connections for dead. So heartbeats also go through `steadyClient`, which asks nothing.
+   * connections for dead. So heartbeats also go through `steady`, which asks nothing.
    */
-  constructor(
-    {
-      client,
-      steadyClient,
-    }: { readonly client: RemotingClient; readonly steadyClient: RemotingClient },
-    addresses: () => readonly Address[],
-  ) {
+  constructor(client: RemotingClient, steady: RemotingClient, addresses: () => readonly Address[]) {
     this.#client = client;
-    this.#steadyClient = steadyClient;
+    this.#steady = steady;
     this.#addresses = addresses;
   }
 
@@ -58,8 +52,7 @@ export class Controllers {
       if (remark === undefined) this.#failed.clear();
       return reply;
     } catch (error) {
-      const isOther =
-        error instanceof RemoteRefusal && error.code === responseCodes.CONTROLLER_NOT_LEADER;
+      const isOther = isRefusal(error, 'CONTROLLER_NOT_LEADER');
       // An old DNS record may have led to another controller.
       if (isOther) this.#client.disconnect(address);
       if (error instanceof NetworkError) this.#failed.add(address);
@@ -75,16 +68,6 @@ export class Controllers {
     return brokerReplicas.decode(body).replicasInfoTable.get(brokerName);
   }
 
-  /** By address, because the controllers still list the former id of a replaced disk. */
-  async findOthers(brokerName: string, ownId: number): ReturnType<FindOthers> {
-    const members = await this.askForMembers(brokerName);
-    if (members === undefined) return undefined;
-    const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
-    return [...Map.groupBy(all, ({ brokerAddress }) => brokerAddress)]
-      .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== ownId))
-      .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
-  }
-
   /** Sends a oneway request to all controllers, so that each knows which brokers are alive. */
   broadcast<Q>(row: TypedRow<Q, unknown>, header: Q): void {
     const fields = row.request.encode(header);
@@ -93,7 +76,7 @@ export class Controllers {
     if (this.#route !== undefined) addresses.add(this.#route.address);
     const remark = this.#failed.size > 0 ? FOR_LEADER : this.#route?.remark;
     for (const address of addresses) {
-      for (const client of [this.#client, this.#steadyClient]) {
+      for (const client of [this.#client, this.#steady]) {
         client.notify(address, { code: row.code, fields, remark }).catch(() => undefined);
       }
     }
@@ -109,10 +92,9 @@ export class Controllers {
       if (passesOn === true && !this.#failed.has(address)) return { address, remark: FOR_LEADER };
       throw new NetworkError('Refused', `The controller at ${leader} does not answer`);
     });
-    return Promise.any(answers).catch((error: unknown) => {
+    return Promise.any(answers).catch(({ errors }: { errors: Error[] }) => {
       this.#failed.clear();
-      const [first] = error instanceof AggregateError ? (error.errors as unknown[]) : [error];
-      const reason = first instanceof Error ? first.message : 'controllerAddr names none';
+      const reason = errors[0]?.message ?? 'controllerAddr names none';
       throw new NetworkError('Refused', `No controller leads: ${reason}`);
     });
   }
@@ -132,4 +114,8 @@ export class Controllers {
 export function requireExpected(error: unknown): Error {
   if (error instanceof RemoteRefusal || error instanceof NetworkError) return error;
   throw error;
+}
+
+export function isRefusal(error: unknown, ...names: (keyof typeof responseCodes)[]): boolean {
+  return error instanceof RemoteRefusal && names.some((name) => responseCodes[name] === error.code);
 }

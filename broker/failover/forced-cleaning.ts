@@ -22,30 +22,19 @@ export interface ForcedCleaningParts {
     MessageStore,
     'forcedCleaningRatio' | 'minOffset' | 'refuseRatio' | 'writtenEnd'
   >;
-  readonly replication: { readonly requiredCopies: number };
+  readonly replication: { readonly requiredCopies: number; readonly core: { epoch: number } };
   readonly client: RemotingClient;
   readonly findOthers: FindOthers;
 }
 
 export class ForcedCleaning {
   readonly #parts: ForcedCleaningParts;
-  /** True from the election on, also while a full disk keeps this broker from taking its role. */
-  isElected = false;
-  /** As they were last known. */
-  #others: readonly OtherBroker[] | undefined;
+  /** As they were last known. An earlier epoch may have had fewer. */
+  #known: { epoch: number; others: readonly OtherBroker[] | undefined } | undefined;
   #away = { addresses: '', sinceMs: 0, seenMs: 0 };
 
   constructor(parts: ForcedCleaningParts) {
     this.#parts = parts;
-  }
-
-  lead(): void {
-    this.isElected = true;
-  }
-
-  follow(): void {
-    this.isElected = false;
-    this.#others = undefined;
   }
 
   /** Whether enough other brokers have room for a send, or may return with room. */
@@ -82,12 +71,10 @@ export class ForcedCleaning {
 
   /** Call it also when the group changes: later the controllers may be away. */
   async findOthers(): ReturnType<FindOthers> {
-    try {
-      this.#others = await this.#parts.findOthers();
-    } catch (error) {
-      requireExpected(error);
-    }
-    return this.#others;
+    const { epoch } = this.#parts.replication.core;
+    const others = await this.#parts.findOthers().catch(requireExpected);
+    if (!(others instanceof Error)) this.#known = { epoch, others };
+    return this.#known?.epoch === epoch ? this.#known.others : undefined;
   }
 
   /** The part of this log that the other broker has removed, or not copied yet, counts as used. */

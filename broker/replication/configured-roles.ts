@@ -5,11 +5,11 @@
  * (`../offsets/lost-offsets.ts`).
  */
 import { Failure } from '../../protocol/mod.ts';
-import { type Address, parseAddress, type Timer } from '../../runtime/mod.ts';
+import { type Address, parseAddress } from '../../runtime/mod.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import type { Elections } from './elections.ts';
 import type { Quorum } from './quorum.ts';
-import type { Replication, ReplicationParts } from './replication.ts';
+import type { Replication } from './replication.ts';
 
 const SAVE_MS = 1000;
 
@@ -20,8 +20,6 @@ export interface FollowedMaster {
   readonly startMs: number | undefined;
 }
 
-type Parts = Pick<ReplicationParts, 'config' | 'runtime' | 'schedule' | 'store'>;
-
 export class ConfiguredRoles implements Elections {
   readonly contact = 'electors';
   readonly peers = [];
@@ -31,24 +29,28 @@ export class ConfiguredRoles implements Elections {
       throw new Failure('InternalError', 'this request only for controllerMode ');
     },
   };
-  readonly #parts: Parts;
+  readonly isChosenForBackups = (): boolean => true;
+  /** Tells this process from earlier ones, whose log may have had another end. */
+  readonly startMs: number;
+  /** Whether this master may have lost acknowledged messages that only its slaves have. */
+  readonly mayLackTail: boolean;
   readonly #replication: Replication;
   readonly #quorum = { voters: [], votes: 0, copies: 1, inSyncMin: 1, electable: [] };
-  #saving: Timer | undefined;
   #aliveCount = Number.POSITIVE_INFINITY;
 
-  constructor(parts: Parts, replication: Replication) {
-    const { config, runtime } = parts;
-    const { follower, isSync, state } = replication;
-    this.#parts = parts;
+  constructor(replication: Replication) {
+    const { config, core, follower, runtime, state } = replication;
     this.#replication = replication;
+    this.startMs = runtime.clock.wallMs();
+    // The settings are the result of the only election.
+    core.epoch = 0;
     this.#noteStart();
     if (state.noteExit()) {
       runtime.log.warn(
         'This store leaves its group, because enableControllerMode is off. If the group goes on, it replaces what is stored here from now on',
       );
     }
-    if (config.brokerRole === 'SYNC_MASTER' && !isSync) {
+    if (config.brokerRole === 'SYNC_MASTER' && !this.isSync) {
       runtime.log.warn(
         'This SYNC_MASTER waits for no slave, unlike one of RocketMQ 4. Set inSyncReplicas=2 to make it wait',
       );
@@ -59,18 +61,24 @@ export class ConfiguredRoles implements Elections {
     }
     const { lack } = state.saved;
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && lack === 'lost';
-    replication.mayLackTail = isSync && lack !== undefined && !hasSyncedAll;
+    this.mayLackTail = this.isSync && lack !== undefined && !hasSyncedAll;
     follower.receiver.follow(parseAddress(config.haMasterAddress));
   }
 
+  /** Whether this is a master that waits for slaves. */
+  get isSync(): boolean {
+    const { brokerRole, inSyncReplicas } = this.#replication.config;
+    return brokerRole === 'SYNC_MASTER' && inSyncReplicas > 1;
+  }
+
   get quorum(): Quorum {
-    const { config } = this.#parts;
+    const { config } = this.#replication;
     const { inSyncReplicas, minInSyncReplicas } = config;
     const copies =
       config.enableSlaveActingMaster && config.enableAutoInSyncReplicas
         ? Math.max(minInSyncReplicas, Math.min(inSyncReplicas, this.inSyncCount))
         : inSyncReplicas;
-    this.#quorum.copies = this.#replication.isSync ? copies : 1;
+    this.#quorum.copies = this.isSync ? copies : 1;
     return this.#quorum;
   }
 
@@ -86,15 +94,12 @@ export class ConfiguredRoles implements Elections {
   }
 
   start(): void {
-    const { config, runtime } = this.#parts;
-    if (config.brokerRole !== 'SYNC_MASTER') return;
-    this.#saving = runtime.clock.every(SAVE_MS, () => this.#saveAcknowledged());
+    const { config, every } = this.#replication;
+    if (config.brokerRole === 'SYNC_MASTER') every(SAVE_MS, () => this.#saveAcknowledged());
   }
 
-  stop(): Promise<void> {
-    this.#saving?.cancel();
+  stop(): void {
     this.#saveAcknowledged();
-    return Promise.resolve();
   }
 
   elect(): never {
@@ -102,22 +107,17 @@ export class ConfiguredRoles implements Elections {
     throw new Failure('IllegalOperation', `Cannot hand over: ${reason}`);
   }
 
-  isChosenForBackups(): Promise<boolean> {
-    return Promise.resolve(true);
-  }
-
   /**
    * A slave follows this master from now on, but `haMasterAddress` takes precedence for the log. An
    * answer without a master changes nothing, because another name server may know one.
    */
   onRegistered({ masterAddr = '', haServerAddr = '' }: MasterAddresses): void {
-    const { haMasterAddress } = this.#parts.config;
-    const { follower } = this.#replication;
+    const { config, follower } = this.#replication;
     const [master, log] = [parseAddress(masterAddr), parseAddress(haServerAddr)];
     const isOther = master !== undefined && follower.follow(master);
-    if (log !== undefined && haMasterAddress === '') follower.receiver.follow(log);
+    if (log !== undefined && config.haMasterAddress === '') follower.receiver.follow(log);
     // A connection that began without this address brings no metadata.
-    if (isOther && haMasterAddress !== '') follower.receiver.reconnect();
+    if (isOther && config.haMasterAddress !== '') follower.receiver.reconnect();
   }
 
   /**
@@ -136,26 +136,25 @@ export class ConfiguredRoles implements Elections {
   countAlive(count: number): void {
     if (count === this.#aliveCount) return;
     this.#aliveCount = count;
-    this.#parts.schedule();
+    this.#replication.schedule();
   }
 
   /** Notes whether a person has made this slave the master, and whether the log has lost its end. */
   #noteStart(): void {
-    const { config, runtime, store } = this.#parts;
-    const { state } = this.#replication;
-    const { bootId, origin, promotedAt } = state.atStart;
+    const { config, state, store } = this.#replication;
+    const { origin, promotedAt } = state.saved;
     const { lacksLastFiles, maxOffset: logEnd, wasCrash } = store.facts();
     const isPromoted =
       config.brokerRole !== 'SLAVE' && origin !== undefined && promotedAt === undefined;
-    const isNew = isPromoted || lacksLastFiles || (wasCrash && bootId !== runtime.disk.bootId);
-    const loss = isNew ? { logEnd, wallMs: Math.floor(runtime.clock.wallMs()) } : state.saved.loss;
+    const isNew = isPromoted || lacksLastFiles || (wasCrash && state.isNewBoot);
+    const loss = isNew ? { logEnd, wallMs: Math.floor(this.startMs) } : state.saved.loss;
     state.note({ loss, promotedAt: isPromoted ? logEnd : promotedAt });
     this.#replication.lastLoss = loss && { ...loss, isNew };
   }
 
   /** Counts only what a slave has. Records written without a slave must not prevent a failover. */
   #saveAcknowledged(): void {
-    const { acknowledgedEnd, isSync, replicas, state } = this.#replication;
-    if (isSync) state.noteAcknowledged(Math.min(acknowledgedEnd, replicas.heldBy(1)));
+    const { acknowledgedEnd, replicas, state } = this.#replication;
+    if (this.isSync) state.noteAcknowledged(Math.min(acknowledgedEnd, replicas.heldBy(1)));
   }
 }

@@ -17,6 +17,8 @@ export interface Peer {
   readonly isPreferred: boolean;
 }
 
+type Watermark = 'appendedEnd' | 'confirmOffset' | 'flushedEnd' | 'writtenEnd';
+
 /** How things are at the moment of an event. */
 export interface Facts {
   readonly nowMs: number;
@@ -30,31 +32,26 @@ export interface Facts {
   readonly replicas: Reports & { ends(): ReadonlyMap<number, number> };
   /** Before this offset, senders or consumers rely on every broker that can be elected. */
   readonly promisedEnd: number;
-  readonly log: {
-    readonly appendedEnd: number;
-    readonly writtenEnd: number;
-    readonly flushedEnd: number;
-    readonly confirmOffset: number;
-    readonly isWritable: boolean;
-  };
+  readonly log: Readonly<Record<Watermark, number> & { isWritable: boolean }>;
 }
 
-export type Event =
+export type Event = Readonly<
   /** From the elections. `mayUseSpare`: lead even with a full disk. */
-  | { readonly kind: 'won'; readonly epoch: number; readonly mayUseSpare: boolean }
-  | { readonly kind: 'lost'; readonly epoch: number; readonly master: Master | undefined }
-  | { readonly kind: 'noMaster' }
-  | { readonly kind: 'quorumChanged' }
-  | { readonly kind: 'tick'; readonly elapsedMs: number }
+  | { kind: 'won'; epoch: number; mayUseSpare: boolean }
+  | { kind: 'lost'; epoch: number; master: Master | undefined }
+  | { kind: 'noMaster' }
+  | { kind: 'quorumChanged' }
+  | { kind: 'tick'; elapsedMs: number }
   /** All elections before `asOfMs` have been told. */
-  | { readonly kind: 'upToDate'; readonly asOfMs: number }
+  | { kind: 'upToDate'; asOfMs: number }
   /** From a person, or from a stop. */
-  | { readonly kind: 'handOver'; readonly wanted: number | undefined }
+  | { kind: 'handOver'; wanted: number | undefined }
   /** The results of effects. */
-  | { readonly kind: 'epochSaved'; readonly epoch: number; readonly start: number }
-  | { readonly kind: 'epochRefused' }
-  | { readonly kind: 'woken' }
-  | ({ readonly kind: 'electionEnded' } & ElectionResult);
+  | { kind: 'epochSaved'; epoch: number; start: number }
+  | { kind: 'epochRefused' }
+  | { kind: 'woken' }
+  | ({ kind: 'electionEnded' } & ElectionResult)
+>;
 
 export interface ElectionResult {
   /** Why the successor is not the master. */
@@ -64,29 +61,26 @@ export interface ElectionResult {
 }
 
 /** The work for the driver, to be done in order. */
-export type Effect =
+export type Effect = Readonly<
   /** Stop acknowledging to the former master at once, and copy from this one. */
-  | { readonly kind: 'copyFrom'; readonly master: Master | undefined }
-  | { readonly kind: 'saveEpoch'; readonly epoch: number; readonly mayUseSpare: boolean }
-  | { readonly kind: 'becomeMaster' }
+  | { kind: 'copyFrom'; master: Master | undefined }
+  | { kind: 'saveEpoch'; epoch: number; mayUseSpare: boolean }
+  | { kind: 'becomeMaster' }
   /** Senders that still wait are refused. */
-  | { readonly kind: 'becomeSlave' }
+  | { kind: 'becomeSlave' }
   /** Lead clients to the present master. `isFirst`: enter the routes. */
-  | { readonly kind: 'moveClients'; readonly isFirst: boolean }
-  | { readonly kind: 'sendClientsAway' }
-  | { readonly kind: 'admitSends'; readonly inSync: number }
-  | { readonly kind: 'appendEmptyRecord' }
+  | { kind: 'moveClients'; isFirst: boolean }
+  | { kind: 'sendClientsAway' }
+  | { kind: 'admitSends'; inSync: number }
+  | { kind: 'appendEmptyRecord' }
   /** Step down, let others win for a while, and cut the log back to `cutAt`. */
-  | { readonly kind: 'resign'; readonly cutAt: number | undefined }
-  | { readonly kind: 'refuseHandOver'; readonly reason: string }
+  | { kind: 'resign'; cutAt: number | undefined }
+  | { kind: 'refuseHandOver'; reason: string }
   /** A hand-over begins. `why` is there if nobody has asked for it. */
-  | { readonly kind: 'holdSends'; readonly successor: number; readonly why: string | undefined }
-  | { readonly kind: 'wakeSoon' }
-  | { readonly kind: 'elect'; readonly successor: number }
-  | {
-      readonly kind: 'endHandOver';
-      readonly successor: number;
-      readonly failure: string | undefined;
-    }
+  | { kind: 'holdSends'; successor: number; why: string | undefined }
+  | { kind: 'wakeSoon' }
+  | { kind: 'elect'; successor: number }
+  | { kind: 'endHandOver'; successor: number; failure: string | undefined }
   /** Fewer brokers are awaited, so senders may be answered. */
-  | { readonly kind: 'recheckWaiting' };
+  | { kind: 'recheckWaiting' }
+>;

@@ -68,6 +68,8 @@ interface HandOver {
 export class ReplicaCore {
   /** The newest epoch in which this process has had a role; -1 before the first. */
   epoch = -1;
+  /** From the election on, also while a full disk keeps this broker from taking its role. */
+  isElected = false;
   /** Whether clients should use another broker: messages sent here would wait for ever, or be lost. */
   isCutOff = false;
   readonly #settings: Settings;
@@ -83,6 +85,7 @@ export class ReplicaCore {
     switch (event.kind) {
       case 'won':
         assert(event.epoch > this.epoch, 'one election for an epoch');
+        this.isElected = true;
         return [
           { kind: 'copyFrom', master: undefined },
           { ...event, kind: 'saveEpoch' },
@@ -90,6 +93,7 @@ export class ReplicaCore {
       case 'epochSaved':
         return this.#lead(event.epoch, event.start, facts);
       case 'epochRefused':
+        return this.#follow(this.epoch, undefined, true);
       case 'noMaster':
         return this.#follow(this.epoch, undefined);
       case 'lost':
@@ -143,6 +147,7 @@ export class ReplicaCore {
   // Roles
 
   #lead(epoch: number, start: number, { log, nowMs, ownId }: Facts): Effect[] {
+    assert(this.isElected, 'an election before an epoch');
     assert(start <= log.writtenEnd, 'an epoch that begins within the log');
     this.#office = {
       start,
@@ -158,7 +163,8 @@ export class ReplicaCore {
     return [{ kind: 'admitSends', inSync: 1 }, { kind: 'becomeMaster' }, this.#enter(epoch)];
   }
 
-  #follow(epoch: number, master: Master | undefined): Effect[] {
+  #follow(epoch: number, master: Master | undefined, isElected = false): Effect[] {
+    this.isElected = isElected;
     this.#office = undefined;
     return [{ kind: 'becomeSlave' }, { kind: 'copyFrom', master }, this.#enter(epoch)];
   }

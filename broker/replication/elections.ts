@@ -13,25 +13,28 @@ export type OpenPort = (
   parts: Pick<ServerParts, 'dispatcher' | 'onClosed'>,
 ) => Promise<RemotingServer>;
 
+export type GroupHandlers = Partial<Handlers<typeof brokerRequests>>;
+
 export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
-  /** The requests that it answers in place of `../failover/role-handlers.ts`. */
-  readonly handlers: Partial<Handlers<typeof brokerRequests>>;
+  /** The requests that it answers in place of `replication-handlers.ts`. */
+  readonly handlers: GroupHandlers;
+  /** What a master without epochs tells its slaves in their place; see `ConfiguredRoles`. */
+  readonly isSync?: boolean;
+  readonly mayLackTail?: boolean;
+  readonly startMs?: number;
   /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`, for the other brokers of the group. */
   readonly runtimeInfo?: Readonly<Record<string, string>>;
   /** The present term of Raft. */
   readonly term?: number;
-  readonly forcedCleaning?: {
-    readonly isElected: boolean;
-    countDisks(): Promise<GroupDisks | undefined>;
-  };
+  readonly forcedCleaning?: { countDisks(): Promise<GroupDisks | undefined> };
   /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;
-  stop(): Promise<void>;
+  stop?(): Promise<void> | void;
   /** Has this successor elected; without one, any other broker. */
   elect(successor?: number): Promise<ElectionResult>;
   /** Whether this broker should take the backups of its group. */
-  isChosenForBackups(): Promise<boolean>;
+  isChosenForBackups(): Promise<boolean> | boolean;
 }
 
 export type Members = NonNullable<ReturnType<BrokerReplicas['replicasInfoTable']['get']>>;

@@ -24,7 +24,13 @@ export function reachedBy(
   masterId: number,
   reports: Reports,
 ): number {
-  let reached = count > 0 ? 0 : Number.POSITIVE_INFINITY;
+  let reached = Number.POSITIVE_INFINITY;
+  if (count === 0) return reached;
+  if (count === ids.length) {
+    for (const id of ids) if (id !== masterId) reached = Math.min(reached, reports.endOf(id));
+    return Math.max(0, reached);
+  }
+  reached = 0;
   for (const id of ids) {
     const end = id === masterId ? Number.POSITIVE_INFINITY : reports.endOf(id);
     if (end <= reached) continue;

@@ -2,8 +2,9 @@
  * Replication as the rest of the broker sees it, in every mode. It drives the state machine in
  * `core.ts`: it adds the facts to each event, and carries the effects out.
  */
-import { Failure, type LogState, responseCodes } from '../../protocol/mod.ts';
-import { type Address, assert, DiskError } from '../../runtime/mod.ts';
+import { Failure, responseCodes } from '../../protocol/mod.ts';
+import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
+import { type Address, assert, DiskError, type Facts, type Timer } from '../../runtime/mod.ts';
 import type { LogLoss } from '../offsets/lost-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
@@ -21,9 +22,10 @@ import { PlainReplica } from './plain-protocol.ts';
 import { ReplicaGate, replicationTlsOf } from './replica-gate.ts';
 import { Replicas } from './replicas.ts';
 import { ReplicaState } from './state/replica-state.ts';
-import { unlessDiskFails } from './state/state-file.ts';
+import { findDiskError } from './state/spare-file.ts';
 
 const WAKE_MS = 2;
+const CONNECT = { connectTimeoutMs: 500 };
 const NO_QUORUM = 'in-sync replicas not enough: no quorum has stored the message in time';
 const TOO_FEW_REPLICAS =
   'The controllers had no history of this group: replicas copy when there are enough for a send';
@@ -58,6 +60,14 @@ type Performers = {
 export class Replication<Source extends Elections = Elections> {
   /** Whether another broker can become the master while this one still believes that it is. */
   readonly hasElections: boolean;
+  readonly runtime: ReplicationParts['runtime'];
+  readonly config: ReplicationParts['config'];
+  readonly store: ReplicationParts['store'];
+  readonly address: ReplicationParts['address'];
+  readonly role: ReplicationParts['role'];
+  readonly journal: ReplicationParts['journal'];
+  readonly schedule: ReplicationParts['schedule'];
+  readonly isListed: () => boolean;
   readonly elections: Source;
   readonly core: ReplicaCore;
   readonly state: ReplicaState;
@@ -65,26 +75,31 @@ export class Replication<Source extends Elections = Elections> {
   /** These two run while this broker is the master, and while it is a slave. */
   readonly replicas: Replicas;
   readonly follower: Follower;
-  /** Tells this process from earlier ones, whose log may have had another end. */
-  readonly startMs: number;
   /** The id of this broker as an elected master's slave; 0 until it has one. */
   ownId = 0;
   /** The highest log offset that this master has acknowledged, whichever slaves were in sync then. */
   acknowledgedEnd = 0;
   /** The last takeover that may have lost messages which consumers had read, if one is known. */
   lastLoss: LogLoss | undefined;
-  /** Whether this master may have lost acknowledged messages that only its slaves have. */
-  mayLackTail = false;
   readonly #parts: ReplicationParts;
+  /** The timers and clients of the elections; undefined after `stop`. */
+  #running: Timer[] | undefined = [];
   /** The replicas that have accepted a log with a `loneRank` in this epoch. */
   readonly #accepters = new Set<number>();
   #handOver = Promise.withResolvers<number>();
 
-  constructor(parts: ReplicationParts, createElections: (replication: Replication) => Source) {
+  constructor(parts: ReplicationParts, Kind: new (replication: Replication) => Source) {
     const { config, runtime, store } = parts;
     this.#parts = parts;
+    this.runtime = runtime;
+    this.config = config;
+    this.store = store;
+    this.address = parts.address;
+    this.role = parts.role;
+    this.journal = parts.journal;
+    this.schedule = parts.schedule;
+    this.isListed = parts.ports.isListed;
     this.hasElections = parts.mode !== 'configured';
-    this.startMs = runtime.clock.wallMs();
     this.core = new ReplicaCore(config);
     this.state = new ReplicaState(runtime, config.storePathRootDir, store);
     this.epochs = this.state.epochs;
@@ -93,17 +108,42 @@ export class Replication<Source extends Elections = Elections> {
     store.observe({ onWatermark: () => this.replicas.send() });
     const hasNoRecord = store.minOffset > 0 && store.minOffset === store.writtenEnd;
     if (store.facts().lacksStart || hasNoRecord) this.follower.noteLostTables();
-    this.elections = createElections(this);
+    this.elections = new Kind(this);
     // Not earlier: the new boot id would hide a power cut that the elections have yet to note.
     this.state.note({});
-    if (this.hasElections) store.confirmBy(() => Math.min(this.#confirmLimit, this.#storedEnd));
+  }
+
+  readonly isStopped = (): boolean => this.#running === undefined;
+
+  readonly every = (periodMs: number, run: () => void): void => {
+    this.#running?.push(this.runtime.clock.every(periodMs, run));
+  };
+
+  createClient(): RemotingClient {
+    const client = new RemotingClient(withinGroup(this.runtime, this.config), CONNECT);
+    this.#running?.push({ cancel: () => void client.close() });
+    return client;
+  }
+
+  async stop(): Promise<void> {
+    for (const one of this.#running ?? []) one.cancel();
+    this.#running = undefined;
+    await this.elections.stop?.();
+  }
+
+  /** This broker has won an election. Returns false if its disk keeps it from leading. */
+  lead(epoch: number, mayUseSpare: boolean, logged: Facts): boolean {
+    const { role, runtime, store } = this;
+    const logEnd = store.writtenEnd;
+    this.step({ kind: 'won', epoch, mayUseSpare });
+    if (role.isMaster) runtime.log.info('This broker is the master', { ...logged, logEnd });
+    return role.isMaster;
   }
 
   step(event: Event): void {
-    const { ports, runtime, store: log } = this.#parts;
-    const { ownId, promisedEnd, replicas } = this;
+    const { ownId, promisedEnd, replicas, runtime, store: log } = this;
     const { contact, peers, quorum } = this.elections;
-    const [nowMs, isListed] = [runtime.clock.monotonicMs(), ports.isListed()];
+    const [nowMs, isListed] = [runtime.clock.monotonicMs(), this.isListed()];
     const facts = { nowMs, ownId, quorum, peers, isListed, contact, replicas, promisedEnd, log };
     for (const effect of this.core.step(event, facts)) {
       this.#performers[effect.kind](effect as never, this.#parts);
@@ -111,15 +151,13 @@ export class Replication<Source extends Elections = Elections> {
   }
 
   tick(elapsedMs: number): void {
-    const { role, store } = this.#parts;
+    const { replicas, role, state, store } = this;
     this.step({ kind: 'tick', elapsedMs });
     if (!role.isMaster) return;
-    this.replicas.announce(store.confirmOffset, elapsedMs);
+    replicas.announce(store.confirmOffset, elapsedMs);
     // What this master wrote outside the group belongs to it once a quorum has some of it.
-    const { exit } = this.state.saved;
-    if (exit !== undefined && this.#confirmLimit > exit.offset) {
-      this.state.note({ exit: undefined });
-    }
+    const { exit } = state.saved;
+    if (exit !== undefined && this.#confirmLimit > exit.offset) state.note({ exit: undefined });
   }
 
   /** Lets a replica that is in sync become the master. Resolves with its id; rejects with a `Failure`. */
@@ -130,25 +168,12 @@ export class Replication<Source extends Elections = Elections> {
 
   /** Until then the broker accepts no messages and is in no route. */
   get hasRole(): boolean {
-    return !this.hasElections || this.core.epoch >= 0;
-  }
-
-  get logState(): LogState {
-    return this.follower.logState;
-  }
-
-  /** Such a broker may have the whole log, but another one would serve sooner. */
-  get isInstalling(): boolean {
-    return !this.#parts.journal().isInstalled;
+    return this.core.epoch >= 0;
   }
 
   /** Whether this process has not had the whole log of its elected master yet. */
   get isCatchingUp(): boolean {
-    return this.hasElections && !this.#parts.role.isMaster && this.follower.logState !== 'complete';
-  }
-
-  get mayBeDeposed(): boolean {
-    return this.core.mayBeDeposed(this.elections);
+    return this.hasElections && !this.role.isMaster && this.follower.logState !== 'complete';
   }
 
   get masterConnection(): MasterConnection | undefined {
@@ -163,27 +188,23 @@ export class Replication<Source extends Elections = Elections> {
 
   /** See `Facts`. */
   get promisedEnd(): number {
-    const { confirmOffset } = this.#parts.store;
-    return this.requiredCopies > 0 ? Math.max(confirmOffset, this.acknowledgedEnd) : 0;
+    return this.requiredCopies > 0 ? Math.max(this.store.confirmOffset, this.acknowledgedEnd) : 0;
   }
 
-  /** Whether this is a configured master that waits for slaves. */
-  get isSync(): boolean {
-    const { brokerRole, inSyncReplicas } = this.#parts.config;
-    return !this.hasElections && brokerRole === 'SYNC_MASTER' && inSyncReplicas > 1;
-  }
+  /** The confirm offset by the quorum rule. */
+  readonly findConfirmed = (): number => Math.min(this.#confirmLimit, this.#storedEnd);
 
   /** The log offset up to which senders may be answered. The caller must answer them all. */
   takeSafeEnd(): number {
     const end = Math.min(this.#storedEnd, this.#replicatedEnd);
-    assert(end <= this.#parts.store.writtenEnd, 'acknowledgements only of what is written');
+    assert(end <= this.store.writtenEnd, 'acknowledgements only of what is written');
     this.acknowledgedEnd = Math.max(this.acknowledgedEnd, end);
     return end;
   }
 
   /** How long senders wait at present, and the answer that they get after that time. */
   get sendTimeout(): SendTimeout {
-    const { config, store } = this.#parts;
+    const { config, store } = this;
     const { FLUSH_DISK_TIMEOUT, FLUSH_SLAVE_TIMEOUT, SYSTEM_ERROR } = responseCodes;
     const awaitsSlaves = this.#replicatedEnd < store.flushedEnd;
     const timeoutMs = awaitsSlaves ? config.slaveTimeout : config.syncFlushTimeout;
@@ -195,8 +216,10 @@ export class Replication<Source extends Elections = Elections> {
 
   /** What a replica needs to know before it connects. */
   offer(isForBroker: boolean): Prepared {
-    const { hasElections, isSync, replicas, startMs } = this;
-    return { ...replicas.offer(isForBroker), ...(!hasElections && { isSync, startMs }) };
+    const { isSync, mayLackTail = false, startMs } = this.elections;
+    const { compaction, minOffset } = this.store;
+    const log = { minOffset, hasCompacted: compaction.isUsed || undefined };
+    return { ...log, isSync, mayLackTail, startMs, ...this.replicas.offer(isForBroker) };
   }
 
   /** The epoch of the record at `offset`. All brokers with that epoch there have the same record. */
@@ -208,31 +231,25 @@ export class Replication<Source extends Elections = Elections> {
   }
 
   onTablesLost(): void {
-    if (!this.hasElections) return;
-    const { log } = this.#parts.runtime;
-    log.warn('Metadata is missing: this broker is elected only if no other can be');
     this.follower.noteLostTables();
-  }
-
-  /** The broker stops, and its whole log is on disk. */
-  onLastSync(): void {
-    this.state.note({ stoppedAt: this.#parts.store.writtenEnd });
+    if (this.state.saved.lack !== 'tables') return;
+    this.runtime.log.warn('Metadata is missing: this broker is elected only if no other can be');
   }
 
   get #storedEnd(): number {
-    const { config, store } = this.#parts;
+    const { config, store } = this;
     return config.flushDiskType === 'SYNC_FLUSH' ? store.flushedEnd : store.writtenEnd;
   }
 
   get #confirmLimit(): number {
-    return this.#parts.role.isMaster
+    return this.role.isMaster
       ? this.core.confirmLimit(this.elections.quorum, this.ownId, this.replicas)
       : this.follower.confirmedByMaster;
   }
 
   get #replicatedEnd(): number {
     // A former master must not answer the senders that still wait.
-    if (!this.#parts.role.isMaster) return 0;
+    if (!this.role.isMaster) return 0;
     return Math.min(this.#confirmLimit, this.replicas.heldBy(this.elections.quorum.copies - 1));
   }
 
@@ -273,7 +290,7 @@ export class Replication<Source extends Elections = Elections> {
       runtime.log.warn(ALONE, { listenPort, haListenPort });
       void this.elections.elect();
       if (role.isMaster || cutAt === undefined || cutAt >= store.writtenEnd) return;
-      unlessDiskFails(() => {
+      findDiskError(() => {
         this.follower.cutAt(cutAt);
         this.epochs.cutAt(cutAt);
       });
@@ -316,12 +333,12 @@ export class Replication<Source extends Elections = Elections> {
     const { epochs, follower, state } = this;
     assert(epoch >= (epochs.last?.epoch ?? 0), 'an epoch that is not older than the log');
     const isLossAccepted = epochs.last !== undefined && (follower.lossEpoch ?? epoch) >= epoch;
-    try {
+    const error = findDiskError(() => {
       const start = mode === 'dledger' ? this.#beginTerm(epoch) : this.#findEpochStart(epoch);
       epochs.begin(epoch, start, mayUseSpare);
       epochs.shorten(store.minOffset);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
+    });
+    if (error !== undefined) {
       runtime.log.error('Cannot become the master; trying again', { masterEpoch: epoch, error });
       return { kind: 'epochRefused' };
     }
@@ -332,14 +349,14 @@ export class Replication<Source extends Elections = Elections> {
 
   /** The epoch also covers the records from outside the group. */
   #findEpochStart(epoch: number): number {
-    const { minOffset, writtenEnd } = this.#parts.store;
+    const { minOffset, writtenEnd } = this.store;
     if (this.requiredCopies > 1) this.state.keepRankIfLone(epoch);
     return this.epochs.last === undefined ? minOffset : Math.min(writtenEnd, this.state.exitOffset);
   }
 
   /** Each record of a DLedger log names its term. */
   #beginTerm(term: number): number {
-    const { store } = this.#parts;
+    const { store } = this;
     store.write();
     const start = store.rawLog.beginTerm(term);
     store.write();
@@ -364,7 +381,7 @@ export class Replication<Source extends Elections = Elections> {
       config,
       store,
       // With SYNC_FLUSH only synced bytes: a slave that is ahead after a power cut would not follow.
-      sendableEnd: () => (this.isSync ? this.#storedEnd : store.writtenEnd),
+      sendableEnd: () => (this.elections.isSync ? this.#storedEnd : store.writtenEnd),
       protocol: () => (this.hasElections ? new EpochReplica(history) : new PlainReplica()),
       onReport: () => this.#onReport(),
       onEnd: schedule,
@@ -373,9 +390,9 @@ export class Replication<Source extends Elections = Elections> {
 
   /** Most reports release no sender and no consumer, and then no end-of-turn work is needed. */
   #onReport(): void {
-    const { schedule, store } = this.#parts;
-    // A configured master learns from a slave that follows that it has lost nothing.
-    if (!this.hasElections) this.state.noteComplete();
+    const { schedule, store } = this;
+    // A master whose log no election has accepted learns from a slave that it has lost nothing.
+    if (!this.core.isElected) this.state.noteComplete();
     const confirmsMore = Math.min(this.#confirmLimit, store.writtenEnd) > store.confirmOffset;
     if (confirmsMore || Math.min(this.#storedEnd, this.#replicatedEnd) > this.acknowledgedEnd) {
       schedule();
@@ -384,12 +401,12 @@ export class Replication<Source extends Elections = Elections> {
 
   /** Whether a replica that has accepted the history may copy the log; see `loneRank`. */
   #admit(replicaId: number): boolean {
-    const { clock, log } = this.#parts.runtime;
+    const { clock, log } = this.runtime;
     const { requiredCopies, state } = this;
     if (state.loneRank === undefined) return true;
     const haveOthersWaited = this.#accepters.size > 0;
     const areEnough = this.#accepters.add(replicaId).size + 1 >= requiredCopies;
-    const isAdmitted = areEnough && unlessDiskFails(() => state.save({ lone: undefined }));
+    const isAdmitted = areEnough && !findDiskError(() => state.save({ lone: undefined }));
     if (!isAdmitted && !haveOthersWaited) log.warn(TOO_FEW_REPLICAS, { requiredCopies });
     // Their next report would come only after some seconds.
     if (isAdmitted && haveOthersWaited) clock.endOfTurn(() => this.replicas.dropNewcomers());

@@ -4,36 +4,23 @@ import type { BrokerConfig } from '../config.ts';
 
 const NAMES = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecisionMs'] as const;
 
-export type SharedOptions = Pick<BrokerConfig, (typeof NAMES)[number]>;
+type SharedOptions = Pick<BrokerConfig, (typeof NAMES)[number]>;
 
-export function sharedOptionsOf({
-  brokerName,
-  mappedFileSizeCommitLog,
-  timerPrecisionMs,
-}: SharedOptions): SharedOptions {
+export function sharedOptionsOf(config: SharedOptions): SharedOptions {
+  const { brokerName, mappedFileSizeCommitLog, timerPrecisionMs } = config;
   return { brokerName, mappedFileSizeCommitLog, timerPrecisionMs };
 }
 
-export function requireSameOptions(
-  master: SharedOptions,
-  replica: { readonly [Name in keyof SharedOptions]?: SharedOptions[Name] | undefined },
-): void {
+export function requireSameOptions(master: SharedOptions, replica: Record<string, unknown>): void {
   const name = NAMES.find((one) => (replica[one] ?? master[one]) !== master[one]);
   if (name === undefined) return;
-  throw new Failure(
-    'InvalidParameter',
-    `${name} is ${replica[name]} on the replica, expected ${master[name]} as on the master`,
-  );
+  const found = `${name} is ${String(replica[name])} on the replica`;
+  throw new Failure('InvalidParameter', `${found}, expected ${master[name]} as on the master`);
 }
 
 /** This broker may have got the address of a broker of the caller's group. */
-export function requireOwnGroup(
-  { brokerName }: Pick<BrokerConfig, 'brokerName'>,
-  caller = brokerName,
-): void {
+export function requireOwnGroup({ brokerName }: { brokerName: string }, caller = brokerName): void {
   if (caller === brokerName) return;
-  throw new Failure(
-    'IllegalOperation',
-    `Cannot replicate with a broker of ${caller}: this broker belongs to ${brokerName}`,
-  );
+  const reason = `this broker belongs to ${brokerName}`;
+  throw new Failure('IllegalOperation', `Cannot replicate with a broker of ${caller}: ${reason}`);
 }

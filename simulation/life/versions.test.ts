@@ -1,6 +1,7 @@
 /** The servers of earlier releases run in the simulator, beside the present ones. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { Group } from '../../test/fakes/group-world.ts';
 import { checkOutEarlierRelease } from '../../test/processes/earlier-release.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
 import { replay, seeds } from '../seeds.ts';
@@ -56,6 +57,21 @@ test.each(modeNames.flatMap((mode) => SEEDS.map((seed) => [mode, seed] as const)
       findViolation(seed, { mode, earlier: second, features: SECOND_FEATURES }),
     ).resolves.toBeUndefined(),
 );
+
+test('a group that is stopped for a rollback does not wait for all its brokers', async () => {
+  const group = await Group.ofThree();
+  await group.send('orders');
+  const order = group.roles.toReversed();
+  for (const host of order) {
+    // As after a stop under load.
+    group.brokerOn(host)?.store.requireRecovery();
+    await group.stop(host);
+  }
+  group.version = second.version;
+  for (const host of order.slice(0, 2)) group.start(host);
+  await group.simulation.run(10_000);
+  expect(await group.send('orders')).toBe(1);
+});
 
 test('the models notice that 0.1 alone undoes changes', async () => {
   const options = { version: first.version, features: FIRST_FEATURES };

@@ -55,7 +55,7 @@ test.each([
   [[0, 4096], { origin: 'sync', lack: 'tables', acknowledgedEnd: 1000 }],
 ])('with damage in the copies at %j, the state is %j', (copies, expected) => {
   const one = machine();
-  one.start().save({ origin: 'async' });
+  one.start().save({ origin: 'async', stoppedAt: 1000 });
   for (const at of copies) one.host.flipBit(PATH, at + 20);
   expect(one.start().saved).toMatchObject(expected);
 });
@@ -113,4 +113,17 @@ test('what an earlier version has noted after a rollback wins at the next upgrad
   expect(one.start().saved).toEqual({ bootId, lack: 'lost', origin: 'async' });
   one.leave({ boot: bootId });
   expect(one.start('kill').logState).toBe('restarted');
+});
+
+test('an earlier version learns that a stop has synced the log, but only until the next start', () => {
+  const one = machine();
+  one.start().note({ stoppedAt: 1000 });
+  expect(one.marker('boot')).toBe('synced 1000');
+  one.host.diskFaults.full = true;
+  // A stop with unconfirmed records looks like a crash.
+  expect(one.start('crash').logState).toBe('restarted');
+  expect(one.marker('boot')).toBe('');
+  one.host.diskFaults.full = false;
+  one.start('crash').note({ stoppedAt: 1000 });
+  expect(one.marker('boot')).toBe('lost');
 });

@@ -6,62 +6,55 @@ import { type LogState, UNKNOWN_EPOCHS } from '../../../protocol/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { MessageStore } from '../../../store/mod.ts';
 import { Epochs } from '../epochs.ts';
-import {
-  LACKS,
-  type Lack,
-  type Rank,
-  type Saved,
-  StateFile,
-  unlessDiskFails,
-} from './state-file.ts';
+import { findDiskError } from './spare-file.ts';
+import { LACKS, type Lack, loadState, type Rank, type Saved, saveState } from './state-file.ts';
 
 type Store = Pick<MessageStore, 'facts' | 'writtenEnd'>;
 
 export class ReplicaState {
   /** Empty unless this store has been in a group with elections. */
   readonly epochs: Epochs;
-  /** What the last process has left. */
-  readonly atStart: Saved;
-  readonly #file: StateFile;
+  /** Whether the machine has started again since the last process did. */
+  readonly isNewBoot: boolean;
+  /** Only `note` and `save` may change it. */
+  saved: Saved;
   readonly #store: Store;
-  #saved: Saved;
+  readonly #write: (saved: Saved, isDurable?: boolean) => void;
+  /** What this process has saved last, if the disk has that and nothing newer. */
+  #durable = '';
   /** Whether this process has had all that its group had confirmed. */
   #hasCaughtUp = false;
 
   constructor({ disk, log }: Pick<Runtime, 'disk' | 'log'>, folder: string, store: Store) {
     this.epochs = new Epochs(disk, `${folder}/epochFileCheckpoint`);
     this.#store = store;
-    this.#file = new StateFile(disk, folder);
-    if (this.#file.isDamaged) log.warn('gantry-replica is damaged: this log counts as incomplete');
-    const before = (this.atStart = this.#file.atStart);
+    this.#write = (saved, isDurable) => saveState(disk, folder, saved, isDurable);
+    const before = loadState(disk, folder, log);
+    this.isNewBoot = before.bootId !== disk.bootId;
     const { acknowledgedEnd, exit } = before;
     // RocketMQ or Gantry 0.1 may have led the store back into a group.
     const isExitValid =
       exit?.epoch === this.epochs.last?.epoch ||
       this.epochs.all.some(({ start }) => start === exit?.offset);
-    this.#saved = {
+    this.saved = {
       ...before,
       bootId: disk.bootId || '?',
       stoppedAt: undefined,
-      lack: worseOf(before.lack, findLack(before, store, disk.bootId)),
+      lack: worseOf(before.lack, findLack(before, store, this.isNewBoot)),
       exit: isExitValid ? exit : undefined,
       // What is written in the place of a lost tail was not acknowledged.
       acknowledgedEnd: acknowledgedEnd && Math.min(acknowledgedEnd, store.writtenEnd),
     };
   }
 
-  get saved(): Saved {
-    return this.#saved;
-  }
-
   get logState(): LogState {
-    if (this.#saved.lack !== undefined) return 'mayLackTail';
+    if (this.saved.lack !== undefined) return 'mayLackTail';
     return this.#hasCaughtUp ? 'complete' : 'restarted';
   }
 
   /** Where the records begin that the epochs ascribe to the group, but that were written outside it. */
   get exitOffset(): number {
-    const { exit } = this.#saved;
+    const { exit } = this.saved;
     const isOutside = exit !== undefined && exit.epoch === this.epochs.last?.epoch;
     return isOutside ? exit.offset : Number.POSITIVE_INFINITY;
   }
@@ -70,7 +63,7 @@ export class ReplicaState {
   get rank(): Rank {
     const { writtenEnd } = this.#store;
     return {
-      epoch: this.#saved.lack === 'tables' ? -1 : (this.epochs.at(writtenEnd)?.epoch ?? -1),
+      epoch: this.saved.lack === 'tables' ? -1 : (this.epochs.at(writtenEnd)?.epoch ?? -1),
       end: Math.min(writtenEnd, this.exitOffset + 1),
     };
   }
@@ -81,7 +74,7 @@ export class ReplicaState {
    * replicas for a send have accepted it: the controllers have then compared it with theirs.
    */
   get loneRank(): Rank | undefined {
-    const { lone } = this.#saved;
+    const { lone } = this.saved;
     return lone?.lastEpoch === this.epochs.last?.epoch ? lone : undefined;
   }
 
@@ -101,12 +94,12 @@ export class ReplicaState {
   }
 
   noteLack(lack: Lack): void {
-    this.note({ lack: worseOf(this.#saved.lack, lack) });
+    this.note({ lack: worseOf(this.saved.lack, lack) });
   }
 
   noteComplete(): void {
     this.#hasCaughtUp = true;
-    if (this.#saved.lack !== undefined) this.note({ lack: undefined });
+    if (this.saved.lack !== undefined) this.note({ lack: undefined });
   }
 
   noteDoubt(): void {
@@ -114,32 +107,36 @@ export class ReplicaState {
   }
 
   noteAcknowledged(acknowledgedEnd: number): void {
-    if (acknowledgedEnd <= (this.#saved.acknowledgedEnd ?? 0)) return;
-    this.#saved = { ...this.#saved, acknowledgedEnd };
-    unlessDiskFails(() => this.#file.saveUnsynced(this.#saved));
+    if (acknowledgedEnd <= (this.saved.acknowledgedEnd ?? 0)) return;
+    this.saved = { ...this.saved, acknowledgedEnd };
+    this.#durable = '';
+    findDiskError(() => this.#write(this.saved, false));
   }
 
   /** Like `save`, but the change holds for this process even if the disk refuses it. */
   note(changes: Saved): void {
-    if (!unlessDiskFails(() => this.save(changes))) this.#saved = { ...this.#saved, ...changes };
+    if (findDiskError(() => this.save(changes))) this.saved = { ...this.saved, ...changes };
   }
 
   /** Durable when it returns. Throws `DiskError`. */
   save(changes: Saved): void {
-    const saved = { ...this.#saved, ...changes };
-    this.#file.save(saved);
-    this.#saved = saved;
+    const saved = { ...this.saved, ...changes };
+    if (JSON.stringify(saved) === this.#durable) return;
+    this.#durable = '';
+    this.#write(saved);
+    this.#durable = JSON.stringify(saved);
+    this.saved = saved;
   }
 }
 
 /** What the log may have lost since the last start. */
-function findLack(before: Saved, store: Store, bootId: string): Lack | undefined {
+function findLack(before: Saved, store: Store, isNewBoot: boolean): Lack | undefined {
   const { lacksLastFiles, wasCrash } = store.facts();
   const { stoppedAt } = before;
   // A backup has no state, and looks like a crash.
   const isUnknown = (before.bootId ?? stoppedAt ?? before.lack) === undefined;
   if (lacksLastFiles || (wasCrash && isUnknown)) return 'restored';
-  if (stoppedAt === undefined) return wasCrash && before.bootId !== bootId ? 'lost' : undefined;
+  if (stoppedAt === undefined) return wasCrash && isNewBoot ? 'lost' : undefined;
   // After a stop the store may still need a recovery, and RocketMQ may have appended to it.
   const isKept = wasCrash ? store.writtenEnd === stoppedAt : store.writtenEnd >= stoppedAt;
   return isKept ? undefined : 'lost';

@@ -2,28 +2,32 @@
  * Replaces a small file also on a full disk. `NAME.spare` holds the room for that: it is overwritten,
  * and then changes places with the file. After a crash in between, the old version is `NAME.bak`.
  */
-import { type Disk, DiskError, readBytes, readText, replaceFile } from '../../../runtime/mod.ts';
+import {
+  type Disk,
+  DiskError,
+  type OpenFile,
+  readText,
+  replaceFile,
+} from '../../../runtime/mod.ts';
 
 /** Durable when it returns. Throws `DiskError`. */
-export function replaceWithSpare(
-  disk: Disk,
-  path: string,
-  text: string,
-  mayUseSpare: boolean,
-): void {
+export function replaceWithSpare(disk: Disk, path: string, text: string, mayUseSpare = true): void {
   const [spare, former] = [`${path}.spare`, `${path}.bak`];
-  const failure = findLackOfSpace(() => replaceFile(disk, path, text));
+  const failure = findDiskError(() => replaceFile(disk, path, text));
   if (failure === undefined) {
     // With room to grow, so that most elections need no further sync.
-    if (readBytes(disk, spare).length < text.length) {
-      findLackOfSpace(() => overwrite(disk, spare, ' '.repeat(2 * text.length)));
-    }
+    if (readText(disk, spare).length >= text.length) return;
+    findDiskError(() => replaceFile(disk, spare, ' '.repeat(2 * text.length)));
     return;
   }
-  if (!mayUseSpare) throw failure;
+  if (!mayUseSpare || failure.code !== 'NoSpace') throw failure;
   if (disk.exists(path) && disk.exists(former)) disk.rename(former, spare);
   if (!disk.exists(spare)) throw failure;
-  overwrite(disk, spare, text);
+  withFile(disk, spare, (file) => {
+    file.write(Buffer.from(text), 0);
+    file.resize(Buffer.byteLength(text));
+    file.syncNow();
+  });
   move(disk, path, former);
   move(disk, spare, path);
   move(disk, former, spare);
@@ -38,30 +42,27 @@ export function finishReplacing(disk: Disk, path: string): void {
   move(disk, former, spare);
 }
 
-function move(disk: Disk, from: string, to: string): void {
-  if (disk.exists(from)) disk.rename(from, to);
-  disk.syncFolder(to.slice(0, to.lastIndexOf('/')));
-}
-
-function overwrite(disk: Disk, path: string, text: string): void {
-  const isNew = !disk.exists(path);
-  const file = disk.open(path, 'create');
+export function withFile(disk: Disk, path: string, use: (file: OpenFile) => void): void {
+  const file = disk.open(path, 'existing');
   try {
-    file.write(Buffer.from(text), 0);
-    file.resize(Buffer.byteLength(text));
-    file.syncNow();
+    use(file);
   } finally {
     file.close();
   }
-  if (isNew) disk.syncFolder(path.slice(0, path.lastIndexOf('/')));
 }
 
-function findLackOfSpace(write: () => void): DiskError | undefined {
+/** A broker must start and go on with a disk that is full. */
+export function findDiskError(use: () => unknown): DiskError | undefined {
   try {
-    write();
+    use();
     return undefined;
   } catch (error) {
-    if (error instanceof DiskError && error.code === 'NoSpace') return error;
+    if (error instanceof DiskError) return error;
     throw error;
   }
+}
+
+function move(disk: Disk, from: string, to: string): void {
+  if (disk.exists(from)) disk.rename(from, to);
+  disk.syncFolder(to.slice(0, to.lastIndexOf('/')));
 }

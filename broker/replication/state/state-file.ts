@@ -3,18 +3,12 @@
  * each, `CRC JSON`, and the first valid one counts. They are overwritten in place, one after the other.
  * So a full disk takes a change, a torn write leaves a whole copy, and damage brings no old state back.
  *
- * Earlier versions have a marker file for each fact. A marker that exists is never older than the
- * state, so it wins, and is then removed. Three remain for as long as their warning holds, because
- * such a version would trust the log after a rollback.
+ * Earlier versions have a marker file for each fact. A marker that is not empty is never older than the
+ * state, so it wins. Three are still written: after a rollback they say how far to trust the log.
  */
 import { crc32 } from '../../../protocol/mod.ts';
-import {
-  type Disk,
-  DiskError,
-  type OpenFile,
-  readText,
-  replaceFile,
-} from '../../../runtime/mod.ts';
+import { type Disk, type Log, readText, replaceFile } from '../../../runtime/mod.ts';
+import { findDiskError, withFile } from './spare-file.ts';
 
 const COPY_BYTES = 4096;
 
@@ -55,163 +49,88 @@ export interface Saved {
 
 const WORST: Saved = { lack: 'tables', origin: 'sync', acknowledgedEnd: Number.MAX_SAFE_INTEGER };
 
-interface Marker {
-  readonly read: (words: readonly string[], numbers: readonly number[]) => Saved;
-  readonly warning?: (saved: Saved) => string | undefined;
-}
+type Reader = (words: readonly string[], numbers: readonly number[]) => Saved | false;
 
-/** A later row overrides an earlier one. */
-const MARKERS: Readonly<Record<string, Marker>> = {
-  'gantry-loss': {
-    read: ([bootId, end, time]) => ({
-      bootId,
-      ...(time !== undefined && { loss: { logEnd: Number(end), wallMs: Number(time) } }),
-    }),
+/** What `gantry-NAME` says. A later row overrides an earlier one. */
+const MARKERS: Readonly<Record<string, Reader>> = {
+  loss: ([bootId, end, time]) => ({
+    bootId,
+    ...(time !== undefined && { loss: { logEnd: Number(end), wallMs: Number(time) } }),
+  }),
+  boot: ([word], [stoppedAt]) => {
+    const lack = LACKS.find((one) => one === word);
+    const isBootId = lack === undefined && word !== 'synced';
+    return isBootId ? { lack, stoppedAt: undefined, bootId: word } : { lack, stoppedAt };
   },
-  'gantry-boot': {
-    read: ([word], [end]) => {
-      const lack = LACKS.find((one) => one === word);
-      if (lack !== undefined) return { lack };
-      return word === 'synced'
-        ? { lack, stoppedAt: end }
-        : { lack, stoppedAt: undefined, bootId: word };
-    },
-    warning: ({ lack }) => lack,
-  },
-  'gantry-exit': {
-    read: (_, [epoch = 0, offset]) => ({
-      exit: offset === undefined ? undefined : { epoch, offset },
-    }),
-    warning: ({ exit }) => exit && JSON.stringify(exit, ['epoch', 'offset']),
-  },
-  'gantry-lone': {
-    read: (_, [lastEpoch = 0, epoch = 0, end]) => ({
-      lone: end === undefined ? undefined : { lastEpoch, epoch, end },
-    }),
-    warning: ({ lone }) => lone && JSON.stringify(lone, ['lastEpoch', 'epoch', 'end']),
-  },
-  'gantry-origin': {
-    read: ([word], [promotedAt]) => ({
-      origin: word === 'sync' ? 'sync' : 'async',
-      promotedAt,
-      acknowledgedEnd: undefined,
-    }),
-  },
-  'gantry-acknowledged': { read: (_, [acknowledgedEnd]) => ({ acknowledgedEnd }) },
+  exit: (_, [epoch = 0, offset]) => offset !== undefined && { exit: { epoch, offset } },
+  lone: (_, [lastEpoch = 0, epoch = 0, end]) =>
+    end !== undefined && { lone: { lastEpoch, epoch, end } },
+  origin: ([word], [promotedAt]) => ({
+    origin: word === 'sync' ? 'sync' : 'async',
+    promotedAt,
+    acknowledgedEnd: undefined,
+  }),
+  acknowledged: (_, [acknowledgedEnd]) => ({ acknowledgedEnd }),
 };
 
-export class StateFile {
-  /** Empty for a new store, and for one from a backup or from RocketMQ. */
-  readonly atStart: Saved;
-  readonly isDamaged: boolean;
-  readonly #disk: Disk;
-  readonly #folder: string;
-  readonly #path: string;
-  /** The text of each marker that exists. */
-  readonly #markers = new Map<string, string>();
-  /** What this process has saved last, if the disk has that and nothing newer. */
-  #durable: Buffer | undefined;
-
-  constructor(disk: Disk, folder: string) {
-    this.#disk = disk;
-    this.#folder = folder;
-    this.#path = `${folder}/gantry-replica`;
-    const saved = disk.exists(this.#path) ? (this.#readCopy(0) ?? this.#readCopy(1)) : {};
-    this.isDamaged = saved === undefined;
-    this.atStart = { ...(saved ?? WORST) };
-    for (const [name, { read }] of Object.entries(MARKERS)) {
-      const text = readText(disk, `${folder}/${name}`);
-      if (text === '') continue;
-      this.#markers.set(name, text);
-      Object.assign(this.atStart, read(text.split(' '), text.match(/-?\d+/g)?.map(Number) ?? []));
-    }
+/** Empty for a new store, and for one from a backup or from RocketMQ. */
+export function loadState(disk: Disk, folder: string, log: Log): Saved {
+  const path = `${folder}/gantry-replica`;
+  const saved = disk.exists(path) ? (readCopy(disk, path, 0) ?? readCopy(disk, path, 1)) : {};
+  const all = { ...saved };
+  for (const [name, read] of Object.entries(MARKERS)) {
+    const text = readText(disk, `${folder}/gantry-${name}`);
+    const numbers = text.match(/-?\d+/g)?.map(Number) ?? [];
+    if (text !== '') Object.assign(all, read(text.split(' '), numbers));
   }
-
-  /** Durable when it returns. Throws `DiskError`. */
-  save(saved: Saved): void {
-    const copy = encode(saved);
-    if (this.#durable?.equals(copy) === true) return;
-    this.#durable = undefined;
-    if (this.#disk.exists(this.#path)) for (const place of [0, 1]) this.#write(copy, place, true);
-    else replaceFile(this.#disk, this.#path, Buffer.concat([copy, copy]));
-    const changed = Object.entries(MARKERS)
-      .map(([name, { warning }]) => ({ name, text: warning?.(saved) }))
-      .filter(({ name, text }) => text !== this.#markers.get(name));
-    // All removals first: they work on a full disk.
-    for (const { name } of changed) {
-      this.#removeMarker(name);
-      this.#markers.delete(name);
-    }
-    for (const { name, text } of changed) {
-      if (text === undefined) continue;
-      unlessDiskFails(() => {
-        replaceFile(this.#disk, `${this.#folder}/${name}`, text);
-        this.#markers.set(name, text);
-      });
-    }
-    this.#durable = copy;
-  }
-
-  /** For a change that a power cut may undo. Throws `DiskError`. */
-  saveUnsynced(saved: Saved): void {
-    this.#durable = undefined;
-    if (this.#disk.exists(this.#path)) this.#write(encode(saved), 0, false);
-    else this.save(saved);
-  }
-
-  #write(copy: Buffer, place: number, isSynced: boolean): void {
-    this.#change(this.#path, isSynced, (file) => file.write(copy, place * COPY_BYTES));
-  }
-
-  #change(path: string, isSynced: boolean, change: (file: OpenFile) => void): void {
-    const file = this.#disk.open(path, 'existing');
-    try {
-      change(file);
-      if (isSynced) file.syncNow();
-    } finally {
-      file.close();
-    }
-  }
-
-  #readCopy(place: number): Saved | undefined {
-    const copy = Buffer.alloc(COPY_BYTES);
-    const file = this.#disk.open(this.#path, 'read');
-    unlessDiskFails(() => file.read(copy, place * COPY_BYTES));
-    file.close();
-    const [, sum, json = ''] = /^(\d+) (\{.*\})/.exec(copy.toString()) ?? [];
-    return Number(sum) === sumOf(json) ? (JSON.parse(json) as Saved) : undefined;
-  }
-
-  #removeMarker(name: string): void {
-    const [path, removed] = [`${this.#folder}/${name}`, `${this.#path}.removed`];
-    if (!this.#disk.exists(path)) return;
-    // An empty marker says nothing, and even a rename may need space.
-    this.#change(path, true, (file) => file.resize(0));
-    // A removal ends later, and could hit the next marker of this name.
-    unlessDiskFails(() => this.#disk.rename(path, removed));
-    this.#disk.remove(removed).catch(() => undefined);
-  }
+  if (saved !== undefined) return all;
+  log.warn('gantry-replica is damaged: this log counts as incomplete');
+  return { ...all, ...WORST };
 }
 
-/** A broker must start and go on with a disk that is full. Returns whether `use` has succeeded. */
-export function unlessDiskFails(use: () => unknown): boolean {
-  try {
-    use();
-    return true;
-  } catch (error) {
-    if (!(error instanceof DiskError)) throw error;
-    return false;
-  }
-}
-
-function encode(saved: Saved): Buffer {
-  const json = JSON.stringify(saved);
+/** Without `isDurable`, a power cut may undo it. Throws `DiskError`. */
+export function saveState(disk: Disk, folder: string, saved: Saved, isDurable = true): void {
+  const [path, json] = [`${folder}/gantry-replica`, JSON.stringify(saved)];
   const copy = Buffer.alloc(COPY_BYTES, ' ');
   copy.write(`${sumOf(json)} ${json}\n`);
-  return copy;
+  if (disk.exists(path)) {
+    withFile(disk, path, (file) => {
+      for (const place of isDurable ? [0, 1] : [0]) {
+        file.write(copy, place * COPY_BYTES);
+        if (isDurable) file.syncNow();
+      }
+    });
+  } else replaceFile(disk, path, Buffer.concat([copy, copy]));
+  if (isDurable) saveMarkers(disk, folder, saved);
+}
+
+function saveMarkers(disk: Disk, folder: string, { exit, lack, lone, stoppedAt }: Saved): void {
+  const texts: Record<string, string | undefined> = {
+    boot: lack ?? (stoppedAt === undefined ? undefined : `synced ${stoppedAt}`),
+    exit: JSON.stringify(exit, ['epoch', 'offset']),
+    lone: JSON.stringify(lone, ['lastEpoch', 'epoch', 'end']),
+  };
+  for (const name of Object.keys(MARKERS)) {
+    const [path, text = ''] = [`${folder}/gantry-${name}`, texts[name]];
+    if (readText(disk, path) === text) continue;
+    if (text !== '' && findDiskError(() => replaceFile(disk, path, text)) === undefined) continue;
+    if (!disk.exists(path)) continue;
+    // This works on a full disk. A removal ends later, and could hit the next marker of this name.
+    withFile(disk, path, (file) => {
+      file.resize(0);
+      file.syncNow();
+    });
+    if (!(name in texts)) disk.remove(path).catch(() => undefined);
+  }
+}
+
+function readCopy(disk: Disk, path: string, place: number): Saved | undefined {
+  const copy = Buffer.alloc(COPY_BYTES);
+  withFile(disk, path, (file) => findDiskError(() => file.read(copy, place * COPY_BYTES)));
+  const [, sum, json = ''] = /^(\d+) (\{.*\})/.exec(copy.toString()) ?? [];
+  return Number(sum) === sumOf(json) ? (JSON.parse(json) as Saved) : undefined;
 }
 
 function sumOf(json: string): number {
-  const bytes = Buffer.from(json);
-  return crc32(bytes, 0, bytes.length);
+  return crc32(Buffer.from(json), 0, Buffer.byteLength(json));
 }

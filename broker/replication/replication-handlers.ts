@@ -1,0 +1,134 @@
+/** Requests about replication: of the other brokers of a group, of controllers and of operators. */
+import { compactedOffer, epochCache, haRuntimeInfo } from '../../protocol/bodies/mod.ts';
+import { type Command, Failure } from '../../protocol/mod.ts';
+import { formatAddress } from '../../runtime/mod.ts';
+import type { MetadataJournal } from '../journal/journal.ts';
+import type { GroupHandlers } from './elections.ts';
+import { isInSync } from './replicas.ts';
+import type { Replication } from './replication.ts';
+import { requireOwnGroup, requireSameOptions } from './shared-options.ts';
+
+interface Parts {
+  readonly replication: Replication;
+  readonly journal: Pick<MetadataJournal, 'isOn' | 'writeSnapshot'>;
+  /** Port to the light queues. */
+  readonly light: { prepareReplica(): Promise<void> };
+  /** A broker that only logs refusals also serves requests that no broker has signed. */
+  readonly isFromBroker: (command: Command) => boolean;
+}
+
+export function copyHandlers({ isFromBroker, journal, light, replication }: Parts): GroupHandlers {
+  const { address, config, role, store } = replication;
+  const ofMaster = {
+    masterAddress: formatAddress(address),
+    masterHaAddress: formatAddress({ host: address.host, port: config.haListenPort }),
+    masterFlushOffset: store.writtenEnd,
+  };
+  return {
+    // Slaves ask without an address. A slave has no log to offer.
+    EXCHANGE_BROKER_HA_INFO: ({ header }) => {
+      requireOwnGroup(config, header.brokerName);
+      return { header: role.isMaster && header.masterHaAddress === undefined ? ofMaster : {} };
+    },
+
+    PREPARE_REPLICA: async ({ command, connection, header: { needsSnapshot, ...options } }) => {
+      if (!role.isMaster) refuse('Cannot prepare a replica: this broker is a slave');
+      requireSameOptions(config, options);
+      connection.isReplica = true;
+      store.rawLog.noteCopies();
+      const isWanted = needsSnapshot || !journal.isOn;
+      const [snapshot] = isWanted
+        ? await Promise.all([journal.writeSnapshot(), light.prepareReplica()])
+        : [];
+      return { header: { ...replication.offer(isFromBroker(command)), ...snapshot } };
+    },
+
+    COPY_COMPACTED: async ({ header: { topic, queueId = 0, offset = 0 } }) => {
+      const { compactedTransfer: transfer, minOffset } = store;
+      if (topic === undefined) return { body: compactedOffer.encode(transfer.offer(minOffset)) };
+      const body = await transfer.read(topic, queueId, offset);
+      const reason = 'it is not compacted, or is being repaired';
+      return { body: body ?? refuse(`Cannot copy queue ${queueId} of ${topic}: ${reason}`) };
+    },
+
+    COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {
+      const own = replication.epochAt(offset) ?? { epoch: -1, start: -1 };
+      const isSame = own.epoch === epoch && own.start === epochStart;
+      return { body: (isSame ? store.rawLog.copyForRepair(offset) : undefined) ?? Buffer.alloc(0) };
+    },
+  };
+}
+
+export function roleHandlers(replication: Replication): GroupHandlers {
+  const { config, elections, epochs, role, store } = replication;
+  const { brokerClusterName: clusterName, brokerName } = config;
+  let masterFlushOffset = 0;
+  return {
+    // Only shown: before a slave follows a master, it compares its whole log with the master's.
+    RESET_MASTER_FLUSH_OFFSET: ({ header }) => {
+      if (!role.isMaster) masterFlushOffset = header.masterFlushOffset;
+      return {};
+    },
+
+    GET_BROKER_HA_STATUS: () => ({ body: encodeStatus(replication, masterFlushOffset) }),
+
+    CONTROLLER_GET_SYNC_STATE_DATA: () => {
+      throw new Failure('IllegalOperation', 'Cannot list the replicas: this is no DLedger group');
+    },
+
+    GET_BROKER_EPOCH_CACHE: () => {
+      const epochList = epochs.all.map(({ epoch, start }, index, all) => ({
+        epoch,
+        startOffset: start,
+        endOffset: all[index + 1]?.start ?? Number.MAX_SAFE_INTEGER,
+      }));
+      const names = { brokerId: role.brokerId, brokerName, clusterName };
+      return { body: epochCache.encode({ ...names, epochList, maxOffset: store.writtenEnd }) };
+    },
+
+    HAND_OVER: async ({ header: { brokerId }, connection }) => ({
+      header: { masterBrokerId: await connection.keepOpenFor(replication.handOver(brokerId)) },
+    }),
+
+    ...elections.handlers,
+
+    NOTIFY_BROKER_ROLE_CHANGED: (request) => {
+      // An old DNS record has led here. The controller looks the name up again.
+      if ((request.header.brokerName ?? brokerName) !== brokerName) request.connection.destroy();
+      else void elections.handlers.NOTIFY_BROKER_ROLE_CHANGED?.(request);
+      return {};
+    },
+  };
+}
+
+function encodeStatus(replication: Replication, masterFlushOffset: number): Buffer {
+  const { masterConnection: source, role, runtime, store } = replication;
+  const nowMs = runtime.clock.wallMs();
+  const replicas = replication.replicas.facts().map((replica) => ({
+    addr: replica.address,
+    diff: replica.behindBytes,
+    inSync: isInSync(replica),
+    slaveAckOffset: replica.replicaEnd,
+    transferFromWhere: replica.nextOffset,
+    transferredByteInSecond: replica.bytesInSecond,
+  }));
+  return haRuntimeInfo.encode({
+    master: role.isMaster,
+    masterCommitLogMaxOffset: role.isMaster ? store.writtenEnd : 0,
+    inSyncSlaveNums: replicas.filter(({ inSync }) => inSync).length,
+    haConnectionInfo: replicas,
+    // A master's answer has these fields too, with empty values.
+    haClientRuntimeInfo: {
+      masterAddr: source?.master,
+      lastReadTimestamp: source === undefined ? 0 : nowMs - Math.round(source.silentMs),
+      lastWriteTimestamp: source === undefined ? 0 : nowMs - Math.round(source.unreportedMs),
+      masterFlushOffset,
+      maxOffset: role.isMaster ? 0 : store.writtenEnd,
+      transferredByteInSecond: source?.bytesInSecond ?? 0,
+    },
+  });
+}
+
+function refuse(message: string): never {
+  throw new Failure('ServiceNotAvailable', message);
+}

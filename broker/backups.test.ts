@@ -268,18 +268,38 @@ test('a part that has gone from the bucket is written again', async () => {
   ).toEqual(bodies);
 });
 
-test('a backup from the future is a failure, and the next one counts as due', async () => {
+test.each([[[4, 0, 0]], [[0, 4, 0, 0]], [[0, -4, -4, 0]], [[40, -4, 4, 0]]])(
+  'backups keep their schedule and order while the clock is wrong by %j days',
+  async (errors) => {
+    const world = new BackupWorld();
+    const host = world.newHost();
+    host.wallClock.offsetMs = (errors[0] ?? 0) * DAY_MS;
+    const schedule = ['backupSchedule=*/4 * * * * *', 'backupRetentionDays=1'];
+    await world.startAlone([...BACKED_UP, ...schedule], host);
+    for (const days of errors) {
+      host.wallClock.offsetMs = days * DAY_MS;
+      const before = await world.backups();
+      await world.send(host, `${days}`);
+      await world.simulation.run(8000);
+      const after = await world.backups();
+      expect(after.slice(0, before.length)).toEqual(before);
+      expect(after.length - before.length).toBeOneOf([1, 2, 3]);
+      expect(windowsOf(after)).toHaveLength(1);
+    }
+    const copy = await world.startAlone(world.restoring());
+    expect(await world.bodiesOf(copy)).toEqual(errors.map(String));
+  },
+);
+
+test('a disk that is lost after a backup from the future is noticed', async () => {
   const world = new BackupWorld();
   const host = world.newHost();
   host.wallClock.offsetMs = DAY_MS;
   await world.backUp(await world.startAlone(BACKED_UP, host));
-  host.wallClock.offsetMs = 0;
   host.kill();
-  await world.startAlone(BACKED_UP, host);
-  await world.simulation.run(5000);
-  const info = await world.infoOf(host);
-  expect(info.get('backupFailure')).toContain('is in the future. Check the clocks');
-  expect(Number(info.get('backupDueTimestamp'))).toBeLessThan(world.nowMs);
+  await world.startAlone([...BACKED_UP, 'backupSchedule=* * * * * *']);
+  await world.simulation.run(4000);
+  await expect(world.startAlone(world.restoring())).rejects.toThrow('Name a time with `until`');
 });
 
 test('a broker without backups shows nothing of them, and calls no bucket', async () => {

@@ -38,7 +38,10 @@ export interface StoredPart extends Part {
 }
 
 export interface Backup extends Origin {
-  /** The store time of its last record, which ends a snapshot of all metadata. */
+  /**
+   * The store time of its last record, which ends a snapshot of all metadata. But it is always above
+   * that of the backup before, so it names and orders backups whatever the clocks have done.
+   */
   readonly timeMs: number;
   /** The time of the backup whose log it continues; 0 if there is none. */
   readonly followsMs: number;
@@ -117,7 +120,7 @@ export async function listBackups(bucket: Bucket, of: Origin | string): Promise<
   for await (const page of bucket.list(folder)) {
     backups.push(...page.flatMap(({ key }) => parseBackup(key) ?? []));
   }
-  return backups.sort((one, other) => one.timeMs - other.timeMs);
+  return backups.sort((one, other) => one.timeMs - other.timeMs || one.end - other.end);
 }
 
 export async function writeManifest(

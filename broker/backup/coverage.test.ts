@@ -71,6 +71,8 @@ test('parts that another broker may be writing stay for a day', () => {
   const part = { start: 5, end: 6, previous: '', sum: '', bytes: 1, writtenMs: 8.5 * DAY_MS };
   const old = { ...part, writtenMs: 7 * DAY_MS };
   expect(findExpired([backup], [part, old], 1).parts).toEqual([old]);
+  const ahead = { ...backup, timeMs: 20 * DAY_MS };
+  expect(findExpired([ahead], [part, old], 1, (ageMs) => 9 * DAY_MS - ageMs).parts).toEqual([old]);
   expect(findExpired([], [part, old], 1).parts).toEqual([]);
 });
 

@@ -65,7 +65,8 @@ export function findExpired(
 ): Expired {
   const last = backups.at(-1);
   if (last === undefined) return { backups: [], parts: [] };
-  const limitMs = Math.min(last.timeMs - days * DAY_MS, cutoffMs(days * DAY_MS));
+  const timeBefore = (ageMs: number): number => Math.min(last.timeMs - ageMs, cutoffMs(ageMs));
+  const [limitMs, abandonedMs] = [timeBefore(days * DAY_MS), timeBefore(DAY_MS)];
   const recent = backups.filter(({ timeMs }) => timeMs > limitMs);
   const bases = new Set(recent.map(({ followsMs }) => followsMs));
   // After a gap no recent backup needs the last older one, but it may be all that is left of a log.
@@ -76,7 +77,7 @@ export function findExpired(
     needed.some(({ start, end }) => part.start < end && start < part.end);
   // A new part after the end may belong to a backup that another broker is taking.
   const isUnderWay = (part: StoredPart): boolean =>
-    part.end > last.end && part.writtenMs > last.timeMs - DAY_MS;
+    part.end > last.end && part.writtenMs > abandonedMs;
   return {
     backups: backups.filter((backup) => !isKept(backup)),
     parts: parts.filter((part) => !isNeeded(part) && !isUnderWay(part)),

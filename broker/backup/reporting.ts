@@ -3,14 +3,14 @@ import type { Clock } from '../../runtime/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ScheduledBackups } from './scheduled-backups.ts';
 
-type State = Pick<ScheduledBackups, 'dueMs' | 'failure' | 'failures' | 'known'>;
+type State = Pick<ScheduledBackups, 'dueMs' | 'failure' | 'failures' | 'known' | 'takenMs'>;
 
 export function observeBackups(metrics: BrokerMeter, clock: Clock, backups: State): void {
   const secondsSince = (timeMs: number | undefined) =>
     timeMs === undefined
       ? []
       : [{ labels: {}, value: Math.max(0, clock.wallMs() - timeMs) / 1000 }];
-  metrics.gantry_backup_age_seconds.observe(() => secondsSince(backups.known?.last?.timeMs));
+  metrics.gantry_backup_age_seconds.observe(() => secondsSince(backups.takenMs));
   metrics.gantry_backup_overdue_seconds.observe(() => secondsSince(backups.dueMs));
   metrics.gantry_backup_failures_total.observe(() => [{ labels: {}, value: backups.failures }]);
 }

@@ -17,7 +17,7 @@ import { removeExpired } from './upload.ts';
 const TICK_MS = 1000;
 /** The pause between two attempts doubles up to this, while they fail or a backup stays due. */
 const PAUSE_MS_MAX = 30_000;
-/** A backup that is more than this ahead of the clock would hold up schedule and alert. */
+/** The time of a backup is not believed if it is more than this ahead of the clock. */
 const CLOCK_ERROR_MS_MAX = 5 * 60_000;
 const NEVER = Number.POSITIVE_INFINITY;
 const EXPECTED = [BucketError, StoreError, DiskError, NetworkError, RemoteRefusal, Failure];
@@ -52,12 +52,14 @@ export interface Known {
 export class ScheduledBackups {
   readonly #parts: ScheduleParts;
   readonly #stopping = new AbortController();
-  readonly #startMs: number;
+  #startMs: number;
   #timer: Timer | undefined;
   #isBusy = false;
   #pauseMs = 0;
   #nextTryMs = 0;
   #scheduled = { key: '', timeMs: 0 };
+  /** The monotonic time at which the last backup became known. */
+  #seenMs = 0;
   /** Undefined until the bucket has answered. */
   known: Known | undefined;
   /** Why the last attempt failed; undefined if it did not. */
@@ -78,10 +80,21 @@ export class ScheduledBackups {
     this.#stopping.abort(new BucketError('The broker stops'));
   }
 
+  /**
+   * When the last backup was taken. After a clock was ahead, store times stay in the future until the
+   * present reaches them. That must not hold up schedule and alert.
+   */
+  get takenMs(): number | undefined {
+    const { clock } = this.#parts;
+    const timeMs = this.known?.last?.timeMs;
+    if (timeMs === undefined || !this.#isInFuture(timeMs)) return timeMs;
+    return Math.round(clock.wallMs() - (clock.monotonicMs() - this.#seenMs));
+  }
+
   /** When the next backup is due, or since when; infinite if none is planned. */
   get dueMs(): number {
     const { backupRequestedAt, backupSuspended } = this.#parts.config;
-    const lastMs = this.known?.last?.timeMs;
+    const lastMs = this.takenMs;
     const requestedMs = parseTime(backupRequestedAt) ?? 0;
     return Math.min(
       backupSuspended ? NEVER : this.#nextAfter(lastMs),
@@ -95,7 +108,7 @@ export class ScheduledBackups {
   }
 
   #nextAfter(lastMs: number | undefined): number {
-    if (lastMs === undefined || this.#isInFuture(lastMs)) return this.#startMs;
+    if (lastMs === undefined) return this.#startMs;
     const { backupSchedule } = this.#parts.config;
     const key = `${lastMs} ${backupSchedule}`;
     if (key !== this.#scheduled.key) {
@@ -118,6 +131,8 @@ export class ScheduledBackups {
 
   async #tick(): Promise<void> {
     const { clock } = this.#parts;
+    // The clock may have been ahead at the start.
+    this.#startMs = Math.min(this.#startMs, clock.wallMs());
     if (this.#isBusy || this.#isSettled() || clock.monotonicMs() < this.#nextTryMs) return;
     this.#isBusy = true;
     try {
@@ -145,7 +160,7 @@ export class ScheduledBackups {
       if (backup === undefined) return;
       this.#report(backup, backups.at(-1));
       backups.push(backup);
-      this.#note(backups.sort((one, other) => one.timeMs - other.timeMs));
+      this.#note(backups);
     }
     const days = config.backupRetentionDays;
     this.#note(await removeExpired(bucket, origin, { backups, days }, cutoffMs));
@@ -153,17 +168,16 @@ export class ScheduledBackups {
 
   #note(backups: readonly Backup[]): void {
     const last = backups.at(-1);
+    if (last?.sum !== this.known?.last?.sum) this.#seenMs = this.#parts.clock.monotonicMs();
     this.known = { last, windows: windowsOf(backups) };
-    if (last === undefined || !this.#isInFuture(last.timeMs)) return;
-    throw new StoreError(
-      'Backup',
-      `Cannot go on from the last backup: its time ${showTime(last.timeMs)} is in the future. Check the clocks of the brokers`,
-    );
   }
 
   #report({ timeMs, followsMs, start, end, addedBytes }: Backup, before: Backup | undefined): void {
     const { log } = this.#parts;
     log.info('Took a backup', { until: showTime(timeMs), start, end, addedBytes });
+    if (this.#isInFuture(timeMs)) {
+      log.warn('The time of the backup is in the future. Check the clocks of the brokers');
+    }
     if (before === undefined || followsMs !== 0) return;
     log.warn(
       'The backup does not continue the last one: the times between them cannot be restored',

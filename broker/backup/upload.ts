@@ -49,8 +49,8 @@ interface Beginning {
 }
 
 /**
- * `backups` are those that the group has. Resolves with undefined if another broker has added one
- * meanwhile: neither would continue the other, which would look like a gap.
+ * `backups` are those that the group had before `log` was marked. Resolves with undefined if another
+ * broker has added one meanwhile: neither would continue the other, which would look like a gap.
  */
 export async function upload(
   parts: UploadParts,
@@ -58,8 +58,9 @@ export async function upload(
   backups: readonly Backup[],
 ): Promise<Backup | undefined> {
   const { bucket, origin, files, manifest, onWritten } = parts;
-  const { end, timeMs } = log;
-  const before = backups.findLast((backup) => backup.timeMs < timeMs);
+  const { end } = log;
+  const before = backups.at(-1);
+  const timeMs = Math.max(log.timeMs, (before?.timeMs ?? 0) + 1);
   const stored = (await listParts(bucket, origin)).filter((part) => part.end <= end);
   const { start, followsMs, last } = await findBeginning(files, stored, { log, before });
   const compacted = await uploadCompacted(

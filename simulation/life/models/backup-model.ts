@@ -1,5 +1,5 @@
 /** The group backs itself up all the time. In the end, a broker that is restored has every message. */
-import { kvTable } from '../../../protocol/bodies/mod.ts';
+import { listBackups } from '../../../broker/mod.ts';
 import { MemoryBucket } from '../../../test/s3/memory-bucket.ts';
 import type { Stage } from '../stage.ts';
 import { MessageModel } from './message-model.ts';
@@ -30,13 +30,10 @@ export class BackupModel extends MessageModel {
 
   override async finish(): Promise<void> {
     const { cluster, connectTo, runtime } = this.#stage;
-    const sentMs = runtime.clock.wallMs();
-    const clients = cluster.brokers.map((host) => connectTo(() => [host]));
-    const isBackedUp = async (): Promise<boolean> => {
-      const asked = clients.map((client) => client.ask('GET_BROKER_RUNTIME_INFO', {}));
-      const infos = (await Promise.all(asked)).map((it) => it && kvTable.decode(it.body).table);
-      return infos.some((info) => Number(info?.get('backupLastTimestamp')) > sentMs);
-    };
+    const logEnd = cluster.endOf(cluster.master);
+    const bucket = this.#bucket.openedBy('model', runtime.clock);
+    const isBackedUp = async (): Promise<boolean> =>
+      (await listBackups(bucket, 'DefaultCluster')).some(({ end }) => end >= logEnd);
     await cluster.require('a backup is taken', isBackedUp, BACKUP_MS);
     const restored = cluster.startOutside('restored', RESTORING);
     const audit = this.audit(connectTo(() => [restored]));

@@ -125,6 +125,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'registration',
       ],
       admin: [
+        'options',
         'metadata',
         'config.ts',
         'topics',
@@ -457,7 +458,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       producers: ['connection.ts', 'brokers', 'topics'],
       verdicts: ['connection.ts', 'brokers', 'topics', 'groups', 'findings'],
       survey: ['connection.ts', 'brokers', 'topics'],
-      findings: ['survey'],
+      findings: ['brokers', 'survey'],
       bench: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'survey'],
       'dead-letters': [
         'connection.ts',

@@ -2,9 +2,11 @@
  * Problems of consumer groups. A group has at most one finding about its lag, and one about its dead
  * letters. Only the worst groups of each kind are named; the others are counted.
  */
+
 import { deadLetterTopic, isDeadLetterTopic } from '../../protocol/mod.ts';
+import { ageMsOf } from '../brokers/aging.ts';
 import type { GroupRow, Tables } from '../survey/tables.ts';
-import type { Topology } from '../survey/topology.ts';
+import type { Replica, Topology } from '../survey/topology.ts';
 import { type Facts, type Finding, findingOf } from './finding.ts';
 import { type ProblemKind, problemTexts } from './problem-texts.ts';
 
@@ -30,6 +32,7 @@ type Kind = keyof typeof REST;
 
 export function findGroupProblems(topology: Topology, tables: Tables): Finding<ProblemKind>[] {
   const retentionOf = retentions(topology, tables);
+  const ageOf = ages(topology, tables);
   const growing = tables.topics.filter((it) => it.inPerSecond && isDeadLetterTopic(it.topic));
   const growingNames = new Set(growing.map(({ topic }) => topic));
   const behind = tables.groups
@@ -39,7 +42,7 @@ export function findGroupProblems(topology: Topology, tables: Tables): Finding<P
     .filter(({ deadLetters }) => deadLetters)
     .toSorted((left, right) => (right.deadLetters ?? 0) - (left.deadLetters ?? 0));
   const byKind = [
-    ...Map.groupBy(behind, (row) => findLagKind(row, retentionOf(row))),
+    ...Map.groupBy(behind, (row) => findLagKind(row, ageOf(row), retentionOf(row))),
     ...Map.groupBy(failing, ({ group }): Kind => {
       return growingNames.has(deadLetterTopic(group)) ? 'deadLettersArriving' : 'deadLetters';
     }),
@@ -74,10 +77,24 @@ function retentions(topology: Topology, tables: Tables): (row: GroupRow) => numb
   };
 }
 
+/** The highest age that a group's oldest message can have, on whichever master it is. */
+function ages(topology: Topology, tables: Tables): (row: GroupRow) => number {
+  const agings = [...new Set(mastersOf(topology).map(({ aging }) => aging))];
+  const own = new Set(tables.topics.filter((it) => it.retentionHours).map(({ topic }) => topic));
+  return ({ lagMs, topics }) => {
+    const hasOwnRetention = topics.some((topic) => own.has(topic));
+    const waiting = { nowMs: tables.timestamp, lagMs: lagMs ?? 0, hasOwnRetention };
+    return agings.reduce((most, aging) => Math.max(most, ageMsOf(waiting, aging)), 0);
+  };
+}
+
+function mastersOf({ brokerGroups }: Topology): Replica[] {
+  return brokerGroups.flatMap(({ replicas }) => replicas.filter((it) => it.isMaster));
+}
+
 /** With a retention of 0, the size of the log's files decides when messages are removed. */
-function shortestRetentionMs({ brokerGroups }: Topology): number | null {
-  const masters = brokerGroups.flatMap(({ replicas }) => replicas.filter((it) => it.isMaster));
-  const times = masters.flatMap(({ retentionMs }) => retentionMs || []);
+function shortestRetentionMs(topology: Topology): number | null {
+  const times = mastersOf(topology).flatMap(({ retentionMs }) => retentionMs || []);
   return times.length === 0 ? null : Math.min(...times);
 }
 
@@ -86,10 +103,10 @@ function byLag(left: GroupRow, right: GroupRow): number {
 }
 
 /** For a group that has lag, or is disabled while it has members. */
-function findLagKind(row: GroupRow, retentionMs: number | null): Kind | undefined {
+function findLagKind(row: GroupRow, ageMs: number, retentionMs: number | null): Kind | undefined {
   const { isEnabled, members } = row;
   const lagMs = row.lagMs ?? 0;
-  if (retentionMs !== null && lagMs > retentionMs * EXPIRING_RATIO) return 'messagesExpiring';
+  if (retentionMs !== null && ageMs > retentionMs * EXPIRING_RATIO) return 'messagesExpiring';
   if (!isEnabled) return 'groupDisabled';
   if (lagMs > LAG_MS_MAX) return members === 0 ? 'groupWithoutMembers' : 'groupBehind';
   return members === 0 ? 'groupIdle' : undefined;

@@ -85,6 +85,9 @@ const readerOf = (cleanup: object, hours: number) => ({
   },
 });
 
+const stopped = { aging: { pauses: [{ fromMs: NOW - 5 * HOUR_MS, toMs: NOW }], startMs: 0 } };
+const restored = { aging: { pauses: [], startMs: NOW - HOUR_MS } };
+
 const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{}],
   [{ master: { ...SILENT, error: NOT_YET } }],
@@ -134,6 +137,10 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [groups({ lagMs: HOUR_MS }), 'groupBehind'],
   [groups({ lagMs: HOUR_MS, members: 0 }), 'groupWithoutMembers'],
   [groups({ lagMs: 9.5 * HOUR_MS }), 'messagesExpiring'],
+  [{ ...groups({ lagMs: 13 * HOUR_MS }), master: stopped }, 'groupBehind'],
+  [{ ...groups({ lagMs: 15 * HOUR_MS }), master: stopped }, 'messagesExpiring'],
+  [{ ...groups({ lagMs: 15 * HOUR_MS }), master: restored }, 'groupBehind'],
+  [{ ...readerOf({ retentionHours: 2 }, 1.9), master: restored }, 'messagesExpiring'],
   [readerOf({ isCompacted: true }, 900), 'groupBehind'],
   [readerOf({ retentionHours: 100 }, 50), 'groupBehind'],
   [readerOf({ retentionHours: 2 }, 1.9), 'messagesExpiring'],

@@ -2,6 +2,7 @@
  * Describes one broker group from the answers of its brokers. Controllers or a DLedger master say who
  * the master is and who is in sync; without their answer, the routes and the brokers themselves do.
  */
+import { findAging } from '../brokers/aging.ts';
 import { type BrokerState, figuresOf } from '../brokers/status.ts';
 import type { BrokerGroup, Replica } from './topology.ts';
 import type { GroupSettings, WatchedBroker } from './watched-broker.ts';
@@ -130,6 +131,7 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     oldestTimestamp: figures.oldestTimestamp === -1 ? null : figures.oldestTimestamp,
     startTimestamp: broker.startTimestamp,
     retentionMs: broker.settings.last?.retentionMs ?? null,
+    aging: findAging(info),
     timersWaiting: timersWaiting(info),
   };
 }

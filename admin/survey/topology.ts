@@ -2,6 +2,7 @@
  * The processes of a cluster and their roles at one moment. Null means that a figure is not known,
  * because a process is silent or because Java RocketMQ does not tell it. It never means zero.
  */
+import type { Aging } from '../brokers/aging.ts';
 import type { BrokerFigures, BrokerState } from '../brokers/status.ts';
 
 export interface Topology {
@@ -56,6 +57,7 @@ export interface Replica extends Server, BrokerFigures {
   readonly startTimestamp: number | null;
   /** How long it keeps messages. */
   readonly retentionMs: number | null;
+  readonly aging?: Aging | undefined;
   /** Timer messages that are not due yet. */
   readonly timersWaiting: number | null;
 }

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Consumer } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { joinSlowMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
@@ -57,3 +57,17 @@ test.each([
     expect(kinds.filter((kind) => kind === 'memberSilent')).toHaveLength(silent);
   }),
 );
+
+test('time that the broker has not seen pass brings no message near its expiry', () =>
+  withAdminWorld(1, async (it) => {
+    const { clock } = it.runtime;
+    await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
+    await it.createTopic('T');
+    await it.send('T', ['a']);
+    const wallMs = clock.wallMs.bind(clock);
+    vi.spyOn(clock, 'wallMs').mockImplementation(() => wallMs() + 70 * 3_600_000);
+    await using _member = await joinSlowMember(it, ['g'], 1);
+    const { lagMs, verdicts } = await admin.diagnoseGroup(connection, 'g');
+    expect(lagMs).toBeGreaterThanOrEqual(70 * 3_600_000);
+    expect(verdicts.map(({ kind }) => kind)).not.toContain('messagesExpiring');
+  }));

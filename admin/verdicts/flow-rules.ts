@@ -1,6 +1,8 @@
 /** Rules about groups that work but do not keep up: failures, uneven lag, rates and expiry. */
+
 import { showQueue } from '../../client/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
+import { ageMsOf } from '../brokers/aging.ts';
 import {
   BEHIND_MS,
   findSubscription,
@@ -116,7 +118,7 @@ export function compareRates(evidence: Evidence): Cause[] {
 }
 
 /** An offset of 0 may stand for a queue that the group has never read, where nothing was lost. */
-export function findExpiry({ brokers, queues }: Evidence): Cause[] {
+export function findExpiry({ brokers, queues, timestamp }: Evidence): Cause[] {
   const lostIn = ({ consumerOffset, isAtZero, offsetMin }: ObservedQueue): number =>
     consumerOffset > 0 || isAtZero ? Math.max(0, (offsetMin ?? 0) - consumerOffset) : 0;
   const lost = queues.filter((queue) => lostIn(queue) > 0);
@@ -124,19 +126,22 @@ export function findExpiry({ brokers, queues }: Evidence): Cause[] {
     const facts = { expired: sumOf(lost, lostIn), queue: showQueue(lost[0]) };
     return [{ kind: 'messagesExpired', facts, queues: lost }];
   }
-  const retentionOf = ({ brokerName, topic }: ObservedQueue): number => {
+  const expiryOf = ({ brokerName, lagMs, topic }: ObservedQueue) => {
     const broker = brokers.find((it) => it.brokerName === brokerName);
     const { isCompacted, retentionHours } = broker?.topics.find((it) => it.topic === topic) ?? {};
     const keptMs = retentionHours === undefined ? broker?.retentionMs : retentionHours * HOUR_MS;
-    return (isCompacted === true ? null : keptMs) ?? Number.POSITIVE_INFINITY;
+    const retentionMs = (isCompacted === true ? null : keptMs) ?? Number.POSITIVE_INFINITY;
+    const hasOwnRetention = retentionHours !== undefined;
+    const ageMs = ageMsOf({ nowMs: timestamp, lagMs: lagMs ?? 0, hasOwnRetention }, broker?.aging);
+    return { retentionMs, ageMs, isNear: ageMs >= EXPIRING_RATIO * retentionMs };
   };
   const endangered = queues
-    .filter((queue) => isBehind(queue) && (queue.lagMs ?? 0) >= EXPIRING_RATIO * retentionOf(queue))
+    .filter((queue) => isBehind(queue) && expiryOf(queue).isNear)
     .toSorted(byWait);
   const [oldest] = endangered;
   if (oldest === undefined) return [];
-  const retentionMs = retentionOf(oldest);
-  const leftMs = Math.max(0, retentionMs - (oldest.lagMs ?? 0));
+  const { ageMs, retentionMs } = expiryOf(oldest);
+  const leftMs = Math.max(0, retentionMs - ageMs);
   const facts = { ...lagFacts(endangered), retentionMs, leftMs };
   return [{ kind: 'messagesExpiring', facts, queues: endangered }];
 }

@@ -1,4 +1,5 @@
 /** What was seen of a group at one moment: plain data, from which the rules make the verdicts. */
+
 import {
   type AssignedQueue,
   type GroupMember,
@@ -9,6 +10,7 @@ import {
   showQueue,
 } from '../../client/mod.ts';
 import { splitTagExpression } from '../../protocol/mod.ts';
+import type { Aging } from '../brokers/aging.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import type { QueueLag } from '../groups/lag.ts';
@@ -40,9 +42,10 @@ export interface ObservedBroker {
   readonly lite?: GroupLiteLag | undefined;
   /** The group's topics that the broker has. */
   readonly topics: readonly ObservedTopic[];
-  /** This and the next are read only if the group is behind on the broker. */
+  /** This and the next two are read only if the group is behind on the broker. */
   readonly isReadable: boolean | null;
   readonly retentionMs: number | null;
+  readonly aging?: Aging | undefined;
   /** Messages that the group has popped in the last minute; null if the broker does not tell. */
   readonly recentPops: number | null;
   /** Copies that were stored as retries or dead letters in the last minute. */

@@ -1,4 +1,5 @@
 /** Reads what one master knows about a group. Its requests grow with the group's topics only. */
+
 import {
   type GroupMembers,
   type PopGroupState,
@@ -8,6 +9,7 @@ import {
   RemoteRefusal,
 } from '../../client/mod.ts';
 import { deadLetterTopic, isRetryTopic, PERMISSION } from '../../protocol/mod.ts';
+import { findAging } from '../brokers/aging.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { settingsOf } from '../groups/configs.ts';
@@ -206,12 +208,17 @@ async function readFailures(
 async function readLimits({
   connection,
   master,
-}: GroupAtMaster): Promise<Pick<ObservedBroker, 'isReadable' | 'retentionMs'>> {
+}: GroupAtMaster): Promise<Pick<ObservedBroker, 'aging' | 'isReadable' | 'retentionMs'>> {
   try {
     const settings = await connection.direct.brokerConfig(master.address, {});
     const permission = settings.get('brokerPermission');
     const hours = settings.get('fileReservedTime');
+    // RocketMQ has nothing to add, and may need seconds for this answer.
+    const info = settings.has('retentionStartsAt')
+      ? await connection.direct.runtimeInfo(master.address, {})
+      : undefined;
     return {
+      aging: findAging(info),
       isReadable: permission === undefined ? null : (Number(permission) & PERMISSION.read) !== 0,
       retentionMs: hours === undefined ? null : Number(hours) * HOUR_MS,
     };

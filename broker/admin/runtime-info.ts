@@ -36,6 +36,11 @@ export interface RuntimeFacts {
     /** Store time of the oldest message; -1 if there is none. */
     readonly earliestMs: number;
   };
+  /** Messages do not age in the pauses, nor before the start. */
+  readonly retention: {
+    readonly pauses: readonly { readonly fromMs: number; readonly toMs: number }[];
+    readonly startMs: number | undefined;
+  };
   /** For each delay level, the offset of the next message to deliver and the end of its queue. */
   readonly delayed: readonly {
     readonly level: number;
@@ -100,6 +105,7 @@ export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
     openTransactions: String(facts.openTransactions),
     ...popped(facts.pop),
     ...storage(facts),
+    ...aging(facts.retention),
     ...facts.backups,
     ...facts.group,
     ...absent(),
@@ -194,6 +200,14 @@ function storage({ log, disks, nowMs }: RuntimeFacts) {
     dispatchBehindBytes: String(log.dispatchBehindBytes),
     remainHowManyDataToFlush: size(log.appendedEnd - log.flushedEnd),
     earliestMessageTimeStamp: String(log.earliestMs < 0 ? nowMs : log.earliestMs),
+  };
+}
+
+function aging({ pauses, startMs }: RuntimeFacts['retention']) {
+  const retentionPauses = pauses.map(({ fromMs, toMs }) => `${fromMs}:${toMs}`).join(' ');
+  return {
+    ...(pauses.length > 0 && { retentionPauses }),
+    ...(startMs !== undefined && { retentionStartTimestamp: String(startMs) }),
   };
 }
 

@@ -5,6 +5,7 @@ import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import type { DelayTopic } from '../delays/delay-topic.ts';
+import { parseTime } from '../options/times.ts';
 import type { PopService } from '../pop/pop-service.ts';
 import { type Intake, WAITING_MAX } from '../storing/intake.ts';
 import type { TimerCounts } from '../timers/timer-counts.ts';
@@ -65,6 +66,7 @@ export function brokerState(parts: StateParts): RuntimeFacts {
       dispatchBehindBytes: facts.dispatchBehindBytes,
       earliestMs: facts.earliestStoreTimestamp ?? -1,
     },
+    retention: { pauses: store.expiry.read().gaps, startMs: parseTime(config.retentionStartsAt) },
     delayed: Array.from({ length: levels }, (_, index) => ({
       level: index + 1,
       next: delays.next(index + 1),

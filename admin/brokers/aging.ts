@@ -1,0 +1,32 @@
+/** The age by which a broker expires a message. It can be less than the time since it was stored. */
+
+export interface Aging {
+  /** Stops of the group and jumps of its clock, in which no message has aged. */
+  readonly pauses: readonly { readonly fromMs: number; readonly toMs: number }[];
+  /** `retentionStartsAt`, or 0. It does not apply to topics with a retention of their own. */
+  readonly startMs: number;
+}
+
+interface Waiting {
+  readonly nowMs: number;
+  readonly lagMs: number;
+  readonly hasOwnRetention: boolean;
+}
+
+/** From the runtime information. Undefined if all time counts, as in RocketMQ. */
+export function findAging(info: ReadonlyMap<string, string> | undefined): Aging | undefined {
+  const pairs = (info?.get('retentionPauses') ?? '').matchAll(/(\d{1,15}):(\d{1,15})/g);
+  const pauses = Array.from(pairs, ([, from, to]) => ({ fromMs: Number(from), toMs: Number(to) }));
+  const startMs = Number(info?.get('retentionStartTimestamp')) || 0;
+  return pauses.length === 0 && startMs === 0 ? undefined : { pauses, startMs };
+}
+
+export function ageMsOf({ hasOwnRetention, lagMs, nowMs }: Waiting, aging?: Aging): number {
+  if (aging === undefined) return lagMs;
+  const sinceMs = Math.max(nowMs - lagMs, hasOwnRetention ? 0 : aging.startMs);
+  const pausedMs = aging.pauses.reduce(
+    (sum, { fromMs, toMs }) => sum + Math.max(0, Math.min(toMs, nowMs) - Math.max(fromMs, sinceMs)),
+    0,
+  );
+  return Math.max(0, nowMs - sinceMs - pausedMs);
+}

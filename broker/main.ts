@@ -32,7 +32,7 @@ import type { OpenBucket } from './backups.ts';
 import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
 import { dropTopic } from './deletions.ts';
-import { GroupAddress } from './failover/group-address.ts';
+import { holdGroupAddress } from './failover/group-address.ts';
 import { GroupPort } from './failover/group-port.ts';
 import { startServices } from './lifecycle.ts';
 import { fastLiteAck, fastLitePop } from './lite/fast-requests.ts';
@@ -311,13 +311,13 @@ async function serveGroup(
   server: RemotingServer,
 ): Promise<GroupPort | undefined> {
   // It passes on the bytes of clients, who do their own handshakes.
-  const { clock, disk, log, network } = plainOf(runtime);
+  const { clock, disk, network } = plainOf(runtime);
   const { bindAddress: host, groupListenPort: port } = config;
   const groupAddress = parseAddress(config.groupAddress);
   if (!replication.hasElections) return undefined;
   if (port === 0) {
     if (groupAddress !== undefined) {
-      role.whileMaster(new GroupAddress({ clock, log, address: groupAddress, server }));
+      role.whileMaster(holdGroupAddress(runtime, server, groupAddress));
     }
     return undefined;
   }

@@ -4,6 +4,7 @@ import { DledgerElections } from './dledger/elections.ts';
 import { ControllerElections } from './failover/elections.ts';
 import { ConfiguredRoles } from './replication/configured-roles.ts';
 import type { Elections } from './replication/elections.ts';
+import { LOG_KINDS } from './replication/log-kinds.ts';
 import { Replication, type ReplicationParts } from './replication/replication.ts';
 import { BrokerRole } from './role.ts';
 
@@ -18,7 +19,7 @@ export interface ReplicaGroup {
   readonly configured?: Replication<ConfiguredRoles>;
 }
 
-export function openGroup(given: Omit<ReplicationParts, 'mode' | 'role'>): ReplicaGroup {
+export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): ReplicaGroup {
   const { address, admission, config, journal, ports, runtime, schedule, store, tables, topics } =
     given;
   const mode = modeOf(config);
@@ -26,7 +27,7 @@ export function openGroup(given: Omit<ReplicationParts, 'mode' | 'role'>): Repli
   const open = <Source extends Elections>(Kind: new (replication: Replication) => Source) =>
     new Replication(
       {
-        mode,
+        logKind: LOG_KINDS[mode],
         runtime,
         config,
         store,
@@ -61,7 +62,7 @@ export function openGroup(given: Omit<ReplicationParts, 'mode' | 'role'>): Repli
   return { role, replication };
 }
 
-function modeOf(config: BrokerConfig): ReplicationParts['mode'] {
+function modeOf(config: BrokerConfig): keyof typeof LOG_KINDS {
   if (config.enableDLegerCommitLog) return 'dledger';
   return config.enableControllerMode ? 'controllers' : 'configured';
 }

@@ -239,7 +239,7 @@ test('broker 40911 serves only brokers, which elect and copy with enforced TLS t
   ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
     const brokers = await cluster.addDledgerGroup(ENFORCED_TLS);
     const master = brokers.find(({ role }) => role.isMaster);
-    expect(master?.replication.replicas.facts()).toHaveLength(2);
+    expect(master?.replication.replicas.senders).toHaveLength(2);
     const broker = roleCredentials(SERVERS, 'broker');
     const callers = [undefined, { ...broker, secretKey: 'wrong' }, ADMIN, broker];
     for (const [name, row] of Object.entries<RequestRow>(dledgerRequests)) {

@@ -76,7 +76,7 @@ export class DledgerElections implements Elections {
       const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
       return Promise.resolve(known.map((one) => ({ address: formatAddress(one), isDead: false })));
     };
-    this.forcedCleaning = new ForcedCleaning({ clock, client, findOthers, store, replication });
+    this.forcedCleaning = new ForcedCleaning(replication, client, findOthers);
     // A slave may know no other broker than its master.
     const asked = {
       epochAt: (at: number) => replication.epochAt(at),

@@ -13,7 +13,7 @@ import { ControllerRegistration, type GroupState, stateOf } from './controller-r
 import { Controllers, isRefusal, requireExpected, UNSURE_MS } from './controllers.ts';
 import { ForcedCleaning } from './forced-cleaning.ts';
 import { recordSource } from './record-source.ts';
-import { SyncStateSetUpdater } from './sync-state-set-updater.ts';
+import { SyncStateSet } from './sync-state-set.ts';
 
 const TICK_MS = 25;
 const REGISTER_RETRY_MS = 300;
@@ -28,6 +28,7 @@ const LISTED_ID = 'listedBrokerId';
 
 export class ControllerElections implements Elections {
   contact: Facts['contact'] = 'electors';
+  readonly quorum: SyncStateSet;
   readonly forcedCleaning: ForcedCleaning;
   readonly handlers: Elections['handlers'] = {
     NOTIFY_BROKER_ROLE_CHANGED: (request) => {
@@ -40,7 +41,6 @@ export class ControllerElections implements Elections {
   readonly #client: RemotingClient;
   readonly #controllers: Controllers;
   readonly #registration: ControllerRegistration;
-  readonly #updater: SyncStateSetUpdater;
   /** The last epoch for which this broker was elected while too few brokers had room. */
   #fullEpoch: number | undefined;
   #ignoredEpoch = -1;
@@ -53,7 +53,7 @@ export class ControllerElections implements Elections {
   #listed: readonly number[] = [];
 
   constructor(replication: Replication) {
-    const { config, epochs, isStopped, runtime, schedule, store } = replication;
+    const { config, epochs, isStopped, runtime, store } = replication;
     this.#replication = replication;
     if (store.rawLog.endsWithEntries && store.rawLog.lastEntry() !== undefined) {
       epochs.adoptTerms(store);
@@ -62,31 +62,21 @@ export class ControllerElections implements Elections {
     const client = (this.#client = replication.createClient());
     const steady = replication.createClient();
     this.#controllers = new Controllers(client, steady, () => config.controllerAddr);
-    this.#updater = new SyncStateSetUpdater({
-      runtime,
-      config,
-      store,
-      schedule,
-      replication,
+    this.quorum = new SyncStateSet(replication, {
       controllers: this.#controllers,
       onRefused: () => this.#sync(),
       onChanged: () => void this.forcedCleaning.findOthers(),
     });
-    const { syncStateSet } = this.#updater;
-    this.#registration = new ControllerRegistration(replication, this.#controllers, syncStateSet);
+    this.#registration = new ControllerRegistration(replication, this.#controllers, this.quorum);
     // After a power cut the log may end before epochs that it had reached.
     epochs.cutAt(store.writtenEnd + 1);
     const [{ clock }, findOthers] = [runtime, this.#findOthers];
     store.rawLog.repairFrom(recordSource({ clock, client, findOthers, replication, isStopped }));
-    this.forcedCleaning = new ForcedCleaning({ clock, store, replication, client, findOthers });
-  }
-
-  get quorum(): Facts['quorum'] {
-    return this.#updater.syncStateSet.quorumFor(this.#replication.config);
+    this.forcedCleaning = new ForcedCleaning(replication, client, findOthers);
   }
 
   get peers(): Facts['peers'] {
-    return this.#updater.syncStateSet.members
+    return this.quorum.electable
       .filter((id) => id !== this.#replication.ownId)
       .map((id) => ({ id, isListed: this.#listed.includes(id), isPreferred: false }));
   }
@@ -102,7 +92,7 @@ export class ControllerElections implements Elections {
     every(LISTING_MS, () => void this.#findListed().catch(requireExpected));
     every(TICK_MS, () => {
       this.#replication.tick(TICK_MS);
-      if (role.isMaster) this.#updater.update();
+      if (role.isMaster) this.quorum.update();
       this.#registration.sendHeartbeat({ onlyNews: true });
     });
     this.#sync();
@@ -116,7 +106,7 @@ export class ControllerElections implements Elections {
     const isNew = state.masterEpoch > core.epoch;
     follower.lossEpoch = state.lossEpoch;
     if (isElected && isNew) this.#win(state);
-    else if (isElected && role.isMaster) this.#updater.follow(state);
+    else if (isElected && role.isMaster) this.quorum.follow(state);
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
   }
@@ -167,7 +157,7 @@ export class ControllerElections implements Elections {
     const { masterEpoch } = state;
     const mayUseSpare = this.#fullEpoch === masterEpoch;
     this.contact = 'electors';
-    this.#updater.begin(masterEpoch, state);
+    this.quorum.begin(state);
     if (this.#replication.lead(masterEpoch, mayUseSpare, { masterEpoch }) || mayUseSpare) return;
     // If the others could take no sends either, consumers need this broker as their master.
     void this.forcedCleaning.mayOthersServe().then((mayServe) => {
@@ -197,7 +187,7 @@ export class ControllerElections implements Elections {
       if (answer instanceof RemoteRefusal) this.#client.disconnect(master);
       if (answer instanceof Error || !isWanted()) continue;
       const log = parseAddress(answer.header.masterHaAddress ?? '');
-      follower.receiver.follow(log);
+      follower.followLog(log);
       if (log !== undefined) return;
     }
   }
@@ -225,7 +215,7 @@ export class ControllerElections implements Elections {
     this.#warning = undefined;
     this.contact = 'electors';
     if (!isRegistered) return;
-    this.#updater.settle(asOfMs, state.syncStateSetEpoch);
+    this.quorum.settle(asOfMs, state.syncStateSetEpoch);
     this.#replication.step({ kind: 'upToDate', asOfMs });
   }
 

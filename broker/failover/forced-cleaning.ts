@@ -3,10 +3,9 @@
  * may only if the other disks are filling up too. Otherwise it hands over when it is full.
  */
 import type { RemotingClient } from '../../remoting/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
 import { askForFacts } from '../replication/broker-facts.ts';
 import type { FindOthers, GroupDisks, OtherBroker } from '../replication/elections.ts';
+import type { Replication } from '../replication/replication.ts';
 import { requireExpected } from './controllers.ts';
 
 /** Equal disks do not reach a level at the same time. One this close to it counts as filling up. */
@@ -16,31 +15,24 @@ const AWAY_WAIT_MS = 60_000;
 /** After this time without a check, the wait begins again: the broker may have been back. */
 const AWAY_FORGET_MS = 3_600_000;
 
-export interface ForcedCleaningParts {
-  readonly clock: Clock;
-  readonly store: Pick<
-    MessageStore,
-    'forcedCleaningRatio' | 'minOffset' | 'refuseRatio' | 'writtenEnd'
-  >;
-  readonly replication: { readonly requiredCopies: number; readonly core: { epoch: number } };
-  readonly client: RemotingClient;
-  readonly findOthers: FindOthers;
-}
-
 export class ForcedCleaning {
-  readonly #parts: ForcedCleaningParts;
+  readonly #replication: Replication;
+  readonly #client: RemotingClient;
+  readonly #findOthers: FindOthers;
   /** As they were last known. An earlier epoch may have had fewer. */
   #known: { epoch: number; others: readonly OtherBroker[] | undefined } | undefined;
   #away = { addresses: '', sinceMs: 0, seenMs: 0 };
 
-  constructor(parts: ForcedCleaningParts) {
-    this.#parts = parts;
+  constructor(replication: Replication, client: RemotingClient, findOthers: FindOthers) {
+    this.#replication = replication;
+    this.#client = client;
+    this.#findOthers = findOthers;
   }
 
   /** Whether enough other brokers have room for a send, or may return with room. */
   async mayOthersServe(): Promise<boolean> {
     const disks = await this.countDisks();
-    const needed = Math.max(1, this.#parts.replication.requiredCopies);
+    const needed = Math.max(1, this.#replication.requiredCopies);
     return disks === undefined || (!disks.isGroupFull && disks.notFull >= needed);
   }
 
@@ -48,12 +40,10 @@ export class ForcedCleaning {
   async countDisks(): Promise<GroupDisks | undefined> {
     const others = await this.findOthers();
     if (others === undefined) return undefined;
-    const disks = await Promise.all(
-      others.map(async ({ address, isDead }) => (isDead ? 'away' : await this.#diskOf(address))),
-    );
+    const disks = await Promise.all(others.map((other) => this.#diskOf(other)));
     const away = others.filter((_, at) => disks[at] === 'away').map(({ address }) => address);
     const hasWaited = this.#hasWaitedFor(away.toSorted().join());
-    const areEnough = 1 + others.length - away.length >= this.#parts.replication.requiredCopies;
+    const areEnough = 1 + others.length - away.length >= this.#replication.requiredCopies;
     return {
       isGroupFull: hasWaited && !disks.includes('hasRoom') && areEnough,
       isAnyFull: disks.includes('isFull'),
@@ -62,7 +52,7 @@ export class ForcedCleaning {
   }
 
   #hasWaitedFor(addresses: string): boolean {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#replication.runtime.clock.monotonicMs();
     const before = this.#away;
     const isSame = addresses === before.addresses && nowMs - before.seenMs < AWAY_FORGET_MS;
     this.#away = { addresses, sinceMs: isSame ? before.sinceMs : nowMs, seenMs: nowMs };
@@ -71,30 +61,27 @@ export class ForcedCleaning {
 
   /** Call it also when the group changes: later the controllers may be away. */
   async findOthers(): ReturnType<FindOthers> {
-    const { epoch } = this.#parts.replication.core;
-    const others = await this.#parts.findOthers().catch(requireExpected);
+    const { epoch } = this.#replication.core;
+    const others = await this.#findOthers().catch(requireExpected);
     if (!(others instanceof Error)) this.#known = { epoch, others };
     return this.#known?.epoch === epoch ? this.#known.others : undefined;
   }
 
   /** The part of this log that the other broker has removed, or not copied yet, counts as used. */
-  async #diskOf(broker: string): Promise<'away' | 'fillsUp' | 'hasRoom' | 'isFull'> {
-    const { client, store } = this.#parts;
-    try {
-      const facts = await askForFacts(client, broker);
-      const start = Math.max(Number(facts.get('commitLogMinOffset')), store.minOffset);
-      const sharedBytes = Math.max(0, Number(facts.get('commitLogMaxOffset')) - start);
-      const missingRatio = (store.writtenEnd - store.minOffset - sharedBytes) / totalBytesOf(facts);
-      const usedRatio = Math.max(
-        Number(facts.get('commitLogDiskRatio')) + missingRatio,
-        Number(facts.get('consumeQueueDiskRatio')),
-      );
-      if (usedRatio > store.refuseRatio) return 'isFull';
-      return usedRatio > store.forcedCleaningRatio - MARGIN_RATIO ? 'fillsUp' : 'hasRoom';
-    } catch (error) {
-      requireExpected(error);
-      return 'away';
-    }
+  async #diskOf(other: OtherBroker): Promise<'away' | 'fillsUp' | 'hasRoom' | 'isFull'> {
+    const { store } = this.#replication;
+    if (other.isDead) return 'away';
+    const facts = await askForFacts(this.#client, other.address).catch(requireExpected);
+    if (facts instanceof Error) return 'away';
+    const start = Math.max(Number(facts.get('commitLogMinOffset')), store.minOffset);
+    const sharedBytes = Math.max(0, Number(facts.get('commitLogMaxOffset')) - start);
+    const missingRatio = (store.writtenEnd - store.minOffset - sharedBytes) / totalBytesOf(facts);
+    const usedRatio = Math.max(
+      Number(facts.get('commitLogDiskRatio')) + missingRatio,
+      Number(facts.get('consumeQueueDiskRatio')),
+    );
+    if (usedRatio > store.refuseRatio) return 'isFull';
+    return usedRatio > store.forcedCleaningRatio - MARGIN_RATIO ? 'fillsUp' : 'hasRoom';
   }
 }
 

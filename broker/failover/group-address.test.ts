@@ -3,7 +3,7 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import { type Dispatcher, dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
-import { GroupAddress } from './group-address.ts';
+import { holdGroupAddress } from './group-address.ts';
 
 const address = { host: '127.0.0.1', port: 7000 };
 
@@ -15,13 +15,13 @@ const named = (runtime: Runtime, name: string): Dispatcher =>
 
 test('clients find the next master at the address of the group, without asking for it', async () => {
   await simulated(1, async (runtime) => {
-    const groups: GroupAddress[] = [];
+    const groups: ReturnType<typeof holdGroupAddress>[] = [];
     for (const [index, name] of ['first', 'second'].entries()) {
       const own = { address: { ...address, port: 7001 + index } };
       const server = await RemotingServer.listen(runtime, own, {
         dispatcher: named(runtime, name),
       });
-      groups.push(new GroupAddress({ ...runtime, address, server }));
+      groups.push(holdGroupAddress(runtime, server, address));
     }
     await using client = new RemotingClient(runtime);
     const ask = async (): Promise<string> => {

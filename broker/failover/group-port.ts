@@ -9,16 +9,15 @@
 import type { ListenerOptions, NoteRefusal, RemotingServer } from '../../remoting/mod.ts';
 import {
   type Address,
-  type Clock,
   type Connection,
   type ConnectionEvents,
   ConnectionLimit,
   formatAddress,
   freeBuffer,
   type Listener,
-  type Network,
   NetworkError,
   prepareToFreeBuffers,
+  type Runtime,
   sleep,
   type Timer,
 } from '../../runtime/mod.ts';
@@ -34,9 +33,7 @@ const FORMER_MS = 100;
 const RETRY_MS = 20;
 const WAIT_MS_MAX = 5000;
 
-export interface GroupPortParts {
-  readonly clock: Clock;
-  readonly network: Network;
+export interface GroupPortParts extends Pick<Runtime, 'clock' | 'network'> {
   readonly address: Address;
   readonly server: Pick<RemotingServer, 'accept' | 'stopListening'>;
   readonly role: Pick<BrokerRole, 'isMaster'>;
@@ -48,6 +45,15 @@ export interface GroupPortParts {
   readonly reconnectMs: () => number;
   readonly relaysMax: number;
   readonly noteRefusal: NoteRefusal;
+}
+
+/** The connection of a client, and the one that leads on to the master. */
+interface Relay {
+  readonly remote: Address;
+  /** The master closes idle connections. */
+  readonly quietSweeps: 0;
+  readonly client: Connection;
+  master?: Connection | undefined;
 }
 
 export class GroupPort {
@@ -77,9 +83,7 @@ export class GroupPort {
     const relays = [...this.#relays];
     // Answers of this turn leave first, such as that to the request to hand over.
     if (!role.isMaster) clock.after(1, () => void server.stopListening(this.#options));
-    clock.after(FORMER_MS, () => {
-      for (const relay of relays) relay.close();
-    });
+    clock.after(FORMER_MS, () => this.#closeRelays(relays));
     this.#reconnect?.cancel();
     if (reconnectMs() > 0) this.#reconnect = clock.after(reconnectMs(), () => this.#closeRelays());
   }
@@ -96,132 +100,78 @@ export class GroupPort {
     this.#closeRelays();
   }
 
-  #closeRelays(): void {
-    for (const relay of this.#relays) relay.close();
+  #closeRelays(relays: Iterable<Relay> = this.#relays): void {
+    for (const relay of relays) {
+      this.#relays.delete(relay);
+      this.#limit.remove(relay);
+      relay.client.close();
+      relay.master?.close();
+    }
   }
 
-  #accept(connection: Connection): ConnectionEvents {
+  #accept(client: Connection): ConnectionEvents {
     const { isCutOff, role, server } = this.#parts;
-    if (role.isMaster && !isCutOff()) return server.accept(connection, this.#options);
-    const relay: Relay = new Relay(connection, this.#parts, {
-      onFirstBytes: () => this.#drop(this.#limit.admit(relay)),
-      onClosed: () => {
-        this.#relays.delete(relay);
-        this.#limit.remove(relay);
-      },
-    });
+    if (role.isMaster && !isCutOff()) return server.accept(client, this.#options);
+    const relay: Relay = { remote: client.remote, quietSweeps: 0, client };
     this.#relays.add(relay);
     this.#drop(this.#limit.add(relay));
-    if (isCutOff()) relay.close();
-    return relay.client;
+    if (isCutOff()) this.#closeRelays([relay]);
+    const early: Buffer[] = [];
+    const onData = (bytes: Buffer): void => {
+      client.pause();
+      // A silent client gets no connection to the master.
+      if (early.push(Buffer.from(bytes)) === 1) void this.#connect(relay, early);
+    };
+    return { ...this.#forward(relay, 'client', 'master'), onData };
   }
 
   #drop(relays: readonly Relay[]): void {
-    for (const relay of relays) {
-      const facts = { remote: formatAddress(relay.remote), allowed: this.#limit.max };
+    for (const { remote } of relays) {
+      const facts = { remote: formatAddress(remote), allowed: this.#limit.max };
       this.#parts.noteRefusal('relayedConnections', facts);
-      relay.close();
     }
-  }
-}
-
-interface RelayOwner {
-  onFirstBytes(): void;
-  onClosed(): void;
-}
-
-/** Forwards bytes in both directions between a client and the master. */
-class Relay {
-  readonly remote: Address;
-  /** The master closes idle connections. */
-  readonly quietSweeps = 0;
-  readonly #parts: GroupPortParts;
-  readonly #owner: RelayOwner;
-  readonly #toClient: Connection;
-  #toMaster: Connection | undefined;
-  /** What the client sent before there was a connection to the master. */
-  #early: Buffer[] = [];
-  #isClosed = false;
-
-  constructor(client: Connection, parts: GroupPortParts, owner: RelayOwner) {
-    this.remote = client.remote;
-    this.#parts = parts;
-    this.#owner = owner;
-    this.#toClient = client;
+    this.#closeRelays(relays);
   }
 
-  readonly client: ConnectionEvents = {
-    onData: (bytes) => {
-      if (this.#toMaster !== undefined) {
-        pass(bytes, this.#toClient, this.#toMaster);
-        return;
-      }
-      this.#toClient.pause();
-      // A silent client gets no connection to the master.
-      if (this.#early.push(Buffer.from(bytes)) > 1) return;
-      this.#owner.onFirstBytes();
-      void this.#connect();
-    },
-    onDrain: () => this.#toMaster?.resume(),
-    onClose: () => this.close(),
-  };
-
-  readonly #master: ConnectionEvents = {
-    onData: (bytes) => pass(bytes, this.#toMaster, this.#toClient),
-    onDrain: () => this.#toClient.resume(),
-    onClose: () => this.close(),
-  };
-
-  close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    this.#toClient.close();
-    this.#toMaster?.close();
-    this.#owner.onClosed();
+  /** `early` is what the client sends before there is a connection to the master. */
+  async #connect(relay: Relay, early: readonly Buffer[]): Promise<void> {
+    this.#drop(this.#limit.admit(relay));
+    relay.master = await this.#dial(relay);
+    if (relay.master !== undefined && this.#relays.has(relay)) {
+      relay.master.write(Buffer.concat([proxyHeader(relay.client), ...early]));
+      relay.client.handTo(this.#forward(relay, 'client', 'master'));
+      relay.client.resume();
+    } else this.#closeRelays([relay]);
   }
 
-  async #connect(): Promise<void> {
-    const { clock } = this.#parts;
+  async #dial(relay: Relay): Promise<Connection | undefined> {
+    const { clock, network } = this.#parts;
+    const events = this.#forward(relay, 'master', 'client');
     const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
-    while (!this.#isClosed && clock.monotonicMs() < untilMs) {
+    for (; this.#relays.has(relay) && clock.monotonicMs() < untilMs; await sleep(clock, RETRY_MS)) {
       const master = this.#parts.master();
-      const connection = master && (await this.#dial(master));
-      if (connection !== undefined) {
-        this.#begin(connection);
-        return;
+      try {
+        if (master !== undefined) return await network.dial(master, events, CONNECT_MS_MAX);
+      } catch (error) {
+        if (!(error instanceof NetworkError)) throw error;
       }
-      await sleep(clock, RETRY_MS);
     }
-    this.close();
+    return undefined;
   }
 
-  async #dial(master: Address): Promise<Connection | undefined> {
-    try {
-      return await this.#parts.network.dial(master, this.#master, CONNECT_MS_MAX);
-    } catch (error) {
-      if (error instanceof NetworkError) return undefined;
-      throw error;
-    }
+  /** The events of `from`. It is paused while `to` has unsent bytes. */
+  #forward(relay: Relay, from: 'client' | 'master', to: typeof from): ConnectionEvents {
+    return {
+      onData(bytes) {
+        // A copy, because `bytes` is valid only during this call and the write may finish later.
+        const copy = Buffer.from(bytes);
+        if (relay[to]?.write(copy)) freeBuffer(copy);
+        else relay[from]?.pause();
+      },
+      onDrain: () => relay[to]?.resume(),
+      onClose: () => this.#closeRelays([relay]),
+    };
   }
-
-  #begin(connection: Connection): void {
-    if (this.#isClosed) {
-      connection.close();
-      return;
-    }
-    this.#toMaster = connection;
-    connection.write(Buffer.concat([proxyHeader(this.#toClient), ...this.#early]));
-    this.#early = [];
-    this.#toClient.resume();
-  }
-}
-
-/** Pauses `from` while `to` has unsent bytes. */
-function pass(bytes: Buffer, from: Connection | undefined, to: Connection): void {
-  // A copy, because `bytes` is valid only during this call and the write may finish later.
-  const copy = Buffer.from(bytes);
-  if (to.write(copy)) freeBuffer(copy);
-  else from?.pause();
 }
 
 function proxyHeader({ local, remote }: Connection): Buffer {

@@ -8,11 +8,11 @@ import {
   SEARCH_MS_MAX,
 } from '../../simulation/scenarios/planted-defects.ts';
 import { MessageStore } from '../../store/mod.ts';
-import { EpochMaster, EpochReplica } from '../replication/epoch-protocol.ts';
 import { Epochs } from '../replication/epochs.ts';
+import { Protocol } from '../replication/protocols.ts';
 import { Replicas } from '../replication/replicas.ts';
-import { SyncStateSet } from '../replication/sync-state-set.ts';
 import { ControllerElections } from './elections.ts';
+import { SyncStateSet } from './sync-state-set.ts';
 
 const noop = (): void => undefined;
 const showEverything = (): Disposable =>
@@ -27,8 +27,14 @@ const defects: readonly Defect[] = [
     seed: 52,
     plant: () => {
       const planted = new DisposableStack();
-      planted.use(replace(SyncStateSet.prototype, 'expect', () => noop));
-      planted.use(replace(SyncStateSet.prototype, 'propose', () => noop));
+      for (const name of ['update', 'follow'] as const) {
+        planted.use(
+          replace(SyncStateSet.prototype, name, (real, set) => (known?: unknown) => {
+            real(known as never);
+            set.voters = set.electable;
+          }),
+        );
+      }
       return planted;
     },
   },
@@ -54,7 +60,7 @@ const defects: readonly Defect[] = [
     found: 'no replica is believed to have more than it ever had',
     seed: 1,
     plant: () =>
-      replace(EpochMaster.prototype, 'report', (report) => (logEnd) => report(logEnd + 500)),
+      replace(Protocol.prototype, 'report', (report) => (logEnd) => report(logEnd + 500)),
   },
   {
     defect: 'a new master goes on in the epoch of the former one',
@@ -87,7 +93,7 @@ const defects: readonly Defect[] = [
     defect: 'bytes are sent under the epoch of those before them',
     found: 'replicas in sync have every message that a sender was told is safe',
     seed: 17,
-    plant: () => replace(EpochReplica.prototype, 'frameEnd', () => () => Number.POSITIVE_INFINITY),
+    plant: () => replace(Epochs.prototype, 'endOf', () => () => Number.POSITIVE_INFINITY),
   },
   {
     defect: 'a former master keeps what its successor does not have',

@@ -428,7 +428,11 @@ test('an empty replica asks again for a snapshot that has expired before it coul
   fresh.replaceDisk();
   await group.simulation.run(3000);
   {
-    using _ = replace(MasterLink.prototype, 'begin', () => (connection) => connection.destroy());
+    using _ = replace(
+      MasterLink.prototype,
+      'run',
+      () => (connection) => Promise.resolve(connection.destroy()),
+    );
     group.start(fresh);
     await group.simulation.run(3000);
     await group.forget(group.brokers.filter((host) => host !== fresh));

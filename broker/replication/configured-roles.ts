@@ -62,7 +62,7 @@ export class ConfiguredRoles implements Elections {
     const { lack } = state.saved;
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && lack === 'lost';
     this.mayLackTail = this.isSync && lack !== undefined && !hasSyncedAll;
-    follower.receiver.follow(parseAddress(config.haMasterAddress));
+    follower.followLog(parseAddress(config.haMasterAddress));
   }
 
   /** Whether this is a master that waits for slaves. */
@@ -89,8 +89,8 @@ export class ConfiguredRoles implements Elections {
 
   /** On a slave: the master whose log it is connected to. That log begins with all of this one. */
   get followed(): FollowedMaster | undefined {
-    const { answer, master, receiver } = this.#replication.follower;
-    return master && receiver.connection && { address: master, startMs: answer.startMs };
+    const { answer, link, master } = this.#replication.follower;
+    return master && link && { address: master, startMs: answer.startMs };
   }
 
   start(): void {
@@ -115,9 +115,9 @@ export class ConfiguredRoles implements Elections {
     const { config, follower } = this.#replication;
     const [master, log] = [parseAddress(masterAddr), parseAddress(haServerAddr)];
     const isOther = master !== undefined && follower.follow(master);
-    if (log !== undefined && config.haMasterAddress === '') follower.receiver.follow(log);
+    if (log !== undefined && config.haMasterAddress === '') follower.followLog(log);
     // A connection that began without this address brings no metadata.
-    if (isOther && config.haMasterAddress !== '') follower.receiver.reconnect();
+    if (isOther && config.haMasterAddress !== '') follower.reconnect();
   }
 
   /**
@@ -129,7 +129,7 @@ export class ConfiguredRoles implements Elections {
     const known = this.followed ?? follower.lackingMaster;
     if (known === undefined || known.startMs === startMs) return;
     follower.lackingMaster = undefined;
-    follower.receiver.reconnect();
+    follower.reconnect();
   }
 
   /** The name servers know so many brokers of the group, including this one. */

@@ -25,7 +25,7 @@ import { assert } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { Effect, ElectionResult, Event, Facts, Master, Peer } from './core-events.ts';
 import { type Quorum, type Reports, reachedBy } from './quorum.ts';
-import { SyncStateSetPolicy, type WantedSet } from './sync-state-set.ts';
+import { SyncStateSetPolicy, type WantedSet } from './sync-state-policy.ts';
 
 /** How long a successor may take to catch up. */
 const CATCH_UP_MS_MAX = 3000;

@@ -28,28 +28,24 @@ export const PLAIN_EPOCH = 0;
 const KEPT_EPOCHS = 500;
 
 export class Epochs {
+  all: readonly Epoch[];
   readonly #disk: Disk;
   readonly #path: string;
-  #entries: readonly Epoch[];
 
   constructor(disk: Disk, path: string) {
     this.#disk = disk;
     this.#path = path;
-    this.#entries = read(readText(disk, path)) ?? read(readText(disk, `${path}.bak`)) ?? [];
-  }
-
-  get all(): readonly Epoch[] {
-    return this.#entries;
+    this.all = read(readText(disk, path)) ?? read(readText(disk, `${path}.bak`)) ?? [];
   }
 
   get last(): Epoch | undefined {
-    return this.#entries.at(-1);
+    return this.all.at(-1);
   }
 
   /** Durable when it returns. A full disk refuses it, unless the spare file may be used. */
   begin(epoch: number, start: number, mayUseSpare = false): void {
     if (this.last?.epoch === epoch) return;
-    const older = this.#entries.filter((entry) => entry.epoch < epoch && entry.start < start);
+    const older = this.all.filter((entry) => entry.epoch < epoch && entry.start < start);
     this.#save([...older, { epoch, start }], mayUseSpare);
   }
 
@@ -60,62 +56,63 @@ export class Epochs {
     const isSame = noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH);
     if (store.facts().wasOurs && (isSame || (noted !== undefined && rawLog.endsInDamage))) return;
     const entries = rawLog.findTerms().map(({ term, start }) => ({ epoch: term, start }));
-    if (linesOf(entries) !== linesOf(this.#entries)) this.#save(entries);
+    if (format(entries) !== format(this.all)) this.#save(entries);
   }
 
   /** For the terms of a DLedger log: brokers that kept different files disagree on where the first began. */
   forgetFirstStart(): void {
-    const [first, ...later] = this.#entries;
+    const [first, ...later] = this.all;
     if (first === undefined || first.start <= UNKNOWN_START) return;
     this.#save([{ epoch: first.epoch, start: UNKNOWN_START }, ...later]);
   }
 
   /** Forgets old epochs of which a log that begins at `logStart` has no record. */
   shorten(logStart: number): void {
-    const expired = this.#entries.findLastIndex(({ start }) => start <= logStart);
-    const count = Math.min(expired, this.#entries.length - KEPT_EPOCHS);
-    if (count > 0) this.#save(this.#entries.slice(count));
+    const count = Math.min(this.#indexAt(logStart), this.all.length - KEPT_EPOCHS);
+    if (count > 0) this.#save(this.all.slice(count));
   }
 
   /** The log was cut at `offset`. */
   cutAt(offset: number): void {
-    const left = this.#entries.filter(({ start }) => start < offset);
-    if (left.length < this.#entries.length) this.#save(left);
+    const left = this.all.filter(({ start }) => start < offset);
+    if (left.length < this.all.length) this.#save(left);
   }
 
   /** The epoch that the byte at `offset` was written in. */
   at(offset: number): Epoch | undefined {
-    return this.#entries.findLast(({ start }) => start <= offset) ?? this.#entries[0];
+    return this.all[Math.max(0, this.#indexAt(offset))];
   }
 
   /** Where the epoch of the byte at `offset` ends; infinite for the last epoch. */
   endOf(offset: number): number {
-    return this.#entries.find(({ start }) => start > offset)?.start ?? Number.POSITIVE_INFINITY;
+    return this.all.at(this.#indexAt(offset) + 1)?.start ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Runs for each frame, so it allocates nothing. -1 before the first epoch. */
+  #indexAt(offset: number): number {
+    let index = this.all.length - 1;
+    while (index >= 0 && (this.all[index] as Epoch).start > offset) index--;
+    return index;
   }
 
   #save(entries: readonly Epoch[], mayUseSpare = true): void {
-    const lines = linesOf(entries);
-    const bytes = Buffer.from(lines);
-    const sum = crc32(bytes, 0, bytes.length);
-    replaceWithSpare(this.#disk, this.#path, `${entries.length}\n${sum}\n${lines}`, mayUseSpare);
-    this.#entries = entries;
+    replaceWithSpare(this.#disk, this.#path, format(entries), mayUseSpare);
+    this.all = entries;
   }
 }
 
-function linesOf(entries: readonly Epoch[]): string {
-  return entries.map(({ epoch, start }) => `${epoch}-${start}\n`).join('');
+function format(entries: readonly Epoch[]): string {
+  const lines = entries.map(({ epoch, start }) => `${epoch}-${start}\n`).join('');
+  return `${entries.length}\n${crc32(Buffer.from(lines), 0, lines.length)}\n${lines}`;
 }
 
 /** Undefined for a missing or damaged file. */
 function read(text: string): Epoch[] | undefined {
   const [count, sum, ...lines] = text.trimEnd().split('\n');
-  const body = Buffer.from(lines.map((line) => `${line}\n`).join(''));
-  if (text === '' || Number(count) !== lines.length) return undefined;
-  if (sum !== '0' && Number(sum) !== crc32(body, 0, body.length)) return undefined;
-  return lines.map((line) => {
-    const [epoch, start] = line.split('-').map(Number);
-    return { epoch: epoch ?? 0, start: start ?? 0 };
-  });
+  const pairs = lines.map((line) => line.split('-').map(Number));
+  const entries = pairs.map(([epoch = 0, start = 0]) => ({ epoch, start }));
+  const [rightCount, rightSum] = format(entries).split('\n');
+  return count === rightCount && (sum === rightSum || sum === '0') ? entries : undefined;
 }
 
 export interface LogHistory {
@@ -133,15 +130,10 @@ export function commonEnd(
   areTerms = false,
 ): number | undefined {
   for (const [index, { epoch, start }] of [...ours.epochs.entries()].reverse()) {
-    const place = theirs.epochs.findIndex(
-      (each) =>
-        each.epoch === epoch &&
-        (areTerms ||
-          each.start === start ||
-          each.start === UNKNOWN_START ||
-          start === UNKNOWN_START),
-    );
-    if (place < 0) continue;
+    const place = theirs.epochs.findIndex((each) => each.epoch === epoch);
+    const starts = [start, theirs.epochs[place]?.start];
+    const isSame = areTerms || starts[0] === starts[1] || starts.includes(UNKNOWN_START);
+    if (place < 0 || !isSame) continue;
     const ourEnd = ours.epochs[index + 1]?.start ?? ours.end;
     const theirEnd = theirs.epochs[place + 1]?.start ?? theirs.end;
     // A replica that cannot store what it receives has epochs beyond the end of its log.

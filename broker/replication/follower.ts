@@ -1,62 +1,55 @@
 /**
- * The side of a slave. Before each connection it compares its log with the master's, does what
- * `log-fit.ts` decides, and gets what the master's log no longer has.
+ * The side of a slave: it keeps a connection to the master (`master-link.ts`). Before each one it
+ * compares the logs, does what `log-fit.ts` decides, and gets what the master's log no longer has.
  */
-import { epochCache } from '../../protocol/bodies/mod.ts';
-import {
-  brokerRequests,
-  type LogState,
-  METADATA_JOURNAL_TOPIC,
-  type ResponseHeader,
-  responseCodes,
-} from '../../protocol/mod.ts';
+import type { LogState } from '../../protocol/mod.ts';
+import { brokerRequests, METADATA_JOURNAL_TOPIC, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, RemotingClient, withinGroup } from '../../remoting/mod.ts';
 import {
   type Address,
   assert,
+  DiskError,
   formatAddress,
   NetworkError,
-  type Runtime,
+  SampledWarning,
+  sleep,
+  type Timer,
 } from '../../runtime/mod.ts';
-import { type ConsumeQueue, type MessageStore, StoreError } from '../../store/mod.ts';
-import type { BrokerConfig } from '../config.ts';
+import { type ConsumeQueue, StoreError } from '../../store/mod.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { askForFacts } from './broker-facts.ts';
 import { copyCompacted } from './compacted-copy.ts';
 import type { CopiedTables } from './copied-tables.ts';
 import type { Master } from './core-events.ts';
-import { EpochMaster } from './epoch-protocol.ts';
-import { type LogHistory, PLAIN_EPOCH } from './epochs.ts';
-import { findCommonEnd, hasOtherStart } from './log-comparison.ts';
-import { type Fit, findGap, fitLog, type MasterLog, type Mode, type OwnLog } from './log-fit.ts';
-import { FRAME_BYTES_MAX, LogReceiver } from './log-receiver.ts';
+import type { LogHistory } from './epochs.ts';
+import { type LinkParts, PULSE_MS } from './link.ts';
+import { askForHistory } from './log-comparison.ts';
+import { findGap, fitLog, type MasterLog, type OwnLog, type Prepared } from './log-fit.ts';
+import { MasterLink } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { MetadataCopy } from './metadata-copy.ts';
-import { PlainMaster } from './plain-protocol.ts';
-import type { MasterProtocol } from './protocols.ts';
 import { replicaDialer } from './replica-gate.ts';
 import { sharedOptionsOf } from './shared-options.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 
 /** A master with large tables needs some seconds for a snapshot. */
 const PREPARE_MS = 10_000;
+/** Short, because senders may be waiting for this replica. */
+const RETRY_MS = 50;
+const RETRY_MS_MAX = 1000;
+/** Delay before the next attempt if this log does not match the master's. */
+const REFUSED_RETRY_MS = 10_000;
 const HOUR_MS = 3_600_000;
 
-export type Prepared = ResponseHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
-
-export interface FollowerParts {
-  readonly mode: Mode;
-  readonly runtime: Runtime;
-  readonly config: BrokerConfig;
-  readonly store: MessageStore;
+export interface FollowerParts extends LinkParts {
   readonly tables: CopiedTables;
   /** A function, because the journal needs the intake, which is created after replication. */
   readonly journal: () => MetadataJournal;
 }
 
 export class Follower {
-  readonly receiver: LogReceiver;
+  link: MasterLink | undefined;
   readonly client: RemotingClient;
   /** For masters that keep no journal. */
   readonly metadataCopy: MetadataCopy;
@@ -71,10 +64,16 @@ export class Follower {
   lossEpoch: number | undefined;
   readonly #parts: FollowerParts;
   readonly #state: ReplicaState;
-  #isRunning = false;
+  readonly #dial: ReturnType<typeof replicaDialer>;
+  readonly #refusals: SampledWarning;
+  #logAddress: Address | undefined;
+  /** Runs while this broker is a slave. */
+  #timer: Timer | undefined;
+  /** Each `reconnect` begins a round. An earlier one may still wait, but must change nothing. */
+  #rounds = 0;
   /** Of the last election. */
   #role = { epoch: -1, ownId: 0 };
-  #hasOtherStart = false;
+  #compared: MasterLog = {};
   /** The end of the master's log when this broker last connected; infinite before that. */
   #masterEnd: number = Number.POSITIVE_INFINITY;
   /** The log before this offset has the snapshot for missing tables. The next master may cut it. */
@@ -87,41 +86,26 @@ export class Follower {
     const { clock, log } = runtime;
     this.#parts = parts;
     this.#state = state;
-    this.client = new RemotingClient(withinGroup(runtime, config), {
-      frameBytesMax: TABLE_BYTES_MAX,
-    });
-    this.receiver = new LogReceiver({
-      clock,
-      log,
-      dial: replicaDialer(runtime, config, () => this.answer),
-      config,
-      store,
-      prepare: (isWanted) => this.#prepare(isWanted),
-      protocol: () => this.#createProtocol(),
-    });
-    this.metadataCopy = new MetadataCopy({
-      clock,
-      log,
-      client: this.client,
-      store,
-      tables,
-      followsLog: () => this.receiver.connection !== undefined,
-    });
+    this.#dial = replicaDialer(parts);
+    this.#refusals = new SampledWarning(runtime, 'The master refuses this replica');
+    const inGroup = withinGroup(runtime, config);
+    const client = (this.client = new RemotingClient(inGroup, { frameBytesMax: TABLE_BYTES_MAX }));
+    const followsLog = (): boolean => this.link !== undefined;
+    this.metadataCopy = new MetadataCopy({ clock, log, client, store, tables, followsLog });
     // The next connection copies what is missing.
-    store.compaction.onLack = () => {
-      clock.endOfTurn(() => void (this.#isRunning && this.receiver.reconnect()));
-    };
+    store.compaction.onLack = () => clock.endOfTurn(() => this.reconnect());
   }
 
   start(): void {
-    this.#isRunning = true;
-    this.receiver.start();
+    this.#timer = this.#parts.runtime.clock.every(PULSE_MS, () => this.link?.tick());
+    this.reconnect();
     this.metadataCopy.start();
   }
 
   stop(): void {
-    this.#isRunning = false;
-    this.receiver.stop();
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.reconnect('this broker is no longer a slave');
     this.metadataCopy.stop();
     this.confirmedByMaster = 0;
   }
@@ -138,15 +122,15 @@ export class Follower {
 
   /** Whether this broker must not follow a master without a snapshot. */
   get lacksTables(): boolean {
-    const { mode, store } = this.#parts;
-    if (mode === 'configured') return store.writtenEnd === 0;
+    const { logKind, store } = this.#parts;
+    if (!logKind.mayBeElected) return store.writtenEnd === 0;
     return this.#state.saved.lack === 'tables' || store.confirmOffset < this.#tablesEnd;
   }
 
   /** Until it has caught up again, this broker is elected only if no other can be. */
   noteLostTables(): void {
     this.distrustLog();
-    if (this.#parts.mode !== 'configured') this.#state.noteLack('tables');
+    if (this.#parts.logKind.mayBeElected) this.#state.noteLack('tables');
   }
 
   /** The log may have missed confirmed records. */
@@ -157,9 +141,9 @@ export class Follower {
 
   /** Sets where the master serves clients. Returns whether that is a change. */
   follow(master: Address | undefined): boolean {
-    const [before, now] = [this.master, master].map((one) => one && formatAddress(one));
+    const before = this.master;
     this.master = master;
-    if (before === now) return false;
+    if (isSame(before, master)) return false;
     this.metadataCopy.follow(undefined);
     if (before !== undefined) this.metadataCopy.onOtherMaster();
     this.#parts.journal().onOtherMaster();
@@ -169,9 +153,25 @@ export class Follower {
   /** Always with a new connection: the same address may have been the master in an earlier epoch. */
   followElected(master: Master | undefined, epoch: number, ownId: number): void {
     if (!this.follow(master?.address)) this.#parts.journal().onOtherMaster();
-    this.receiver.follow(undefined);
     this.#role = { epoch, ownId };
-    this.receiver.follow(master?.log);
+    this.#logAddress = master?.log;
+    this.reconnect();
+  }
+
+  /** Sets the address of the master's replication port. */
+  followLog(address: Address | undefined): void {
+    if (isSame(address, this.#logAddress)) return;
+    this.#logAddress = address;
+    this.reconnect();
+  }
+
+  /** Ends the connection or the attempt to connect. A slave then begins again. */
+  reconnect(reason = 'there is another master'): void {
+    const round = ++this.#rounds;
+    this.link?.end(reason);
+    this.link = undefined;
+    const address = this.#timer && this.#logAddress;
+    if (address !== undefined) void this.#run(address, () => round === this.#rounds);
   }
 
   /** Has the master write a snapshot, and resolves with its end if it does. */
@@ -203,7 +203,8 @@ export class Follower {
   cutAt(offset: number): void {
     const { runtime, store } = this.#parts;
     const from = store.rawLog.boundaryAt(offset);
-    assert(this.#isRunning && from !== undefined, 'a slave that cuts its log between two records');
+    assert(this.#timer !== undefined, 'that only a slave cuts its log');
+    assert(from !== undefined, 'a cut between two records');
     if (from < this.#tablesEnd && this.lacksTables) this.noteLostTables();
     const savedAs = store.rawLog.saveTail(from);
     store.truncate(from);
@@ -213,90 +214,92 @@ export class Follower {
     runtime.log.warn('Removed messages that the master does not have', { from, savedAs });
   }
 
-  /** Resolves with whether this log can follow the master's. */
-  async #prepare(isWanted: () => boolean): Promise<boolean> {
-    const { journal, store } = this.#parts;
-    const { master } = this;
+  async #run(address: Address, isWanted: () => boolean): Promise<void> {
+    for (let failures = 0; isWanted(); failures++) {
+      const outcome = await this.#copy(address, isWanted).catch((error) => this.#onFailure(error));
+      if (outcome !== undefined) failures = 0;
+      const soonMs = Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** failures);
+      const delayMs = outcome === 'refused' ? REFUSED_RETRY_MS : soonMs;
+      if (isWanted()) await sleep(this.#parts.runtime.clock, delayMs);
+    }
+  }
+
+  /** Resolves when the connection has ended. */
+  async #copy(address: Address, isWanted: () => boolean): Promise<MasterLink['outcome']> {
     this.answer = {};
-    if (master === undefined) return true;
+    const fits = this.master === undefined || (await this.#prepare(this.master, isWanted));
+    if (!fits || !isWanted()) return 'refused';
+    const link = new MasterLink(this.#parts, formatAddress(address), {
+      onHistory: (history) => this.#onHandshake(history),
+      onEpoch: (epoch, start) => this.#state.epochs.begin(epoch, start),
+      // The link commits at the end of the turn, after its report.
+      onConfirmed: (offset) => (this.confirmedByMaster = offset),
+    });
+    const connection = await this.#dial(address, link, this.answer);
+    if (isWanted()) {
+      this.link = link;
+      await link.run(connection, this.#role.ownId);
+      if (isWanted()) this.link = undefined;
+    } else connection.destroy();
+    return link.outcome;
+  }
+
+  #onFailure(error: unknown): undefined {
+    if (error instanceof NetworkError || error instanceof DiskError) return;
+    if (!(error instanceof RemoteRefusal)) throw error;
+    const { code, message: reason } = error;
+    if (code === responseCodes.INVALID_PARAMETER) this.#refusals.raise({ reason });
+  }
+
+  /** Resolves with whether this log can follow the master's. */
+  async #prepare(master: Address, isWanted: () => boolean): Promise<boolean> {
+    const { journal, store } = this.#parts;
     const prepared = await this.#askMaster(master, false);
     if (!isWanted()) return false;
     this.answer = prepared ?? {};
-    if (prepared?.hasCompacted !== true) store.compactedTransfer.takenFor = undefined;
+    if (this.answer.hasCompacted !== true) store.compactedTransfer.takenFor = undefined;
     if (prepared === undefined) journal().switchOff();
     this.metadataCopy.follow(prepared === undefined ? master : undefined);
-    if (!(await this.#compare(master, isWanted))) return false;
+    const found = await this.#compare(master);
+    if (!isWanted()) return false;
+    this.#compared = found;
+    if (!found.awaitsEpochs && this.#fit({ ...prepared, ...found }) === 'refuse') return false;
     if (prepared !== undefined) await this.#catchUp(master, prepared, isWanted);
     return true;
   }
 
-  /** Fits the log now, unless the epochs of the handshake will do. Resolves with false for a refusal. */
-  async #compare(master: Address, isWanted: () => boolean): Promise<boolean> {
-    const { mode, store } = this.#parts;
+  async #compare(master: Address): Promise<MasterLog> {
+    const { logKind, store } = this.#parts;
     const readers = { client: this.client, store };
-    const fit = (found: MasterLog): boolean =>
-      isWanted() && this.#fit({ ...this.answer, ...found }) !== 'refuse';
-    if (findGap(this.#ownLog, this.answer) !== undefined) {
-      return fit(mode === 'configured' ? {} : { history: await this.#askForHistory(master) });
-    }
-    const hasEpochs = mode === 'controllers' && this.#state.epochs.last !== undefined;
-    const isOther = hasEpochs && (await hasOtherStart(readers, master));
-    if (isWanted()) this.#hasOtherStart = isOther;
-    if (isOther || (await this.#sharesEpoch(master))) return isWanted();
-    // Two brokers that were a configured pair may both have led, and have only records in common.
-    const sharedEnd = await findCommonEnd(readers, master);
-    return hasEpochs && sharedEnd === undefined ? isWanted() : fit({ sharedEnd });
-  }
-
-  async #sharesEpoch(master: Address): Promise<boolean> {
-    const { mode } = this.#parts;
-    const ours = new Set(this.#state.epochs.all.map(({ epoch }) => epoch));
-    // Terms say all about a log without plain records.
-    if (mode === 'dledger' && !ours.delete(PLAIN_EPOCH)) return true;
-    if (mode === 'configured' || ours.size === 0) return false;
-    return (await this.#askForHistory(master)).epochs.some(({ epoch }) => ours.has(epoch));
-  }
-
-  #createProtocol(): MasterProtocol {
-    if (this.#parts.mode === 'configured') return new PlainMaster(FRAME_BYTES_MAX);
-    return new EpochMaster({
-      ownId: this.#role.ownId,
-      frameBytesMax: FRAME_BYTES_MAX,
-      onHistory: (history) => this.#onHandshake(history),
-      onEpoch: ({ epoch, start }) => this.#state.epochs.begin(epoch, start),
-      // The receiver commits at the end of the turn, after its report.
-      onConfirmed: (offset) => (this.confirmedByMaster = offset),
-    });
+    const epochs = this.#state.epochs.all.map(({ epoch }) => epoch);
+    if (!findGap(this.#ownLog, this.answer)) return logKind.compare(readers, master, epochs);
+    return logKind.protocol.hasEpochs ? { history: await askForHistory(readers, master) } : {};
   }
 
   #onHandshake(history: LogHistory): void {
     const { epoch } = this.#role;
-    if (this.#parts.mode === 'dledger' && history.epochs.at(-1)?.epoch !== epoch) {
+    if (this.#parts.logKind.areTerms && history.epochs.at(-1)?.epoch !== epoch) {
       throw new StoreError('Unreadable', `it is not the master of term ${epoch}`);
     }
     // A log without epochs was compared by its records.
-    const fit =
-      this.#state.epochs.last && this.#fit({ history, hasOtherStart: this.#hasOtherStart });
+    const fit = this.#state.epochs.last && this.#fit({ ...this.#compared, history });
     if (fit === 'refuse') throw new StoreError('Unreadable', 'it lacks messages of this broker');
-    if (fit === 'copyAnew') this.receiver.reconnect();
+    if (fit === 'copyAnew') this.reconnect();
     else this.#masterEnd = history.end;
   }
 
   /** Throws `DiskError`. */
-  #fit(master: MasterLog): Fit['kind'] {
-    const { runtime, store } = this.#parts;
-    assert(this.#isRunning, 'that only a slave changes its log');
+  #fit(master: MasterLog) {
+    const { logKind, runtime, store } = this.#parts;
+    assert(this.#timer !== undefined, 'that only a slave changes its log');
     const fit = fitLog(this.#ownLog, { ...master, lossEpoch: this.lossEpoch });
     const facts = { logEnd: store.writtenEnd, confirmOffset: store.confirmOffset };
     const isLacking = fit.kind === 'refuse' && store.writtenEnd >= (master.minOffset ?? 0);
     this.lackingMaster = isLacking ? this.answer : undefined;
-    if (fit.kind === 'refuse') {
-      runtime.log.error(fit.reason, facts);
-      return fit.kind;
-    }
     if (fit.kind === 'cut') this.cutAt(fit.at);
     if (fit.kind === 'copyAnew') this.#clear(fit.reason);
-    this.#noteFitted(master);
+    if (fit.kind === 'refuse') runtime.log.error(fit.reason, facts);
+    else logKind.noteFitted(this.#state, store, master);
     return fit.kind;
   }
 
@@ -311,36 +314,17 @@ export class Follower {
     this.#state.save({ exit: undefined });
   }
 
-  /** The master has all of this log. */
-  #noteFitted({ history, isSync }: MasterLog): void {
-    const { mode, store } = this.#parts;
-    const state = this.#state;
-    if (mode === 'configured') {
-      const origin = isSync === true ? 'sync' : 'async';
-      state.note({ origin, lack: undefined, promotedAt: undefined, acknowledgedEnd: undefined });
-      state.noteExit();
-      return;
-    }
-    if (history !== undefined) state.epochs.cutAt(store.writtenEnd);
-    // The cut may have removed plain records that hid the terms before them.
-    else if (mode === 'dledger') state.epochs.adoptTerms(store);
-    else state.epochs.cutAt(0);
-    state.epochs.shorten(store.minOffset);
-    if (state.saved.exit ?? state.saved.lone) state.save({ exit: undefined, lone: undefined });
-  }
-
   get #ownLog(): OwnLog {
-    const { config, journal, mode, runtime, store } = this.#parts;
+    const { config, journal, logKind, runtime, store } = this.#parts;
     const { epochs, exitOffset, saved } = this.#state;
     return {
-      mode,
+      rules: logKind,
       saved,
       exitOffset,
       epochs: epochs.all,
       start: store.minOffset,
       end: store.writtenEnd,
       confirmOffset: store.confirmOffset,
-      mayLackStart: mode !== 'configured' && saved.lack === 'tables',
       hasMessagesFrom: (offset) => this.hasMessagesFrom(offset),
       hasDeletionFrom: (offset) => journal().hasDeletionSince(offset),
       isBoundary: (offset) => store.rawLog.boundaryAt(offset) !== undefined,
@@ -355,7 +339,11 @@ export class Follower {
   /** Gets from the master what its log no longer has. */
   async #catchUp(master: Address, prepared: Prepared, isWanted: () => boolean): Promise<void> {
     const { journal, runtime, store } = this.#parts;
-    this.#checkForGap(prepared);
+    if (store.writtenEnd === 0 && (prepared.minOffset ?? 0) > 0) {
+      this.noteLostTables();
+      // The snapshot may have expired before this replica could connect.
+      if (prepared.minOffset !== this.#minOffsetAtSnapshot) journal().forgetSnapshot();
+    }
     if (prepared.hasCompacted === true) {
       await copyCompacted({ log: runtime.log, client: this.client, store }, master, isWanted);
     }
@@ -364,18 +352,7 @@ export class Follower {
     if (isWanted()) await this.#expectSnapshot(answer);
   }
 
-  #checkForGap({ minOffset = 0 }: Prepared): void {
-    if (this.#parts.store.writtenEnd > 0 || minOffset === 0) return;
-    this.noteLostTables();
-    // The snapshot may have expired before this replica could connect.
-    if (minOffset !== this.#minOffsetAtSnapshot) this.#parts.journal().forgetSnapshot();
-  }
-
-  async #expectSnapshot({
-    minOffset = 0,
-    snapshotEnd,
-    snapshotOffset,
-  }: Prepared = {}): Promise<void> {
+  async #expectSnapshot({ minOffset = 0, snapshotEnd, snapshotOffset }: Prepared = {}) {
     const journal = this.#parts.journal();
     if (snapshotOffset !== undefined && snapshotEnd !== undefined) {
       this.#minOffsetAtSnapshot = minOffset;
@@ -400,11 +377,6 @@ export class Follower {
       throw error;
     }
   }
-
-  async #askForHistory(master: Address): Promise<LogHistory> {
-    const { GET_BROKER_EPOCH_CACHE: row } = brokerRequests;
-    const { body } = await this.client.request(master, row, { header: {} });
-    const { epochList, maxOffset: end } = epochCache.decode(body);
-    return { epochs: epochList.map(({ epoch, startOffset: start }) => ({ epoch, start })), end };
-  }
 }
+
+const isSame = (a?: Address, b?: Address): boolean => a?.host === b?.host && a?.port === b?.port;

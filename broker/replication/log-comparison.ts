@@ -1,24 +1,35 @@
 /**
- * Compares this log with the master's where epochs cannot tell what they share. Whole records are
+ * Asks the master what its log shares with this one. Where epochs cannot tell that, whole records are
  * compared, so the common part ends before the first record that differs.
  *
  * A master shows the records of its journals only on a connection that has sent PREPARE_REPLICA.
  */
+import { epochCache } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, RECORD, responseCodes, WITHHELD_RECORD } from '../../protocol/mod.ts';
 import { INTERNAL_ERROR, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, NetworkError } from '../../runtime/mod.ts';
-import type { LogOffset, MessageStore } from '../../store/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { LogHistory } from './epochs.ts';
 
-interface Readers {
+export interface Readers {
   readonly client: Pick<RemotingClient, 'request'>;
   readonly store: Pick<MessageStore, 'findRecord' | 'rawLog' | 'writtenEnd'>;
 }
 
+export async function askForHistory({ client }: Readers, master: Address): Promise<LogHistory> {
+  const { GET_BROKER_EPOCH_CACHE: row } = brokerRequests;
+  const { body } = await client.request(master, row, { header: {} });
+  const { epochList, maxOffset: end } = epochCache.decode(body);
+  return { epochs: epochList.map(({ epoch, startOffset: start }) => ({ epoch, start })), end };
+}
+
+export async function hasAnyEpoch(parts: Readers, master: Address, epochs: readonly number[]) {
+  if (epochs.length === 0) return false;
+  return (await askForHistory(parts, master)).epochs.some(({ epoch }) => epochs.includes(epoch));
+}
+
 /** The end of the last record that both have; undefined if there is none. */
-export async function findCommonEnd(
-  parts: Readers,
-  master: Address,
-): Promise<LogOffset | undefined> {
+export async function findCommonEnd(parts: Readers, master: Address): Promise<number | undefined> {
   const { store } = parts;
   const last = store.rawLog.lastRecord();
   if (last === undefined || (await isShared(parts, master, last))) return store.writtenEnd;
@@ -56,10 +67,8 @@ async function findBoth({ client, store }: Readers, master: Address, offset: num
   }
   if (ours === undefined) return undefined;
   try {
-    const { body } = await client.request(master, brokerRequests.VIEW_MESSAGE_BY_ID, {
-      header: { offset },
-    });
-    return { ours, theirs: body };
+    const { VIEW_MESSAGE_BY_ID: row } = brokerRequests;
+    return { ours, theirs: (await client.request(master, row, { header: { offset } })).body };
   } catch (error) {
     if (!(error instanceof RemoteRefusal)) throw error;
     if (mayHaveRecord(error)) throw new NetworkError('Refused', error.message);

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogHistory } from './epochs.ts';
-import { fitLog, type MasterLog, type Mode, type OwnLog } from './log-fit.ts';
+import { fitLog, type MasterLog, type OwnLog } from './log-fit.ts';
+import { LOG_KINDS } from './log-kinds.ts';
 
 const RECORD = 10;
 
@@ -20,7 +21,7 @@ const offsets = fc.nat(8).map((count) => count * RECORD);
 /** Two logs of one group that part after `shared`. One of them may have more of the last common epoch. */
 const pairs = fc
   .record({
-    mode: fc.constantFrom<Mode>('configured', 'controllers', 'dledger'),
+    mode: fc.constantFrom('configured', 'controllers', 'dledger'),
     common: records([1, 2], 1),
     ours: records([2, 3, 5]),
     theirs: records([4, 6]),
@@ -33,10 +34,9 @@ const pairs = fc
     const [shared, promisedEnd] = [common.length * RECORD, Math.min(promised, history.end)];
     const own: OwnLog = {
       ...history,
-      mode,
+      rules: LOG_KINDS[mode],
       saved: { acknowledgedEnd: promisedEnd },
       start: 0,
-      mayLackStart: false,
       exitOffset: Infinity,
       confirmOffset: promisedEnd,
       hasMessagesFrom: (offset) => offset < Math.min(messagesEnd, history.end),
@@ -67,8 +67,8 @@ test('a replica goes on with exactly what the logs share, and gives up no promis
 
 test('no elected master is refused that has all that was confirmed, or whose loss was accepted', () =>
   forAll(({ master, own, shared }) => {
-    fc.pre(own.mode !== 'configured');
-    const withControllers = { ...own, mode: 'controllers' as const };
+    fc.pre(own.rules !== LOG_KINDS.configured);
+    const withControllers = { ...own, rules: LOG_KINDS.controllers };
     const fits = [
       fitLog({ ...own, confirmOffset: Math.min(own.confirmOffset, shared) }, master),
       fitLog(withControllers, { ...master, lossEpoch: 6 }),
@@ -81,7 +81,15 @@ test('no elected master is refused that has all that was confirmed, or whose los
 test('a log that lacks its start is never continued, and one without records is always copied anew', () =>
   forAll(({ master, own }) => {
     const whole = { ...master, minOffset: 0 };
-    const { kind } = fitLog({ ...own, start: RECORD, mayLackStart: true }, whole);
+    const { kind } = fitLog(
+      {
+        ...own,
+        start: RECORD,
+        rules: { ...own.rules, mayBeElected: true },
+        saved: { lack: 'tables' },
+      },
+      whole,
+    );
     expect(['copyAnew', 'refuse']).toContain(kind);
     expect(fitLog({ ...own, start: own.end }, whole).kind).toBe('copyAnew');
   }));
@@ -90,7 +98,7 @@ test('after an accepted loss, messages that no cut can save are kept', () =>
   forAll(({ master, own, shared }) => {
     const later = { ...own, start: shared + RECORD, end: own.end + 2 * RECORD };
     const { kind } = fitLog(
-      { ...later, mode: 'controllers' },
+      { ...later, rules: LOG_KINDS.controllers },
       { ...master, minOffset: 0, lossEpoch: 6 },
     );
     expect(kind).toBe(own.hasMessagesFrom(0) ? 'refuse' : 'copyAnew');

@@ -5,18 +5,26 @@
  * Invariant: it gives up no message that may have been promised and that the master lacks, unless a
  * person, or a master that did not wait, has accepted that loss.
  */
+import type { brokerRequests, ResponseHeader } from '../../protocol/mod.ts';
 import { commonEnd, type LogHistory } from './epochs.ts';
 import type { Saved } from './state/state-file.ts';
 
-/** Who decides which broker is the master. */
-export type Mode = 'configured' | 'controllers' | 'dledger';
+export interface FitRules {
+  /** Such a replica must know whether it lacks its tables and first files. */
+  readonly mayBeElected: boolean;
+  /** Whether the epochs are terms of Raft: each had one leader, and no loss is ever accepted. */
+  readonly areTerms: boolean;
+  /** Why the log from `offset` on must not be given up, if it must not. */
+  findPromise(offset: number, own: OwnLog, master: MasterLog): string | undefined;
+  /** Two refusals, which say what a person can do. */
+  readonly lacksPromised: string;
+  readonly nothingShared: string;
+}
 
 export interface OwnLog extends LogHistory {
-  readonly mode: Mode;
+  readonly rules: FitRules;
   readonly saved: Saved;
   readonly start: number;
-  /** Whether it may begin later than the log of the group. */
-  readonly mayLackStart: boolean;
   /** See `ReplicaState`. */
   readonly exitOffset: number;
   readonly confirmOffset: number;
@@ -28,12 +36,10 @@ export interface OwnLog extends LogHistory {
   readonly hasExpired: () => boolean;
 }
 
-export interface MasterLog {
-  /** The first three are undefined for a master that does not tell them. */
-  readonly minOffset?: number | undefined;
-  readonly mayLackTail?: boolean | undefined;
-  /** Whether it waits for slaves. */
-  readonly isSync?: boolean | undefined;
+/** The master's answer before a connection; empty for one that keeps no journal. */
+export type Prepared = ResponseHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
+
+export interface MasterLog extends Prepared {
   /** The last epoch that may lack confirmed records, if controllers say it. */
   readonly lossEpoch?: number | undefined;
   /** Without it, records were compared, and `sharedEnd` is the end of the last one that both have. */
@@ -41,6 +47,8 @@ export interface MasterLog {
   readonly sharedEnd?: number | undefined;
   /** Whether the logs begin with different records. */
   readonly hasOtherStart?: boolean;
+  /** The comparison leaves the decision to the `history` of the handshake. */
+  readonly awaitsEpochs?: boolean;
 }
 
 export type Fit =
@@ -48,21 +56,6 @@ export type Fit =
   | { readonly kind: 'cut'; readonly at: number }
   | { readonly kind: 'copyAnew' | 'refuse'; readonly reason: string };
 
-const CONFLICT =
-  'The master lacks confirmed messages of this broker, which keeps them and does not follow';
-const LACKS_PROMISED: Record<Mode, string> = {
-  configured:
-    'The master lacks messages that may have been acknowledged: make this slave the master. To give these messages up, remove this store',
-  controllers: `${CONFLICT}: see \`gantry admin broker force-election\``,
-  dledger: `${CONFLICT}. To go on with them, remove the stores of the other brokers; to give them up, remove this store`,
-};
-const NOTHING_SHARED: Record<Mode, string> = {
-  configured:
-    'This slave has other messages than its master: make it the master if the master has a new disk, or else remove the wrong store',
-  controllers:
-    "The master's log and ours have nothing in common: to keep ours, use `gantry admin broker force-election --to` this broker; otherwise remove its store",
-  dledger: LACKS_PROMISED.dledger,
-};
 const LACKS_TAIL =
   'The master has lost messages in a power cut or a restore: make this slave the master';
 const OLDER_MASTER =
@@ -80,17 +73,16 @@ export function fitLog(own: OwnLog, master: MasterLog): Fit {
   const refusal = (gap === undefined ? refuseCut : refuseCopy)(own, master, shared);
   if (refusal !== undefined) return { kind: 'refuse', reason: refusal };
   if (gap !== undefined) return { kind: 'copyAnew', reason: gap };
-  return shared === own.end
-    ? { kind: 'follow' }
-    : cutBack(own, shared ?? (master.history ? 0 : -1));
+  if (shared === own.end) return { kind: 'follow' };
+  return cutBack(own, shared ?? (master.history ? 0 : -1));
 }
 
 /** Only a cut saves what it removes. So a log that cannot be cut is replaced only without messages. */
 function cutBack(own: OwnLog, at: number): Fit {
   if (at >= own.start && own.isBoundary(at)) return { kind: 'cut', at };
-  // In a DLedger group, `refuseCut` has shown that none of them was confirmed.
-  return own.hasMessagesFrom(0) && !(own.mode === 'dledger' && at < own.start)
-    ? { kind: 'refuse', reason: NOTHING_SHARED[own.mode] }
+  // With terms, `refuseCut` has shown that none of them was confirmed.
+  return own.hasMessagesFrom(0) && !(own.rules.areTerms && at < own.start)
+    ? { kind: 'refuse', reason: own.rules.nothingShared }
     : { kind: 'copyAnew', reason: 'it has no message to keep, and no record of the master' };
 }
 
@@ -98,7 +90,8 @@ function cutBack(own: OwnLog, at: number): Fit {
 export function findGap(own: OwnLog, { minOffset }: MasterLog): string | undefined {
   if (minOffset === undefined || own.end === 0) return undefined;
   if (own.end < minOffset) return 'the master has deleted what it lacks';
-  const mayLackStart = own.mayLackStart || own.start === own.end;
+  const mayLackStart =
+    (own.rules.mayBeElected && own.saved.lack === 'tables') || own.start === own.end;
   return mayLackStart && own.start > minOffset ? 'its first files are missing' : undefined;
 }
 
@@ -106,7 +99,7 @@ export function findGap(own: OwnLog, { minOffset }: MasterLog): string | undefin
 function findSharedEnd(own: OwnLog, master: MasterLog): number | undefined {
   if (master.history === undefined) return master.sharedEnd;
   const ours = { epochs: own.epochs, end: Math.min(own.end, own.exitOffset) };
-  const end = commonEnd(ours, master.history, own.mode === 'dledger');
+  const end = commonEnd(ours, master.history, own.rules.areTerms);
   // Controllers without a history give an empty broker the first epoch again, for other records.
   return master.hasOtherStart === true && end !== 0 ? undefined : end;
 }
@@ -116,46 +109,46 @@ function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | u
   if (own.start === own.end) return undefined;
   // Without epochs there is no proof.
   if (master.history === undefined) return own.hasExpired() ? undefined : BEGINS_LATER;
+  if (shared !== undefined) return own.rules.findPromise(shared, own, master);
   // A master that began with an empty store knows no earlier epochs.
   const isOlder = (own.epochs.at(-1)?.epoch ?? -1) < (master.history.epochs[0]?.epoch ?? -1);
-  const isPast = shared === undefined ? isOlder : !isConfirmedFrom(shared, own, master);
-  return isPast ? undefined : LACKS_PROMISED[own.mode];
+  return isOlder ? undefined : own.rules.lacksPromised;
 }
 
 function refuseCut(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (shared === own.end) return undefined;
   if (master.mayLackTail === true) return LACKS_TAIL;
   // It may be the master that has lost its log. After a crash the confirm offset may not show that.
-  if (shared === undefined && own.hasMessagesFrom(0)) return NOTHING_SHARED[own.mode];
-  const cut = shared ?? 0;
-  if (own.mode === 'configured') return refuseUnconfirmedCut(cut, own, master);
-  if (isConfirmedFrom(cut, own, master)) return LACKS_PROMISED[own.mode];
-  const { offset = -1 } = own.saved.exit ?? {};
-  // A cut does not bring back the queues of a deleted topic.
-  return cut <= offset && own.hasDeletionFrom(offset) ? DELETED_ALONE : undefined;
+  if (shared === undefined && own.hasMessagesFrom(0)) return own.rules.nothingShared;
+  return own.rules.findPromise(shared ?? 0, own, master);
 }
 
-/** Whether the group has confirmed something from `offset` on, and has not given it up. */
-function isConfirmedFrom(offset: number, own: OwnLog, master: MasterLog): boolean {
-  if (offset >= own.confirmOffset) return false;
-  // Raft never cuts confirmed records. But a group that lost most of its disks has begun again.
-  if (own.mode === 'dledger') return own.hasMessagesFrom(offset);
+/** What a group with controllers has confirmed stays, unless they have given it up. */
+export function findConfirmed(offset: number, own: OwnLog, master: MasterLog): string | undefined {
+  if (offset < own.confirmOffset && !isGivenUp(offset, own, master)) return own.rules.lacksPromised;
+  const exit = own.saved.exit?.offset ?? -1;
+  // Unlike a new copy, a cut does not bring back the queues of a deleted topic.
+  const isCut = findGap(own, master) === undefined;
+  return isCut && offset <= exit && own.hasDeletionFrom(exit) ? DELETED_ALONE : undefined;
+}
+
+function isGivenUp(offset: number, own: OwnLog, master: MasterLog): boolean {
   const { history, lossEpoch = Number.POSITIVE_INFINITY } = master;
   const isOutside = offset >= (own.saved.exit?.offset ?? Number.POSITIVE_INFINITY);
   const mayGo = isOutside || (own.epochs.at(-1)?.epoch ?? -1) < lossEpoch;
-  if (history !== undefined) return !mayGo;
+  if (history !== undefined) return mayGo;
   // The messages that a broker has stored before it joined the group count as confirmed.
-  return (!mayGo || lossEpoch === 0) && own.hasMessagesFrom(offset);
+  return (mayGo && lossEpoch !== 0) || !own.hasMessagesFrom(offset);
 }
 
 /** Configured roles confirm without copies, so the past of the store tells what was promised. */
-function refuseUnconfirmedCut(cut: number, own: OwnLog, master: MasterLog): string | undefined {
+export function findAcknowledged(cut: number, own: OwnLog, master: MasterLog): string | undefined {
   const { acknowledgedEnd = 0, origin, promotedAt } = own.saved;
   if (!own.hasMessagesFrom(cut)) return undefined;
-  if (cut < acknowledgedEnd) return LACKS_PROMISED.configured;
+  if (cut < acknowledgedEnd) return own.rules.lacksPromised;
   if (cut > (promotedAt ?? cut)) return undefined;
   if (promotedAt !== undefined && own.hasMessagesFrom(promotedAt)) return OLDER_MASTER;
   // A master of RocketMQ does not say whether it waits, so the new master's setting counts too.
   const wasAwaited = origin === 'sync' || (origin !== undefined && master.isSync === true);
-  return wasAwaited ? LACKS_PROMISED.configured : undefined;
+  return wasAwaited ? own.rules.lacksPromised : undefined;
 }

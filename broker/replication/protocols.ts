@@ -1,32 +1,160 @@
 /**
- * The interfaces of a replication protocol, for the master and for the slave. `plain-protocol.ts`
- * implements them for a fixed master, and `epoch-protocol.ts` for an elected one.
+ * How a master and its replicas talk, as RocketMQ's do. The plain protocol, for configured roles:
+ *
+ *     replica → master:        i64 where its log ends
+ *     master → replica:        i64 log offset | i32 bytes | bytes of the log, cut anywhere
+ *
+ * The protocol with epochs, for an elected master:
+ *
+ *     replica → master, once:  i32 1 | i16 flag | i16 flag | i64 id of the replica
+ *     master → replica, once:  i32 1 | i32 bytes of the epochs | i64 where its log ends
+ *                              i32 its last epoch | for each epoch: i32 epoch, i64 start
+ *     replica → master:        i32 2 | i64 where its log ends
+ *     master → replica:        i32 2 | i32 bytes | i64 log offset | i32 epoch | i64 its start
+ *                              i64 confirm offset | bytes of the log, cut anywhere
+ *
+ * A frame without bytes is a heartbeat. No frame spans two epochs, or two files of the log. The
+ * readers throw a `StoreError` for invalid bytes.
  */
+import { readLong, writeLong } from '../../protocol/mod.ts';
+import { StoreError } from '../../store/mod.ts';
+import type { Epoch, LogHistory } from './epochs.ts';
+import { FrameBuffer } from './frame-buffer.ts';
 
-/** How a master talks to one replica. */
-export interface ReplicaProtocol {
-  /** The replica's id in its group, if it has sent one. */
-  readonly replicaId: number | undefined;
-  /**
-   * Reads bytes from the replica, and calls `answer` with any immediate reply. Returns the end of
-   * its log, if it has reported one. Throws a `StoreError` for invalid bytes.
-   */
-  read(bytes: Buffer, answer: (bytes: Buffer) => void): number | undefined;
-  header(logOffset: number, bytes: number): Buffer;
-  /** No frame that begins at `logOffset` goes beyond this. */
-  frameEnd(logOffset: number): number;
+const [HANDSHAKE, TRANSFER] = [1, 2];
+const HELLO_BYTES = 16;
+const HISTORY_BYTES = 20;
+const EPOCH_BYTES = 12;
+/** RocketMQ's own replicas take no larger frames. */
+const FRAME_BYTES_MAX = 4 * 1024 * 1024;
+const PLAIN = { reportBytes: 8, headerBytes: 12, offsetAt: 0, sizeAt: 8 };
+const WITH_EPOCHS = { reportBytes: 12, headerBytes: 36, offsetAt: 8, sizeAt: 4 };
+
+/** What a replica gets. The plain protocol has only `onLog`. */
+export interface MasterEvents {
+  onHistory(history: LogHistory): void;
+  /** The epoch of the bytes that follow. */
+  onEpoch(epoch: number, start: number): void;
+  /** Does not wait for the rest of the frame. `bytes[start, end)` is valid only during the call. */
+  onLog(logOffset: number, bytes: Buffer, start: number, end: number): void;
+  onConfirmed(logOffset: number): void;
 }
 
-/** Gets the log bytes of a frame; `bytes[start, end)` is valid only during the call. */
-export type OnTransfer = (logOffset: number, bytes: Buffer, start: number, end: number) => void;
+export class Protocol {
+  readonly hasEpochs: boolean;
+  readonly #layout: typeof PLAIN;
 
-/** How a replica talks to its master, on one connection. */
-export interface MasterProtocol {
-  /** The first bytes on a connection; undefined if the protocol has no handshake. */
-  readonly handshake: Buffer | undefined;
-  /** Whether the handshake is complete, so that reports may be sent. */
-  readonly isReady: boolean;
-  /** Throws a `StoreError` for invalid bytes, and if the logs do not match. */
-  read(bytes: Buffer, onTransfer: OnTransfer): void;
-  report(logEnd: number): Buffer;
+  constructor({ hasEpochs }: { hasEpochs: boolean }) {
+    this.hasEpochs = hasEpochs;
+    this.#layout = hasEpochs ? WITH_EPOCHS : PLAIN;
+  }
+
+  report(logEnd: number): Buffer {
+    const frame = Buffer.allocUnsafe(this.#layout.reportBytes);
+    if (this.hasEpochs) frame.writeInt32BE(TRANSFER, 0);
+    writeLong(frame, logEnd, frame.length - 8);
+    return frame;
+  }
+
+  header(logOffset: number, bytes: number, epoch?: Epoch, confirmOffset = 0): Buffer {
+    const header = Buffer.allocUnsafe(this.#layout.headerBytes);
+    writeLong(header, logOffset, this.#layout.offsetAt);
+    header.writeInt32BE(bytes, this.#layout.sizeAt);
+    if (!this.hasEpochs) return header;
+    header.writeInt32BE(TRANSFER, 0);
+    header.writeInt32BE(epoch?.epoch ?? 0, 16);
+    writeLong(header, epoch?.start ?? 0, 20);
+    writeLong(header, confirmOffset, 28);
+    return header;
+  }
+
+  /** The result reads one connection, and returns the newest report that the bytes complete. */
+  readReplica(onHello: (replicaId: number) => void): (bytes: Buffer) => number | undefined {
+    const frames = new FrameBuffer();
+    let newest: number | undefined;
+    const take = (bytes: Buffer, at: number): number => {
+      const isHello = this.#isHandshake(bytes, at);
+      const end = at + (isHello ? HELLO_BYTES : this.#layout.reportBytes);
+      if (end > bytes.length) return at;
+      if (isHello) onHello(readLong(bytes, end - 8));
+      else newest = readLong(bytes, end - 8);
+      return end;
+    };
+    return (bytes) => {
+      newest = undefined;
+      frames.cut(bytes, take);
+      return newest;
+    };
+  }
+
+  /** The result reads one connection. */
+  readMaster(events: MasterEvents): (bytes: Buffer) => void {
+    const { headerBytes, offsetAt, sizeAt } = this.#layout;
+    const frames = new FrameBuffer();
+    const body = { logOffset: 0, left: 0, confirmOffset: 0 };
+    const takeBody = (bytes: Buffer, at: number): number => {
+      const count = Math.min(bytes.length - at, body.left);
+      if (count > 0) events.onLog(body.logOffset, bytes, at, at + count);
+      body.logOffset += count;
+      body.left -= count;
+      if (body.left === 0 && this.hasEpochs) events.onConfirmed(body.confirmOffset);
+      return at + count;
+    };
+    const take = (bytes: Buffer, at: number): number => {
+      if (body.left > 0) return takeBody(bytes, at);
+      if (this.#isHandshake(bytes, at)) return takeHistory(bytes, at, events);
+      if (at + headerBytes > bytes.length) return at;
+      body.left = requireSize(bytes.readInt32BE(at + sizeAt));
+      body.logOffset = readLong(bytes, at + offsetAt);
+      if (this.hasEpochs) {
+        events.onEpoch(bytes.readInt32BE(at + 16), readLong(bytes, at + 20));
+        body.confirmOffset = readLong(bytes, at + 28);
+      }
+      return takeBody(bytes, at + headerBytes);
+    };
+    return (bytes) => frames.cut(bytes, take);
+  }
+
+  #isHandshake(bytes: Buffer, at: number): boolean {
+    if (!this.hasEpochs || at + 4 > bytes.length) return false;
+    const kind = bytes.readInt32BE(at);
+    if (kind === HANDSHAKE || kind === TRANSFER) return kind === HANDSHAKE;
+    throw new StoreError('Unreadable', `it speaks no replication protocol: frame of kind ${kind}`);
+  }
+}
+
+export function encodeHello(replicaId: number): Buffer {
+  const frame = Buffer.alloc(HELLO_BYTES);
+  frame.writeInt32BE(HANDSHAKE, 0);
+  writeLong(frame, replicaId, 8);
+  return frame;
+}
+
+export function encodeHistory({ end, epochs }: LogHistory): Buffer {
+  const frame = Buffer.alloc(HISTORY_BYTES + EPOCH_BYTES * epochs.length);
+  frame.writeInt32BE(HANDSHAKE, 0);
+  frame.writeInt32BE(EPOCH_BYTES * epochs.length, 4);
+  writeLong(frame, end, 8);
+  let at = frame.writeInt32BE(epochs.at(-1)?.epoch ?? -1, 16);
+  for (const { epoch, start } of epochs)
+    at = writeLong(frame, start, frame.writeInt32BE(epoch, at));
+  return frame;
+}
+
+function takeHistory(bytes: Buffer, at: number, events: MasterEvents): number {
+  if (at + HISTORY_BYTES > bytes.length) return at;
+  const end = at + HISTORY_BYTES + requireSize(bytes.readInt32BE(at + 4));
+  if (end > bytes.length) return at;
+  const epochs: Epoch[] = [];
+  for (let entry = at + HISTORY_BYTES; entry + EPOCH_BYTES <= end; entry += EPOCH_BYTES) {
+    epochs.push({ epoch: bytes.readInt32BE(entry), start: readLong(bytes, entry + 4) });
+  }
+  events.onHistory({ epochs, end: readLong(bytes, at + 8) });
+  return end;
+}
+
+/** Refuses an invalid frame size before memory is allocated for it. */
+function requireSize(bytes: number): number {
+  if (bytes >= 0 && bytes <= FRAME_BYTES_MAX) return bytes;
+  throw new StoreError('Unreadable', `it sends no log: a frame of ${bytes} bytes`);
 }

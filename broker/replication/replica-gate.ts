@@ -6,48 +6,18 @@
  * replicas know neither, and a RocketMQ master would take a TLS handshake for an offset. So a
  * replica uses only what its master has offered.
  */
-import {
-  clientTlsOf,
-  overTls,
-  plainOf,
-  type ServerTls,
-  serverTlsOf,
-  serveTls,
-} from '../../remoting/mod.ts';
-import {
-  type Clock,
-  type Connection,
-  type ConnectionEvents,
-  formatAddress,
-  type Log,
-  type Network,
-  type Random,
-  type Runtime,
-  SampledWarning,
-} from '../../runtime/mod.ts';
-import type { BrokerConfig } from '../config.ts';
-
-export interface GateParts {
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly random: Random;
-  readonly config: BrokerConfig;
-  readonly tls: ServerTls | undefined;
-}
-
-/** What a master offers to a replica. */
-export interface Offer {
-  readonly ticket?: string | undefined;
-  readonly takesTls?: boolean | undefined;
-}
-
-type Admit = (connection: Connection) => ConnectionEvents;
+import { clientTlsOf, overTls, plainOf, serverTlsOf, serveTls } from '../../remoting/mod.ts';
+import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
+import { formatAddress, SampledWarning } from '../../runtime/mod.ts';
+import type { LinkParts } from './link.ts';
+import type { Prepared } from './log-fit.ts';
 
 /** Both replication protocols begin with a zero. */
 const [TLS_START, TICKET_START] = [0x16, 0x54];
 const TICKET_BYTES = 1 + 32;
 const TICKET_MS = 60_000;
 const TICKETS_MAX = 256;
+const DIAL_MS = 3000;
 const OPENING_MS_MAX = 10_000;
 /** One more replaces the oldest. */
 const OPENINGS_MAX = 32;
@@ -55,7 +25,8 @@ const ADVICE = 'Replicas of RocketMQ need replicationPortOpen=true';
 export const NO_TICKET = `it has no valid ticket. ${ADVICE}`;
 
 export class ReplicaGate {
-  readonly #parts: GateParts;
+  readonly #parts: LinkParts;
+  readonly #tls: ReturnType<typeof serverTlsOf>;
   /** When each runs out. */
   readonly #tickets = new Map<string, number>();
   /** Each function ends a connection that has not been admitted yet. */
@@ -63,15 +34,20 @@ export class ReplicaGate {
   readonly #tolerated = new WeakSet<Connection>();
   readonly #refusals: SampledWarning;
 
-  constructor(parts: GateParts) {
+  constructor(parts: LinkParts) {
+    const { config, runtime } = parts;
     this.#parts = parts;
-    this.#refusals = new SampledWarning(parts, 'Refused a connection to the replication port');
+    this.#refusals = new SampledWarning(runtime, 'Refused a connection to the replication port');
+    // A self-signed certificate is offered only if TLS is enforced: a replica that verifies would stop copying.
+    if (config['tls.server.certPath'] !== '' || config['tls.server.mode'] === 'enforcing') {
+      this.#tls = serverTlsOf(runtime, config);
+    }
   }
 
-  offer(isForBroker: boolean): Offer {
-    const { clock, config, random, tls } = this.#parts;
-    const takesTls = tls === undefined ? undefined : true;
-    if (!config.authenticationEnabled || !isForBroker) return { takesTls };
+  offer(isForBroker: boolean): Prepared {
+    const { clock, random } = this.#parts.runtime;
+    const takesTls = this.#tls === undefined ? undefined : true;
+    if (!this.#parts.config.authenticationEnabled || !isForBroker) return { takesTls };
     const [oldest = ''] = this.#tickets.keys();
     if (this.#tickets.size >= TICKETS_MAX) this.#tickets.delete(oldest);
     const ticket = String.fromCodePoint(TICKET_START) + random.bytes(16).toString('hex');
@@ -80,9 +56,10 @@ export class ReplicaGate {
   }
 
   /** Calls `admit` when the peer has shown what it must. */
-  accept(connection: Connection, admit: Admit): ConnectionEvents {
-    const { clock, config, tls } = this.#parts;
-    if (tls === undefined && !config.authenticationEnabled) return admit(connection);
+  accept(connection: Connection, admit: (one: Connection) => ConnectionEvents): ConnectionEvents {
+    const [{ clock }, tls] = [this.#parts.runtime, this.#tls];
+    if (tls === undefined && !this.#parts.config.authenticationEnabled) return admit(connection);
+    // False if the connection was admitted or refused before.
     const leave = (): boolean => {
       timer.cancel();
       return this.#openings.delete(refuse);
@@ -95,7 +72,30 @@ export class ReplicaGate {
     const [oldest] = this.#openings;
     if (this.#openings.size >= OPENINGS_MAX) oldest?.(`${OPENINGS_MAX} newer ones wait`);
     this.#openings.add(refuse);
-    return this.#readOpening(connection, false, { admit, leave, refuse });
+    // Reads the connection itself, and then the one inside its TLS.
+    const read = (stream: Connection): ConnectionEvents => {
+      const isSecure = stream !== connection;
+      let all: Buffer = Buffer.alloc(0);
+      const onData = (bytes: Buffer): void => {
+        all = Buffer.concat([all, bytes]);
+        if (all[0] === TLS_START && tls !== undefined && !isSecure) {
+          const handshake = { clock, offersHttp2: false, onSecure: read, onFailed: refuse };
+          serveTls(stream, all, tls, handshake);
+          return;
+        }
+        const ticketBytes = all[0] === TICKET_START ? TICKET_BYTES : 0;
+        if (all.length < ticketBytes) return;
+        const refusal = this.#findRefusal(stream, all.toString('latin1', 0, ticketBytes), isSecure);
+        if (refusal !== undefined) refuse(refusal);
+        else if (leave()) {
+          const events = admit(stream);
+          stream.handTo(events);
+          if (all.length > ticketBytes) events.onData(all.subarray(ticketBytes));
+        }
+      };
+      return { onData, onDrain() {}, onClose: leave };
+    };
+    return read(connection);
   }
 
   /** Ends the connections that are not admitted yet. */
@@ -108,74 +108,27 @@ export class ReplicaGate {
     return !this.#parts.config.accessLogOnly && this.#tolerated.has(connection);
   }
 
-  #readOpening(connection: Connection, isSecure: boolean, opening: Opening): ConnectionEvents {
-    const { clock, tls } = this.#parts;
-    const { admit, leave, refuse } = opening;
-    let all: Buffer = Buffer.alloc(0);
-    const onData = (bytes: Buffer): void => {
-      all = Buffer.concat([all, bytes]);
-      if (all[0] === TLS_START && tls !== undefined && !isSecure) {
-        const onSecure = (secure: Connection) => this.#readOpening(secure, true, opening);
-        serveTls(connection, all, tls, { clock, offersHttp2: false, onSecure, onFailed: refuse });
-        return;
-      }
-      const ticketBytes = all[0] === TICKET_START ? TICKET_BYTES : 0;
-      if (all.length < ticketBytes) return;
-      const refusal = this.#findRefusal(
-        connection,
-        all.toString('latin1', 0, ticketBytes),
-        isSecure,
-      );
-      if (refusal !== undefined) refuse(refusal);
-      else if (leave()) {
-        const events = admit(connection);
-        connection.handTo(events);
-        if (all.length > ticketBytes) events.onData(all.subarray(ticketBytes));
-      }
-    };
-    return { onData, onDrain: () => undefined, onClose: () => void leave() };
-  }
-
   #findRefusal(connection: Connection, ticket: string, isSecure: boolean): string | undefined {
-    const { clock, config, tls } = this.#parts;
-    const isValid = (this.#tickets.get(ticket) ?? 0) > clock.monotonicMs();
+    const { config, runtime } = this.#parts;
+    const isValid = (this.#tickets.get(ticket) ?? 0) > runtime.clock.monotonicMs();
     this.#tickets.delete(ticket);
     if (config.replicationPortOpen) return undefined;
-    if (tls?.isEnforced === true && !isSecure) return `it has no TLS. ${ADVICE}`;
+    if (this.#tls?.isEnforced === true && !isSecure) return `it has no TLS. ${ADVICE}`;
     if (isValid || !config.authenticationEnabled) return undefined;
     if (!config.accessLogOnly) return NO_TICKET;
     this.#tolerated.add(connection);
-    this.#parts.log.warn('Would refuse a replica: it has no valid ticket');
+    runtime.log.warn('Would refuse a replica: it has no valid ticket');
     return undefined;
   }
 }
 
-interface Opening {
-  readonly admit: Admit;
-  /** False if the connection was admitted or refused before. */
-  readonly leave: () => boolean;
-  readonly refuse: (reason: string) => void;
-}
-
-/** A self-signed certificate is offered only if TLS is enforced: a replica that verifies would stop copying. */
-export function replicationTlsOf(runtime: Runtime, config: BrokerConfig): ServerTls | undefined {
-  const isWanted =
-    config['tls.server.certPath'] !== '' || config['tls.server.mode'] === 'enforcing';
-  return isWanted ? serverTlsOf(runtime, config) : undefined;
-}
-
 /** The replica's side. It uses TLS if its master offers it, and it has `useTLS` or enforces TLS. */
-export function replicaDialer(
-  runtime: Runtime,
-  config: BrokerConfig,
-  lastOffer: () => Offer,
-): Network['dial'] {
+export function replicaDialer({ config, runtime }: LinkParts) {
   const useTLS = config.useTLS || config['tls.server.mode'] === 'enforcing';
   const tls = clientTlsOf(runtime, { ...config, useTLS });
-  return async (master, events, timeoutMs) => {
-    const { takesTls, ticket } = lastOffer();
+  return async (master: Address, events: ConnectionEvents, { takesTls, ticket }: Prepared) => {
     const { network } = tls && takesTls === true ? overTls(runtime, tls) : plainOf(runtime);
-    const connection = await network.dial(master, events, timeoutMs);
+    const connection = await network.dial(master, events, DIAL_MS);
     if (ticket !== undefined) connection.write(Buffer.from(ticket, 'latin1'));
     return connection;
   };

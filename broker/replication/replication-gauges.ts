@@ -9,7 +9,7 @@ export function observeReplication(metrics: BrokerMeter, replication: Replicatio
   metrics.gantry_broker_master.observe(() => show(Number(role.isMaster)));
   metrics.gantry_replication_lag_bytes.observe(() => {
     // A connection that has not reported the end of its log may not be a replica at all.
-    const replicas = replication.replicas.facts().filter(({ replicaEnd }) => replicaEnd >= 0);
+    const replicas = replication.replicas.senders.filter(({ replicaEnd }) => replicaEnd >= 0);
     return show(role.isMaster && Math.max(0, ...replicas.map(({ behindBytes }) => behindBytes)));
   });
   metrics.gantry_dledger_term.observe(() => show(elections.term));

@@ -4,7 +4,6 @@ import { type Command, Failure } from '../../protocol/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import type { GroupHandlers } from './elections.ts';
-import { isInSync } from './replicas.ts';
 import type { Replication } from './replication.ts';
 import { requireOwnGroup, requireSameOptions } from './shared-options.ts';
 
@@ -104,13 +103,13 @@ export function roleHandlers(replication: Replication): GroupHandlers {
 function encodeStatus(replication: Replication, masterFlushOffset: number): Buffer {
   const { masterConnection: source, role, runtime, store } = replication;
   const nowMs = runtime.clock.wallMs();
-  const replicas = replication.replicas.facts().map((replica) => ({
+  const replicas = replication.replicas.senders.map((replica) => ({
     addr: replica.address,
     diff: replica.behindBytes,
-    inSync: isInSync(replica),
+    inSync: replica.isInSync,
     slaveAckOffset: replica.replicaEnd,
     transferFromWhere: replica.nextOffset,
-    transferredByteInSecond: replica.bytesInSecond,
+    transferredByteInSecond: replica.pulse.bytesInSecond,
   }));
   return haRuntimeInfo.encode({
     master: role.isMaster,
@@ -120,11 +119,11 @@ function encodeStatus(replication: Replication, masterFlushOffset: number): Buff
     // A master's answer has these fields too, with empty values.
     haClientRuntimeInfo: {
       masterAddr: source?.master,
-      lastReadTimestamp: source === undefined ? 0 : nowMs - Math.round(source.silentMs),
-      lastWriteTimestamp: source === undefined ? 0 : nowMs - Math.round(source.unreportedMs),
+      lastReadTimestamp: source === undefined ? 0 : nowMs - Math.round(source.pulse.silentMs),
+      lastWriteTimestamp: source === undefined ? 0 : nowMs - Math.round(source.pulse.idleMs),
       masterFlushOffset,
       maxOffset: role.isMaster ? 0 : store.writtenEnd,
-      transferredByteInSecond: source?.bytesInSecond ?? 0,
+      transferredByteInSecond: source?.pulse.bytesInSecond ?? 0,
     },
   });
 }

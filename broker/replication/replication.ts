@@ -14,12 +14,10 @@ import type { Topics } from '../topics/topics.ts';
 import { ReplicaCore } from './core.ts';
 import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';
-import { EpochReplica } from './epoch-protocol.ts';
 import type { Epoch, Epochs } from './epochs.ts';
-import { Follower, type FollowerParts, type Prepared } from './follower.ts';
-import type { MasterConnection } from './master-link.ts';
-import { PlainReplica } from './plain-protocol.ts';
-import { ReplicaGate, replicationTlsOf } from './replica-gate.ts';
+import { Follower, type FollowerParts } from './follower.ts';
+import type { Prepared } from './log-fit.ts';
+import type { MasterLink } from './master-link.ts';
 import { Replicas } from './replicas.ts';
 import { ReplicaState } from './state/replica-state.ts';
 import { findDiskError } from './state/spare-file.ts';
@@ -99,13 +97,18 @@ export class Replication<Source extends Elections = Elections> {
     this.journal = parts.journal;
     this.schedule = parts.schedule;
     this.isListed = parts.ports.isListed;
-    this.hasElections = parts.mode !== 'configured';
+    this.hasElections = parts.logKind.mayBeElected;
     this.core = new ReplicaCore(config);
     this.state = new ReplicaState(runtime, config.storePathRootDir, store);
     this.epochs = this.state.epochs;
     this.follower = new Follower(parts, this.state);
-    this.replicas = this.#createReplicas();
-    store.observe({ onWatermark: () => this.replicas.send() });
+    this.replicas = new Replicas(parts, {
+      epochs: this.epochs,
+      // With SYNC_FLUSH only synced bytes: a slave that is ahead after a power cut would not follow.
+      sendableEnd: () => (this.elections.isSync ? this.#storedEnd : store.writtenEnd),
+      admit: (replicaId) => this.#admit(replicaId),
+      onReport: () => this.#onReport(),
+    });
     const hasNoRecord = store.minOffset > 0 && store.minOffset === store.writtenEnd;
     if (store.facts().lacksStart || hasNoRecord) this.follower.noteLostTables();
     this.elections = new Kind(this);
@@ -176,8 +179,8 @@ export class Replication<Source extends Elections = Elections> {
     return this.hasElections && !this.role.isMaster && this.follower.logState !== 'complete';
   }
 
-  get masterConnection(): MasterConnection | undefined {
-    return this.follower.receiver.connection;
+  get masterConnection(): MasterLink | undefined {
+    return this.follower.link;
   }
 
   /** The copies that every confirmed record has; 0 if an election may lose records. */
@@ -227,7 +230,7 @@ export class Replication<Source extends Elections = Elections> {
     if (!this.hasElections || offset >= this.state.exitOffset) return undefined;
     const found = this.epochs.at(offset);
     // A term alone names the record. Brokers may not know where their first term began.
-    return found && this.#parts.mode === 'dledger' ? { ...found, start: 0 } : found;
+    return found && this.#parts.logKind.areTerms ? { ...found, start: 0 } : found;
   }
 
   onTablesLost(): void {
@@ -329,12 +332,12 @@ export class Replication<Source extends Elections = Elections> {
 
   /** The whole log of this broker becomes the log of the group. */
   #saveEpoch(epoch: number, mayUseSpare: boolean): Event {
-    const { mode, runtime, store } = this.#parts;
+    const { logKind, runtime, store } = this.#parts;
     const { epochs, follower, state } = this;
     assert(epoch >= (epochs.last?.epoch ?? 0), 'an epoch that is not older than the log');
     const isLossAccepted = epochs.last !== undefined && (follower.lossEpoch ?? epoch) >= epoch;
     const error = findDiskError(() => {
-      const start = mode === 'dledger' ? this.#beginTerm(epoch) : this.#findEpochStart(epoch);
+      const start = logKind.areTerms ? this.#beginTerm(epoch) : this.#findEpochStart(epoch);
       epochs.begin(epoch, start, mayUseSpare);
       epochs.shorten(store.minOffset);
     });
@@ -362,30 +365,6 @@ export class Replication<Source extends Elections = Elections> {
     store.write();
     if (store.writtenEnd === start) return start;
     throw new DiskError('NoSpace', `Cannot begin term ${term}: the log is not written`);
-  }
-
-  #createReplicas(): Replicas {
-    const { config, runtime, schedule, store } = this.#parts;
-    const { clock, log, network, random } = runtime;
-    const history = {
-      epochs: this.epochs,
-      logEnd: () => store.writtenEnd,
-      confirmOffset: () => store.confirmOffset,
-      admit: (replicaId: number) => this.#admit(replicaId),
-    };
-    return new Replicas({
-      clock,
-      log,
-      network,
-      gate: new ReplicaGate({ clock, log, random, config, tls: replicationTlsOf(runtime, config) }),
-      config,
-      store,
-      // With SYNC_FLUSH only synced bytes: a slave that is ahead after a power cut would not follow.
-      sendableEnd: () => (this.elections.isSync ? this.#storedEnd : store.writtenEnd),
-      protocol: () => (this.hasElections ? new EpochReplica(history) : new PlainReplica()),
-      onReport: () => this.#onReport(),
-      onEnd: schedule,
-    });
   }
 
   /** Most reports release no sender and no consumer, and then no end-of-turn work is needed. */

@@ -93,8 +93,7 @@ export const targets: Readonly<Record<string, Target>> = {
   replication: {
     load: () => import('./targets/replication.ts'),
     sources: [
-      'broker/replication/epoch-protocol.ts',
-      'broker/replication/plain-protocol.ts',
+      'broker/replication/protocols.ts',
       'broker/replication/frame-buffer.ts',
       'broker/replication/received-log.ts',
       'store/appending/record-copier.ts',

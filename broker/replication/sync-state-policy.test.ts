@@ -1,23 +1,5 @@
 import { expect, test } from 'vitest';
-import { SyncStateSet, SyncStateSetPolicy } from './sync-state-set.ts';
-
-test('senders wait for whoever the controller may elect, also while its answer is missing', () => {
-  const set = new SyncStateSet();
-  set.follow([1], 4);
-  set.propose([1, 2]);
-  expect(set.awaited).toEqual([1, 2]);
-  // The answer was lost, and another change is tried.
-  set.propose([1, 3]);
-  expect(set.awaited).toEqual([1, 2, 3]);
-  // While no controller answers, nothing grows.
-  for (let attempt = 0; attempt < 100; attempt++) set.propose([1, 3]);
-  expect(set.awaited).toEqual([1, 2, 3]);
-  // This says nothing of the changes: it may be older than they are.
-  set.follow([1], 4);
-  expect(set.awaited).toEqual([1, 2, 3]);
-  set.follow([1, 2], 5);
-  expect(set.awaited).toEqual([1, 2]);
-});
+import { SyncStateSetPolicy } from './sync-state-policy.ts';
 
 test('a replica joins when it has all, and leaves when it lacks messages for too long', () => {
   const policy = new SyncStateSetPolicy(1, () => 1000);

@@ -1,0 +1,89 @@
+/**
+ * All that differs between the modes when a log is copied: what shows that two logs are equal, and
+ * what was promised. `follower.ts` and `log-fit.ts` get one of these rows.
+ */
+import type { Address } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import { PLAIN_EPOCH } from './epochs.ts';
+import { findCommonEnd, hasAnyEpoch, hasOtherStart, type Readers } from './log-comparison.ts';
+import { type FitRules, findAcknowledged, findConfirmed, type MasterLog } from './log-fit.ts';
+import { Protocol } from './protocols.ts';
+import type { ReplicaState } from './state/replica-state.ts';
+
+export interface LogKind extends FitRules {
+  readonly protocol: Protocol;
+  compare(readers: Readers, master: Address, ownEpochs: readonly number[]): Promise<MasterLog>;
+  /** The master has all of this log now. */
+  noteFitted(state: ReplicaState, store: MessageStore, master: MasterLog): void;
+}
+
+const CONFLICT =
+  'The master lacks confirmed messages of this broker, which keeps them and does not follow';
+const RAFT_CONFLICT = `${CONFLICT}. To go on with them, remove the stores of the other brokers; to give them up, remove this store`;
+
+export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind> = {
+  configured: {
+    areTerms: false,
+    findPromise: findAcknowledged,
+    lacksPromised:
+      'The master lacks messages that may have been acknowledged: make this slave the master. To give these messages up, remove this store',
+    nothingShared:
+      'This slave has other messages than its master: make it the master if the master has a new disk, or else remove the wrong store',
+    protocol: new Protocol({ hasEpochs: false }),
+    mayBeElected: false,
+    compare: async (readers, master) => ({ sharedEnd: await findCommonEnd(readers, master) }),
+    noteFitted(state, _, { isSync }) {
+      const origin = isSync === true ? 'sync' : 'async';
+      state.note({ origin, lack: undefined, promotedAt: undefined, acknowledgedEnd: undefined });
+      state.noteExit();
+    },
+  },
+  controllers: {
+    areTerms: false,
+    findPromise: findConfirmed,
+    lacksPromised: `${CONFLICT}: see \`gantry admin broker force-election\``,
+    nothingShared:
+      "The master's log and ours have nothing in common: to keep ours, use `gantry admin broker force-election --to` this broker; otherwise remove its store",
+    protocol: new Protocol({ hasEpochs: true }),
+    mayBeElected: true,
+    async compare(readers, master, epochs) {
+      const isOther = epochs.length > 0 && (await hasOtherStart(readers, master));
+      if (isOther) return { awaitsEpochs: true, hasOtherStart: true };
+      if (await hasAnyEpoch(readers, master, epochs)) return { awaitsEpochs: true };
+      // Two brokers that were a configured pair may both have led, and have only records in common.
+      const sharedEnd = await findCommonEnd(readers, master);
+      return { sharedEnd, awaitsEpochs: epochs.length > 0 && sharedEnd === undefined };
+    },
+    noteFitted(state, store, { history }) {
+      state.epochs.cutAt(history === undefined ? 0 : store.writtenEnd);
+      noteInGroup(state, store);
+    },
+  },
+  dledger: {
+    areTerms: true,
+    // Raft never cuts confirmed records. But a group that lost most of its disks has begun again.
+    findPromise: (offset, own) =>
+      offset < own.confirmOffset && own.hasMessagesFrom(offset) ? RAFT_CONFLICT : undefined,
+    lacksPromised: RAFT_CONFLICT,
+    nothingShared: RAFT_CONFLICT,
+    protocol: new Protocol({ hasEpochs: true }),
+    mayBeElected: true,
+    async compare(readers, master, epochs) {
+      const terms = epochs.filter((epoch) => epoch !== PLAIN_EPOCH);
+      // Terms say all about a log without plain records.
+      const isClear = terms.length === epochs.length || (await hasAnyEpoch(readers, master, terms));
+      return isClear ? { awaitsEpochs: true } : { sharedEnd: await findCommonEnd(readers, master) };
+    },
+    noteFitted(state, store, { history }) {
+      // The cut may have removed plain records that hid the terms before them.
+      if (history === undefined) state.epochs.adoptTerms(store);
+      else state.epochs.cutAt(store.writtenEnd);
+      noteInGroup(state, store);
+    },
+  },
+};
+
+function noteInGroup(state: ReplicaState, store: MessageStore): void {
+  state.epochs.shorten(store.minOffset);
+  if (state.saved.exit ?? state.saved.lone) state.save({ exit: undefined, lone: undefined });
+}

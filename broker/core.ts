@@ -15,14 +15,13 @@ import type { BrokerConfig } from './config.ts';
 import { recordSource } from './failover/record-source.ts';
 import { MetadataJournal } from './journal/journal.ts';
 import { LogTables } from './journal/log-tables.ts';
-import { TimerTable } from './journal/timer-table.ts';
+import { type TableParts, tablesOf } from './journal/tables.ts';
 import { sizesOf } from './message-sizes.ts';
 import type { BrokerMeter } from './metrics.ts';
 import { NameServerList } from './name-server-list.ts';
 import { LostOffsets } from './offsets/lost-offsets.ts';
 import { OtherBrokers } from './other-brokers.ts';
 import { Removals } from './removals.ts';
-import type { CopiedTables } from './replication/copied-tables.ts';
 import type { MembershipPorts, Replication } from './replication/replication.ts';
 import { openGroup, type ReplicaGroup } from './replication-mode.ts';
 import { timeSends } from './request-times.ts';
@@ -83,15 +82,11 @@ export function createCore(base: Base, ports: CorePorts): Core {
   const tables = openTables(base);
   const { topics, offsets, timerCounts } = tables;
   const admission = new Admission(clock, config.startAcceptSendRequestTimeStamp);
-  // A circle: replication copies the progress of timers, which store through the intake, which waits
-  // for replication.
-  const copied: CopiedTables = copiedOf(config, tables, ports, () => timers);
   const group = openGroup({
     runtime,
     config,
     store,
     schedule,
-    tables: copied,
     journal: () => journal,
     address: addressOf(config),
     admission,
@@ -106,6 +101,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     : undefined;
   const clients = createClients(base, tables);
   const logTables = new LogTables({ clock, log, internalErrors, store, replication, schedule });
+  const removals = new Removals({ clock, store, group, hasJournal: () => journal.isOn });
   const journal: MetadataJournal = new MetadataJournal({
     clock,
     log,
@@ -116,13 +112,8 @@ export function createCore(base: Base, ports: CorePorts): Core {
     metadata: tables.metadata,
     logTables,
     schedule,
-    tables: {
-      ...copied,
-      users: tables.users,
-      removals: new Removals({ clock, store, group, hasJournal: () => journal.isOn }),
-      timers: new TimerTable(timers),
-      locks: tables.groupLocks,
-    },
+    topics,
+    tables: journalledOf(config, tables, ports, { removals, timers }),
   });
   const nameServers = new NameServerList(runtime, config);
   const otherBrokers = new OtherBrokers(runtime, nameServers);
@@ -160,14 +151,26 @@ function repairFromRegistered(
   );
 }
 
-function copiedOf(
+function journalledOf(
   config: BrokerConfig,
-  { topics, mappings, groups, offsets, delays, modes }: Tables,
+  { topics, mappings, groups, offsets, delays, modes, users, groupLocks }: Tables,
   { dropTopic }: CorePorts,
-  timers: CopiedTables['timers'],
-): CopiedTables {
-  const ownTopics = predefinedTopics(config).map(({ topicName }) => topicName);
-  return { topics, mappings, groups, offsets, delays, modes, timers, ownTopics, dropTopic };
+  { removals, timers }: Pick<TableParts, 'removals' | 'timers'>,
+) {
+  return tablesOf({
+    topics,
+    mappings,
+    groups,
+    offsets,
+    delays,
+    modes,
+    users,
+    removals,
+    timers,
+    dropTopic,
+    locks: groupLocks,
+    ownTopics: predefinedTopics(config).map(({ topicName }) => topicName),
+  });
 }
 
 function createStoring(

@@ -10,7 +10,7 @@ import type { RemovalsEntry } from '../protocol/bodies/mod.ts';
 import type { Clock } from '../runtime/mod.ts';
 import type { MessageStore, RemovalProposal } from '../store/mod.ts';
 import { requireExpected } from './failover/controllers.ts';
-import type { OnChange } from './metadata/recent-changes.ts';
+import { Changes } from './metadata/recent-changes.ts';
 import type { ReplicaGroup } from './replication-mode.ts';
 
 const KEY = 'log';
@@ -28,7 +28,7 @@ export interface RemovalsParts {
 /** It is also a table of the journal, with one key. */
 export class Removals {
   readonly #parts: RemovalsParts;
-  #onChange: OnChange = () => undefined;
+  readonly changes = new Changes();
   /** A start of the log is first decided, then appended, then confirmed. */
   #decided = 0;
   #appended = NONE;
@@ -39,7 +39,7 @@ export class Removals {
     const { group, store } = parts;
     this.#parts = parts;
     store.expiry.isReplica = () => !group.role.isMaster;
-    store.expiry.onJump = () => this.#onChange(KEY, true);
+    store.expiry.onJump = () => this.changes.note(KEY);
     store.retention.onProposal = (proposal) => {
       if (this.#isLeading) this.#lead(proposal);
       else this.#follow(proposal);
@@ -48,22 +48,18 @@ export class Removals {
     group.role.onChange(() => (this.#decided = 0));
   }
 
-  watch(onChange: OnChange): void {
-    this.#onChange = onChange;
-  }
-
   keys(): string[] {
     return [KEY];
   }
 
   /** The journal appends the result at once. */
-  get(): RemovalsEntry {
+  entryOf(): RemovalsEntry {
     const { appendedEnd, expiry } = this.#parts.store;
     this.#noteAppended({ logStart: this.#decided, at: appendedEnd });
     return { ...this.#appended, ...expiry.read() };
   }
 
-  set(_key: string, entry: RemovalsEntry | undefined): void {
+  setEntry(_key: string, entry: RemovalsEntry | undefined): void {
     if (entry === undefined) return;
     this.#parts.store.expiry.adopt(entry);
     this.#noteAppended(entry);
@@ -140,7 +136,7 @@ export class Removals {
   #decide(logStart: number): void {
     if (logStart <= Math.max(this.#appended.logStart, this.#parts.store.minOffset)) return;
     this.#decided = logStart;
-    this.#onChange(KEY, true);
+    this.changes.note(KEY);
   }
 
   #noteAppended({ at, logStart }: Decision): void {

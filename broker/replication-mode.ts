@@ -20,8 +20,7 @@ export interface ReplicaGroup {
 }
 
 export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): ReplicaGroup {
-  const { address, admission, config, journal, ports, runtime, schedule, store, tables, topics } =
-    given;
+  const { address, admission, config, journal, ports, runtime, schedule, store, topics } = given;
   const mode = modeOf(config);
   const role = new BrokerRole(1);
   const open = <Source extends Elections>(Kind: new (replication: Replication) => Source) =>
@@ -31,7 +30,6 @@ export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): Re
         runtime,
         config,
         store,
-        tables,
         journal,
         address,
         role,

@@ -22,7 +22,7 @@ import { backupInfo } from './backup/reporting.ts';
 import { clientHandlers } from './clients/client-handlers.ts';
 import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
-import { withSafeAnswers } from './journal/safe-answers.ts';
+import { withSafeAnswers } from './journal/changing-requests.ts';
 import { withLightQueues } from './light-queues.ts';
 import { LiteLags } from './lite/lite-lag.ts';
 import { offsetHandlers } from './offsets/offset-handlers.ts';
@@ -56,7 +56,6 @@ export function handlersOf(
   configFile: string | undefined,
 ): BrokerHandlers {
   const { role, replication } = parts.group;
-  const { hasElections } = replication;
   const { journal, runtime, store, storing } = parts;
   const { clock } = runtime;
   const safety = {
@@ -67,7 +66,7 @@ export function handlersOf(
     admission: storing.admission,
     store,
     role,
-    hasElections,
+    hasElections: replication.hasElections,
     mayBeDeposed: () => replication.core.mayBeDeposed(replication.elections),
   };
   const ordinary = withSafeAnswers(safety, {

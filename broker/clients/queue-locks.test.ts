@@ -61,9 +61,9 @@ test('a full table renews its locks, and grants new ones when others have ended'
   locks.unlock('g', [queue(0)], 'a');
   expect(locks.lock('h', queues, 'b', 2)).toEqual([queue(0)]);
   const [key = ''] = locks.keys();
-  locks.setOwner(key, 'c');
+  locks.setEntry(key, 'c');
   expect(locks.size).toBe(2);
-  locks.setOwner(key, undefined);
+  locks.setEntry(key, undefined);
   pass(61_000);
   await locks.dropExpired();
   expect(locks.size).toBe(0);
@@ -72,7 +72,7 @@ test('a full table renews its locks, and grants new ones when others have ended'
 test('the renewal of an expired lock is a change that replicas must copy', () => {
   const { locks, pass } = locksAt();
   const urgencies: boolean[] = [];
-  locks.onChange = (_, isUrgent) => void urgencies.push(isUrgent);
+  locks.changes.onChange = (_, isUrgent) => void urgencies.push(isUrgent);
   for (const ms of [0, 59_000, 61_000]) {
     pass(ms);
     locks.lock('g', [queue(0)], 'a');

@@ -5,7 +5,7 @@
  */
 import type { LockOwners, MessageQueue } from '../../protocol/bodies/mod.ts';
 import { type Clock, changeState, endOfTurn } from '../../runtime/mod.ts';
-import type { OnChange } from '../metadata/recent-changes.ts';
+import { Changes } from '../metadata/recent-changes.ts';
 
 /** A lock that is not renewed for this long can be taken by another client. */
 const LOCK_LIFE_MS = 60_000;
@@ -28,7 +28,7 @@ export class QueueLocks {
   #safeGrants = 0;
   #lastGrantHeld = 0;
   isUnsaved = false;
-  onChange: OnChange = () => undefined;
+  readonly changes = new Changes();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -120,12 +120,12 @@ export class QueueLocks {
     }
   }
 
-  ownerOf(fullKey: string): string | undefined {
+  entryOf(fullKey: string): string | undefined {
     const [group, key] = JSON.parse(fullKey) as [string, string];
     return this.#groups.get(group)?.get(key)?.owner;
   }
 
-  setOwner(fullKey: string, owner: string | undefined): void {
+  setEntry(fullKey: string, owner: string | undefined): void {
     const [group, key] = JSON.parse(fullKey) as [string, string];
     const locks = this.#groups.get(group) ?? new Map<string, Lock>();
     this.#size += Number(owner !== undefined) - Number(locks.has(key));
@@ -137,7 +137,7 @@ export class QueueLocks {
 
   load({ groups }: LockOwners): void {
     for (const [group, locks] of groups) {
-      for (const [key, { owner }] of locks) this.setOwner(fullKeyOf(group, key), owner);
+      for (const [key, { owner }] of locks) this.setEntry(fullKeyOf(group, key), owner);
     }
     this.isUnsaved = false;
   }
@@ -167,7 +167,7 @@ export class QueueLocks {
   #changed(group: string, key: string, isUrgent: boolean): void {
     changeState(() => {
       this.isUnsaved = true;
-      this.onChange(fullKeyOf(group, key), isUrgent);
+      this.changes.note(fullKeyOf(group, key), isUrgent);
     });
   }
 }

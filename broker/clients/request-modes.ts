@@ -2,14 +2,14 @@
 
 import type { RequestModeSetting, RequestModeTable } from '../../protocol/bodies/mod.ts';
 import { changeState } from '../../runtime/mod.ts';
-import type { OnChange } from '../metadata/recent-changes.ts';
+import { Changes } from '../metadata/recent-changes.ts';
 
 export class RequestModes {
   /** By topic and group. */
   readonly #modes = new Map<string, Map<string, RequestModeSetting>>();
   isUnsaved = false;
   /** Keys are `topic@group`. */
-  onChange: OnChange = () => undefined;
+  readonly changes = new Changes();
 
   find(topic: string, group: string): RequestModeSetting | undefined {
     return this.#modes.get(topic)?.get(group);
@@ -57,7 +57,7 @@ export class RequestModes {
   #changed(topic: string, group: string): void {
     changeState(() => {
       this.isUnsaved = true;
-      this.onChange(`${topic}@${group}`, true);
+      this.changes.note(`${topic}@${group}`);
     });
   }
 }

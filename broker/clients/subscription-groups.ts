@@ -6,6 +6,7 @@
 import {
   type DataVersion,
   type GroupSettings,
+  isSameVersion,
   type SubscriptionGroupConfig,
   type SubscriptionGroupTable,
   subscriptionGroupConfig,
@@ -124,28 +125,11 @@ export class SubscriptionGroups {
     this.#moved(group);
   }
 
-  /** On a slave that polls: takes over groups of the master, and the version of its table. */
-  copy(version: DataVersion, configs: Iterable<[string, SubscriptionGroupConfig]>): void {
-    const subscriptionGroupTable = new Map(configs);
-    this.load({ dataVersion: version, forbiddenTable: new Map(), subscriptionGroupTable });
-    this.isUnsaved = true;
-  }
-
-  /** Takes over the master's forbidden bits of a group, by topic. The version stays the master's. */
-  copyForbidden(group: string, topics: ReadonlyMap<string, number> = new Map()): void {
-    const own = this.#forbidden.get(group);
-    const isSame = [...topics].every(([topic, bits]) => own?.get(topic) === bits);
-    if (isSame && topics.size === (own?.size ?? 0)) return;
-    if (topics.size === 0) this.#forbidden.delete(group);
-    else this.#forbidden.set(group, new Map(topics));
-    this.changes.note(group);
-    this.isUnsaved = true;
-  }
-
-  /** Removes a group that the master has deleted. The version stays the master's. */
-  dropCopy(group: string): void {
-    if (!this.#groups.delete(group)) return;
-    this.changes.note(group);
+  /** On a slave that polls: takes over the version of the master's table. */
+  adoptVersion(version: DataVersion): void {
+    if (isSameVersion(version, this.#version)) return;
+    // Pulls check their group again when this is another object.
+    this.#version = { ...version };
     this.isUnsaved = true;
   }
 

@@ -8,7 +8,7 @@
 import type { DataVersion, DelayOffsetTable } from '../../protocol/bodies/mod.ts';
 import type { Watermarks } from '../../store/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
-import type { OnChange } from '../metadata/recent-changes.ts';
+import { Changes } from '../metadata/recent-changes.ts';
 
 type Offsets = Map<number, number>;
 
@@ -29,7 +29,7 @@ export class DelayProgress {
   /** Whether there is progress that `delayOffset.json` does not have yet. */
   isUnsaved = false;
   /** Keys are levels. */
-  onChange: OnChange = () => undefined;
+  readonly changes = new Changes();
 
   constructor(wallMs: () => number) {
     this.#wallMs = wallMs;
@@ -53,25 +53,25 @@ export class DelayProgress {
 
   /** The log has copies of all messages of the level below `offset`, but may still lose them. */
   noteAppended(level: number, offset: number): void {
-    if (this.appended(level) === offset) return;
+    if ((this.#appended.get(level) ?? this.next(level)) === offset) return;
     this.#appended.set(level, offset);
-    this.onChange(String(level), true);
+    this.changes.note(String(level));
   }
 
   /** The progress that is true at the present end of the log. */
-  appended(level: number): number {
-    return this.#appended.get(level) ?? this.next(level);
+  entryOf(level: string): number {
+    return this.#appended.get(Number(level)) ?? this.next(Number(level));
   }
 
-  /** The levels for which `appended` is not 0. */
-  appendedLevels(): Set<number> {
-    return new Set([...this.#delivered.keys(), ...this.#appended.keys()]);
+  /** The levels for which `entryOf` is not 0. */
+  keys(): string[] {
+    return Array.from(new Set([...this.#delivered.keys(), ...this.#appended.keys()]), String);
   }
 
   /** Takes the progress that the log names. */
-  adopt(level: number, offset: number): void {
-    this.#appended.delete(level);
-    this.move(level, offset);
+  setEntry(level: string, offset = 0): void {
+    this.#appended.delete(Number(level));
+    this.move(Number(level), offset);
   }
 
   /** The log was cut, so only the settled progress is certain. */

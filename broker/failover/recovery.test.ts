@@ -410,7 +410,7 @@ test('a replica that has cleared its log is not in sync while the master refuses
   await group.codeOf('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: 'later' });
   await group.forget();
   {
-    using _ = replace(Writer.prototype, 'writeSnapshot', () => () => [].values() as never);
+    using _ = replace(Writer.prototype, 'writeSnapshot', () => () => ['refused'].values() as never);
     group.start(away);
     await group.simulation.run(5000);
     expect(group.state?.syncStateSet).toHaveLength(2);

@@ -10,27 +10,16 @@
  * replica it asks for one before it connects, and as a master it writes one.
  */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import {
-  assert,
-  type Clock,
-  type InternalErrors,
-  type Log,
-  type Timer,
-} from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
-import type { BrokerConfig } from '../config.ts';
-import type { Metadata } from '../metadata/metadata.ts';
-import type { RoleService } from '../role.ts';
-import type { Intake } from '../storing/intake.ts';
+import { assert, hasAny, runAtOnce, type Timer } from '../../runtime/mod.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
-import { type Answers, DEPOSED, LATE, mayBeUndone } from './answers.ts';
-import type { LogTable, LogTables, Written } from './log-tables.ts';
+import { findMessage } from '../storing/store-message.ts';
+import { type Answers, type LogTable, mayBeUndone, type Written } from './log-tables.ts';
+import type { JournalParts } from './parts.ts';
 import { QueueChanges } from './queue-changes.ts';
-import { Reader } from './reader.ts';
-import { AUDIENCE, Records } from './records.ts';
-import { advanceSavedOffset } from './saved-offset.ts';
-import { type TableParts, tableNames, tablesOf } from './tables.ts';
-import { Writer, type WrittenSnapshot } from './writer.ts';
+import { type Audience, journalQueue, readBack } from './records.ts';
+import { Replay } from './replay.ts';
+import type { TableReader } from './table-reader.ts';
+import { type Row, type SnapshotSteps, Writer, type WrittenSnapshot } from './writer.ts';
 
 /** Ordinary commits wait this long for others. A failover repeats the consumption of that time. */
 const BATCH_MS = 50;
@@ -38,38 +27,24 @@ const TICK_MS = 250;
 /** A new master makes some waiting changes of queues at once, so that their topics take messages. */
 const ROUNDS_AT_ELECTION = 16;
 
-export interface JournalParts {
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly internalErrors: InternalErrors;
-  readonly config: Pick<BrokerConfig, 'mappedFileSizeCommitLog'>;
-  readonly store: MessageStore;
-  readonly intake: Intake;
-  readonly metadata: Metadata;
-  readonly logTables: LogTables;
-  readonly tables: TableParts;
-  /** Port to the server: requests the end-of-turn work of this turn. */
-  readonly schedule: () => void;
-}
-
 export class MetadataJournal implements LogTable {
+  readonly masterSide = { start: () => this.#lead(), stop: () => this.#stopLeading() };
+  readonly tables: JournalParts['tables'];
   readonly #parts: JournalParts;
-  readonly #records: Records;
   readonly #queueChanges: QueueChanges;
-  readonly #reader: Reader;
   readonly #writer: Writer;
+  readonly #replay: Replay;
+  readonly #reader: TableReader;
   readonly #answers: Answers;
-  #savedOffset: Generator<void, never>;
+  #savedOffset = this.#advanceSavedOffset();
   #isMaster = false;
-  #safeEnd = 0;
   /** Where the log ended when this broker was last the master. */
   #endAsMaster = 0;
   /** The end of the snapshot that the tables follow from; undefined if they need one. */
   #snapshotEnd: number | undefined;
-  #snapshotSteps: ReturnType<Writer['writeSnapshot']> | undefined;
-  #spareSteps: ReturnType<Writer['writeSpare']> | undefined;
-  /** A replica has asked for a snapshot. Requests need not wait for that one. */
-  #isSnapshotAsked = false;
+  /** Who else needs a snapshot. Requests need not wait for that one. */
+  #wantedFor: Audience | undefined;
+  #writing: { readonly audience: Audience; readonly steps: SnapshotSteps } | undefined;
   #snapshotRequests: PromiseWithResolvers<WrittenSnapshot | undefined> | undefined;
   /** The next end of a turn has something to write, and whether that includes ordinary commits. */
   #hasWork = false;
@@ -78,53 +53,23 @@ export class MetadataJournal implements LogTable {
   #batch: Timer | undefined;
   #isRunning = false;
 
-  readonly masterSide: RoleService = {
-    start: () => this.#lead(),
-    stop: () => this.#stopLeading(),
-  };
-
   constructor(parts: JournalParts) {
-    const { log, logTables, store } = parts;
-    const { dropTopic, topics } = parts.tables;
-    const tables = tablesOf(parts.tables);
-    const records = new Records(parts);
-    const queueChanges = new QueueChanges({ log, store, topics });
-    const writer = new Writer({ log, store, records, tables, queueChanges });
-    const onSet = writer.forget.bind(writer);
     this.#parts = parts;
-    this.#records = records;
-    this.#queueChanges = queueChanges;
-    this.#writer = writer;
-    this.#reader = new Reader({
-      log,
-      internalErrors: parts.internalErrors,
-      store,
-      records,
-      tables,
-      queueChanges,
-      dropTopic,
-      onSet,
-      logTables,
+    this.tables = parts.tables;
+    this.#queueChanges = new QueueChanges(parts);
+    this.#writer = new Writer(parts, this.#queueChanges);
+    this.#replay = new Replay(parts, this.#writer.rows, this.#queueChanges);
+    this.#answers = parts.logTables.add('the metadata journal', this);
+    this.#reader = parts.logTables.follow({
+      topics: [METADATA_JOURNAL_TOPIC],
       isFollowing: () => !this.#isMaster && this.isOn,
+      apply: (message) => this.#replay.apply(message, this.#snapshotEnd),
       // The end-of-turn work saves the tables and changes the queues.
       onRead: parts.schedule,
-      hasSnapshotAt: (logOffset) => logOffset >= (this.#snapshotEnd ?? Number.POSITIVE_INFINITY),
     });
-    this.#answers = logTables.add('the metadata journal', this);
-    parts.intake.reopen = (topic) => !writer.isDeleting(topic) && queueChanges.hurry(topic);
-    this.#savedOffset = this.#advanceSavedOffset();
-    for (const name of tableNames) {
-      tables[name].watch((key, isUrgent) => {
-        if (this.#reader.isApplying) return;
-        if (!this.isOn) {
-          const isSavedLate = name === 'offsets' || name === 'locks';
-          if (isUrgent && isSavedLate && this.#isMaster) parts.metadata.noteUrgentOffsets();
-          return;
-        }
-        writer.note(name, key, isUrgent);
-        if (isUrgent) this.#wake();
-        else if (this.#isMaster) this.#batch ??= parts.clock.after(BATCH_MS, this.flush);
-      });
+    parts.intake.reopen = (topic) => this.#queueChanges.hurry(topic);
+    for (const row of this.#writer.rows) {
+      row.table.changes.onChange = (key, isUrgent) => this.#noteChange(row, key, isUrgent);
     }
   }
 
@@ -134,7 +79,7 @@ export class MetadataJournal implements LogTable {
 
   /** The journal offset up to which the tables include its records. */
   get position(): number {
-    return this.#reader.next;
+    return this.#reader.nextOf(0);
   }
 
   /**
@@ -142,94 +87,72 @@ export class MetadataJournal implements LogTable {
    * if the tables may lack entries, because a file was damaged and the log has no snapshot any more.
    */
   load(): boolean {
-    const { metadata, store } = this.#parts;
-    if (
-      metadata.lacksJournalled &&
-      store.topicNames.has(METADATA_JOURNAL_TOPIC) &&
-      this.hasRecords
-    ) {
-      return this.#repair();
+    const { log, metadata, store } = this.#parts;
+    const isDamaged = metadata.lacksJournalled && store.topicNames.has(METADATA_JOURNAL_TOPIC);
+    if (isDamaged && this.hasRecords) {
+      log.warn('A metadata file is damaged: applying the whole metadata journal');
+      this.#moveBackTo(journalQueue(store).minOffset);
+      return this.#replay.repair(() => this.#applyConfirmed());
     }
     if (metadata.journalOffset === undefined) return true;
-    const { maxOffset, nextOffset } = this.#records.queue;
     const { wasCrash, wasOurs, wasOwnCrash } = store.facts();
     // Another program may have made later changes without any record.
-    if (!(wasCrash ? wasOwnCrash : wasOurs)) metadata.journalOffset = maxOffset;
-    this.#moveBackTo(Math.min(metadata.journalOffset, nextOffset));
+    if (!(wasCrash ? wasOwnCrash : wasOurs)) metadata.journalOffset = journalQueue(store).maxOffset;
+    this.#moveBackTo(Math.min(metadata.journalOffset, this.#end));
     this.#applyConfirmed();
     return true;
   }
 
-  #repair(): boolean {
-    const { minOffset } = this.#records.queue;
-    this.#parts.log.warn('A metadata file is damaged: applying the whole metadata journal');
-    this.#moveBackTo(minOffset);
-    const isWhole = this.#reader.repair();
-    this.#applyConfirmed();
-    return isWhole;
-  }
-
   start(): void {
     this.#isRunning = true;
-    this.#armTick();
+    if (this.isOn) this.#armTick();
   }
 
   /** Call it after the last save of the timers, and before that of the other files. */
   stop(): void {
     this.#isRunning = false;
     for (const timer of [this.#tick, this.#batch]) timer?.cancel();
+    if (!this.isOn) return;
     const { metadata, store, tables } = this.#parts;
-    if (this.isOn) this.#applyConfirmed();
+    this.#applyConfirmed();
     // Deliveries that are not confirmed are only in the journal, so the next start must apply it.
-    const hasDeliveries = tables.delays.isSettled && tables.timers.isSaved;
+    const hasDeliveries = tables.delays.isSettled && tables.timers?.isSaved() !== false;
     const isDurable = hasDeliveries && this.#queueChanges.lastDeletion < store.checkpointEnd;
-    if (this.isOn && isDurable) metadata.journalOffsetAtStop = this.#doneOffset;
+    if (isDurable) metadata.journalOffsetAtStop = this.#doneOffset;
   }
 
   /** The log offset of the oldest record that a start would apply; or infinite. */
   neededFrom(): number {
-    const { journalOffset } = this.#parts.metadata;
-    const logOffset =
-      journalOffset === undefined ? -1 : this.#records.queue.logOffsetOf(journalOffset);
-    return logOffset < 0 ? Number.POSITIVE_INFINITY : logOffset;
+    const { journalOffset: offset } = this.#parts.metadata;
+    const at = offset === undefined ? -1 : journalQueue(this.#parts.store).logOffsetOf(offset);
+    return at < 0 ? Number.POSITIVE_INFINITY : at;
   }
 
-  /** The log has lost its records from `logOffset` on. */
   onLost(logOffset: number): void {
     const cancelled = this.#queueChanges.cancelFrom(logOffset);
-    // The lost part may have delayed messages that this broker delivered as the master.
-    if (!this.#isMaster && logOffset < this.#endAsMaster) this.#parts.tables.delays.goBack();
+    const hasLostRecords = this.isOn && this.position > this.#end;
+    // The lost part may have delayed messages that this broker or its master has delivered.
+    const hasLostDeliveries = hasLostRecords || logOffset < this.#endAsMaster;
+    if (!this.#isMaster && hasLostDeliveries) this.tables.delays.goBack();
     this.#endAsMaster = Math.min(this.#endAsMaster, logOffset);
-    if (!this.isOn) return;
     this.#writer.onLost(logOffset);
-    const { nextOffset } = this.#records.queue;
-    const hasLostRecords = this.#reader.next > nextOffset;
-    if (hasLostRecords || logOffset < (this.#snapshotEnd ?? 0)) this.#snapshotEnd = undefined;
-    if (hasLostRecords) this.#moveBackTo(nextOffset);
-    if (!this.#isMaster) {
-      if (hasLostRecords) this.#parts.tables.delays.goBack();
-      return;
-    }
-    this.#snapshotSteps = this.#spareSteps = undefined;
-    for (const topic of cancelled) this.#writer.noteDeletion(topic);
+    this.#writing = undefined;
+    if (hasLostRecords || logOffset < (this.#snapshotEnd ?? 0)) this.forgetSnapshot();
+    if (hasLostRecords) this.#moveBackTo(this.#end);
+    if (this.#isWriter) for (const topic of cancelled) this.#queueChanges.planDeletion(topic);
   }
 
   // On a replica
 
   /** Whether this log has records of the journal. */
   get hasRecords(): boolean {
-    return this.#records.queue.nextOffset > 0;
+    return this.#end > 0;
   }
 
   /** Whether a record from `logOffset` on has deleted a topic. */
   hasDeletionSince(logOffset: number): boolean {
-    const { queue } = this.#records;
-    for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
-      const at = queue.logOffsetOf(offset);
-      if (at < logOffset) break;
-      if ((this.#records.find(at)?.deletedTopics?.length ?? 0) > 0) return true;
-    }
-    return false;
+    const records = readBack(this.#parts.store, logOffset);
+    return hasAny(records, ({ record }) => (record.deletedTopics?.length ?? 0) > 0);
   }
 
   /** Whether this broker must ask its master for a snapshot. */
@@ -241,20 +164,18 @@ export class MetadataJournal implements LogTable {
   get isInstalled(): boolean {
     if (this.#isMaster || !this.isOn) return true;
     const { logTables, store } = this.#parts;
-    const appliedEnd = logOffsetFrom(this.#records.queue, this.#doneOffset);
+    const appliedEnd = logOffsetFrom(journalQueue(store), this.#doneOffset);
     const hasSnapshot = Math.min(store.confirmOffset, appliedEnd) >= (this.#snapshotEnd ?? 0);
     return hasSnapshot && logTables.isInstalled;
   }
 
   /** The master has written a snapshot. Resolves when a restart would apply it too. */
   async expect({ snapshotOffset, snapshotEnd }: WrittenSnapshot): Promise<void> {
-    const { metadata } = this.#parts;
     assert(!this.#isMaster, 'a replica to expect a snapshot');
     // The snapshot replaces all earlier records.
-    if (!this.isOn || snapshotOffset < this.#reader.next) this.#moveBackTo(snapshotOffset);
+    if (!this.isOn || snapshotOffset < this.position) this.#moveBackTo(snapshotOffset);
     this.#snapshotEnd = snapshotEnd;
-    this.#armTick();
-    await metadata.saveOffsets();
+    await this.#parts.metadata.saveOffsets();
   }
 
   /** A snapshot that is not confirmed yet may not be in the log of the next master. */
@@ -269,11 +190,10 @@ export class MetadataJournal implements LogTable {
   /** The master keeps no journal, so the records in the log will soon be out of date. */
   switchOff(): void {
     assert(!this.#isMaster, 'a master to keep its journal');
-    if (this.isOn) this.#reader.readConfirmed();
+    if (this.isOn) this.#reader.readAll();
     this.#parts.metadata.journalOffset = undefined;
     this.#parts.metadata.ensureJournalled();
-    this.#snapshotEnd = undefined;
-    this.#savedOffset = this.#advanceSavedOffset();
+    this.forgetSnapshot();
   }
 
   // On a master
@@ -281,9 +201,8 @@ export class MetadataJournal implements LogTable {
   /** Resolves when a snapshot is in the log, or with undefined if the log takes none now. */
   async writeSnapshot(): Promise<WrittenSnapshot | undefined> {
     assert(this.#isMaster, 'a master to write a snapshot');
-    if (!this.isOn) this.#moveBackTo(this.#records.queue.nextOffset);
-    this.#armTick();
-    this.#isSnapshotAsked = true;
+    if (!this.isOn) this.#moveBackTo(this.#end);
+    this.#wantedFor = 'newcomer';
     const { promise } = (this.#snapshotRequests ??= Promise.withResolvers());
     this.#wake();
     const [written] = await Promise.all([promise, this.#parts.metadata.saveOffsets()]);
@@ -292,31 +211,31 @@ export class MetadataJournal implements LogTable {
 
   /** Appends a record that changes nothing, as a Raft leader needs it at the start of its term. */
   appendEmpty(): void {
-    if (!this.#isMaster || !this.isOn) return;
-    this.#records.append({});
+    if (!this.#isWriter) return;
+    this.#writer.append({});
     this.#wake();
   }
 
   /** Removes the queues of a deleted topic: on a master with replicas, when that is confirmed. */
   removeQueues(topic: string): void {
     if (topic === METADATA_JOURNAL_TOPIC) return;
-    if (this.#isMaster && this.isOn) {
-      this.#writer.noteDeletion(topic);
+    if (this.#isWriter) {
+      this.#queueChanges.planDeletion(topic);
       this.#wake();
     } else this.#parts.store.removeTopicDurably(topic);
   }
 
   /** Resolves when all changes are safe, except for the last batch of commits. */
   safe(): Promise<void> {
-    if (!this.#isMaster) return Promise.reject(mayBeUndone(DEPOSED));
+    if (!this.#isMaster) return Promise.reject(mayBeUndone('deposed'));
     if (!this.isOn) return Promise.resolve();
     this.#wake();
-    return this.#answers.whenSafe(undefined, () => mayBeUndone(LATE));
+    return this.#answers.whenSafe(undefined, () => mayBeUndone('late'));
   }
 
   /** Whether an owner of a lock is not safe yet. */
   get hasUnsafeLocks(): boolean {
-    return this.#writer.hasUnsafeLocks(this.#safeEnd);
+    return this.#writer.hasNewLocks || this.#writer.locksEnd > 0;
   }
 
   /** Lets this turn write ordinary commits too. */
@@ -329,82 +248,122 @@ export class MetadataJournal implements LogTable {
 
   /** False while this broker has changes to write. */
   get isFlushed(): boolean {
-    return !this.#isMaster || (!this.#writer.hasUrgent && !this.#writer.hasBatched);
+    return !this.#isMaster || (!this.#writer.has('urgent') && !this.#writer.has('batched'));
   }
 
   write(): Written {
     if (!this.#hasWork) return 'later';
     this.#hasWork = false;
-    if (!this.#isMaster || !this.isOn) return 'refused';
+    if (!this.#isWriter) return 'refused';
     const writer = this.#writer;
-    const isStored = writer.writeChanges(this.#isBatchDue) && this.#continueSnapshot();
-    this.#reader.moveTo(this.#records.queue.nextOffset);
+    const due = this.#isBatchDue ? (['urgent', 'batched'] as const) : (['urgent'] as const);
+    const isStored = writer.writeChanges(due) && this.#continueSnapshot();
+    this.#moveTo(this.#end);
     if (!isStored) {
       // The next tick tries again.
       this.#answerSnapshotRequests(undefined);
       return 'later';
     }
-    this.#isBatchDue &&= writer.hasBatched;
-    if (this.#isWritingSnapshot || writer.hasUrgent || this.#isBatchDue) this.#wake();
-    return this.needsSnapshot || writer.hasUrgent ? 'later' : 'all';
+    this.#isBatchDue &&= writer.has('batched');
+    const isUrgent = this.needsSnapshot || writer.has('urgent');
+    if (isUrgent || this.#isBatchDue || this.#wantedFor !== undefined) this.#wake();
+    return isUrgent ? 'later' : 'all';
   }
 
   onSafe(safeEnd: number): number {
-    this.#safeEnd = safeEnd;
-    this.#writer.noteSafe(safeEnd);
-    if (this.#queueChanges.oldest !== undefined) this.#changeQueues();
+    // What was safe once stays so, although the safe end falls when replicas leave.
+    if (this.#writer.locksEnd <= safeEnd) this.#writer.locksEnd = 0;
+    if (this.#queueChanges.run()) this.#parts.schedule();
     // After the answer to a deletion, no request may see the old messages.
     return Math.min(safeEnd, this.#queueChanges.nextDeletion);
   }
 
+  get #isWriter(): boolean {
+    return this.#isMaster && this.isOn;
+  }
+
+  /** The journal offset of the next record that is appended. */
+  get #end(): number {
+    return journalQueue(this.#parts.store).nextOffset;
+  }
+
+  /** The tables and queues in memory need no record before this journal offset again. */
+  get #doneOffset(): number {
+    const applied = this.#replay.snapshot?.begin.queueOffset ?? this.position;
+    return Math.min(applied, this.#queueChanges.oldest?.queueOffset ?? applied);
+  }
+
+  #noteChange({ batched, name, urgent }: Row, key: string, isUrgent: boolean): void {
+    if (this.#replay.isApplying) return;
+    if (this.isOn) {
+      (isUrgent ? urgent : batched).add(key);
+      if (isUrgent) this.#wake();
+      else if (this.#isMaster) this.#batch ??= this.#parts.clock.after(BATCH_MS, this.flush);
+    } else if (isUrgent && this.#isMaster && (name === 'offsets' || name === 'locks')) {
+      this.#parts.metadata.noteUrgentOffsets();
+    }
+  }
+
   #applyConfirmed(): void {
-    this.#reader.readConfirmed();
+    this.#reader.readAll();
     while (this.#queueChanges.run());
   }
 
   #lead(): void {
     assert(!this.#isMaster && this.#answers.isEmpty, 'no requests of an earlier term');
     this.onOtherMaster();
-    if (this.isOn && !this.#reader.readAll()) this.#snapshotEnd = undefined;
+    if (this.isOn) this.#applyWholeLog();
     for (let round = 0; round < ROUNDS_AT_ELECTION && this.#queueChanges.run(); round++);
     this.#isMaster = true;
     if (this.isOn) this.flush();
   }
 
+  /** The log of a new master is the log of its group, confirmed or not. */
+  #applyWholeLog(): void {
+    const { log, store } = this.#parts;
+    const isDamaged = !this.#reader.readAll();
+    if (isDamaged) log.error('The metadata journal is damaged: its last changes may be missing');
+    const hasMore = this.#end > journalQueue(store).maxOffset;
+    for (const logOffset of hasMore ? store.rawLog.pendingRecords(METADATA_JOURNAL_TOPIC) : []) {
+      const message = findMessage(store, logOffset);
+      if (message === undefined || message.queueOffset < this.position) continue;
+      const rest = this.#replay.apply(message, this.#snapshotEnd);
+      if (typeof rest !== 'number') runAtOnce(rest);
+    }
+    // Records were skipped, or the last snapshot has no end.
+    if (isDamaged || this.#replay.snapshot !== undefined) this.forgetSnapshot();
+    this.#moveTo(this.#end);
+  }
+
   #stopLeading(): void {
     this.#isMaster = false;
     this.#endAsMaster = this.#parts.store.writtenEnd;
-    this.#snapshotEnd = undefined;
-    this.#snapshotSteps = this.#spareSteps = undefined;
-    this.#isSnapshotAsked = false;
+    this.#snapshotEnd = this.#wantedFor = this.#writing = undefined;
     this.#answerSnapshotRequests(undefined);
-    this.#writer.cancelDeletions();
+    this.#queueChanges.cancelPlanned();
     this.#parts.logTables.onDeposed();
   }
 
-  get #isWritingSnapshot(): boolean {
-    return this.needsSnapshot || this.#isSnapshotAsked || this.#spareSteps !== undefined;
-  }
-
-  /** Returns false if the store refuses. */
+  /** Returns false if the store refuses a snapshot that a broker waits for. */
   #continueSnapshot(): boolean {
-    if (!this.needsSnapshot && !this.#isSnapshotAsked) {
-      if (this.#spareSteps?.next().done === true) this.#spareSteps = undefined;
-      return true;
-    }
-    this.#spareSteps = undefined;
     // If these tables follow from the log, so do those of the replicas that have a snapshot.
-    const audience = this.needsSnapshot ? AUDIENCE.all : AUDIENCE.newcomer;
-    const steps = (this.#snapshotSteps ??= this.#writer.writeSnapshot(audience));
-    const { done, value } = steps.next();
+    const audience = this.needsSnapshot ? 'all' : this.#wantedFor;
+    if (audience === undefined) return true;
+    if (this.#writing?.audience !== audience) {
+      this.#writing = { audience, steps: this.#writer.writeSnapshot(audience) };
+    }
+    const writing = this.#writing;
+    const { value } = writing.steps.next();
     // A failed write of the log has cancelled it.
-    if (this.#snapshotSteps !== steps) return false;
-    if (done !== true) return true;
-    this.#snapshotSteps = undefined;
-    if (value === undefined) return false;
-    this.#isSnapshotAsked = false;
-    this.#snapshotEnd = value.snapshotEnd;
-    this.#answerSnapshotRequests(value);
+    if (this.#writing !== writing) return false;
+    if (value === 'more') return true;
+    this.#writing = undefined;
+    if (audience !== 'repair') {
+      if (value === 'refused') return false;
+      this.#snapshotEnd = value.snapshotEnd;
+      this.#answerSnapshotRequests(value);
+    }
+    this.#wantedFor = undefined;
     return true;
   }
 
@@ -419,30 +378,16 @@ export class MetadataJournal implements LogTable {
   }
 
   #armTick(): void {
-    if (!this.#isRunning || !this.isOn) return;
     this.#tick ??= this.#parts.clock.every(TICK_MS, () => {
       if (!this.isOn) return;
-      this.#parts.tables.timers.update(this.#isMaster);
+      if (this.#isMaster) this.tables.timers?.tickAsMaster();
+      else this.tables.timers?.tickAsReplica();
       this.#savedOffset.next();
-      this.#changeQueues();
-      if (this.#isMaster) this.#writeDue();
+      if (this.#queueChanges.run()) this.#parts.schedule();
+      if (!this.#isMaster) return;
+      if (this.#writer.needsSpare) this.#wantedFor ??= 'repair';
+      if (this.needsSnapshot || this.#wantedFor !== undefined || !this.isFlushed) this.flush();
     });
-  }
-
-  #writeDue(): void {
-    if (this.#writer.canSnapshotExpire(this.#parts.config.mappedFileSizeCommitLog)) {
-      this.#spareSteps ??= this.#writer.writeSpare();
-    }
-    if (this.#isWritingSnapshot || !this.isFlushed) this.flush();
-  }
-
-  #changeQueues(): void {
-    if (this.#queueChanges.run()) this.#parts.schedule();
-  }
-
-  get #doneOffset(): number {
-    const { doneOffset } = this.#reader;
-    return Math.min(doneOffset, this.#queueChanges.oldest?.queueOffset ?? doneOffset);
   }
 
   /** Reading goes on at `offset`, and so does a start at the latest. Switches the journal on. */
@@ -450,13 +395,33 @@ export class MetadataJournal implements LogTable {
     const { metadata } = this.#parts;
     metadata.ensureJournalled();
     metadata.journalOffset = Math.min(offset, metadata.journalOffset ?? offset);
-    this.#reader.moveTo(offset);
+    this.#moveTo(offset);
+    this.#reader.wake();
     this.#savedOffset = this.#advanceSavedOffset();
+    if (this.#isRunning) this.#armTick();
   }
 
-  #advanceSavedOffset(): Generator<void, never> {
+  #moveTo(offset: number): void {
+    this.#reader.moveTo(0, offset);
+    this.#replay.snapshot = undefined;
+  }
+
+  /**
+   * Moves the journal offset in the files forward, a step at each tick. A start applies the records
+   * from there on, so it must never be ahead of the files. Nor of the store's checkpoint: recovery
+   * brings back the later messages of a deleted topic, and the deletion must then be applied again.
+   */
+  *#advanceSavedOffset(): Generator<void, never> {
     const { metadata, store, tables } = this.#parts;
-    const doneOffset = (): number => this.#doneOffset;
-    return advanceSavedOffset({ store, metadata, delays: tables.delays, doneOffset });
+    for (;;) {
+      yield;
+      const [offset, logEnd] = [this.#doneOffset, store.appendedEnd];
+      if (offset === metadata.journalOffset) continue;
+      while (Math.min(store.checkpointEnd, store.confirmOffset) < logEnd) yield;
+      tables.delays.settle(store);
+      const isSaved = metadata.watchSaves();
+      while (!isSaved()) yield;
+      metadata.journalOffset = offset;
+    }
   }
 }

@@ -3,9 +3,17 @@
  * Each has its own records. They share when a master appends and answers, how a replica reads, what the
  * retention keeps, and what a cut does (docs/adr/0049-tables-in-the-log.md).
  */
+import { Failure } from '../../protocol/mod.ts';
+import type { Timer } from '../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
-import { Answers, type AnswersParts, DEPOSED, NOT_WRITTEN } from './answers.ts';
-import { type ReadTable, TableReader, type TableReaderParts } from './table-reader.ts';
+import { type ReaderParts, type ReadTable, TableReader } from './table-reader.ts';
+
+const EXPIRY_CHECK_MS = 100;
+const DOUBTS = {
+  late: 'the replicas have not confirmed it in time',
+  notWritten: 'the log could not be written',
+  deposed: 'this broker is no longer the master',
+};
 
 /** `later`: changes are left for another turn. `refused`: the store takes none now. */
 export type Written = 'all' | 'later' | 'refused';
@@ -21,18 +29,32 @@ export interface LogTable {
   onLost?(logOffset: number): void;
 }
 
+/** `late`: the log has the change and no election can undo it, but the disk or a slave lacks it. */
+export type Safety = 'safe' | 'late' | Failure;
+
+export interface SafetyWaiter {
+  /** Must not append. */
+  onSafety(safety: Safety): void;
+}
+
+interface LogTablesParts extends ReaderParts {
+  readonly replication: { hasElections: boolean; sendTimeout: { timeoutMs: number } };
+  /** Port to the server: requests the end-of-turn work of this turn. */
+  readonly schedule: () => void;
+}
+
 export class LogTables {
-  readonly #parts: AnswersParts & TableReaderParts;
+  readonly #parts: LogTablesParts;
   /** The newest first: a table may change those that it is built on, and so writes before them. */
-  readonly #rows: { readonly table: LogTable; readonly answers: Answers }[] = [];
+  readonly #answers: Answers[] = [];
   readonly #readers: TableReader[] = [];
   readonly #byTopic = new Map<string, TableReader>();
 
-  constructor(parts: AnswersParts & TableReaderParts) {
+  constructor(parts: LogTablesParts) {
     this.#parts = parts;
   }
 
-  /** Whether a replica must be ready to lead. Otherwise it needs only its metadata. */
+  /** Then a replica must be ready to lead, and only its replicas can show that a master still is one. */
   get mayBeElected(): boolean {
     return this.#parts.replication.hasElections;
   }
@@ -43,14 +65,14 @@ export class LogTables {
   }
 
   get hasWaiters(): boolean {
-    for (const { answers } of this.#rows) if (!answers.isEmpty) return true;
+    for (const { isEmpty } of this.#answers) if (!isEmpty) return true;
     return false;
   }
 
   /** `name` tells a person what holds the retention up. */
   add(name: string, table: LogTable): Answers {
-    const answers = new Answers(this.#parts);
-    this.#rows.unshift({ table, answers });
+    const answers = new Answers(this.#parts, table);
+    this.#answers.unshift(answers);
     const neededFrom = table.neededFrom?.bind(table);
     if (neededFrom !== undefined) this.#parts.store.keepFor({ name, neededFrom });
     return answers;
@@ -69,30 +91,24 @@ export class LogTables {
 
   stop(): void {
     for (const reader of this.#readers) reader.stop();
-    for (const { answers } of this.#rows) answers.stop();
+    for (const { expiry } of this.#answers) expiry?.cancel();
   }
 
   /** Called at the end of each turn, before the log is written. */
   write(): void {
-    const { store } = this.#parts;
-    for (const { table, answers } of this.#rows) {
-      const written = table.write?.(answers.awaitsRecords);
-      if (!answers.awaitsRecords) continue;
-      if (written === 'all') answers.onAppended(store.appendedEnd);
-      if (written === 'refused') answers.refuse(NOT_WRITTEN, store.appendedEnd);
-    }
+    for (const answers of this.#answers) answers.write();
   }
 
   /** Called at the end of each turn, with the log offset up to which senders are answered. */
   release(safeEnd: number): void {
-    for (const { table, answers } of this.#rows) {
-      const end = table.onSafe?.(safeEnd) ?? safeEnd;
+    for (const answers of this.#answers) {
+      const end = answers.table.onSafe?.(safeEnd) ?? safeEnd;
       if (!answers.isEmpty) answers.release(end);
     }
   }
 
   onDeposed(): void {
-    for (const { answers } of this.#rows) answers.refuse(DEPOSED);
+    for (const answers of this.#answers) answers.refuse('deposed');
   }
 
   onArrival({ topic }: ConsumeQueue): void {
@@ -100,10 +116,101 @@ export class LogTables {
   }
 
   onLost(logOffset: number): void {
-    for (const reader of this.#readers) reader.onLost(logOffset);
-    for (const { table, answers } of this.#rows) {
-      table.onLost?.(logOffset);
-      answers.refuse(NOT_WRITTEN, logOffset);
+    for (const reader of this.#readers) if (logOffset < reader.logEnd) reader.restart();
+    for (const answers of this.#answers) {
+      answers.table.onLost?.(logOffset);
+      answers.refuse('notWritten', logOffset);
     }
   }
+}
+
+/** The waiters of one turn. */
+interface Batch {
+  readonly waiters: SafetyWaiter[];
+  readonly sinceMs: number;
+  /** Infinite until their records are appended. */
+  logEnd: number;
+}
+
+/**
+ * The requests that wait until their changes of a table are as safe as a sent message: first for the
+ * table's records, and then for the log as it ended after those. Each is told exactly once.
+ */
+export class Answers {
+  readonly table: LogTable;
+  expiry: Timer | undefined;
+  readonly #parts: LogTablesParts;
+  /** The oldest first. */
+  #batches: Batch[] = [];
+  #turn: Batch | undefined;
+
+  constructor(parts: LogTablesParts, table: LogTable) {
+    this.#parts = parts;
+    this.table = table;
+  }
+
+  get isEmpty(): boolean {
+    return this.#batches.length === 0;
+  }
+
+  tell(waiter: SafetyWaiter): void {
+    if (this.#turn === undefined) {
+      const sinceMs = this.#parts.clock.monotonicMs();
+      this.#turn = { waiters: [], sinceMs, logEnd: Number.POSITIVE_INFINITY };
+      this.#batches.push(this.#turn);
+      this.#parts.schedule();
+    }
+    this.#turn.waiters.push(waiter);
+  }
+
+  /** Like `tell`, for a handler. Without `ifLate`, a late answer is sent, so that consumers go on. */
+  whenSafe<T>(answer: T, ifLate?: () => Failure): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const onSafety = (safety: Safety): void => {
+        const result = safety === 'late' ? ifLate?.() : safety;
+        if (result instanceof Failure) reject(result);
+        else resolve(answer);
+      };
+      this.tell({ onSafety });
+    });
+  }
+
+  write(): void {
+    const written = this.table.write?.(this.#batches.at(-1)?.logEnd === Number.POSITIVE_INFINITY);
+    if (this.isEmpty || written === 'later') return;
+    const { appendedEnd } = this.#parts.store;
+    if (written === 'refused') this.refuse('notWritten', appendedEnd);
+    for (const batch of this.#batches) batch.logEnd = Math.min(batch.logEnd, appendedEnd);
+    this.#turn = undefined;
+  }
+
+  release(safeEnd: number): void {
+    this.#decide(({ logEnd }) => logEnd <= safeEnd, 'safe');
+  }
+
+  /** Refuses those who need more than the log before `keptEnd`. */
+  refuse(doubt: keyof typeof DOUBTS, keptEnd = -1): void {
+    if (!this.isEmpty) this.#decide(({ logEnd }) => logEnd > keptEnd, mayBeUndone(doubt));
+  }
+
+  readonly #expire = (): void => {
+    const { clock, replication } = this.#parts;
+    const oldestMs = clock.monotonicMs() - replication.sendTimeout.timeoutMs;
+    const safety = replication.hasElections ? mayBeUndone('late') : 'late';
+    this.expiry = undefined;
+    this.#decide(({ sinceMs }) => sinceMs <= oldestMs, safety);
+  };
+
+  #decide(isChosen: (batch: Batch) => boolean, safety: Safety): void {
+    const chosen = this.#batches.filter(isChosen);
+    this.#turn = undefined;
+    if (chosen.length > 0) this.#batches = this.#batches.filter((batch) => !isChosen(batch));
+    for (const { waiters } of chosen) for (const waiter of waiters) waiter.onSafety(safety);
+    if (!this.isEmpty) this.expiry ??= this.#parts.clock.after(EXPIRY_CHECK_MS, this.#expire);
+  }
+}
+
+export function mayBeUndone(doubt: keyof typeof DOUBTS): Failure {
+  const message = `The change may be undone, send the request again: ${DOUBTS[doubt]}`;
+  return new Failure('ServiceNotAvailable', message);
 }

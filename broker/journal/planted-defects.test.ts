@@ -24,13 +24,13 @@ const defects: readonly (readonly [string, FaultName, RegExp, () => Disposable])
     'replicas ignore locks',
     'hand-over',
     /a held lock is granted/,
-    () => replace(QueueLocks.prototype, 'setOwner', () => noop),
+    () => replace(QueueLocks.prototype, 'setEntry', () => noop),
   ],
   [
     'replicas ignore the progress of delays',
     'master frozen',
     /reminders came again/,
-    () => replace(DelayProgress.prototype, 'adopt', () => noop),
+    () => replace(DelayProgress.prototype, 'setEntry', () => noop),
   ],
   [
     'replicas do not align their queues',

@@ -1,16 +1,17 @@
 import { expect, test } from 'vitest';
-import { QueueChanges, type QueueChangesParts } from './queue-changes.ts';
+import type { JournalParts } from './parts.ts';
+import { QueueChanges } from './queue-changes.ts';
 
 test('a snapshot does not name the end of a queue whose deletion waits behind an older snapshot', () => {
-  const store = { misalignedQueues: () => [], topic: () => ({}) };
+  const store = { misalignedQueues: () => [], queuesOf: () => [], topic: () => ({}) };
   const topics = { find: () => undefined };
-  const changes = new QueueChanges({ store, topics } as unknown as QueueChangesParts);
+  const changes = new QueueChanges({ store, topics } as unknown as JournalParts);
   const add = (at: number, ends: ReadonlyMap<number, number>): void => {
     const place = { logOffset: at, queueOffset: at };
     changes.add({ topic: 'orders', ends, at, place, isDeletion: ends.size === 0 });
   };
   add(1, new Map([[0, 3]]));
-  expect(changes.endsAfter('orders', new Map())).toEqual(new Map([[0, 3]]));
+  expect(changes.endsOf('orders')).toEqual(new Map([[0, 3]]));
   add(2, new Map());
-  expect(changes.endsAfter('orders', new Map())).toEqual(new Map());
+  expect(changes.endsOf('orders')).toEqual(new Map());
 });

@@ -3,15 +3,15 @@
  * record is confirmed. A cut of the log cancels it. Meanwhile the topic takes no messages, which would
  * get wrong offsets.
  */
-import { assert, DiskError, type Log } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
-import type { Topics } from '../topics/topics.ts';
+import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
+import { assert, DiskError } from '../../runtime/mod.ts';
+import type { JournalParts } from './parts.ts';
 import type { Place } from './records.ts';
 
 /** Each may open the files of a topic. */
 const CHANGES_PER_TURN = 16;
 
-export interface QueueChange {
+interface QueueChange {
   readonly topic: string;
   /** The next offset of each queue; none if the topic has no messages. */
   readonly ends: ReadonlyMap<number, number>;
@@ -22,24 +22,19 @@ export interface QueueChange {
   readonly isDeletion: boolean;
 }
 
-export interface QueueChangesParts {
-  readonly log: Log;
-  readonly store: MessageStore;
-  readonly topics: Topics;
-}
-
 export class QueueChanges {
-  readonly #parts: QueueChangesParts;
+  readonly #parts: JournalParts;
   /** In the order of the log. */
   readonly #waiting = new Set<QueueChange>();
   readonly #deletions = new Set<QueueChange>();
   /** The same changes, by topic. */
   readonly #byTopic = new Map<string, Set<QueueChange>>();
-
+  /** The topics that this master has deleted, until the log has the record. */
+  readonly planned = new Set<string>();
   /** The log offset of the last deletion that was made; -1 if there is none. */
   lastDeletion = -1;
 
-  constructor(parts: QueueChangesParts) {
+  constructor(parts: JournalParts) {
     this.#parts = parts;
   }
 
@@ -61,12 +56,29 @@ export class QueueChanges {
     this.#parts.store.topic(topic).isClosed = true;
   }
 
-  /** The ends that the topic's queues will have, if they are `present` now. */
-  endsAfter(name: string, present: ReadonlyMap<number, number>): ReadonlyMap<number, number> {
-    const changes = [...(this.#byTopic.get(name) ?? [])];
-    if (changes.length === 0) return present;
+  addDeletion(topic: string, { logOffset, queueOffset }: Place): void {
+    const place = { logOffset, queueOffset };
+    this.planned.delete(topic);
+    this.add({ topic, ends: new Map(), at: logOffset, place, isDeletion: true });
+  }
+
+  planDeletion(topic: string): void {
+    this.planned.add(topic);
+    this.#parts.store.topic(topic).isClosed = true;
+  }
+
+  cancelPlanned(): void {
+    for (const topic of this.planned) this.#parts.store.topic(topic).isClosed = false;
+    this.planned.clear();
+  }
+
+  /** For a snapshot: the ends that the topic's queues will have after all changes. */
+  endsOf(name: string): ReadonlyMap<number, number> {
+    if (name === METADATA_JOURNAL_TOPIC || this.planned.has(name)) return new Map();
     const { store } = this.#parts;
-    const ends = new Map(present);
+    const changes = [...(this.#byTopic.get(name) ?? [])];
+    const used = store.queuesOf(name).filter(({ nextOffset }) => nextOffset > 0);
+    const ends = new Map(used.map(({ queueId, nextOffset }) => [queueId, nextOffset]));
     for (const change of changes) {
       for (const { queueId } of store.misalignedQueues(name, change.ends, change.at)) {
         ends.delete(queueId);
@@ -89,6 +101,7 @@ export class QueueChanges {
 
   /** A message for the topic is here, and need not wait for other topics. Returns whether it is open. */
   hurry(topic: string): boolean {
+    if (this.planned.has(topic)) return false;
     for (const change of this.#byTopic.get(topic) ?? []) {
       // Without ends the topic may be removed, which is impossible in the middle of an append.
       if (!this.#attempt(change, change.ends.size > 0)) return false;

@@ -4,13 +4,11 @@
  */
 import type { PropertyLookup, RecordView } from '../../protocol/mod.ts';
 import {
-  type Clock,
   continueSoon,
   DiskError,
   FatalError,
-  type InternalErrors,
   ITEMS_PER_SLICE,
-  type Log,
+  type Runtime,
   SampledWarning,
   type Slices,
   type Timer,
@@ -40,45 +38,40 @@ export interface ReadTable {
   onRead?(): void;
 }
 
-export interface TableReaderParts {
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly internalErrors: InternalErrors;
+export interface ReaderParts extends Pick<Runtime, 'clock' | 'internalErrors' | 'log'> {
   readonly store: MessageStore;
 }
 
 interface Source {
   readonly topic: string;
   readonly reader: MessageReader;
-  queue: ConsumeQueue | undefined;
+  queue?: ConsumeQueue | undefined;
   next: number;
   /** The message at `next`, if this slice has read it. */
-  head: RecordView | undefined;
+  head?: RecordView | undefined;
 }
 
 type Outcome = 'done' | 'more' | 'blocked';
 
 export class TableReader {
-  readonly #parts: TableReaderParts;
+  readonly #parts: ReaderParts;
   readonly #table: ReadTable;
   readonly #sources: readonly Source[];
   readonly #warning: SampledWarning;
   /** The table relies on the log before this offset. */
-  #logEnd = 0;
+  logEnd = 0;
   #rest: Slices | undefined;
   #state: 'new' | 'loading' | 'loaded' = 'new';
   #isBehind = false;
   #isRunning = false;
   #timer: Timer | undefined;
 
-  constructor(parts: TableReaderParts, table: ReadTable) {
+  constructor(parts: ReaderParts, table: ReadTable) {
     this.#parts = parts;
     this.#table = table;
     this.#warning = new SampledWarning(parts, 'Cannot read a table from the log; trying again');
-    this.#sources = table.topics.map((topic) => {
-      const reader = new MessageReader(parts.store);
-      return { topic, reader, queue: undefined, next: 0, head: undefined };
-    });
+    const open = (topic: string) => ({ topic, reader: new MessageReader(parts.store), next: 0 });
+    this.#sources = table.topics.map(open);
   }
 
   /** Whether the table has all confirmed records. */
@@ -104,7 +97,7 @@ export class TableReader {
 
   /** A master has changed the table itself, and has appended the records for that. */
   noteAppended(): void {
-    this.#logEnd = this.#parts.store.appendedEnd;
+    this.logEnd = this.#parts.store.appendedEnd;
   }
 
   start(): void {
@@ -125,10 +118,6 @@ export class TableReader {
     this.wake();
   }
 
-  onLost(logOffset: number): void {
-    if (logOffset < this.#logEnd) this.restart();
-  }
-
   /** For a master: reads at once what has just arrived, but no backlog. Returns `isCurrent`. */
   keepUp(): boolean {
     if (this.isCurrent) return true;
@@ -138,13 +127,14 @@ export class TableReader {
 
   /** Reads one slice now, and the others in later turns. Returns whether one could follow at once. */
   readSlice(items: number = ITEMS_PER_SLICE): boolean {
-    let outcome: Outcome = 'blocked';
+    let outcome: Outcome;
     try {
-      const read = this.#read(items);
+      outcome = this.#read(items);
       if (this.#state !== 'new') this.#table.onRead?.();
-      outcome = read;
     } catch (error) {
-      this.#onError(error);
+      outcome = 'blocked';
+      if (error instanceof DiskError) this.#warning.raise({ topic: this.#table.topics[0], error });
+      else this.#giveUp(error);
     }
     this.#isBehind = outcome !== 'done';
     if (this.#isBehind) this.wake(outcome === 'blocked' ? RETRY_MS : 0);
@@ -173,16 +163,11 @@ export class TableReader {
    * All brokers of a group read a record, so a bug must not end them. Skipping it could lose a
    * message. So the table is given up, with any half change in it, and read again later.
    */
-  #onError(error: unknown): void {
-    const [topic] = this.#table.topics;
-    if (error instanceof DiskError) {
-      this.#warning.raise({ topic, error });
-      return;
-    }
+  #giveUp(error: unknown): void {
     if (this.#table.begin === undefined) throw error;
     // Only a failed change has a cause. A failed sync still ends the process.
     const bug = error instanceof FatalError ? (error.cause ?? error) : error;
-    this.#parts.internalErrors.contain('a table in the log', bug, { topic });
+    this.#parts.internalErrors.contain('a table in the log', bug, { topic: this.#table.topics[0] });
     this.#state = 'new';
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -197,10 +182,13 @@ export class TableReader {
         continue;
       }
       this.#rest = undefined;
-      const source = this.#findFirst();
-      if (source === 'done') this.#state = 'loaded';
-      if (typeof source === 'string') return source;
-      left -= this.#applyHead(source);
+      if (!this.#sources.every(this.#readHead)) return 'blocked';
+      const source = this.#sources.reduce(earlierOf);
+      if (source.head === undefined) {
+        this.#state = 'loaded';
+        return 'done';
+      }
+      left -= this.#apply(source, source.head);
     }
     return 'more';
   }
@@ -210,13 +198,12 @@ export class TableReader {
       this.#endOf(source);
       source.head = undefined;
     }
-    if (this.#state === 'new') {
-      const offsets = this.#table.begin === undefined ? [] : this.#table.begin();
-      if (offsets === undefined) return false;
-      for (const [index, offset] of offsets.entries()) this.moveTo(index, offset);
-      this.#state = 'loading';
-      this.#logEnd = this.#parts.store.confirmOffset;
-    }
+    if (this.#state !== 'new') return true;
+    const offsets = this.#table.begin === undefined ? [] : this.#table.begin();
+    if (offsets === undefined) return false;
+    for (const [index, offset] of offsets.entries()) this.moveTo(index, offset);
+    this.#state = 'loading';
+    this.logEnd = this.#parts.store.confirmOffset;
     return true;
   }
 
@@ -230,21 +217,8 @@ export class TableReader {
     return source.queue?.maxOffset ?? 0;
   }
 
-  /** The source whose next message is the first in the log. */
-  #findFirst(): Source | 'done' | 'blocked' {
-    let first: Source | undefined;
-    let firstAt = Number.POSITIVE_INFINITY;
-    for (const source of this.#sources) {
-      if (!this.#readHead(source)) return 'blocked';
-      if (source.head === undefined || source.head.logOffset > firstAt) continue;
-      first = source;
-      firstAt = source.head.logOffset;
-    }
-    return first ?? 'done';
-  }
-
   /** Returns false if the message must be repaired first. Skips those that are lost. */
-  #readHead(source: Source): boolean {
+  readonly #readHead = (source: Source): boolean => {
     const { store } = this.#parts;
     const { queue, reader } = source;
     if (queue === undefined || source.head !== undefined) return true;
@@ -256,15 +230,18 @@ export class TableReader {
       if (store.awaitsRepair(queue.logOffsetOf(source.next))) return false;
     }
     return true;
-  }
+  };
 
-  #applyHead(source: Source): number {
-    const message = source.head as RecordView;
+  #apply(source: Source, message: RecordView): number {
     const work = this.#table.apply(message, source.reader.properties);
-    this.#logEnd = Math.max(this.#logEnd, message.logOffset + 1);
+    this.logEnd = Math.max(this.logEnd, message.logOffset + 1);
     source.head = undefined;
     source.next++;
     if (typeof work !== 'number') this.#rest = work;
     return RECORD_ITEMS + message.size / BYTES_PER_ITEM + (typeof work === 'number' ? work : 0);
   }
+}
+
+function earlierOf(one: Source, other: Source): Source {
+  return (one.head?.logOffset ?? Infinity) < (other.head?.logOffset ?? Infinity) ? one : other;
 }

@@ -1,46 +1,35 @@
-/** The tables that the journal keeps, one row each. A new kind of metadata needs only a row here. */
-
+/**
+ * The tables of metadata, one row each. A replica changes them through these rows, whether it reads the
+ * journal or polls its master. A new kind of metadata needs a row here and a member in `journalRecord`.
+ */
+import { isDeepStrictEqual } from 'node:util';
 import type { JournalRecord } from '../../protocol/bodies/mod.ts';
 import { halvesOf } from '../../protocol/mod.ts';
-import type { QueueLocks } from '../clients/queue-locks.ts';
 import type { RequestModes } from '../clients/request-modes.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
-import type { OnChange } from '../metadata/recent-changes.ts';
+import { Changes } from '../metadata/recent-changes.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
+import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Users, UsersTable } from '../users/users.ts';
-import type { TimerTable } from './timer-table.ts';
 
-/** In the order of a record. */
-export const tableNames = [
-  'delays',
-  'timers',
-  'topics',
-  'groups',
-  'modes',
-  'offsets',
-  'locks',
-  'deletedUsers',
-  'users',
-  'brokerGroups',
-  'removals',
-] as const;
-export type TableName = (typeof tableNames)[number];
+export const TIMERS_KEY = 'checkpoint';
+const TIMERS_IDLE_MS = 60_000;
 
-export interface Table<V> {
-  /** Calls `onChange` for each change from now on. */
-  watch(onChange: OnChange): void;
+export interface Table<V = unknown> {
+  readonly changes: Changes;
   /** May be iterated over several turns, while the table changes. */
   keys(): Iterable<string>;
-  get(key: string): V | undefined;
+  entryOf(key: string): V | undefined;
   /** Undefined removes the key. */
-  set(key: string, value: V | undefined): void;
+  setEntry(key: string, value: V | undefined): void;
 }
 
-type ValueOf<N extends TableName> = NonNullable<NonNullable<JournalRecord[N]>[number]['value']>;
-export type Tables = { readonly [N in TableName]: Table<ValueOf<N>> };
+type ValueOf<Entries> = Entries extends readonly { readonly value?: infer V }[] ? V : never;
+type Rows = { [N in keyof JournalRecord]-?: Table<ValueOf<JournalRecord[N]>> };
+export type Tables = ReturnType<typeof tablesOf>;
 
 export interface TableParts {
   readonly topics: Topics;
@@ -50,97 +39,107 @@ export interface TableParts {
   readonly users: Users;
   readonly offsets: ConsumerOffsets;
   readonly delays: DelayProgress;
-  readonly removals: Tables['removals'];
-  readonly timers: TimerTable;
+  readonly removals: Rows['removals'];
+  readonly timers: Timers | undefined;
   /** Undefined if no other broker can become the master. */
-  readonly locks: QueueLocks | undefined;
+  readonly locks: Rows['locks'] | undefined;
   /** The topics that this broker's own settings create. The master may not have them. */
   readonly ownTopics: readonly string[];
   /** Port to all parts: removes the topic and what they keep for it, except for its queues. */
   readonly dropTopic: (name: string) => void;
 }
 
-export function tablesOf(parts: TableParts): Tables {
-  const { groups, offsets, delays, timers, users } = parts;
+/** In the order of a record. */
+export function tablesOf(parts: TableParts) {
+  const { delays, groups, locks, modes, offsets, removals, timers, users } = parts;
   return {
-    timers,
-    removals: parts.removals,
+    delays,
+    timers: timers && timersTable(timers),
     topics: topicsTable(parts),
-    modes: modesTable(parts),
-    locks: locksTable(parts),
-    delays: {
-      watch: (onChange) => void (delays.onChange = onChange),
-      keys: () => Array.from(delays.appendedLevels().values(), String),
-      get: (level) => delays.appended(Number(level)),
-      set: (level, offset = 0) => delays.adopt(Number(level), offset),
+    groups,
+    modes: {
+      changes: modes.changes,
+      keys: () => modes.keys(),
+      entryOf: (key) => modes.find(...halvesOf(key)),
+      setEntry: (key, mode) => (mode ? modes.put(mode) : modes.remove(...halvesOf(key))),
     },
+    offsets,
+    locks,
     deletedUsers: usersTable(users, users.tables.deletedUsers),
     users: usersTable(users, users.tables.users),
     brokerGroups: usersTable(users, users.tables.brokerGroups),
-    groups: {
-      watch: (onChange) => void (groups.changes.onChange = onChange),
-      keys: () => groups.keys(),
-      get: (group) => groups.entryOf(group),
-      set: (group, entry) => groups.setEntry(group, entry),
+    removals,
+  } satisfies { [N in keyof Rows]?: Rows[N] | undefined };
+}
+
+/**
+ * The progress of timed messages is written with each delivery, and when the slot of that has ended.
+ * It also moves with the clock, which is written only once a minute.
+ */
+function timersTable(timers: Timers) {
+  const changes = new Changes();
+  /** The slot of the last delivery, until a later one is written. */
+  let deliveredMs = Number.POSITIVE_INFINITY;
+  let written = { readMs: 0, queueOffset: 0 };
+  timers.onDelivered = () => {
+    deliveredMs = timers.newest.readMs;
+    changes.note(TIMERS_KEY);
+  };
+  return {
+    changes,
+    keys: () => [TIMERS_KEY],
+    entryOf(): string {
+      written = timers.newest;
+      return timers.checkpoint(timers.newest).toString('hex');
     },
-    offsets: {
-      watch: (onChange) => void (offsets.changes.onChange = onChange),
-      keys: () => offsets.toBody().offsetTable.keys(),
-      get: (key) => offsets.entryOf(key),
-      set: (key, entry) => offsets.setEntry(key, entry),
+    setEntry(_key: string, checkpoint: string | undefined): void {
+      if (checkpoint !== undefined) timers.adopt(Buffer.from(checkpoint, 'hex'));
+    },
+    isSaved: () => timers.isSaved,
+    tickAsReplica: () => timers.settleAdopted(),
+    tickAsMaster(): void {
+      const { readMs, queueOffset } = timers.newest;
+      const hasSlotEnded = readMs > deliveredMs;
+      if (hasSlotEnded) deliveredMs = Number.POSITIVE_INFINITY;
+      const isDue = hasSlotEnded || readMs - written.readMs >= TIMERS_IDLE_MS;
+      if (isDue || queueOffset !== written.queueOffset) changes.note(TIMERS_KEY, false);
     },
   };
 }
 
-function usersTable<V>(users: Users, table: UsersTable<V>): Table<V> {
+function topicsTable({ topics, mappings, ownTopics, dropTopic }: TableParts) {
   return {
-    watch: (onChange) => void (table.onChange = onChange),
-    keys: () => table.entries.keys(),
-    get: (key) => table.entries.get(key),
-    set(key, value) {
-      if (table.set(key, value)) users.onJournalChange();
-    },
-  };
-}
-
-function topicsTable({ topics, mappings, ownTopics, dropTopic }: TableParts): Tables['topics'] {
-  return {
-    watch: (onChange) => void (topics.changes.onChange = onChange),
+    changes: topics.changes,
     keys: () => topics.toBody().topicConfigTable.keys(),
-    get(name) {
+    entryOf(name: string) {
       const topic = topics.find(name);
       return topic && { ...topic.config, mappingDetail: topic.mapping };
     },
-    set(name, value) {
+    setEntry(name: string, value: ValueOf<JournalRecord['topics']> | undefined): void {
       if (value === undefined) {
         if (!ownTopics.includes(name)) dropTopic(name);
         return;
       }
       const { mappingDetail, ...config } = value;
       if (mappingDetail === undefined) mappings.remove(name);
-      else mappings.put(mappingDetail);
-      if (mappingDetail === undefined) topics.put(config);
-      else topics.announce(config);
+      else if (!isDeepStrictEqual(mappingDetail, mappings.find(name))) {
+        mappings.put(mappingDetail);
+        topics.announce(config);
+      }
+      topics.put(config);
     },
+    own: ownTopics,
+    drop: dropTopic,
   };
 }
 
-function modesTable({ modes }: TableParts): Tables['modes'] {
+function usersTable<V>(users: Users, table: UsersTable<V>): Table<V> {
   return {
-    watch: (onChange) => void (modes.onChange = onChange),
-    keys: () => modes.keys(),
-    get: (key) => modes.find(...halvesOf(key)),
-    set: (key, mode) => (mode === undefined ? modes.remove(...halvesOf(key)) : modes.put(mode)),
-  };
-}
-
-function locksTable({ locks }: TableParts): Tables['locks'] {
-  return {
-    watch(onChange) {
-      if (locks !== undefined) locks.onChange = onChange;
+    changes: table.changes,
+    keys: () => table.entries.keys(),
+    entryOf: (key) => table.entries.get(key),
+    setEntry(key, value) {
+      if (table.set(key, value)) users.onJournalChange();
     },
-    keys: () => locks?.keys() ?? [],
-    get: (key) => locks?.ownerOf(key),
-    set: (key, owner) => locks?.setOwner(key, owner),
   };
 }

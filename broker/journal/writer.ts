@@ -6,220 +6,159 @@
  * A spare snapshot has only the tables, and is read only to repair a damaged file. Each log file gets
  * one, so that the retention never removes the last snapshot.
  */
-import type { JournalRecord } from '../../protocol/bodies/mod.ts';
+import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { flatMap, inParts, type Log, take } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import { flatMap, inParts, take } from '../../runtime/mod.ts';
+import type { AppendStatus } from '../../store/mod.ts';
+import { storeMessage } from '../storing/store-message.ts';
+import { Topic } from '../topics/topic.ts';
+import { newTopic } from '../topics/topic-config.ts';
+import { ownRecord } from './own-records.ts';
+import type { JournalParts } from './parts.ts';
 import type { QueueChanges } from './queue-changes.ts';
-import { AUDIENCE, type Audience, type Place, type Records } from './records.ts';
-import { type TableName, type Tables, tableNames } from './tables.ts';
+import { AUDIENCE, type Audience } from './records.ts';
+import type { Table, Tables } from './tables.ts';
 
 /** A record of this many entries is a few milliseconds of work, and about 100 KiB. */
 const ENTRIES_PER_TURN = 256;
 /** The queues of each must be opened. */
 const STORED_TOPICS_PER_TURN = 16;
-const NO_QUEUES: ReadonlyMap<number, number> = new Map();
+/** Half of what a replica takes. `maxMessageSize` does not limit the broker's own messages. */
+const BODY_BYTES_MAX = 16 * 1024 * 1024;
 
-type Entry = readonly [table: TableName, key: string];
-type Keys = ReadonlyMap<TableName, Set<string>>;
-
-export interface WriterParts {
-  readonly log: Log;
-  readonly store: MessageStore;
-  readonly records: Records;
-  readonly tables: Tables;
-  readonly queueChanges: QueueChanges;
+/** A table, and its keys whose values differ from the log. */
+export interface Row {
+  readonly name: keyof Tables;
+  readonly table: Table;
+  readonly urgent: Set<string>;
+  readonly batched: Set<string>;
 }
+
+type Entry = readonly [row: Row, key: string];
+type Urgency = 'urgent' | 'batched';
 
 export interface WrittenSnapshot {
   readonly snapshotOffset: number;
   readonly snapshotEnd: number;
 }
 
+export type SnapshotSteps = Generator<'more', WrittenSnapshot | 'refused'>;
+
 export class Writer {
-  readonly #parts: WriterParts;
-  /** The keys whose values differ from the log. */
-  readonly #urgent: Keys = keysByTable();
-  readonly #batched: Keys = keysByTable();
-  readonly #deleted = new Set<string>();
-  /** The end of the last record with a new owner of a lock. */
-  #locksEnd = 0;
+  readonly rows: Row[] = [];
+  /** The end of the last record with a new owner of a lock; 0 if that is safe. */
+  locksEnd = 0;
+  readonly #parts: JournalParts;
+  readonly #queueChanges: QueueChanges;
+  readonly #topic: Topic;
+  #appendedBytes = 0;
   /** The log offsets of the last whole snapshot, and its size without the messages between. */
   #snapshot = { start: 0, end: 0, bytes: 0 };
 
-  constructor(parts: WriterParts) {
+  constructor(parts: JournalParts, queueChanges: QueueChanges) {
     this.#parts = parts;
-  }
-
-  get hasUrgent(): boolean {
-    return this.#deleted.size > 0 || hasAny(this.#urgent);
-  }
-
-  get hasBatched(): boolean {
-    return hasAny(this.#batched);
-  }
-
-  hasUnsafeLocks(safeEnd: number): boolean {
-    return this.#urgent.get('locks')?.size !== 0 || this.#locksEnd > safeEnd;
-  }
-
-  /** What was safe once stays so, although the safe end falls when replicas leave. */
-  noteSafe(safeEnd: number): void {
-    if (this.#locksEnd <= safeEnd) this.#locksEnd = 0;
-  }
-
-  note(table: TableName, key: string, isUrgent: boolean): void {
-    (isUrgent ? this.#urgent : this.#batched).get(table)?.add(key);
-  }
-
-  forget(table: TableName, key: string): void {
-    this.#urgent.get(table)?.delete(key);
-    this.#batched.get(table)?.delete(key);
-  }
-
-  /** The topic takes no messages from now on, until its queues are removed. */
-  noteDeletion(topic: string): void {
-    this.#deleted.add(topic);
-    this.#parts.store.topic(topic).isClosed = true;
-  }
-
-  isDeleting(topic: string): boolean {
-    return this.#deleted.has(topic);
-  }
-
-  /** This broker is no longer the master: its deletions that are not in the log will not happen. */
-  cancelDeletions(): void {
-    for (const topic of this.#deleted) this.#parts.store.topic(topic).isClosed = false;
-    this.#deleted.clear();
-  }
-
-  /** Appends one turn's share of the changes. Returns false if the store refuses them. */
-  writeChanges(withBatched: boolean): boolean {
-    const { queueChanges, records, store } = this.#parts;
-    if (this.#deleted.size > 0) {
-      const deletedTopics = take(this.#deleted, ENTRIES_PER_TURN);
-      const place = records.append({ deletedTopics });
-      if (typeof place === 'string') return false;
-      for (const topic of deletedTopics) {
-        this.#deleted.delete(topic);
-        queueChanges.add({ topic, ends: NO_QUEUES, at: place.logOffset, place, isDeletion: true });
-      }
-      // The entries of a topic that was created again must come after its deletion.
-      if (this.#deleted.size > 0) return true;
+    this.#queueChanges = queueChanges;
+    this.#topic = new Topic(newTopic(METADATA_JOURNAL_TOPIC, 1), parts.store);
+    for (const [name, table] of Object.entries(parts.tables) as [keyof Tables, Table?][]) {
+      if (table) this.rows.push({ name, table, urgent: new Set(), batched: new Set() });
     }
-    const changed = entriesOf(withBatched ? [this.#urgent, this.#batched] : [this.#urgent]);
-    const entries = take(changed, ENTRIES_PER_TURN);
-    if (!this.#appendEntries(entries)) return false;
-    if (this.#urgent.get('locks')?.size !== 0) this.#locksEnd = store.appendedEnd;
-    for (const [table, key] of entries) this.forget(table, key);
-    return true;
   }
 
-  /** Appends one part of a snapshot at each step. Returns undefined if the store refuses one. */
-  *writeSnapshot(audience: Audience): Generator<void, WrittenSnapshot | undefined> {
-    const { records, store } = this.#parts;
-    const { appendedBytes } = records;
-    const begin = records.append({ beginsSnapshot: true }, audience);
-    if (typeof begin === 'string' || !(yield* this.#appendTables(audience))) return undefined;
-    for (const names of inParts(store.topicNames, STORED_TOPICS_PER_TURN)) {
-      const queueEnds = new Map(names.flatMap((name) => this.#endsOf(name)));
-      const result = queueEnds.size > 0 && records.append({ queueEnds }, audience);
-      if (typeof result === 'string') return undefined;
-      if (names.length === STORED_TOPICS_PER_TURN) yield;
-    }
-    if (typeof records.append({ endsSnapshot: true }, audience) === 'string') return undefined;
-    this.#noteSnapshot(begin, appendedBytes);
-    return { snapshotOffset: begin.queueOffset, snapshotEnd: store.appendedEnd };
+  has(urgency: Urgency): boolean {
+    if (urgency === 'urgent' && this.#queueChanges.planned.size > 0) return true;
+    return this.rows.some((row) => row[urgency].size > 0);
   }
 
-  /** Appends one part of a spare snapshot at each step. Ends early if the store refuses one. */
-  *writeSpare(): Generator<void, void> {
-    const { records } = this.#parts;
-    const { appendedBytes } = records;
-    const begin = records.append({ beginsSpare: true }, AUDIENCE.repair);
-    if (typeof begin === 'string' || !(yield* this.#appendTables(AUDIENCE.repair))) return;
-    if (typeof records.append({ endsSpare: true }, AUDIENCE.repair) === 'string') return;
-    this.#noteSnapshot(begin, appendedBytes);
-  }
-
-  /** The log has lost its records from `logOffset` on. */
-  onLost(logOffset: number): void {
-    this.#locksEnd = Math.min(this.#locksEnd, logOffset);
-    if (logOffset < this.#snapshot.end) this.#snapshot = { start: 0, end: 0, bytes: 0 };
+  get hasNewLocks(): boolean {
+    return this.rows.some(({ name, urgent }) => name === 'locks' && urgent.size > 0);
   }
 
   /** Whether the last snapshot is not in the last log file, which the retention always keeps. */
-  canSnapshotExpire(fileBytes: number): boolean {
+  get needsSpare(): boolean {
     const { appendedEnd } = this.#parts.store;
+    const fileBytes = this.#parts.config.mappedFileSizeCommitLog;
     const { start, end, bytes } = this.#snapshot;
-    const lastFile = appendedEnd - (appendedEnd % fileBytes);
     // Large snapshots would fill one file after another by themselves.
-    return (2 * bytes > fileBytes ? end : start) < lastFile;
+    return (2 * bytes > fileBytes ? end : start) < appendedEnd - (appendedEnd % fileBytes);
   }
 
-  #noteSnapshot({ logOffset: start }: Place, bytesBefore: number): void {
-    const { records, store } = this.#parts;
-    this.#snapshot = { start, end: store.appendedEnd, bytes: records.appendedBytes - bytesBefore };
+  onLost(logOffset: number): void {
+    this.locksEnd = Math.min(this.locksEnd, logOffset);
+    if (logOffset < this.#snapshot.end) this.#snapshot = { start: 0, end: 0, bytes: 0 };
   }
 
-  *#appendTables(audience: Audience): Generator<void, boolean> {
-    const { tables } = this.#parts;
-    const all = flatMap(tableNames, (name) => keysOf(name, tables[name].keys()));
-    for (const entries of inParts(all, ENTRIES_PER_TURN)) {
-      if (!this.#appendEntries(entries, audience)) return false;
-      if (entries.length === ENTRIES_PER_TURN) yield;
+  /** Appends one turn's share of the changes. Returns false if the store refuses them. */
+  writeChanges(urgencies: readonly Urgency[]): boolean {
+    const { planned } = this.#queueChanges;
+    const deletedTopics = take(planned, ENTRIES_PER_TURN);
+    if (deletedTopics.length > 0 && this.append({ deletedTopics }) !== 'stored') return false;
+    for (const topic of deletedTopics) {
+      this.#queueChanges.addDeletion(topic, this.#parts.intake.output);
+    }
+    // The entries of a topic that was created again must come after its deletion.
+    if (planned.size > 0) return true;
+    const changed = flatMap(urgencies, (urgency) => this.#entries((row) => row[urgency]));
+    const entries = take(changed, ENTRIES_PER_TURN);
+    if (entries.length > 0 && !this.#appendEntries(entries, 'all')) return false;
+    if (this.hasNewLocks) this.locksEnd = this.#parts.store.appendedEnd;
+    for (const [row, key] of entries) {
+      row.urgent.delete(key);
+      row.batched.delete(key);
     }
     return true;
   }
 
-  #endsOf(name: string): [topic: string, ends: ReadonlyMap<number, number>][] {
-    const { queueChanges, store } = this.#parts;
-    if (name === METADATA_JOURNAL_TOPIC || this.#deleted.has(name)) return [];
-    const used = store.queuesOf(name).filter(({ nextOffset }) => nextOffset > 0);
-    const present = new Map(used.map(({ queueId, nextOffset }) => [queueId, nextOffset]));
-    const ends = queueChanges.endsAfter(name, present);
-    return ends.size === 0 ? [] : [[name, ends]];
+  /** Appends one turn's share of a snapshot at each step. */
+  *writeSnapshot(audience: Audience): SnapshotSteps {
+    const { intake, store } = this.#parts;
+    const append = (record: JournalRecord): boolean => this.append(record, audience) === 'stored';
+    const kind = audience === 'repair' ? 'Spare' : 'Snapshot';
+    const bytesBefore = this.#appendedBytes;
+    if (!append({ [`begins${kind}`]: true })) return 'refused';
+    const { logOffset: start, queueOffset: snapshotOffset } = intake.output;
+    const all = this.#entries(({ table }) => table.keys());
+    for (const entries of inParts(all, ENTRIES_PER_TURN)) {
+      if (!this.#appendEntries(entries, audience)) return 'refused';
+      if (entries.length === ENTRIES_PER_TURN) yield 'more';
+    }
+    for (const names of inParts(kind === 'Spare' ? [] : store.topicNames, STORED_TOPICS_PER_TURN)) {
+      const ends = names.map((name) => [name, this.#queueChanges.endsOf(name)] as const);
+      const queueEnds = new Map(ends.filter(([, queues]) => queues.size > 0));
+      if (queueEnds.size > 0 && !append({ queueEnds })) return 'refused';
+      if (names.length === STORED_TOPICS_PER_TURN) yield 'more';
+    }
+    if (!append({ [`ends${kind}`]: true })) return 'refused';
+    this.#snapshot = { start, end: store.appendedEnd, bytes: this.#appendedBytes - bytesBefore };
+    return { snapshotOffset, snapshotEnd: store.appendedEnd };
+  }
+
+  append(record: JournalRecord, audience: Audience = 'all'): AppendStatus {
+    const body = journalRecord.encode(record, 'standard');
+    if (body.length > BODY_BYTES_MAX) return 'bodyTooLarge';
+    const message = { ...ownRecord(this.#parts, this.#topic, body), flag: AUDIENCE[audience] };
+    const status = storeMessage(this.#parts.intake, message);
+    if (status === 'stored') this.#appendedBytes += body.length;
+    return status;
+  }
+
+  *#entries(keysOf: (row: Row) => Iterable<string>): Generator<Entry> {
+    for (const row of this.rows) for (const key of keysOf(row)) yield [row, key];
   }
 
   /** Entries that are too large for one message are split over several. */
-  #appendEntries(entries: readonly Entry[], audience: Audience = AUDIENCE.all): boolean {
-    if (entries.length === 0) return true;
-    const result = this.#append(entries, audience);
-    if (typeof result !== 'string') return true;
-    if (result !== 'bodyTooLarge' && result !== 'recordTooLarge') return false;
-    if (entries.length === 1) {
-      const facts = { entry: entries[0]?.join(' ') };
-      this.#parts.log.error('Replicas do not get this entry: it is too large for the log', facts);
-      return true;
-    }
-    const half = Math.ceil(entries.length / 2);
-    const halves = [entries.slice(0, half), entries.slice(half)];
-    return halves.every((part) => this.#appendEntries(part, audience));
-  }
-
-  #append(entries: readonly Entry[], audience: Audience): Place | string {
-    const { records, tables } = this.#parts;
+  #appendEntries(entries: readonly Entry[], audience: Audience): boolean {
     const record: Record<string, { key: string; value: unknown }[]> = {};
-    for (const [name, key] of entries) {
-      (record[name] ??= []).push({ key, value: tables[name].get(key) });
+    for (const [{ name, table }, key] of entries) {
+      (record[name] ??= []).push({ key, value: table.entryOf(key) });
     }
-    return records.append(record as JournalRecord, audience);
+    const status = this.append(record, audience);
+    if (status !== 'bodyTooLarge' && status !== 'recordTooLarge') return status === 'stored';
+    if (entries.length > 1) {
+      const halves = [...inParts(entries, Math.ceil(entries.length / 2))];
+      return halves.every((half) => this.#appendEntries(half, audience));
+    }
+    const [entry] = entries.map(([{ name }, key]) => `${name} ${key}`);
+    this.#parts.log.error('Replicas do not get this entry: it is too large for the log', { entry });
+    return true;
   }
-}
-
-function keysByTable(): Keys {
-  return new Map(tableNames.map((name) => [name, new Set<string>()]));
-}
-
-function hasAny(keys: Keys): boolean {
-  for (const { size } of keys.values()) if (size > 0) return true;
-  return false;
-}
-
-function* entriesOf(groups: readonly Keys[]): Generator<Entry> {
-  for (const group of groups) for (const [name, keys] of group) yield* keysOf(name, keys);
-}
-
-function* keysOf(name: TableName, keys: Iterable<string>): Generator<Entry> {
-  for (const key of keys) yield [name, key];
 }

@@ -8,8 +8,7 @@
 import { Failure, LIGHT_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { inParts } from '../../runtime/mod.ts';
 import { encodeJournal, type JournalChange, type LightQueue } from '../../store/mod.ts';
-import type { Answers, SafetyWaiter } from '../journal/answers.ts';
-import type { LogTable, Written } from '../journal/log-tables.ts';
+import type { Answers, LogTable, SafetyWaiter, Written } from '../journal/log-tables.ts';
 import { ownRecord } from '../journal/own-records.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { storeMessage } from '../storing/store-message.ts';
@@ -125,7 +124,7 @@ export class LightJournal implements LogTable {
   }
 
   get #isSafe(): boolean {
-    return !this.hasUnsaved && !this.#hasAppended && !this.#answers.needsProof;
+    return !this.hasUnsaved && !this.#hasAppended && !this.#parts.logTables.mayBeElected;
   }
 
   #add(name: string, group: string, offset: number): void {

@@ -18,7 +18,7 @@ import {
   type Outgoing,
   type ServerConnection,
 } from '../../remoting/mod.ts';
-import type { Safety, SafetyWaiter } from '../journal/answers.ts';
+import type { Safety, SafetyWaiter } from '../journal/log-tables.ts';
 import { acknowledge, isLite, responseOf, startPop } from './consumer-handlers.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import type { PopListener, Popped } from './lite-pop.ts';

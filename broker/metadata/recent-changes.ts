@@ -10,7 +10,14 @@ const GENERATIONS_MAX = 16;
 const KEYS_MAX = 65_536;
 
 /** Tells the metadata journal of a changed entry. Unless it is urgent, it may wait for a batch. */
-export type OnChange = (key: string, isUrgent: boolean) => void;
+export class Changes {
+  onChange: (key: string, isUrgent: boolean) => void = () => undefined;
+
+  /** Call this for each entry that is added, changed or removed. */
+  note(key: string, isUrgent = true): void {
+    this.onChange(key, isUrgent);
+  }
+}
 
 export interface Changed<V> {
   readonly entries: ReadonlyMap<string, V>;
@@ -23,21 +30,20 @@ interface Generation {
   readonly keys: Set<string>;
 }
 
-export class RecentChanges<V> {
+export class RecentChanges<V> extends Changes {
   readonly #table: ReadonlyMap<string, V>;
   readonly #wallMs: () => number;
   #generations: Generation[] = [];
   /** Number of changes since the start. */
   count = 0;
-  onChange: OnChange = () => undefined;
 
   constructor(table: ReadonlyMap<string, V>, wallMs: () => number) {
+    super();
     this.#table = table;
     this.#wallMs = wallMs;
   }
 
-  /** Call this for each entry that is added, changed or removed. */
-  note(key: string, isUrgent = true): void {
+  override note(key: string, isUrgent = true): void {
     this.onChange(key, isUrgent);
     this.count++;
     const keys = this.#generations.at(-1)?.keys.add(key);

@@ -217,6 +217,10 @@ export class ConsumerOffsets {
     }
   }
 
+  keys(): Iterable<string> {
+    return this.#committed.keys();
+  }
+
   /** What replicas need of the entry with this key of `toBody`. */
   entryOf(key: string): GroupOffsets | undefined {
     const committed = this.#committed.get(key);

@@ -13,8 +13,7 @@ import {
   visitInSlices,
 } from '../../runtime/mod.ts';
 import type { ConsumeQueue, StoredTopic } from '../../store/mod.ts';
-import type { Answers } from '../journal/answers.ts';
-import type { LogTable, Written } from '../journal/log-tables.ts';
+import type { Answers, LogTable, Written } from '../journal/log-tables.ts';
 import type { TableReader } from '../journal/table-reader.ts';
 import type { PoppedProgress } from '../offsets/progress.ts';
 import { requirePutOk } from '../storing/append-failures.ts';

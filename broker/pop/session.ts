@@ -13,7 +13,7 @@ import {
   type Timer,
   visitInSlices,
 } from '../../runtime/mod.ts';
-import type { Answers } from '../journal/answers.ts';
+import type { Answers } from '../journal/log-tables.ts';
 import { Export } from './export.ts';
 import {
   areNotesInRepair,

@@ -1,84 +1,71 @@
 /**
- * Applies the tables of a master without a journal to this slave's. Entries are added and changed at
- * once. They are removed in a step of its own, because that needs more than the master's word.
+ * Applies the lists of a master without a journal to this slave's tables. Entries are added and changed
+ * at once. They are removed in a step of its own, because that needs more than the master's word.
  *
  * An entry counts as deleted if it came from a master or from the files, and is not in the newest
  * list. A new master may not have copied the last changes, and one whose table has gone back to an
  * older version has lost some. Then nothing that this slave has so far counts as deleted.
  */
-import {
-  type ConsumerOffsetTable,
-  type DataVersion,
-  isSameVersion,
-  type RequestModeTable,
-  type SubscriptionGroupTable,
-  type TopicConfigTable,
+import { isDeepStrictEqual } from 'node:util';
+import type {
+  ConsumerOffsetTable,
+  DataVersion,
+  GroupSettings,
+  RequestModeTable,
+  SubscriptionGroupTable,
+  TopicConfigTable,
 } from '../../protocol/bodies/mod.ts';
-import {
-  halvesOf,
-  isSystemGroup,
-  isSystemTopic,
-  POP_JOURNAL_TOPIC,
-  REVIVE_GROUP,
-} from '../../protocol/mod.ts';
-import { flatMap, inParts, type Log, type Slices, visitInSlices } from '../../runtime/mod.ts';
+import { brokerRequests, halvesOf, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
+import { flatMap, type Log, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import type { RequestModes } from '../clients/request-modes.ts';
-import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
-import type { DelayProgress } from '../delays/delay-progress.ts';
-import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import type { QueueMappings } from '../static-topics/queue-mappings.ts';
-import type { Timers } from '../timers/timers.ts';
-import type { Topics } from '../topics/topics.ts';
+import type { Tables } from '../journal/tables.ts';
+import { isShared } from './log-comparison.ts';
+import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 
 /** About a millisecond of work. */
 const ENTRIES_PER_SLICE = 256;
+/** Each costs two requests. The others wait for the next list. */
+const PROOFS_PER_LIST = 256;
+const RETRY_MS = 2000;
+const RETRY_MS_MAX = 600_000;
 
-/** The tables that a slave copies. */
-export interface CopiedTables {
-  readonly topics: Topics;
-  readonly mappings: QueueMappings;
-  readonly groups: SubscriptionGroups;
-  readonly offsets: ConsumerOffsets;
-  readonly delays: DelayProgress;
-  readonly modes: RequestModes;
-  /** A function, because timers need the intake, which is created after replication. */
-  readonly timers: () => Timers | undefined;
-  /** The topics that this broker's own settings create. The master may not have them. */
-  readonly ownTopics: readonly string[];
-  /** Port to all parts: removes the topic and what they keep for it, except for its queues. */
-  readonly dropTopic: (name: string) => void;
-}
-
-export interface TableCopyParts {
+export interface CopyParts {
   readonly log: Log;
   readonly store: MessageStore;
-  readonly tables: CopiedTables;
+  /** A function, because timers need the intake, which is created after replication. */
+  readonly tables: () => Tables;
 }
 
-type TableName = 'topics' | 'groups' | 'forbidden' | 'modes' | 'offsets';
+type ListName = 'topics' | 'groups' | 'forbidden' | 'modes' | 'offsets';
+type Entries<V> = Iterable<readonly [string, V]>;
 
-export class TableCopy {
-  readonly #parts: TableCopyParts;
+interface MissingTopic {
+  /** Its last messages may be anywhere before this log offset. */
+  logEnd: number;
+  /** How often the master gave no proof, and when it is asked again. */
+  doubts: number;
+  retryMs: number;
+}
+
+export class CopiedTables {
+  readonly #parts: CopyParts;
+  readonly #tables: Tables;
   /** The keys that came from a master, and those that it has listed in this round. */
-  readonly #copied: Record<TableName, Set<string>>;
-  #listed: Partial<Record<TableName, Set<string>>> = {};
-  #versions: Partial<Record<TableName, DataVersion>>;
-  /** The master's version of the groups that were copied last, and this table's changes until then. */
-  #copiedGroups: { readonly version: DataVersion; readonly changes: number } | undefined;
-  /** Not taken over yet, because this log lacks the pops that led to them. */
-  #earlyOffsets: ConsumerOffsetTable | undefined;
+  readonly #copied: Record<ListName, Set<string>>;
+  #listed: Partial<Record<ListName, Set<string>>> = {};
+  #versions: Partial<Record<ListName, DataVersion>>;
+  #missing = new Map<string, MissingTopic>();
 
-  constructor(parts: TableCopyParts) {
-    const { groups, modes, offsets, topics } = parts.tables;
+  constructor(parts: CopyParts) {
+    const { groups, modes, offsets, topics } = (this.#tables = parts.tables());
     this.#parts = parts;
     this.#versions = { groups: groups.version, offsets: offsets.version };
     this.#copied = {
-      topics: new Set(topics.toBody().topicConfigTable.keys()),
+      topics: new Set(topics.keys()),
       groups: new Set(groups.names()),
       forbidden: new Set(groups.toBody().forbiddenTable.keys()),
       modes: new Set(modes.keys()),
-      offsets: new Set(offsets.toBody().offsetTable.keys()),
+      offsets: new Set(offsets.keys()),
     };
   }
 
@@ -88,131 +75,153 @@ export class TableCopy {
   }
 
   onOtherMaster(): void {
-    this.#earlyOffsets = undefined;
     this.#versions = {};
     this.#keepAll();
   }
 
   *copyTopics(pages: readonly TopicConfigTable[]): Slices {
-    const { mappings, topics } = this.#parts.tables;
-    for (const { dataVersion, topicConfigTable } of pages) {
-      this.#noteVersion('topics', dataVersion);
-      for (const entries of inParts(topicConfigTable, ENTRIES_PER_SLICE)) {
-        topics.putAll(entries.map(([topicName, config]) => ({ ...config, topicName })));
-        yield 'pause';
-      }
-    }
-    mappings.copy(pages);
-    const names = flatMap(pages, (page) => page.topicConfigTable.keys());
-    yield* this.#noteList('topics', names);
+    const { topics } = this.#tables;
+    const { dataVersion, topicQueueMappingDetailMap: hasMappings } = pages[0] as TopicConfigTable;
+    const mappings = new Map(flatMap(pages, (page) => page.topicQueueMappingDetailMap ?? []));
+    const configs = flatMap(pages, (page) => page.topicConfigTable);
+    this.#noteVersion('topics', dataVersion);
+    yield* this.#list('topics', configs, (name, config) => {
+      const mappingDetail = hasMappings ? mappings.get(name) : topics.entryOf(name)?.mappingDetail;
+      topics.setEntry(name, { ...config, topicName: name, mappingDetail });
+    });
   }
 
   *copyGroups(pages: readonly SubscriptionGroupTable[]): Slices {
-    const { groups } = this.#parts.tables;
-    const { dataVersion: version } = pages[0] as SubscriptionGroupTable;
-    const last = this.#copiedGroups;
-    const isCopied = last?.changes === groups.changes.count && isSameVersion(last.version, version);
-    this.#noteVersion('groups', version);
-    for (const { forbiddenTable, subscriptionGroupTable } of pages) {
-      // RocketMQ clears these bits without a new version.
-      yield* visitInSlices(forbiddenTable, ([group, bits]) => groups.copyForbidden(group, bits));
-      for (const entries of isCopied ? [] : inParts(subscriptionGroupTable, ENTRIES_PER_SLICE)) {
-        groups.copy(version, entries);
-        yield 'pause';
-      }
-    }
-    this.#copiedGroups = { version, changes: groups.changes.count };
-    const names = flatMap(pages, (page) => page.subscriptionGroupTable.keys());
-    yield* this.#noteList('groups', names);
-    const forbidden = flatMap(pages, (page) => page.forbiddenTable.keys());
-    yield* this.#noteList('forbidden', forbidden);
+    const { dataVersion } = pages[0] as SubscriptionGroupTable;
+    const forbidden = flatMap(pages, (page) => page.forbiddenTable);
+    const configs = flatMap(pages, (page) => page.subscriptionGroupTable);
+    this.#noteVersion('groups', dataVersion);
+    this.#tables.groups.adoptVersion(dataVersion);
+    yield* this.#list('forbidden', forbidden, (group, bits) => {
+      this.#setOfGroup(group, 'forbidden', bits.size === 0 ? undefined : bits);
+    });
+    yield* this.#list('groups', configs, (groupName, config) => {
+      this.#setOfGroup(groupName, 'config', { ...config, groupName });
+    });
   }
 
-  /** A POP group's offset is past its unacknowledged messages, which only the log knows about. */
-  *copyOffsets(newest: ConsumerOffsetTable): Slices {
-    const { offsets } = this.#parts.tables;
-    const usable = [newest, this.#earlyOffsets].find(
-      (table) => table !== undefined && this.#hasPopsOf(table),
+  /** In one step, because they belong to one place in the journal of POP. */
+  *copyOffsets(table: ConsumerOffsetTable): Slices {
+    this.#noteVersion('offsets', table.dataVersion);
+    this.#tables.offsets.load(table);
+    this.#tables.offsets.isUnsaved ||= table.offsetTable.size > 0;
+    yield* this.#list('offsets', table.offsetTable);
+  }
+
+  copyModes({ messageRequestModeMap }: RequestModeTable): Slices {
+    const modes = flatMap(messageRequestModeMap.values(), (groups) => groups.values());
+    const entries = flatMap(modes, (one) => [[`${one.topic}@${one.consumerGroup}`, one] as const]);
+    return this.#list('modes', entries, this.#tables.modes.setEntry);
+  }
+
+  /** Removes what this round's lists lack. They were made between the log offsets `from` and `to`. */
+  async removeUnlisted(master: PolledMaster, from: number, to: number): Promise<void> {
+    const { log, store } = this.#parts;
+    await runFor(master, this.#removeEntries(to));
+    const nowMs = master.clock.monotonicMs();
+    const due = [...this.#missing].filter(
+      ([, { logEnd, retryMs }]) => retryMs <= nowMs && logEnd <= store.confirmOffset,
     );
-    if (usable !== undefined) this.#earlyOffsets = undefined;
-    if (usable !== newest) this.#earlyOffsets ??= newest;
-    if (usable === undefined) return;
-    this.#noteVersion('offsets', usable.dataVersion);
-    offsets.load(usable);
-    offsets.isUnsaved ||= usable.offsetTable.size > 0;
-    yield* this.#noteList('offsets', usable.offsetTable.keys());
+    for (const [topic, missing] of due.slice(0, PROOFS_PER_LIST)) {
+      const isDeleted = await this.#isDeleted(master, topic);
+      requireFollowed(master);
+      if (isDeleted) this.#removeTopic(topic, from);
+      else missing.retryMs = nowMs + Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** missing.doubts++);
+      // The first time, the master may be in the middle of the deletion.
+      if (isDeleted || missing.doubts !== 2) continue;
+      log.warn('Keeps a topic that the master lacks but may not have deleted', { topic });
+    }
   }
 
-  *copyModes({ messageRequestModeMap }: RequestModeTable): Slices {
-    const { modes } = this.#parts.tables;
-    const settings = () => flatMap(messageRequestModeMap.values(), (groups) => groups.values());
-    yield* visitInSlices(settings(), (setting) => modes.put(setting));
-    const keys = flatMap(settings(), ({ topic, consumerGroup }) => [`${topic}@${consumerGroup}`]);
-    yield* this.#noteList('modes', keys);
-  }
-
-  /** Removes what the lists of this round lack, except for topics. Returns those. */
-  *removeUnlisted(): Generator<'pause', Set<string>> {
-    const { groups, modes, offsets, ownTopics, topics } = this.#parts.tables;
-    const missing = new Set<string>();
-    const removals: Record<TableName, (key: string) => unknown> = {
-      groups: (group) => isSystemGroup(group) || groups.dropCopy(group),
-      forbidden: (group) => groups.copyForbidden(group, undefined),
-      modes: (key) => modes.remove(...halvesOf(key)),
+  /** Topics are only noted as missing. */
+  *#removeEntries(logEnd: number): Slices {
+    const { modes, offsets, topics } = this.#tables;
+    const missing = new Map<string, MissingTopic>();
+    const removals: Record<ListName, (key: string) => unknown> = {
+      groups: (group) => isSystemGroup(group) || this.#setOfGroup(group, 'config', undefined),
+      forbidden: (group) => this.#setOfGroup(group, 'forbidden', undefined),
+      modes: (key) => modes.setEntry(key, undefined),
       offsets: (key) => isSystemTopic(halvesOf(key)[0]) || offsets.setEntry(key, undefined),
-      topics: (name) => isSystemTopic(name) || ownTopics.includes(name) || missing.add(name),
+      topics: (name) => {
+        if (isSystemTopic(name) || topics.own.includes(name)) return;
+        const former = this.#missing.get(name) ?? { logEnd, doubts: 0, retryMs: 0 };
+        missing.set(name, { ...former, logEnd: Math.min(former.logEnd, logEnd) });
+      },
     };
-    for (const table of Object.keys(removals) as TableName[]) {
-      yield* visitInSlices(this.#copied[table], (key) => {
-        if (this.#listed[table]?.has(key) !== false) return;
-        removals[table](key);
-        if (table !== 'topics') this.#copied[table].delete(key);
+    for (const name of Object.keys(removals) as ListName[]) {
+      yield* visitInSlices(this.#copied[name], (key) => {
+        if (this.#listed[name]?.has(key) !== false) return;
+        removals[name](key);
+        if (name !== 'topics') this.#copied[name].delete(key);
       });
     }
     // A topic that lived only between two lists has left queues without settings.
     yield* visitInSlices(this.#parts.store.topicNames, (name) => {
-      if (!topics.find(name) && this.#listed.topics?.has(name) === false) removals.topics(name);
+      if (this.#listed.topics?.has(name) === false && !topics.entryOf(name)) removals.topics(name);
     });
-    return missing;
+    this.#missing = missing;
+  }
+
+  /**
+   * The master may have lost its file of topics, or have been elected before it had copied the topic.
+   * So it must have the topic's last message in its log, but show that queue as empty. Gantry 0.1 shows
+   * every queue of an unknown topic as empty, but in these two cases it gives settings to such queues.
+   */
+  async #isDeleted({ address, client }: PolledMaster, topic: string): Promise<boolean> {
+    const { store } = this.#parts;
+    const used = store.queuesOf(topic).filter((queue) => queue.minOffset < queue.maxOffset);
+    const { queueId = 0, lastRecord = -1 } =
+      used.toSorted((a, b) => b.lastRecord - a.lastRecord)[0] ?? {};
+    const request = { header: { topic, queueId } };
+    const { header } = await client.request(address, brokerRequests.GET_MAX_OFFSET, request);
+    if (header.offset !== 0) return false;
+    return lastRecord < 0 || isShared({ client, store }, address, lastRecord);
   }
 
   /** Does nothing if the topic has messages from `logOffset` on: it may have been made again. */
-  removeTopic(topic: string, logOffset: number): void {
-    const { log, store, tables } = this.#parts;
+  #removeTopic(topic: string, logOffset: number): void {
+    const { log, store } = this.#parts;
     if (logOffset > store.confirmOffset) return;
     const older = store.misalignedQueues(topic, new Map(), logOffset - 1);
     const used = store.queuesOf(topic).filter(({ nextOffset }) => nextOffset > 0);
     if (older.length < used.length) return;
     this.#copied.topics.delete(topic);
-    tables.dropTopic(topic);
+    this.#tables.topics.drop(topic);
     store.removeTopic(topic);
     log.info('Removed a topic that the master has deleted', { topic });
   }
 
-  #hasPopsOf({ offsetTable }: ConsumerOffsetTable): boolean {
-    const { store } = this.#parts;
-    const last = offsetTable.get(`${POP_JOURNAL_TOPIC}@${REVIVE_GROUP}`)?.get(0) ?? -1;
-    if (last < 0) return true;
-    const journal = store.topic(POP_JOURNAL_TOPIC).queue(0);
-    return journal.maxOffset > last && journal.logOffsetOf(last) < store.flushedEnd;
+  *#list<V>(name: ListName, entries: Entries<V>, set?: (key: string, value: V) => void): Slices {
+    const listed = new Set<string>();
+    for (const [key, value] of entries) {
+      set?.(key, value);
+      this.#copied[name].add(key);
+      if (listed.add(key).size % ENTRIES_PER_SLICE === 0) yield 'pause';
+    }
+    this.#listed[name] = listed;
   }
 
-  #noteVersion(table: TableName, version: DataVersion): void {
+  /** The master lists the two halves of a group's entry apart. The version stays the master's. */
+  #setOfGroup<H extends keyof GroupSettings>(name: string, half: H, value: GroupSettings[H]): void {
+    const { groups } = this.#tables;
+    const [entry, version] = [groups.entryOf(name), groups.version];
+    if (isDeepStrictEqual(entry?.[half], value)) return;
+    groups.setEntry(name, { ...entry, [half]: value });
+    groups.adoptVersion(version);
+  }
+
+  #noteVersion(table: ListName, version: DataVersion): void {
     const former = this.#versions[table]?.counter ?? 0;
     this.#versions[table] = version;
     if (version.counter >= former) return;
     const { log } = this.#parts;
     log.warn("The master's table is older than this slave's: keeping what it lacks", { table });
     this.#keepAll();
-  }
-
-  *#noteList(table: TableName, keys: Iterable<string>): Slices {
-    const listed = new Set<string>();
-    yield* visitInSlices(keys, (key) => {
-      listed.add(key);
-      this.#copied[table].add(key);
-    });
-    this.#listed[table] = listed;
   }
 
   #keepAll(): void {

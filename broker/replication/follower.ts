@@ -20,7 +20,6 @@ import type { MetadataJournal } from '../journal/journal.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { askForFacts } from './broker-facts.ts';
 import { copyCompacted } from './compacted-copy.ts';
-import type { CopiedTables } from './copied-tables.ts';
 import type { Master } from './core-events.ts';
 import type { LogHistory } from './epochs.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
@@ -43,7 +42,6 @@ const REFUSED_RETRY_MS = 10_000;
 const HOUR_MS = 3_600_000;
 
 export interface FollowerParts extends LinkParts {
-  readonly tables: CopiedTables;
   /** A function, because the journal needs the intake, which is created after replication. */
   readonly journal: () => MetadataJournal;
 }
@@ -82,7 +80,7 @@ export class Follower {
   #minOffsetAtSnapshot = 0;
 
   constructor(parts: FollowerParts, state: ReplicaState) {
-    const { config, runtime, store, tables } = parts;
+    const { config, runtime, store } = parts;
     const { clock, log } = runtime;
     this.#parts = parts;
     this.#state = state;
@@ -90,6 +88,7 @@ export class Follower {
     this.#refusals = new SampledWarning(runtime, 'The master refuses this replica');
     const inGroup = withinGroup(runtime, config);
     const client = (this.client = new RemotingClient(inGroup, { frameBytesMax: TABLE_BYTES_MAX }));
+    const tables = () => parts.journal().tables;
     const followsLog = (): boolean => this.link !== undefined;
     this.metadataCopy = new MetadataCopy({ clock, log, client, store, tables, followsLog });
     // The next connection copies what is missing.

@@ -6,18 +6,22 @@ import {
   subscriptionGroupConfig,
   subscriptionGroupTable,
   topicConfigTable,
+  topicQueueMappingDetail,
 } from '../../protocol/bodies/mod.ts';
 import { POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { type Runtime, runAtOnce, sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { RequestModes } from '../clients/request-modes.ts';
 import { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import { DelayProgress } from '../delays/delay-progress.ts';
+import { type TableParts, tablesOf } from '../journal/tables.ts';
 import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { QueueMappings } from '../static-topics/queue-mappings.ts';
 import type { StoredTopics } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { Topics } from '../topics/topics.ts';
+import { Users } from '../users/users.ts';
+import { CopiedTables, type CopyParts } from './copied-tables.ts';
 import { MetadataCopy, type MetadataCopyParts } from './metadata-copy.ts';
 
 const MASTER = { host: '127.0.0.1', port: 10911 };
@@ -25,11 +29,11 @@ const MASTER = { host: '127.0.0.1', port: 10911 };
 const newTopics = () =>
   new Topics(() => 0, { setCleanup() {}, useBatches() {} } as unknown as StoredTopics);
 
-function emptyTables() {
-  const topics = newTopics();
-  return {
+function tablesWith(given: Partial<TableParts> = {}) {
+  const { topics = newTopics() } = given;
+  const tables = tablesOf({
     topics,
-    mappings: new QueueMappings(() => 0, topics),
+    mappings: given.mappings ?? new QueueMappings(() => 0, topics),
     groups: new SubscriptionGroups(
       () => 0,
       () => false,
@@ -37,8 +41,10 @@ function emptyTables() {
     offsets: new ConsumerOffsets(() => 0),
     delays: new DelayProgress(() => 0),
     modes: new RequestModes(),
-    timers: () => undefined,
-  };
+    users: new Users({} as never),
+    ...given,
+  } as TableParts);
+  return () => tables;
 }
 
 test('a slave knows of delivered messages only when it has them', () =>
@@ -69,7 +75,7 @@ test('a slave knows of delivered messages only when it has them', () =>
       log,
       client,
       store,
-      tables: { ...emptyTables(), delays },
+      tables: tablesWith({ delays }),
     } as unknown as MetadataCopyParts);
     copy.follow(MASTER);
     copy.start();
@@ -104,7 +110,7 @@ function copyingOffsets({ clock, log }: Pick<Runtime, 'clock' | 'log'>) {
     log,
     client: { request },
     store,
-    tables: { ...emptyTables(), offsets },
+    tables: tablesWith({ offsets }),
   } as unknown as MetadataCopyParts);
   /** The master serves pops up to this number; returns the slave's offset after its next copy. */
   const copiedAfter = async (pops: number) => {
@@ -152,13 +158,19 @@ const TOPIC_COUNT = 3000;
 function copyingTopics({ clock, log }: Pick<Runtime, 'clock' | 'log'>, onSlice: () => void) {
   const [theirs, topics] = [newTopics(), newTopics()];
   for (let at = 0; at < TOPIC_COUNT; at++) theirs.put(newTopic(`topic-${at}`, 1));
-  topics.listen(onSlice);
+  let counted = 0;
+  topics.listen(() => {
+    clock.endOfTurn(() => {
+      if (counted < topics.size) onSlice();
+      counted = topics.size;
+    });
+  });
   const request = (_: unknown, { code }: { readonly code: number }) => {
     if (code !== 21) return Promise.resolve({ header: {}, body: Buffer.from('{}') });
     const body = topicConfigTable.encode(theirs.toBody());
     return Promise.resolve({ header: {}, body });
   };
-  const tables = { ...emptyTables(), topics };
+  const tables = tablesWith({ topics });
   const parts = { clock, log, client: { request }, store: { writtenEnd: 0 }, tables };
   const copy = new MetadataCopy(parts as unknown as MetadataCopyParts);
   copy.follow(MASTER);
@@ -196,8 +208,8 @@ test.each([
   ['a master with a shorter log', { master: true, masterCommitLogMaxOffset: 999 }, true],
 ])('only a master with this log deletes a group by not listing it: %s', (_, status, isKept) =>
   simulated(1, async ({ clock, log }) => {
-    const tables = emptyTables();
-    tables.groups.put({ ...subscriptionGroupConfig.fallback(), groupName: 'g' });
+    const tables = tablesWith();
+    tables().groups.put({ ...subscriptionGroupConfig.fallback(), groupName: 'g' });
     const answers = new Map<number, object>([
       [201, { dataVersion: { counter: 2 } }],
       [907, status],
@@ -213,8 +225,54 @@ test.each([
     copy.start();
     copy.follow(MASTER);
     await sleep(clock, 1000);
-    expect(tables.groups.peek('g') !== undefined).toBe(isKept);
-    expect(tables.groups.peek('TOOLS_CONSUMER')).toBeDefined();
+    expect(tables().groups.peek('g') !== undefined).toBe(isKept);
+    expect(tables().groups.peek('TOOLS_CONSUMER')).toBeDefined();
     copy.stop();
   }),
 );
+
+/** An answer of a master: its topics, and the static ones. */
+function topicsPage(names: readonly string[], statics: readonly string[]) {
+  return {
+    ...topicConfigTable.fallback(),
+    topicConfigTable: new Map(names.map((name) => [name, newTopic(name, 1)])),
+    topicQueueMappingDetailMap: new Map(
+      statics.map((topic) => [topic, { ...topicQueueMappingDetail.fallback(), topic }]),
+    ),
+  };
+}
+
+test('a slave drops the mapping of a topic that its master has created again as an ordinary one', () => {
+  const topics = newTopics();
+  const mappings = new QueueMappings(() => 0, topics);
+  const copy = new CopiedTables({ tables: tablesWith({ mappings, topics }) } as CopyParts);
+  const staticsAfter = (names: string[], statics: string[]) => {
+    mappings.isUnsaved = topics.isUnsaved = false;
+    runAtOnce(copy.copyTopics([topicsPage(names, statics)]));
+    return [...mappings.all()].map(({ topic }) => topic);
+  };
+  const both = ['orders', 'bills'];
+  expect(staticsAfter(both, both)).toEqual(both);
+  expect(staticsAfter(['bills'], ['bills']), 'a mapping stays with its topic').toEqual(both);
+  expect(mappings.isUnsaved || topics.isUnsaved).toBe(false);
+  expect(staticsAfter(both, ['bills'])).toEqual(['bills']);
+  expect(mappings.isUnsaved).toBe(true);
+});
+
+test("copied groups have the master's version, and are saved only if they have changed", () => {
+  const tables = tablesWith();
+  const { groups } = tables();
+  const copy = new CopiedTables({ tables } as CopyParts);
+  const isUnsavedAfter = (bits: number) => {
+    const json = {
+      dataVersion: { counter: 7 },
+      forbiddenTable: { g: { orders: bits }, h: {} },
+      subscriptionGroupTable: { g: {} },
+    };
+    groups.isUnsaved = false;
+    runAtOnce(copy.copyGroups([subscriptionGroupTable.decode(Buffer.from(JSON.stringify(json)))]));
+    expect(groups.version.counter).toBe(7);
+    return groups.isUnsaved;
+  };
+  expect([4, 4, 0].map(isUnsavedAfter)).toEqual([true, false, true]);
+});

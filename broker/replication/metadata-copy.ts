@@ -3,24 +3,24 @@
  * it. Each round fetches one table after another. A table that fails does not stop the others.
  */
 import {
+  type ConsumerOffsetTable,
   consumerOffsetTable,
   type DelayOffsetTable,
   delayOffsetTable,
   haRuntimeInfo,
   requestModeTable,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, Failure } from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient, type TypedRow } from '../../remoting/mod.ts';
+import { brokerRequests, Failure, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
+import { RemoteRefusal, type TypedRow } from '../../remoting/mod.ts';
 import {
   type Address,
-  type Clock,
   DiskError,
   formatAddress,
   NetworkError,
   type Timer,
 } from '../../runtime/mod.ts';
-import { TableCopy, type TableCopyParts } from './copied-tables.ts';
-import { DeletedTopics } from './deleted-topics.ts';
+import { TIMERS_KEY } from '../journal/tables.ts';
+import { CopiedTables, type CopyParts } from './copied-tables.ts';
 import {
   fetchGroups,
   fetchTopics,
@@ -33,30 +33,27 @@ import {
 const PERIOD_MS = 3000;
 const EXPECTED_ERRORS = [RemoteRefusal, Failure, NetworkError, DiskError];
 
-export interface MetadataCopyParts extends TableCopyParts {
-  readonly clock: Clock;
-  readonly client: Pick<RemotingClient, 'request'>;
+export interface MetadataCopyParts extends CopyParts, Pick<PolledMaster, 'client' | 'clock'> {
   /** Whether this slave is connected to the master's log. */
   readonly followsLog: () => boolean;
 }
 
 export class MetadataCopy {
   readonly #parts: MetadataCopyParts;
-  readonly #deletedTopics: DeletedTopics;
   #master: Address | undefined;
   #timer: Timer | undefined;
   /** Made at the first start, when the files are loaded. A slave also starts when it gets its id. */
-  #tables: TableCopy | undefined;
+  #copy: CopiedTables | undefined;
   /** One with a former master may still wait for its timeout. */
   #round: PolledMaster | undefined;
   /** The steps that failed in their last round. */
   readonly #failed = new Set<string>();
-  /** Not taken over yet, because this log may lack some of the delivered messages. */
-  #delivered: { readonly table: DelayOffsetTable; readonly logEnd: number } | undefined;
+  /** Not taken over yet, because this log may lack the deliveries or the pops that led to them. */
+  #earlyDelays: { readonly table: DelayOffsetTable; readonly logEnd: number } | undefined;
+  #earlyOffsets: ConsumerOffsetTable | undefined;
 
   constructor(parts: MetadataCopyParts) {
     this.#parts = parts;
-    this.#deletedTopics = new DeletedTopics(parts);
   }
 
   /** Where the master serves clients; undefined: there is no master. */
@@ -71,11 +68,11 @@ export class MetadataCopy {
   /** The group has another master than before, or none. It may be this broker. */
   onOtherMaster(): void {
     this.#endRound();
-    this.#tables?.onOtherMaster();
+    this.#copy?.onOtherMaster();
   }
 
   start(): void {
-    this.#tables ??= new TableCopy(this.#parts);
+    this.#copy ??= new CopiedTables(this.#parts);
     this.#timer = this.#parts.clock.every(PERIOD_MS, () => void this.#copyAll());
     void this.#copyAll();
   }
@@ -87,44 +84,35 @@ export class MetadataCopy {
   }
 
   #endRound(): void {
-    this.#round = undefined;
-    this.#delivered = undefined;
+    this.#round = this.#earlyDelays = this.#earlyOffsets = undefined;
     this.#failed.clear();
   }
 
   async #copyAll(): Promise<void> {
-    const { client, clock } = this.#parts;
-    const [address, tables] = [this.#master, this.#tables];
-    if (this.#timer === undefined || this.#round !== undefined) return;
-    if (address === undefined || tables === undefined) return;
+    const { client, clock, log } = this.#parts;
+    const [address, copy] = [this.#master, this.#copy];
+    if (!this.#timer || this.#round || !address || !copy) return;
     const isFollowed = (): boolean => this.#round === master;
     const master: PolledMaster = { client, clock, address, isFollowed };
     this.#round = master;
-    tables.beginRound();
-    for (const [name, step] of Object.entries(this.#stepsOf(master, tables))) {
-      await this.#attempt(master, name, step);
+    copy.beginRound();
+    for (const [table, step] of Object.entries(this.#stepsOf(master, copy))) {
+      const reason = await step().then(() => undefined, reasonOf);
       if (!isFollowed()) return;
+      const facts = { master: formatAddress(address), table };
+      if (reason === undefined) {
+        if (this.#failed.delete(table)) log.info('Copies a table from the master again', facts);
+      } else if (!this.#failed.has(table)) {
+        this.#failed.add(table);
+        log.warn('Cannot copy a table from the master; trying again', { ...facts, reason });
+      }
     }
     this.#round = undefined;
   }
 
-  async #attempt(master: PolledMaster, table: string, step: () => Promise<void>): Promise<void> {
-    const { log } = this.#parts;
-    const facts = { master: formatAddress(master.address), table };
-    try {
-      await step();
-      if (this.#failed.delete(table)) log.info('Copies a table from the master again', facts);
-    } catch (error) {
-      if (!EXPECTED_ERRORS.some((kind) => error instanceof kind)) throw error;
-      if (!master.isFollowed() || this.#failed.has(table)) return;
-      this.#failed.add(table);
-      const reason = (error as Error).message;
-      log.warn('Cannot copy a table from the master; trying again', { ...facts, reason });
-    }
-  }
-
-  #stepsOf(master: PolledMaster, copy: TableCopy) {
-    const { client, followsLog, store, tables } = this.#parts;
+  #stepsOf(master: PolledMaster, copy: CopiedTables) {
+    const { client, followsLog, store } = this.#parts;
+    const { delays, timers } = this.#parts.tables();
     const confirmedBefore = store.confirmOffset;
     const fetch = async (name: keyof typeof brokerRequests, timeoutMs?: number) => {
       const row = brokerRequests[name] as TypedRow<unknown, unknown>;
@@ -134,31 +122,35 @@ export class MetadataCopy {
     return {
       topics: async () => runFor(master, copy.copyTopics(await fetchTopics(master))),
       groups: async () => runFor(master, copy.copyGroups(await fetchGroups(master))),
+      // A POP group's offset is past its unacknowledged messages, which only the log knows about.
       offsets: async () => {
         const body = await fetch('GET_ALL_CONSUMER_OFFSET', TABLE_MS);
         const table = await runFor(master, consumerOffsetTable.decodeInSlices(body, 'offsetTable'));
-        await runFor(master, copy.copyOffsets(table));
+        requireFollowed(master);
+        const usable = [table, this.#earlyOffsets].find((one) => one && this.#hasPopsOf(one));
+        if (usable !== undefined) this.#earlyOffsets = undefined;
+        if (usable !== table) this.#earlyOffsets ??= table;
+        if (usable !== undefined) await runFor(master, copy.copyOffsets(usable));
       },
       // A new master must have the messages that count as delivered, or they would be lost.
       delays: async () => {
-        if (this.#delivered === undefined) {
-          const table = delayOffsetTable.decode(await fetch('GET_ALL_DELAY_OFFSET'));
-          const logEnd = (await fetchStatus()).masterCommitLogMaxOffset;
-          requireFollowed(master);
-          this.#delivered = { table, logEnd };
-        }
-        if (store.writtenEnd < this.#delivered.logEnd) return;
-        tables.delays.load(this.#delivered.table);
-        tables.delays.isUnsaved = true;
-        this.#delivered = undefined;
+        const early = this.#earlyDelays ?? {
+          table: delayOffsetTable.decode(await fetch('GET_ALL_DELAY_OFFSET')),
+          logEnd: (await fetchStatus()).masterCommitLogMaxOffset,
+        };
+        requireFollowed(master);
+        this.#earlyDelays = store.writtenEnd < early.logEnd ? early : undefined;
+        if (this.#earlyDelays !== undefined) return;
+        delays.load(early.table);
+        delays.isUnsaved = true;
       },
       timers: async () => {
-        if (tables.timers() === undefined) return;
+        if (timers === undefined) return;
         const body = await fetch('GET_TIMER_CHECK_POINT').catch((error: unknown) => {
           // Timers may be turned off there.
           if (!(error instanceof RemoteRefusal)) throw error;
         });
-        if (body instanceof Buffer && master.isFollowed()) tables.timers()?.adopt(body);
+        if (body && master.isFollowed()) timers.setEntry(TIMERS_KEY, body.toString('hex'));
       },
       modes: async () => {
         const body = await fetch('GET_ALL_MESSAGE_REQUEST_MODE');
@@ -168,12 +160,21 @@ export class MetadataCopy {
         const { master: isMaster, masterCommitLogMaxOffset: logEnd } = await fetchStatus();
         // The lists of a broker that is no master, or that has another log, show no deletions.
         if (!isMaster || logEnd < confirmedBefore || !followsLog()) return;
-        const unlisted = await runFor(master, copy.removeUnlisted());
-        for await (const topic of this.#deletedTopics.among(unlisted, master, logEnd)) {
-          requireFollowed(master);
-          copy.removeTopic(topic, confirmedBefore);
-        }
+        await copy.removeUnlisted(master, confirmedBefore, logEnd);
       },
     };
   }
+
+  #hasPopsOf({ offsetTable }: ConsumerOffsetTable): boolean {
+    const { store } = this.#parts;
+    const last = offsetTable.get(`${POP_JOURNAL_TOPIC}@${REVIVE_GROUP}`)?.get(0) ?? -1;
+    if (last < 0) return true;
+    const journal = store.topic(POP_JOURNAL_TOPIC).queue(0);
+    return journal.maxOffset > last && journal.logOffsetOf(last) < store.flushedEnd;
+  }
+}
+
+function reasonOf(error: unknown): string {
+  if (!EXPECTED_ERRORS.some((kind) => error instanceof kind)) throw error;
+  return (error as Error).message;
 }

@@ -5,8 +5,6 @@
 
 import {
   type DataVersion,
-  isSameVersion,
-  type TopicConfigTable,
   type TopicQueueMappingDetail,
   type TopicQueueMappingTable,
 } from '../../protocol/bodies/mod.ts';
@@ -57,22 +55,6 @@ export class QueueMappings {
       this.#set(topic, undefined);
       this.#moved();
     });
-  }
-
-  /** Takes over what the master of this replica has, from the pages of its topics. */
-  copy(pages: readonly TopicConfigTable[]): void {
-    const version = pages[0]?.mappingDataVersion;
-    if (version === undefined || pages[0]?.topicQueueMappingDetailMap === undefined) return;
-    const mappings = new Map(pages.flatMap((page) => [...(page.topicQueueMappingDetailMap ?? [])]));
-    // The mapping of a topic that the master lacks goes with that topic.
-    const noLongerStatic = [...this.#byTopic.keys()].filter(
-      (topic) => !mappings.has(topic) && pages.some((page) => page.topicConfigTable.has(topic)),
-    );
-    if (noLongerStatic.length === 0 && isSameVersion(version, this.#version)) return;
-    for (const topic of noLongerStatic) this.#set(topic, undefined);
-    for (const [topic, mapping] of mappings) this.#set(topic, mapping);
-    this.#version = version;
-    this.isUnsaved = true;
   }
 
   /** Loads the content of `topicQueueMapping.json`. The topics must be loaded before. */

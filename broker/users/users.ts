@@ -25,7 +25,7 @@ import {
 } from '../../protocol/mod.ts';
 import { changeState } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { OnChange } from '../metadata/recent-changes.ts';
+import { Changes } from '../metadata/recent-changes.ts';
 
 /** The oldest deletion is dropped. A group that was down since before it brings that user back. */
 const DELETIONS_MAX = 10_000;
@@ -185,7 +185,7 @@ export class Users {
 
 /** One of the tables of the file. Each is a table of the journal too. */
 export class UsersTable<V> {
-  onChange: OnChange = () => undefined;
+  readonly changes = new Changes();
   readonly #entries = new Map<string, V>();
   readonly #textOf: (value: V) => string;
   readonly #onSet: (key: string) => void;
@@ -208,7 +208,7 @@ export class UsersTable<V> {
       if (value === undefined) this.#entries.delete(key);
       else this.#entries.set(key, value);
       this.#onSet(key);
-      this.onChange(key, true);
+      this.changes.note(key);
     });
     return true;
   }

@@ -119,7 +119,7 @@ export const targets: Readonly<Record<string, Target>> = {
   journals: {
     load: () => import('./targets/journals.ts'),
     sources: [
-      'broker/journal/reader.ts',
+      'broker/journal/replay.ts',
       'broker/journal/records.ts',
       'broker/journal/tables.ts',
       'broker/journal/queue-changes.ts',

@@ -1,4 +1,4 @@
-/** Lets the requests that change metadata wait until the change is as safe as a sent message. */
+/** Which requests change metadata, when they are refused, and what their answers wait for. */
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
@@ -10,7 +10,7 @@ import type { Admission } from '../storing/admission.ts';
 import type { MetadataJournal } from './journal.ts';
 
 /** Replicas that have just started join within this time. The operator waits two seconds. */
-const REPLICAS_WAIT_MS = 1500;
+const JOIN_MS = 1500;
 /** A master whose disk is full hands over within this time, if a replica can take over. */
 const HAND_OVER_MS = 1500;
 const CHECKPOINT_WAIT_MS = 30_000;
@@ -25,7 +25,8 @@ type Handler = (request: never) => unknown;
  * - `lock`: only the master of a group with elections may grant one.
  * - `commit`: any broker takes it, so that a group can go on from there if that broker is elected.
  */
-const changes = {
+type Kind = 'admin' | 'lock' | 'commit';
+const changes: { readonly [N in keyof BrokerHandlers]: Kind } = {
   UPDATE_AND_CREATE_TOPIC: 'admin',
   UPDATE_AND_CREATE_TOPIC_LIST: 'admin',
   UPDATE_AND_CREATE_STATIC_TOPIC: 'admin',
@@ -46,7 +47,7 @@ const changes = {
   AUTH_FORGET_BROKER_GROUP: 'admin',
   LOCK_BATCH_MQ: 'lock',
   UPDATE_CONSUMER_OFFSET: 'commit',
-} as const satisfies { readonly [N in keyof BrokerHandlers]: string };
+};
 
 export interface SafeAnswerParts {
   readonly clock: Clock;
@@ -61,29 +62,21 @@ export interface SafeAnswerParts {
   readonly mayBeDeposed: () => boolean;
 }
 
-type Kind = (typeof changes)[keyof typeof changes];
-
-interface FullDisk {
-  /** When a request first found the disk full, and the `changes` of the role then. */
-  since: { readonly ms: number; readonly changes: number } | undefined;
-}
-
 export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers): BrokerHandlers {
   const { hasElections, journal, role } = parts;
-  const disk: FullDisk = { since: undefined };
+  const answerWhenSafe = waitingForReplicas(parts);
   const wrapped = Object.entries(changes).map(([name, kind]) => {
-    const handler = handlers[name as keyof typeof changes] as Handler;
+    const handler = handlers[name as keyof BrokerHandlers] as Handler;
     // Tools send these to all brokers, and stop at the first refusal. A slave that removed a topic
     // would not get its messages again.
     const isOnlyCopied =
       name.startsWith('AUTH_') || (name === 'DELETE_TOPIC_IN_BROKER' && !hasElections);
     const answer: Handler = (request) => {
       if (isOnlyCopied && !role.isMaster && journal.isOn) return { remark: COPIED };
-      const hasSlave = role.isMaster && journal.isOn;
-      const waits = hasElections || (kind === 'admin' && hasSlave);
+      const waits = hasElections || (kind === 'admin' && role.isMaster && journal.isOn);
       const change = () => answerWhenSaved(parts, kind, () => handler(request));
       const run = name.startsWith('DELETE_') ? () => answerWhenRemoved(parts, change) : change;
-      return waits ? answerWhenSafe(parts, disk, kind, run) : run();
+      return waits ? answerWhenSafe(kind, run) : run();
     };
     return [name, answer] as const;
   });
@@ -104,70 +97,51 @@ function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => u
 }
 
 /** Without a journal, only a checkpoint keeps the messages of a deleted topic from coming back. */
-async function answerWhenRemoved(
-  { clock, store }: SafeAnswerParts,
-  run: () => unknown,
-): Promise<unknown> {
+async function answerWhenRemoved({ clock, store }: SafeAnswerParts, run: () => unknown) {
   const answer = await run();
-  const untilMs = clock.monotonicMs() + CHECKPOINT_WAIT_MS;
-  while (store.hasUnsafeRemovals) {
-    if (clock.monotonicMs() > untilMs) {
-      throw new Failure('ServiceNotAvailable', 'The deletion is not on disk yet: ask again');
-    }
-    await sleep(clock, POLL_MS);
-  }
-  return answer;
+  if (!(await staysTrue(clock, CHECKPOINT_WAIT_MS, () => store.hasUnsafeRemovals))) return answer;
+  throw new Failure('ServiceNotAvailable', 'The deletion is not on disk yet: ask again');
 }
 
-async function answerWhenSafe(
-  parts: SafeAnswerParts,
-  disk: FullDisk,
-  kind: Kind,
-  run: () => unknown,
-): Promise<unknown> {
-  const { admission, clock, journal, locks, role } = parts;
-  const untilMs = clock.monotonicMs() + REPLICAS_WAIT_MS;
-  const mustWait = (): boolean =>
-    kind === 'admin' && role.isMaster && admission.whyUnsafe !== undefined;
-  while (mustWait() && clock.monotonicMs() < untilMs) await sleep(clock, POLL_MS);
-  const refusal = findRefusal(parts, kind);
-  if (refusal !== undefined) {
-    throw new Failure('ServiceNotAvailable', `Cannot make the change: ${refusal}`);
-  }
-  const before = role.changes;
-  if (!journal.hasUnsafeLocks) locks.noteAllSafe();
-  const result = run();
-  const isRenewal = kind === 'lock' && (locks.wasRenewal || !journal.hasUnsafeLocks);
-  const answer = await result;
-  const needsCopy = kind === 'admin' || (!isRenewal && !(await staysFull(parts, disk)));
-  if (role.changes !== before) {
-    throw new Failure('ServiceNotAvailable', 'The change may be undone: the master has changed');
-  }
-  if (needsCopy) await journal.safe();
-  return answer;
-}
-
-/**
- * Whether this master has a full disk, and no replica takes over. Consumers must go on then. The
- * journal gets their changes later.
- */
-async function staysFull(
-  { clock, role, store }: SafeAnswerParts,
-  disk: FullDisk,
-): Promise<boolean> {
+function waitingForReplicas(parts: SafeAnswerParts) {
+  const { admission, clock, journal, locks, role, store } = parts;
+  const lacksReplicas = (): boolean => role.isMaster && admission.whyUnsafe !== undefined;
   const isFull = (): boolean => role.isMaster && !store.isWritable;
-  if (!isFull() || disk.since?.changes !== role.changes) disk.since = undefined;
-  if (!isFull()) return false;
-  disk.since ??= { ms: clock.monotonicMs(), changes: role.changes };
-  const untilMs = disk.since.ms + HAND_OVER_MS;
-  while (isFull() && clock.monotonicMs() < untilMs) await sleep(clock, POLL_MS);
-  return isFull();
+  /** When a request first found the disk full, and the `changes` of the role then. */
+  let fullSince: { readonly ms: number; readonly changes: number } | undefined;
+  // If no replica takes over, consumers must go on. The journal gets their changes later.
+  const staysFull = (): Promise<boolean> | false => {
+    if (!isFull() || fullSince?.changes !== role.changes) fullSince = undefined;
+    if (!isFull()) return false;
+    fullSince ??= { ms: clock.monotonicMs(), changes: role.changes };
+    return staysTrue(clock, fullSince.ms + HAND_OVER_MS - clock.monotonicMs(), isFull);
+  };
+  return async (kind: Kind, run: () => unknown): Promise<unknown> => {
+    if (kind === 'admin' && lacksReplicas()) await staysTrue(clock, JOIN_MS, lacksReplicas);
+    const refusal = findRefusal(parts, kind);
+    if (refusal) throw new Failure('ServiceNotAvailable', `Cannot make the change: ${refusal}`);
+    const before = role.changes;
+    if (!journal.hasUnsafeLocks) locks.noteAllSafe();
+    const result = run();
+    const isRenewal = kind === 'lock' && (locks.wasRenewal || !journal.hasUnsafeLocks);
+    const answer = await result;
+    const needsCopy = kind === 'admin' || (!isRenewal && !(await staysFull()));
+    if (role.changes !== before) {
+      throw new Failure('ServiceNotAvailable', 'The change may be undone: the master has changed');
+    }
+    if (needsCopy) await journal.safe();
+    return answer;
+  };
 }
 
-function findRefusal(
-  { admission, mayBeDeposed, journal, role, store }: SafeAnswerParts,
-  kind: Kind,
-): string | undefined {
+async function staysTrue(clock: Clock, forMs: number, isTrue: () => boolean): Promise<boolean> {
+  const untilMs = clock.monotonicMs() + forMs;
+  while (isTrue() && clock.monotonicMs() < untilMs) await sleep(clock, POLL_MS);
+  return isTrue();
+}
+
+function findRefusal(parts: SafeAnswerParts, kind: Kind): string | undefined {
+  const { admission, journal, mayBeDeposed, role, store } = parts;
   if (kind === 'commit') return undefined;
   if (!role.isMaster) return 'this broker is a slave, ask its master';
   // The next master gives the lock to another consumer when it has run out there.

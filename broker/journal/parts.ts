@@ -1,0 +1,19 @@
+/** What the files of the metadata journal work with. */
+import type { BrokerConfig } from '../config.ts';
+import type { Metadata } from '../metadata/metadata.ts';
+import type { Intake } from '../storing/intake.ts';
+import type { Topics } from '../topics/topics.ts';
+import type { LogTables } from './log-tables.ts';
+import type { ReaderParts } from './table-reader.ts';
+import type { Tables } from './tables.ts';
+
+export interface JournalParts extends ReaderParts {
+  readonly config: Pick<BrokerConfig, 'mappedFileSizeCommitLog'>;
+  readonly intake: Intake;
+  readonly metadata: Metadata;
+  readonly logTables: LogTables;
+  readonly tables: Tables;
+  readonly topics: Topics;
+  /** Port to the server: requests the end-of-turn work of this turn. */
+  readonly schedule: () => void;
+}

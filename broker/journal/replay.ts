@@ -1,0 +1,128 @@
+/** What a record of the journal does to the tables and queues. Applying records again does no harm. */
+import type { JournalRecord } from '../../protocol/bodies/mod.ts';
+import { type DecodedRecord, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
+import { assert, type Slices, visitInSlices } from '../../runtime/mod.ts';
+import type { JournalParts } from './parts.ts';
+import type { QueueChanges } from './queue-changes.ts';
+import { AUDIENCE, type Place, readBack, recordOf } from './records.ts';
+import type { Row } from './writer.ts';
+
+/** Decoding and applying this much of a record counts as one item of a slice. */
+const BYTES_PER_ITEM = 128;
+
+/** A snapshot whose end has not come yet, and what it has named so far. */
+interface OpenSnapshot {
+  readonly begin: Place;
+  readonly keys: ReadonlyMap<Row, Set<string>>;
+  readonly storedTopics: Set<string>;
+}
+
+export class Replay {
+  /** True while the tables are changed by a record, and not by this broker. */
+  isApplying = false;
+  snapshot: OpenSnapshot | undefined;
+  readonly #parts: JournalParts;
+  readonly #rows: readonly Row[];
+  readonly #queueChanges: QueueChanges;
+  /** The journal offset of the last record that was read. */
+  #last = -1;
+  /** The journal offsets of the spare snapshot that a repair applies. */
+  #spare: { readonly first: number; readonly last: number } | undefined;
+  #hasReadSnapshot = false;
+
+  constructor(parts: JournalParts, rows: readonly Row[], queueChanges: QueueChanges) {
+    this.#parts = parts;
+    this.#rows = rows;
+    this.#queueChanges = queueChanges;
+  }
+
+  /** Lets `read` apply the last whole spare snapshot too. Returns false if no snapshot was whole. */
+  repair(read: () => void): boolean {
+    let last: number | undefined;
+    for (const { offset, record } of readBack(this.#parts.store)) {
+      if (record.endsSpare === true) last ??= offset;
+      if (record.beginsSpare !== true || last === undefined) continue;
+      this.#spare = { first: offset, last };
+      break;
+    }
+    read();
+    this.#spare = undefined;
+    return this.#hasReadSnapshot;
+  }
+
+  /** See `ReadTable`. The tables follow from the snapshot before the log offset `snapshotEnd`. */
+  apply(message: DecodedRecord, snapshotEnd = Number.POSITIVE_INFINITY): number | Slices {
+    const { logOffset, queueOffset } = message;
+    // A snapshot that lacks a record would remove the keys of that record.
+    if (queueOffset !== this.#last + 1) this.snapshot = undefined;
+    this.#last = queueOffset;
+    if (!this.#needs(message, snapshotEnd)) return 0;
+    const record = recordOf(message);
+    if (record === undefined) {
+      const text = 'Skipped a message in the metadata journal that no master wrote';
+      this.#parts.log.warn(text, { logOffset });
+      return 0;
+    }
+    this.#applyRecord(record, { logOffset, queueOffset });
+    const isEnd = record.endsSnapshot === true || record.endsSpare === true;
+    if (!isEnd || this.snapshot === undefined) return message.size / BYTES_PER_ITEM;
+    return this.#removeUnnamed(this.snapshot, record, logOffset);
+  }
+
+  #needs({ flag, logOffset, queueOffset }: DecodedRecord, snapshotEnd: number): boolean {
+    if (flag === AUDIENCE.newcomer) return logOffset < snapshotEnd;
+    const { first = 0, last = -1 } = this.#spare ?? {};
+    return flag !== AUDIENCE.repair || (queueOffset >= first && queueOffset <= last);
+  }
+
+  #applyRecord(record: JournalRecord, place: Place): void {
+    if (record.beginsSnapshot === true || record.beginsSpare === true) {
+      const keys = new Map(this.#rows.map((row) => [row, new Set<string>()]));
+      this.snapshot = { begin: place, keys, storedTopics: new Set([METADATA_JOURNAL_TOPIC]) };
+    }
+    for (const topic of record.deletedTopics ?? []) {
+      this.#asLog('topics', topic, () => this.#parts.tables.topics.drop(topic));
+      this.#queueChanges.addDeletion(topic, place);
+    }
+    for (const row of this.#rows) {
+      for (const { key, value } of record[row.name] ?? []) this.#set(row, key, value);
+    }
+    for (const [topic, ends] of record.queueEnds ?? []) {
+      this.#queueChanges.add({ topic, ends, at: place.logOffset, place, isDeletion: false });
+      this.snapshot?.storedTopics.add(topic);
+    }
+  }
+
+  /** At the end of a snapshot, removes what the master does not have. */
+  *#removeUnnamed(snapshot: OpenSnapshot, end: JournalRecord, logOffset: number): Slices {
+    for (const [row, named] of snapshot.keys) {
+      yield* visitInSlices(row.table.keys(), (key) => {
+        if (!named.has(key)) this.#set(row, key, undefined);
+      });
+    }
+    // A start must apply the whole snapshot again, until these changes are made.
+    const { logOffset: at, queueOffset } = snapshot.begin;
+    const removal = { ends: new Map(), at, place: { logOffset, queueOffset }, isDeletion: false };
+    yield* visitInSlices(end.endsSnapshot === true ? this.#parts.store.topicNames : [], (topic) => {
+      if (!snapshot.storedTopics.has(topic)) this.#queueChanges.add({ ...removal, topic });
+    });
+    this.#hasReadSnapshot = true;
+    this.snapshot = undefined;
+  }
+
+  #set(row: Row, key: string, value: unknown): void {
+    this.#asLog(row.name, key, () => row.table.setEntry(key, value));
+    this.snapshot?.keys.get(row)?.add(key);
+    // The log has set this key, so a local change of it is void.
+    row.urgent.delete(key);
+    row.batched.delete(key);
+  }
+
+  /** All replicas read an entry. After a bug they keep the former value, and do not end together. */
+  #asLog(table: string, key: string, change: () => void): void {
+    assert(!this.isApplying, 'one entry at a time');
+    this.isApplying = true;
+    this.#parts.internalErrors.attempt('an entry of the journal', change, { table, key });
+    this.isApplying = false;
+  }
+}

@@ -6,6 +6,7 @@
  * outcome depends on, including the brokers that were alive when the leader received the request. A
  * refused command changes nothing.
  */
+import type { GroupEvent } from '../protocol/bodies/mod.ts';
 
 /** The log that a broker had before it got its id: a past that the controllers do not know. */
 export interface EarlierLog extends Pick<Candidate, 'epoch' | 'maxOffset'> {
@@ -56,17 +57,6 @@ export interface BrokerGroup {
   readonly history?: readonly GroupEvent[];
 }
 
-/** A change of the master or of the SyncStateSet. */
-export interface GroupEvent {
-  readonly timestamp: number;
-  readonly kind: NonNullable<Cause['kind']> | 'masterLost' | 'joinedSync' | 'leftSync';
-  /** For an election, the new master. */
-  readonly brokerId: number | undefined;
-  readonly formerMasterId?: number | undefined;
-  readonly epoch: number;
-  readonly reason?: string | undefined;
-}
-
 /** When and why the leader proposed a command. It is only for the history. */
 export interface Cause {
   readonly timestamp: number;
@@ -76,74 +66,57 @@ export interface Cause {
   readonly heard?: readonly number[];
 }
 
-export interface AlterSyncStateSet {
-  readonly kind: 'alter-sync-state-set';
-  readonly brokerName: string;
-  readonly masterId: number;
-  readonly masterEpoch: number;
-  readonly syncStateSet: readonly number[];
-  readonly syncStateSetEpoch: number;
-  readonly alive: readonly number[];
-  /** Absent if the master is RocketMQ's. */
-  readonly requiredCopies?: number | undefined;
-  readonly cause?: Cause;
-}
+export type Command<Kind extends keyof Fields = keyof Fields> = {
+  [K in Kind]: Fields[K] & Readonly<{ kind: K; brokerName: string; cause?: Cause }>;
+}[Kind];
 
-/**
- * The leader chooses the master (`election-rules.ts`) and names it as the only candidate. So
- * controllers of version 0.1, which choose while they apply the command, reach the same state.
- */
-export interface ElectMaster {
-  readonly kind: 'elect-master';
-  readonly brokerName: string;
-  /** The broker that sent the request, or the one that a person chose. */
-  readonly brokerId: number | undefined;
-  /** Only `brokerId` may be elected. */
-  readonly isDesignated: boolean;
-  readonly candidates: readonly Candidate[];
-  /** Whether replicas that may lack acknowledged messages can be elected. */
-  readonly mayBeUnclean: boolean;
+interface Fields {
+  'alter-sync-state-set': {
+    readonly masterId: number;
+    readonly masterEpoch: number;
+    readonly syncStateSet: readonly number[];
+    readonly syncStateSetEpoch: number;
+    readonly alive: readonly number[];
+    /** Absent if the master is RocketMQ's. */
+    readonly requiredCopies?: number | undefined;
+  };
   /**
-   * The master has restarted. After a power loss it may lack messages that the others have, so it
-   * is elected again only if no other member of the SyncStateSet is alive.
+   * The leader chooses the master (`election-rules.ts`) and names it as the only candidate. So
+   * controllers of version 0.1, which choose while they apply the command, reach the same state.
    */
-  readonly hasRestarted?: boolean;
-  readonly safety?: Safety;
-  readonly cause?: Cause;
+  'elect-master': {
+    /** The broker that sent the request, or the one that a person chose. */
+    readonly brokerId: number | undefined;
+    /** Only `brokerId` may be elected. */
+    readonly isDesignated: boolean;
+    readonly candidates: readonly Candidate[];
+    /** Whether replicas that may lack acknowledged messages can be elected. */
+    readonly mayBeUnclean: boolean;
+    /**
+     * The master has restarted. After a power loss it may lack messages that the others have, so it
+     * is elected again only if no other member of the SyncStateSet is alive.
+     */
+    readonly hasRestarted?: boolean;
+    readonly safety?: Safety;
+  };
+  'apply-broker-id': {
+    readonly clusterName: string;
+    readonly brokerId: number;
+    readonly checkCode: string;
+    readonly earlierLog?: EarlierLog | undefined;
+  };
+  'register-broker': {
+    readonly brokerId: number;
+    readonly address: string;
+    readonly startId?: string | undefined;
+  };
+  'clean-brokers': {
+    /** If absent, all brokers of the group. */
+    readonly brokerIds?: readonly number[] | undefined;
+    readonly alive: readonly number[];
+    readonly mayBeAlive: boolean;
+  };
 }
-
-export interface ApplyBrokerId {
-  readonly kind: 'apply-broker-id';
-  readonly clusterName: string;
-  readonly brokerName: string;
-  readonly brokerId: number;
-  readonly checkCode: string;
-  readonly earlierLog?: EarlierLog | undefined;
-}
-
-export interface RegisterBroker {
-  readonly kind: 'register-broker';
-  readonly brokerName: string;
-  readonly brokerId: number;
-  readonly address: string;
-  readonly startId?: string | undefined;
-}
-
-export interface CleanBrokers {
-  readonly kind: 'clean-brokers';
-  readonly brokerName: string;
-  /** If absent, all brokers of the group. */
-  readonly brokerIds?: readonly number[] | undefined;
-  readonly alive: readonly number[];
-  readonly mayBeAlive: boolean;
-}
-
-export type Command =
-  | AlterSyncStateSet
-  | ElectMaster
-  | ApplyBrokerId
-  | RegisterBroker
-  | CleanBrokers;
 
 /** A live broker, as its last heartbeat described it. */
 export interface Candidate {

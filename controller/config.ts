@@ -9,21 +9,29 @@ import {
   checkServerUser,
   checkTls,
   controllerElsewhere,
+  type DefaultInputs,
   everyRole,
   flag,
   integer,
+  oneOf,
   path,
   type Schema,
   text,
   tlsOptions,
 } from '../config/mod.ts';
 import type { Member } from '../raft/mod.ts';
-import { type Address, parseAddress } from '../runtime/mod.ts';
-import { checkJraft, defaultPeers, defaultSelfId, jraftOptions } from './jraft-options.ts';
+import { type Address, type Disk, parseAddress } from '../runtime/mod.ts';
 
+export const STATE_FILE = 'controller.state';
 const HOUR_MS = 3_600_000;
 
-const group = {
+/** A file for RocketMQ's jRaft controllers names the group with other keys. The Raft is ours in both cases. */
+const type = oneOf(['DLedger', 'jRaft'], {
+  fallback: 'DLedger',
+  doc: 'Which keys name the group: `controllerDLeger…` or `jRaft…`.',
+});
+
+const controllerOptions = {
   controllerDLegerGroup: text({
     fallback: 'gantry-controllers',
     pattern: /^[\w.-]{1,120}$/,
@@ -31,14 +39,14 @@ const group = {
     doc: 'The name of the group of controllers.',
   }),
   controllerDLegerPeers: text({
-    fallback: { says: '`n0-127.0.0.1:9878`, or what the keys `jRaft…` say', of: defaultPeers },
+    fallback: orJraft('n0-127.0.0.1:9878', 'peers'),
     pattern: /^[\w.]+-[^\s;]+:\d{1,5}(?:;[\w.]+-[^\s;]+:\d{1,5})*;?$/,
     expected: 'id-host:port of each controller, separated by ";"',
     live: true,
     doc: 'All controllers of the group, such as `n0-10.0.0.1:9878;n1-10.0.0.2:9878;n2-10.0.0.3:9878`. Changed in the leading controller, it changes the group: controllers join or leave one after another. Start new ones with the new value, one at a time if the group had only one.',
   }),
   controllerDLegerSelfId: text({
-    fallback: { says: '`n0`, or what the keys `jRaft…` say', of: defaultSelfId },
+    fallback: orJraft('n0', 'selfId'),
     pattern: /^[\w.]+$/,
     expected: 'the id of one of `controllerDLegerPeers`',
     doc: 'The id of this controller. It listens on the port that the peers have for it.',
@@ -56,9 +64,19 @@ const group = {
     max: 86_400,
     doc: 'Seconds without input and output after which a connection is closed; 0: never.',
   }),
-};
-
-const electing = {
+  controllerType: {
+    ...type,
+    read: (raw: string) => type.read(raw.replace(/^dledger$/i, 'DLedger')),
+  },
+  jRaftControllerRPCAddr: text({
+    fallback: '',
+    doc: 'With `jRaft`: host:port of each controller, with commas. All controllers need the same order.',
+  }),
+  jRaftInitConf: text({
+    fallback: '',
+    doc: 'With `jRaft`: the `jRaftServerId` of each controller, in that order. Their ports stay unused.',
+  }),
+  jRaftServerId: text({ fallback: '', doc: 'With `jRaft`: which of them this controller is.' }),
   heartbeatMs: integer({
     fallback: 50,
     min: 10,
@@ -93,12 +111,6 @@ const electing = {
     fallback: 'configBlackList;configStorePath',
     doc: 'Options that UPDATE_CONTROLLER_CONFIG may not change, separated by ";".',
   }),
-};
-
-const controllerOptions = {
-  ...group,
-  ...jraftOptions,
-  ...electing,
   ...tlsOptions,
   ...accessOptions,
   ...everyRole,
@@ -121,22 +133,65 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
     const { controllerDLegerSelfId } = config;
     const isKnown = peersOf(config).some(({ id }) => id === controllerDLegerSelfId);
     const wrong = `controllerDLegerSelfId is "${controllerDLegerSelfId}", which is not in controllerDLegerPeers; expected one of its ids`;
-    return [...checkJraft(config), ...(isKnown ? [] : [wrong])];
+    return [findJraftMistake(config) ?? [], isKnown ? [] : wrong].flat();
   },
 };
 
 export function peersOf(config: ControllerConfig): Member[] {
-  return config.controllerDLegerPeers
-    .split(';')
-    .filter((peer) => peer !== '')
-    .map((peer) => {
-      const dash = peer.indexOf('-');
-      return { id: peer.slice(0, dash), address: peer.slice(dash + 1) };
-    });
+  const peers = config.controllerDLegerPeers.matchAll(/([^;-]+)-([^;]*)/g);
+  return Array.from(peers, ([, id = '', address = '']) => ({ id, address }));
 }
 
 /** Where this controller listens. */
 export function ownAddress(config: ControllerConfig): Address {
   const own = peersOf(config).find(({ id }) => id === config.controllerDLegerSelfId);
   return { host: config.bindAddress, port: parseAddress(own?.address ?? '')?.port ?? 0 };
+}
+
+/**
+ * The folder of a controller's state if none is configured. RocketMQ's files put several controllers
+ * on one machine without naming folders for them; each then gets a subfolder with its id. State that
+ * already exists stays where it is.
+ */
+export function defaultStateFolder(disk: Pick<Disk, 'exists'>, config: ControllerConfig): string {
+  const { controllerStorePath: folder, controllerDLegerSelfId: ownId } = config;
+  const subfolder = `${folder}/controller-${ownId}`;
+  if (disk.exists(subfolder)) return subfolder;
+  if (disk.exists(`${folder}/${STATE_FILE}`)) return folder;
+  const hosts = new Map(peersOf(config).map((peer) => [peer.id, parseAddress(peer.address)?.host]));
+  const isAlone = [...hosts].every(([id, host]) => id === ownId || host !== hosts.get(ownId));
+  return isAlone ? folder : subfolder;
+}
+
+/** The group as the keys `jRaft…` name it. */
+function jraftGroup(textOf: (key: JraftKey) => string) {
+  const listOf = (key: JraftKey) => textOf(key).split(',');
+  const ids = listOf('jRaftInitConf').map((id) => id.trim());
+  const addresses = listOf('jRaftControllerRPCAddr').map((address) => address.trim());
+  const index = ids.indexOf(textOf('jRaftServerId'));
+  return {
+    peers: addresses.map((address, at) => `n${at}-${address}`).join(';'),
+    selfId: `n${Math.max(0, index)}`,
+    isWhole: index >= 0 && ids.length === addresses.length && addresses.every(parseAddress),
+  };
+}
+
+type JraftKey = 'jRaftControllerRPCAddr' | 'jRaftInitConf' | 'jRaftServerId';
+
+function orJraft(plain: string, part: 'peers' | 'selfId') {
+  const of = (known: DefaultInputs): string =>
+    known.text('controllerType') === 'jRaft' ? jraftGroup((key) => known.text(key))[part] : plain;
+  return { says: `\`${plain}\`, or what the keys \`jRaft…\` say`, of };
+}
+
+/** Controllers that disagree about their group could each elect a master. */
+function findJraftMistake(config: ControllerConfig): string | undefined {
+  if (config.controllerType !== 'jRaft') return undefined;
+  const { isWhole, peers, selfId } = jraftGroup((key) => config[key]);
+  if (!isWhole) {
+    return 'controllerType is "jRaft": expected jRaftServerId in jRaftInitConf, and a host:port in jRaftControllerRPCAddr for each entry there';
+  }
+  return peers === config.controllerDLegerPeers && selfId === config.controllerDLegerSelfId
+    ? undefined
+    : 'the keys jRaft… and controllerDLeger… name different groups: remove controllerDLegerPeers and controllerDLegerSelfId, or set both and remove controllerType';
 }

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { ADMIN, ClosedCluster } from '../test/fakes/closed-cluster.ts';
 import { plantBug } from '../test/fakes/planted-bug.ts';
 import { BrokerGroups } from './broker-groups.ts';
+import { Elections } from './elections.ts';
 import { LiveBrokers } from './live-brokers.ts';
 import { MasterElection } from './master-election.ts';
-import { Proposals } from './proposals.ts';
 import { RaftMembership } from './raft-membership.ts';
 import { StalledMasters } from './stalled-masters.ts';
 
@@ -26,7 +26,7 @@ const METHODS = [
   BrokerGroups,
   LiveBrokers,
   MasterElection,
-  Proposals,
+  Elections,
   RaftMembership,
   StalledMasters,
 ].flatMap(({ name, prototype }) =>

@@ -7,7 +7,8 @@
  *
  * Bound: `EVENTS_MAX` changes of the master and as many of the set, for each group.
  */
-import type { BrokerGroup, Cause, GroupEvent } from './commands.ts';
+import type { GroupEvent } from '../protocol/bodies/mod.ts';
+import type { BrokerGroup, Cause } from './commands.ts';
 
 const EVENTS_MAX = 32;
 
@@ -28,40 +29,6 @@ export function causeOf(group: BrokerGroup, { why }: Occasion, timestamp: number
   return { timestamp, kind: why === 'requested' ? 'handedOver' : 'elected', reason: REASONS[why] };
 }
 
-/** `after` is the group after an election, or after its master was lost without a successor. */
-export function withElection(
-  before: BrokerGroup,
-  after: BrokerGroup,
-  cause: Cause | undefined,
-): BrokerGroup {
-  if (cause === undefined) return after;
-  const { masterEpoch: epoch, masterId } = after;
-  const formerMasterId = before.masterId ?? before.lastMasterId;
-  const kind = masterId === undefined ? 'masterLost' : (cause.kind ?? 'elected');
-  const brokerId = masterId ?? formerMasterId;
-  const { reason, timestamp } = cause;
-  return withEvents(after, [{ timestamp, reason, kind, brokerId, formerMasterId, epoch }]);
-}
-
-/** `after` is the group after its master has changed the SyncStateSet. */
-export function withSetChange(
-  before: BrokerGroup,
-  after: BrokerGroup,
-  cause: Cause | undefined,
-): BrokerGroup {
-  if (cause === undefined) return after;
-  const { timestamp } = cause;
-  const eventsOf = (kind: GroupEvent['kind'], one: BrokerGroup, other: BrokerGroup): GroupEvent[] =>
-    one.syncStateSet
-      .filter((id) => !other.syncStateSet.includes(id))
-      .map((brokerId) => ({ timestamp, kind, brokerId, epoch: after.masterEpoch }));
-  const left = eventsOf('leftSync', before, after).map((event) => {
-    const isAlive = cause.heard?.includes(event.brokerId ?? 0) === true;
-    return Object.assign(event, { reason: isAlive ? REASONS.fellBehind : REASONS.replicaLost });
-  });
-  return withEvents(after, [...left, ...eventsOf('joinedSync', after, before)]);
-}
-
 /** Tools show these sentences, and may translate them. */
 const REASONS = {
   first: 'The group is new',
@@ -78,13 +45,29 @@ const REASONS = {
   replicaLost: 'The replica was not alive',
 } as const;
 
-function withEvents(group: BrokerGroup, events: readonly GroupEvent[]): BrokerGroup {
-  const all = [...(group.history ?? []), ...events];
+/** `after` with the events by which it differs from `before`. */
+export function withEvents(before: BrokerGroup, after: BrokerGroup, cause: Cause): BrokerGroup {
+  const all = [...(before.history ?? []), ...eventsOf(before, after, cause)];
   // A replica that leaves and joins all the time must not displace the elections.
-  const isOfSet = ({ kind }: GroupEvent): boolean => kind === 'joinedSync' || kind === 'leftSync';
-  const kept = new Set([
-    ...all.filter(isOfSet).slice(-EVENTS_MAX),
-    ...all.filter((event) => !isOfSet(event)).slice(-EVENTS_MAX),
-  ]);
-  return { ...group, history: all.filter((event) => kept.has(event)) };
+  const sorts = Map.groupBy(all, ({ kind }) => kind === 'joinedSync' || kind === 'leftSync');
+  const kept = new Set([...sorts.values()].flatMap((events) => events.slice(-EVENTS_MAX)));
+  return { ...after, history: all.filter((event) => kept.has(event)) };
+}
+
+function* eventsOf(before: BrokerGroup, after: BrokerGroup, cause: Cause): Iterable<GroupEvent> {
+  const { masterEpoch: epoch, masterId } = after;
+  const { heard = [], reason, timestamp } = cause;
+  if (epoch !== before.masterEpoch) {
+    const formerMasterId = before.masterId ?? before.lastMasterId;
+    const kind = masterId === undefined ? 'masterLost' : (cause.kind ?? 'elected');
+    yield { timestamp, reason, kind, brokerId: masterId ?? formerMasterId, formerMasterId, epoch };
+    return;
+  }
+  for (const brokerId of before.syncStateSet.filter((id) => !after.syncStateSet.includes(id))) {
+    const why = heard.includes(brokerId) ? REASONS.fellBehind : REASONS.replicaLost;
+    yield { timestamp, kind: 'leftSync', brokerId, epoch, reason: why };
+  }
+  for (const brokerId of after.syncStateSet.filter((id) => !before.syncStateSet.includes(id))) {
+    yield { timestamp, kind: 'joinedSync', brokerId, epoch };
+  }
 }

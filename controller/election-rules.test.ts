@@ -15,9 +15,7 @@ function broker(brokerId: number, logState: LogState, maxOffset = 100, epoch = 3
     brokerId,
     address: `b${brokerId}`,
     startId: `s${brokerId}`,
-    setEpoch: undefined,
-    seenSetEpoch: undefined,
-    isInstalling: false,
+    clusterName: 'c',
     ...log,
     ...rest,
   };
@@ -89,7 +87,7 @@ test.each<[string, BrokerGroup, Heartbeat[], number | 'nobody']>([
 
 test('one restarted broker wins if it has all that the master reported when it was left alone', () => {
   let group = groupOf([1, 2], []);
-  const live = new LiveBrokers({ find: () => group });
+  const live = new LiveBrokers(() => group);
   const master = { ...broker(1, 'complete', 120), confirmOffset: 100, isMaster: true };
   const isElected = (maxOffset: number, epoch = 3): boolean => {
     const alive = [broker(2, 'restarted', maxOffset, epoch), broker(3, 'restarted', 0)];
@@ -134,8 +132,16 @@ function unknownGroup(alive: readonly Heartbeat[]): BrokerGroup {
   return { ...known, masterEpoch: 0, replicas: new Map(replicas) };
 }
 
-function commandOf(group: BrokerGroup, alive: Heartbeat[], master: Heartbeat) {
-  return commandFor({ group, alive, waitedMs: 0 }, { master, acceptsLoss: false }, 0);
+function commandOf(
+  group: BrokerGroup,
+  alive: Heartbeat[],
+  master: Heartbeat,
+): Command<'elect-master'> {
+  return commandFor(
+    { group, alive, waitedMs: 0 },
+    { master, acceptsLoss: false },
+    { timestamp: 0 },
+  );
 }
 
 test('controllers without a history wait for a majority of the logs, and skip epochs', () => {
@@ -178,11 +184,7 @@ test('brokers stay eligible until the set is large enough again', () => {
 test('a controller that ignores the new fields of an election has the same master', () => {
   const master = broker(2, 'complete');
   const group = groupOf([1], [2, 3]);
-  const { safety, ...older } = commandFor(
-    { group, alive: [master], waitedMs: 0 },
-    { master, acceptsLoss: false },
-    0,
-  );
+  const { safety, ...older } = commandOf(group, [master], master);
   const [withSafety, without] = [{ ...older, ...(safety && { safety }) }, older].map((command) => {
     const groups = new BrokerGroups();
     groups.load(Buffer.from(JSON.stringify([{ ...group, replicas: [...group.replicas] }])));
@@ -219,7 +221,7 @@ test('a master without replicas is replaced by each eligible broker in turn, eve
 });
 
 test('a broker that is late again and again gets more time', () => {
-  const live = new LiveBrokers({ find: () => all });
+  const live = new LiveBrokers(() => all);
   let expiries = 0;
   for (let nowMs = 0; nowMs < 30_000; nowMs += 100) {
     if (nowMs % 1500 === 0) live.onHeartbeat(broker(1, 'complete'), {}, nowMs);
@@ -229,7 +231,7 @@ test('a broker that is late again and again gets more time', () => {
 });
 
 test('the other brokers of its group get more time too', () => {
-  const live = new LiveBrokers({ find: () => all });
+  const live = new LiveBrokers(() => all);
   const expired: number[] = [];
   for (let nowMs = 0; nowMs < 30_000; nowMs += 100) {
     // One after another is late.

@@ -5,11 +5,10 @@
  */
 
 import { Failure, UNKNOWN_EPOCHS } from '../protocol/mod.ts';
-import { hasAny } from '../runtime/mod.ts';
-import { byProgress, masterStays, NONE_ALIVE } from './broker-groups.ts';
-import type { BrokerGroup, ElectMaster } from './commands.ts';
+import { byProgress } from './broker-groups.ts';
+import type { BrokerGroup, Cause } from './commands.ts';
 import type { Occasion } from './election-history.ts';
-import { type Heartbeat, heartbeatOf, isMasterOf } from './live-brokers.ts';
+import { type Heartbeat, hasMaster, heartbeatOf } from './live-brokers.ts';
 import { completeReplicas, safetyOf } from './safety.ts';
 
 /** How long controllers without a history listen for brokers, if no number of them is enough. */
@@ -22,6 +21,8 @@ const LAST_MASTER_MS = 10_000;
 
 const SKIPPED_EPOCHS_RANGE = 9000;
 
+const NOBODY = { brokerId: undefined, candidates: [], isDesignated: false, mayBeUnclean: false };
+const NONE_ALIVE = 'No replica that is in sync is alive';
 const CHANGED = 'Cannot force the election: the group has had another one since the preview';
 
 export interface Situation {
@@ -41,13 +42,11 @@ export interface Choice {
 }
 
 /** The next master, or why there is no new one. With `mayBeUnclean`, any is better than none. */
-export function decide(
-  now: Situation,
-  occasion: Occasion,
-  mayBeUnclean: boolean,
-): Choice | Failure {
+export function decide(now: Situation, occasion: Occasion, mayBeUnclean: boolean) {
   const { why, brokerId, seen } = occasion;
-  if (keepsMaster(now, occasion)) return masterStays(now.group);
+  if (keepsMaster(now, occasion)) {
+    return new Failure('MasterStillExists', `Broker ${now.group.masterId} is the master and alive`);
+  }
   if (seen && seen.masterEpoch !== now.group.masterEpoch) {
     return new Failure('ElectMasterFailed', CHANGED);
   }
@@ -69,7 +68,7 @@ function keepsMaster({ group, alive }: Situation, { why, brokerId, seen }: Occas
   if (why === 'stalled') return seen !== group;
   if (why === 'restarted' || why === 'betterLog') return !endsTerm(group, brokerId ?? 0);
   const isWanted = why !== 'requested' || brokerId === group.masterId;
-  return isWanted && alive.some((broker) => isMasterOf(group, broker));
+  return isWanted && hasMaster(group, alive);
 }
 
 /** Whether the registration of a broker shows that the master is gone, or must not stay. */
@@ -84,7 +83,7 @@ export function endsTerm(group: BrokerGroup, registeredId: number): boolean {
 /** `stalled-masters.ts` names only complete brokers, and a person may force any. */
 function mayBeNamed({ group, alive }: Situation, broker: Heartbeat, { why }: Occasion): boolean {
   if (why !== 'requested' || isNew(group)) return true;
-  const isHandOver = alive.some((other) => isMasterOf(group, other));
+  const isHandOver = hasMaster(group, alive);
   const isWhole = broker.logState === 'complete' || (broker.logState === 'restarted' && isHandOver);
   return isWhole && completeReplicas(group).includes(broker.brokerId);
 }
@@ -103,7 +102,13 @@ function withJavaBroker({ group, alive }: Situation, { why, brokerId }: Occasion
 
 /** A broker that surely has every confirmed record, or why none is known yet. */
 export function chooseSafely(situation: Situation): Heartbeat | string {
-  return safetyOf(situation.group).isBlank ? withoutHistory(situation) : withHistory(situation);
+  const { group, alive } = situation;
+  if (safetyOf(group).isBlank) return withoutHistory(situation);
+  const candidates = alive.filter(({ brokerId }) => completeReplicas(group).includes(brokerId));
+  const whole = candidates.filter(({ logState }) => logState === 'complete');
+  // Of the brokers that have caught up, one with all its tables serves sooner.
+  const certain = chooseBest(whole.filter((it) => !it.isInstalling)) ?? chooseBest(whole);
+  return certain ?? chooseRestarted(situation, candidates);
 }
 
 /** The live broker with the newest log, whatever it may lack. */
@@ -117,30 +122,14 @@ export function isNew(group: BrokerGroup): boolean {
 
 /** Whether brokers have logs from a time that the controllers know nothing of. */
 function hasUnknownPast(group: BrokerGroup): boolean {
-  return (
-    safetyOf(group).isBlank &&
-    hasAny(group.replicas.values(), ({ earlierLog }) => earlierLog !== undefined)
-  );
+  return safetyOf(group).isBlank && [...group.replicas.values()].some((it) => it.earlierLog);
 }
 
-/** Of the brokers that have caught up, one with all its tables serves sooner. */
-function chooseWhole(candidates: readonly Heartbeat[]): Heartbeat | undefined {
-  const whole = candidates.filter(({ logState }) => logState === 'complete');
-  return chooseBest(whole.filter(({ isInstalling }) => !isInstalling)) ?? chooseBest(whole);
-}
-
-function withHistory(situation: Situation): Heartbeat | string {
+function chooseRestarted(situation: Situation, candidates: Heartbeat[]): Heartbeat | string {
   const { group, alive, confirmed } = situation;
-  const complete = completeReplicas(group);
-  const candidates = alive.filter(({ brokerId }) => complete.includes(brokerId));
-  const certain = chooseWhole(candidates);
-  if (certain !== undefined) return certain;
   const best = chooseBest(candidates);
   if (best === undefined) return NONE_ALIVE;
-  const missing = complete.filter(
-    (id) =>
-      !alive.some(({ brokerId }) => brokerId === id) && group.replicas.get(id)?.isReplaced !== true,
-  );
+  const missing = completeReplicas(group).filter((id) => mayReturn(situation, id));
   const hasIntactLog =
     safetyOf(group).requiredCopies === 0 ||
     candidates.some(({ logState }) => logState === 'restarted');
@@ -168,13 +157,13 @@ function preferLastMaster(situation: Situation, best: Heartbeat): Heartbeat | st
   const lastMasterId = group.masterId ?? group.lastMasterId;
   if (lastMasterId === undefined || safetyOf(group).requiredCopies > 0) return best;
   const last = alive.find(({ brokerId }) => brokerId === lastMasterId);
-  if (last !== undefined) {
-    return last.epoch === best.epoch && last.maxOffset === best.maxOffset ? last : best;
-  }
-  const mayReturn = group.replicas.get(lastMasterId)?.isReplaced !== true;
-  return mayReturn && waitedMs < LAST_MASTER_MS
-    ? `The live brokers may lack messages: waiting a moment for broker ${lastMasterId}`
-    : best;
+  if (last?.epoch === best.epoch && last.maxOffset === best.maxOffset) return last;
+  if (!mayReturn(situation, lastMasterId) || waitedMs >= LAST_MASTER_MS) return best;
+  return `The live brokers may lack messages: waiting a moment for broker ${lastMasterId}`;
+}
+
+function mayReturn({ group, alive }: Situation, id: number): boolean {
+  return alive.every((it) => it.brokerId !== id) && group.replicas.get(id)?.isReplaced !== true;
 }
 
 /**
@@ -196,11 +185,8 @@ function withoutHistory(situation: Situation): Heartbeat | string {
     return 'The controllers have no history of this group: waiting for more brokers with a log';
   }
   // The log of a master that has run all the time has grown since.
-  const master = alive.find(
-    ({ brokerId, epoch, isMaster }) =>
-      isMaster && epoch === best.epoch && logs.some((log) => log.brokerId === brokerId),
-  );
-  return master ?? alive.find(({ brokerId }) => brokerId === best.brokerId) ?? best;
+  const present = (log: Heartbeat) => alive.find((it) => it.brokerId === log.brokerId) ?? log;
+  return logs.map(present).find((it) => it.isMaster && it.epoch === best.epoch) ?? present(best);
 }
 
 /** The brokers that came with a log, as they were then. */
@@ -223,15 +209,56 @@ function listenMsOf({ group, alive }: Situation, { requiredCopies }: Heartbeat):
   return isSure ? 0 : LISTEN_MS;
 }
 
-/** The command that makes the choice the state of the group. */
-export function commandFor(situation: Situation, choice: Choice, wallMs: number): ElectMaster {
-  const { group, alive } = situation;
+/**
+ * A master that was chosen among too few logs may lack confirmed records. A broker that has them does
+ * not follow it, so it gets a set that can confirm only when all brokers follow. The stores say how
+ * many those are. A backup does not, and needs nobody else: a person has chosen it.
+ */
+export function findReasonToWait(group: BrokerGroup, setSize: number, requiredCopies = 0) {
+  const sizes = Array.from(group.replicas.values(), (it) => it.earlierLog?.groupSize ?? 0);
+  // A group with this majority has no more brokers, even if the store is from a larger one.
+  const size = Math.min(Math.max(0, ...sizes), 2 * requiredCopies - 1);
+  if (!safetyOf(group).isBlank || setSize >= size) return undefined;
+  return `The controllers have no history of this group, and a missing broker may have more messages: start all ${size} brokers, or see \`gantry admin broker force-election\``;
+}
+
+/** Whether the group has gone on after this state, which is then treated like a lost one. */
+export function isOutdated({ group, alive }: Situation): boolean {
+  const { masterEpoch, masterId, replicas, syncStateSetEpoch } = group;
+  const { isBlank, requiredCopies } = safetyOf(group);
+  // RocketMQ's brokers would not ask for their ids again.
+  if (isBlank || [...replicas.values()].some((it) => !it.startId && !it.isReplaced)) return false;
+  const master = alive.find((it) => it.brokerId === masterId);
+  const leads = master?.isMaster === true && master.masterEpoch === masterEpoch;
+  if (leads && (master.setEpoch ?? 0) > syncStateSetEpoch) return true;
+  const later = alive.filter(
+    (it) =>
+      (it === master ? it.masterEpoch : it.epoch) > masterEpoch ||
+      (it.seenSetEpoch ?? 0) > syncStateSetEpoch,
+  );
+  // A store from elsewhere may have any epoch. It counts for nothing against a working group.
+  const agreeing = alive.filter(
+    (it) => it.logState === 'complete' && it.masterEpoch <= masterEpoch && !later.includes(it),
+  );
+  if (agreeing.length >= Math.max(1, requiredCopies)) return false;
+  const isMajority = requiredCopies > 1 && later.length >= requiredCopies;
+  // Such a store gets no role. So without one, a single broker is believed only if none disagrees.
+  const believed = later.filter(
+    (it) => agreeing.length === 0 || it.isMaster || it.logState === 'complete',
+  );
+  return isMajority || believed.some(({ brokerId }) => completeReplicas(group).includes(brokerId));
+}
+
+/** The command that makes the choice the state of the group. Without one, it ends the master's term. */
+export function commandFor({ group, alive }: Situation, choice: Choice | undefined, cause: Cause) {
+  const command = { kind: 'elect-master', brokerName: group.brokerName, ...NOBODY, cause } as const;
+  if (choice === undefined) return command;
   const { acceptsLoss, master } = choice;
   const { brokerId, epoch, maxOffset, priority, requiredCopies, startId } = master;
   const known = alive.flatMap((broker) => [broker.epoch, broker.masterEpoch]);
   // The number depends on the time. So controllers that lose their data again give another epoch,
   // and no two masters write different records under the same one.
-  const unknown = UNKNOWN_EPOCHS + (Math.floor(wallMs / 1000) % SKIPPED_EPOCHS_RANGE);
+  const unknown = UNKNOWN_EPOCHS + (Math.floor(cause.timestamp / 1000) % SKIPPED_EPOCHS_RANGE);
   const skipped = hasUnknownPast(group) && epoch >= 0 ? unknown : 0;
   const lastEpoch = Math.max(group.masterEpoch, ...known) + skipped;
   const before = safetyOf(group);
@@ -240,7 +267,7 @@ export function commandFor(situation: Situation, choice: Choice, wallMs: number)
   const keepsOthers = startId !== undefined && !acceptsLoss && !before.isBlank;
   const intact = earlierLogsOf(group, alive).filter(({ logState }) => logState !== 'mayLackTail');
   return {
-    ...commandWithoutMaster(group),
+    ...command,
     brokerId,
     isDesignated: true,
     mayBeUnclean: true,
@@ -254,11 +281,4 @@ export function commandFor(situation: Situation, choice: Choice, wallMs: number)
       isBlank: before.isBlank && !acceptsLoss && requiredCopies > Math.max(1, intact.length),
     },
   };
-}
-
-/** The command that ends the term of a master that has no successor. */
-export function commandWithoutMaster({ brokerName }: BrokerGroup): ElectMaster {
-  const kind = 'elect-master';
-  const nobody = { brokerId: undefined, candidates: [] };
-  return { kind, brokerName, ...nobody, isDesignated: false, mayBeUnclean: false };
 }

@@ -2,122 +2,98 @@
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import * as bodies from '../protocol/bodies/mod.ts';
 import { controllerRequests, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
-import { decodeMessage, type Message } from '../raft/mod.ts';
+import { decodeMessage, RaftRefusal, requireMessage } from '../raft/mod.ts';
 import { type Handlers, NO_ANSWER, type Request } from '../remoting/mod.ts';
-import { FIRST_ID, UNKNOWN_GROUP } from './broker-groups.ts';
-import type { BrokerGroup } from './commands.ts';
+import { NO_GROUP, UNKNOWN_GROUP } from './broker-groups.ts';
+import type { BrokerGroup, Command } from './commands.ts';
 import { controllerSchema } from './config.ts';
 import { chooseBest, endsTerm } from './election-rules.ts';
-import { type Heartbeat, heartbeatOf } from './live-brokers.ts';
-import { findReasonToWait } from './lost-history.ts';
+import type { Elections } from './elections.ts';
+import { hasMaster, heartbeatOf } from './live-brokers.ts';
 import type { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
-import { orThrow } from './proposals.ts';
 import { completeReplicas, masterFieldsOf, safetyOf } from './safety.ts';
 
 type Table = typeof controllerRequests;
 type Name = keyof Table;
-type Serve<N extends Name> = (
-  request: Request<Table, N>,
-  parts: Parts,
-) => ReturnType<Handlers<Table>[N]>;
+type Served = { [N in Name]: (request: Request<Table, N>, parts: Parts) => Answer<N> };
+type Answer<N extends Name> = ReturnType<Handlers<Table>[N]>;
 
-export interface Parts extends ControllerParts {
-  readonly elections: MasterElection;
-  /** The properties file of the controller, to which live changes are written. */
-  readonly configFile: string | undefined;
-}
+export type Parts = ControllerParts & { elections: Elections; configFile: string | undefined };
 
 /** Requests can never change these, whatever `configBlackList` says. */
 const PROTECTED = ['configBlackList', 'configStorePath', 'rocketmqHome'];
 
 export function controllerHandlers(parts: Parts): Handlers<Table> {
-  const all: { readonly [N in Name]: Serve<N> } = { ...ofBrokers, ...ofOthers };
+  const all: Served = { ...ofBrokers, ...ofOthers };
   const serve = <N extends Name>(request: Request<Table, N>) => {
     const { command, name } = request;
     const isPassed = parts.relay.isAsked(command) && name in ofBrokers && !isOneway(command);
-    return isPassed ? passOn(request, parts) : all[name](request, parts);
+    if (isPassed) return parts.relay.ask(request, () => parts.elections.hasJustWoken);
+    const answer: unknown = all[name](request, parts);
+    return answer instanceof Promise ? answer.catch(throwNotLeader) : answer;
   };
   return Object.fromEntries(Object.keys(all).map((name) => [name, serve])) as never;
 }
 
-async function passOn<N extends Name>(
-  { command, connection, name }: Request<Table, N>,
-  parts: Parts,
-) {
-  // A master relies on it that a request which it has given up takes no effect much later.
-  const answer = await parts.relay.ask(command, () => parts.elections.hasJustWoken);
-  if (answer) return { ...answer, header: controllerRequests[name].response.decode(answer.fields) };
-  // A refusal would say that the request has had no effect, which is not known.
-  connection.destroy();
-  return NO_ANSWER;
+function throwNotLeader(cause: unknown): never {
+  if (!(cause instanceof RaftRefusal)) throw cause;
+  throw new Failure('NotControllerLeader', 'The controller is not in leader state', { cause });
 }
 
 /** What brokers send. Only these requests are passed on to the leader. */
 const ofBrokers = {
-  BROKER_HEARTBEAT({ command, connection, header }, { clock, elections, groups, live, relay }) {
+  BROKER_HEARTBEAT({ command, connection, header }, { clock, elections, relay }) {
     const broker = heartbeatOf(header);
-    live.onHeartbeat(broker, connection, clock.monotonicMs());
+    const election = elections.of(broker.brokerName);
+    election.live.onHeartbeat(broker, connection, clock.monotonicMs());
     if (relay.isAsked(command) && !elections.hasJustWoken) {
       relay.passHeartbeat(command, connection);
       // The notice of the leader does not reach this broker.
-      const group = groups.find(broker.brokerName);
+      const { group } = election;
       const isKnown = group?.replicas.get(broker.brokerId)?.address === broker.address;
-      if (isKnown && group.masterEpoch > broker.masterEpoch) elections.notify(group, broker);
+      if (isKnown && group.masterEpoch > broker.masterEpoch) election.notify(group, broker);
     }
     return { remark: 'Heart beat success' };
   },
 
-  async CONTROLLER_GET_NEXT_BROKER_ID({ header }, { groups, proposals }) {
+  async CONTROLLER_GET_NEXT_BROKER_ID({ header }, { groups, node }) {
     const { clusterName, brokerName = '' } = header;
-    await proposals.catchUp();
-    const nextBrokerId = groups.find(brokerName)?.nextBrokerId ?? FIRST_ID;
+    await node.readBarrier();
+    const { nextBrokerId } = groups.find(brokerName) ?? NO_GROUP;
     return { header: { clusterName, brokerName, nextBrokerId } };
   },
 
-  async CONTROLLER_APPLY_BROKER_ID({ header }, { proposals }) {
+  async CONTROLLER_APPLY_BROKER_ID({ header }, { elections }) {
     const { clusterName = '', brokerName = '', registerCheckCode: checkCode = '' } = header;
     const { appliedBrokerId: brokerId = 0, logEpoch: epoch = -1, logEnd = 0, groupSize } = header;
     const earlierLog = logEnd > 0 ? { epoch, maxOffset: logEnd, groupSize } : undefined;
-    const kind = 'apply-broker-id';
-    await proposals.propose({ kind, clusterName, brokerName, brokerId, checkCode, earlierLog });
+    const applied = { clusterName, brokerName, brokerId, checkCode, earlierLog };
+    await elections.of(brokerName).propose({ kind: 'apply-broker-id', ...applied });
     return { header: { clusterName, brokerName } };
   },
 
-  async CONTROLLER_REGISTER_BROKER({ header }, parts) {
-    const { elections, groups, live, proposals } = parts;
+  async CONTROLLER_REGISTER_BROKER({ header }, { elections }) {
     const { brokerName = '', brokerId = 0, brokerAddress: address = '', startId } = header;
-    const asker = { brokerName, brokerId, address, startId };
-    if (startId !== undefined) requireOwnId(parts, asker);
-    const before = await proposals.propose({ kind: 'register-broker', ...asker });
+    const asker = { kind: 'register-broker', brokerName, brokerId, address, startId } as const;
+    const election = elections.of(brokerName);
+    if (startId !== undefined) requireOwnId(election, asker);
+    const before = await election.propose(asker);
     const why = before.masterId === brokerId ? 'restarted' : 'betterLog';
-    if (endsTerm(before, brokerId)) await elections.hold(brokerName, { why, brokerId });
-    const group = groups.find(brokerName);
+    if (endsTerm(before, brokerId)) await election.hold({ why, brokerId });
+    const { group, live } = election;
     if (group === undefined) throw new Failure('BrokerNotRegistered', UNKNOWN_GROUP);
-    const master = (group.masterId === brokerId || live.hasMaster(group)) && masterFieldsOf(group);
+    const master =
+      (group.masterId === brokerId || hasMaster(group, live.alive)) && masterFieldsOf(group);
     const body = bodies.syncStateSet.encode(group);
     return { header: { clusterName: group.clusterName, brokerName, ...master }, body };
   },
 
-  async CONTROLLER_ALTER_SYNC_STATE_SET({ header, body }, parts) {
-    const { clock, elections, groups, live, proposals } = parts;
-    const { brokerName = '', masterBrokerId: masterId = 0, masterEpoch = 0 } = header;
-    const { requiredCopies } = header;
+  async CONTROLLER_ALTER_SYNC_STATE_SET({ header, body }, { elections }) {
+    const { brokerName = '', masterBrokerId = 0, masterEpoch = 0, requiredCopies } = header;
     const asked = bodies.syncStateSet.decode(body);
-    const outcome = await proposals.decide(brokerName, (propose) => {
-      const [before, heard] = [groups.find(brokerName), live.idsOf(brokerName)];
-      // Gantry's master proposes only replicas that follow it, whether the controllers hear them or
-      // not. For others, a member that is not heard must not prevent the removal of a dead one.
-      const present = before?.syncStateSet ?? [];
-      const alive = requiredCopies === undefined ? [...heard, ...present] : asked.syncStateSet;
-      const cause = { timestamp: clock.wallMs(), heard };
-      const change = { brokerName, masterId, masterEpoch, ...asked, alive, requiredCopies, cause };
-      const reason = before && findReasonToWait(before, change);
-      if (!before || !reason) return propose({ kind: 'alter-sync-state-set', ...change });
-      elections.warnOnce(before, 'A group takes no messages yet', reason);
-      throw new Failure('AlterSyncStateSetFailed', reason);
-    });
-    const group = orThrow(outcome);
+    const change = { brokerName, masterId: masterBrokerId, masterEpoch, ...asked, requiredCopies };
+    const group = await elections.of(brokerName).alterSet(change);
     const fields = { ...masterFieldsOf(group), newSyncStateSetEpoch: group.syncStateSetEpoch };
     return { header: fields, body: bodies.syncStateSet.encode(group) };
   },
@@ -127,7 +103,7 @@ const ofBrokers = {
     // Java's controllers ask without a broker by sending -1.
     const brokerId = header.brokerId === -1 ? undefined : header.brokerId;
     const why = designateElect === true ? 'requested' : 'notAlive';
-    const outcome = await elections.hold(brokerName, { why, brokerId });
+    const outcome = await elections.of(brokerName).hold({ why, brokerId });
     if (!(outcome instanceof Failure)) return answerToElection(outcome, true);
     const [group, { name, message: remark }] = [groups.find(brokerName), outcome];
     const code = responseCodes.CONTROLLER_MASTER_STILL_EXIST;
@@ -137,7 +113,7 @@ const ofBrokers = {
   },
 
   async CONTROLLER_GET_REPLICA_INFO({ header: { brokerName = '', brokerId, startId } }, parts) {
-    await parts.proposals.catchUp();
+    await parts.node.readBarrier();
     const group = parts.groups.find(brokerName);
     if (group === undefined) throw new Failure('BrokerMetadataNotFound', UNKNOWN_GROUP);
     if (brokerId !== undefined && !isRegistered(group, brokerId, startId)) {
@@ -147,52 +123,68 @@ const ofBrokers = {
     return { header, body: bodies.syncStateSet.encode(group) };
   },
 
-  async CONTROLLER_GET_SYNC_STATE_DATA({ body }, { groups, live, proposals }) {
+  async CONTROLLER_GET_SYNC_STATE_DATA({ body }, { elections, groups, node }) {
     const names = body.length === 0 ? [] : bodies.brokerNames.decode(body);
     if (names.length === 0) throw new Failure('InternalError', 'not set any response code');
-    await proposals.catchUp();
+    await node.readBarrier();
     const entries = names
       .flatMap((name) => groups.find(name) ?? [])
-      .map((group) => [group.brokerName, replicasOf(group, live.idsOf(group.brokerName))] as const);
+      .map((group) => [group.brokerName, replicasOf(group, elections)] as const);
     return { body: bodies.brokerReplicas.encode({ replicasInfoTable: new Map(entries) }) };
   },
-} satisfies { readonly [N in Name]?: Serve<N> };
+} satisfies Partial<Served>;
 
-const ofOthers: { readonly [N in Exclude<Name, keyof typeof ofBrokers>]: Serve<N> } = {
+const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
   /** The first request is a preview. The second one names the epoch of the preview. */
-  async CONTROLLER_FORCE_ELECTION({ header }, { elections, groups, live, proposals }) {
+  async CONTROLLER_FORCE_ELECTION({ header }, { elections, node }) {
     const { brokerName, masterEpoch } = header;
-    await proposals.catchUp();
-    const group = groups.find(brokerName);
+    await node.readBarrier();
+    const election = elections.of(brokerName);
+    const { group, live } = election;
     if (group === undefined) {
       throw new Failure('BrokerMetadataNotFound', `There is no broker group "${brokerName}"`);
     }
-    const { brokerId } = requireMaster(live.membersOf(group), header.brokerId);
+    const { alive } = election.situationOf(group);
+    const wanted = alive.filter((it) => (header.brokerId ?? it.brokerId) === it.brokerId);
+    const brokerId = chooseBest(wanted)?.brokerId;
+    if (brokerId === undefined) {
+      const ids = alive.map((it) => it.brokerId).join(', ');
+      const reason = ids ? `only brokers ${ids} are alive` : 'no broker of the group is alive';
+      throw new Failure('ElectMasterFailed', `Cannot force an election: ${reason}`);
+    }
     const replicas = Array.from(group.replicas, ([id, { address }]) => {
-      const { confirmOffset, epoch, maxOffset } = live.lastOf(brokerName, id) ?? {};
-      const isAlive = live.idsOf(brokerName).includes(id);
+      const { confirmOffset, epoch, maxOffset } =
+        live.registered.findLast((it) => it.brokerId === id) ?? {};
+      const isAlive = live.ids.includes(id);
       const wasComplete = completeReplicas(group).includes(id);
       return { address, brokerId: id, confirmOffset, epoch, isAlive, maxOffset, wasComplete };
     });
     if (masterEpoch !== undefined) {
-      orThrow(await elections.hold(brokerName, { why: 'forced', brokerId, seen: { masterEpoch } }));
+      const outcome = await election.hold({ why: 'forced', brokerId, seen: { masterEpoch } });
+      if (outcome instanceof Failure) throw outcome;
     }
     return { body: bodies.forcedElection.encode({ ...group, brokerId, replicas }) };
   },
 
-  async CONTROLLER_GET_ELECTION_HISTORY(_, { groups, proposals }) {
-    await proposals.catchUp();
+  async CONTROLLER_GET_ELECTION_HISTORY(_, { groups, node }) {
+    await node.readBarrier();
     const entries = groups.all.map(({ brokerName, clusterName, history = [] }) => {
       return [brokerName, { cluster: clusterName, events: history }] as const;
     });
     return { body: bodies.electionHistory.encode({ groups: new Map(entries) }) };
   },
 
-  async CLEAN_BROKER_DATA({ header }, { live, proposals }) {
+  async CLEAN_BROKER_DATA({ header }, { elections }) {
     const { brokerName, isCleanLivingBroker: mayBeAlive = false } = header;
-    const brokerIds = idsOf(header.brokerControllerIdsToClean);
-    const alive = live.idsOf(brokerName);
-    await proposals.propose({ kind: 'clean-brokers', brokerName, brokerIds, alive, mayBeAlive });
+    const ids = header.brokerControllerIdsToClean?.trim() ?? '';
+    if (ids !== '' && !ids.split(';').every((id) => /^\d+$/.test(id.trim()))) {
+      const expected = 'expected ids separated by ";", such as 1;2';
+      throw new Failure('InvalidBrokerCleaning', `Cannot clean "${ids}": ${expected}`);
+    }
+    const brokerIds = ids.match(/\d+/g)?.map(Number);
+    const election = elections.of(brokerName);
+    const alive = election.live.ids;
+    await election.propose({ kind: 'clean-brokers', brokerName, brokerIds, alive, mayBeAlive });
     return {};
   },
 
@@ -225,7 +217,7 @@ const ofOthers: { readonly [N in Exclude<Name, keyof typeof ofBrokers>]: Serve<N
 
   CONTROLLER_RAFT_MESSAGE({ connection, header, body }, { config, node, sender }) {
     const { controllerDLegerGroup: group, controllerDLegerSelfId: self } = config;
-    const message = read(body);
+    const message = requireMessage(decodeMessage, body);
     if (header.group !== group || message.to !== self) {
       const expected = `this is "${self}" of "${group}"; check controllerDLegerPeers`;
       const found = `"${message.to}" of "${header.group}"`;
@@ -240,21 +232,17 @@ const ofOthers: { readonly [N in Exclude<Name, keyof typeof ofBrokers>]: Serve<N
 };
 
 /** Throws a `Failure` if another broker has the id. */
-function requireOwnId(
-  { groups, live }: ControllerParts,
-  asker: Pick<Heartbeat, 'address' | 'brokerId' | 'brokerName' | 'startId'>,
-): void {
+function requireOwnId({ group, live }: MasterElection, asker: Command<'register-broker'>): void {
   const { address, brokerId, brokerName } = asker;
   const name = `Broker id ${brokerId} of "${brokerName}"`;
   // Controllers without a history may have given it to an empty broker. They rank only the logs that
   // brokers apply with, so this one must apply again.
-  const group = groups.find(brokerName);
   const replica = group && safetyOf(group).isBlank ? group.replicas.get(brokerId) : undefined;
   const isGiven = replica && replica.earlierLog === undefined && replica.address !== address;
-  if (isGiven && (live.findProcess(asker)?.maxOffset ?? 0) > 0) {
+  if (isGiven && (live.find(asker)?.maxOffset ?? 0) > 0) {
     throw new Failure('BrokerNotRegistered', `${name} was given to ${replica.address}`);
   }
-  const holder = live.of(brokerName).find((broker) => broker.brokerId === brokerId);
+  const holder = live.alive.find((broker) => broker.brokerId === brokerId);
   if (holder === undefined || holder.address === address) return;
   throw new Failure('BrokerIdInvalid', `${name} is in use at ${holder.address}`);
 }
@@ -274,41 +262,13 @@ function isRegistered(group: BrokerGroup, brokerId: number, startId: string | un
   return replica !== undefined && (startId === undefined || !safetyOf(group).isBlank);
 }
 
-function replicasOf(group: BrokerGroup, alive: readonly number[]) {
+function replicasOf(group: BrokerGroup, elections: Elections) {
   const { brokerName, replicas, syncStateSet } = group;
-  const shown = [...replicas].map(([brokerId, { address: brokerAddress }]) => {
-    return { alive: alive.includes(brokerId), brokerAddress, brokerId, brokerName };
+  const { ids } = elections.of(brokerName).live;
+  const shown = Array.from(replicas, ([brokerId, { address: brokerAddress }]) => {
+    return { alive: ids.includes(brokerId), brokerAddress, brokerId, brokerName };
   });
-  return {
-    ...masterFieldsOf(group),
-    inSyncReplicas: shown.filter(({ brokerId }) => syncStateSet.includes(brokerId)),
-    notInSyncReplicas: shown.filter(({ brokerId }) => !syncStateSet.includes(brokerId)),
-  };
-}
-
-function requireMaster(alive: readonly Heartbeat[], wanted: number | undefined): Heartbeat {
-  const master = chooseBest(alive.filter(({ brokerId }) => (wanted ?? brokerId) === brokerId));
-  if (master !== undefined) return master;
-  const ids = alive.map(({ brokerId }) => brokerId).join(', ');
-  const reason = ids === '' ? 'no broker of the group is alive' : `only brokers ${ids} are alive`;
-  throw new Failure('ElectMasterFailed', `Cannot force an election: ${reason}`);
-}
-
-function idsOf(text: string | undefined): number[] | undefined {
-  if (text === undefined || text.trim() === '') return undefined;
-  const ids = text.split(';').map((id) => (/^\s*\d+\s*$/.test(id) ? Number(id) : Number.NaN));
-  if (!ids.some(Number.isNaN)) return ids;
-  throw new Failure(
-    'InvalidBrokerCleaning',
-    `Cannot clean "${text}": expected ids separated by ";", such as 1;2`,
-  );
-}
-
-function read(body: Buffer): Message {
-  try {
-    return decodeMessage(body);
-  } catch (error) {
-    if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
-    throw new Failure('MalformedRequest', `Cannot read a Raft message: ${error.message}`);
-  }
+  const inSyncReplicas = shown.filter(({ brokerId }) => syncStateSet.includes(brokerId));
+  const notInSyncReplicas = shown.filter((replica) => !inSyncReplicas.includes(replica));
+  return { ...masterFieldsOf(group), inSyncReplicas, notInSyncReplicas };
 }

@@ -16,17 +16,15 @@ import {
   serverTlsOf,
   timeRequests,
 } from '../remoting/mod.ts';
-import { type Address, formatAddress, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
-import type { BrokerGroups } from './broker-groups.ts';
-import { type ControllerConfig, ownAddress } from './config.ts';
-import { controllerHandlers, type Parts } from './handlers.ts';
-import { MasterElection } from './master-election.ts';
-import { observe } from './metrics.ts';
+import { formatAddress, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
+import { type ControllerConfig, defaultStateFolder, ownAddress } from './config.ts';
+import { Elections } from './elections.ts';
+import { controllerHandlers } from './handlers.ts';
+import { meterOf } from './metrics.ts';
 import { assemble } from './parts.ts';
 import { RaftMembership } from './raft-membership.ts';
-import { defaultStateFolder } from './state-folder.ts';
 
-export interface ControllerOptions {
+interface ControllerOptions {
   /** The properties file of the controller. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
   /** Names of the options that were set explicitly; if absent, all were. */
@@ -35,24 +33,14 @@ export interface ControllerOptions {
   readonly registry?: MetricsRegistry;
 }
 
-export interface Controller extends AsyncDisposable {
-  /** The address it listens on, with the actual port. */
-  readonly address: Address;
-  readonly registry: MetricsRegistry;
-  readonly isLeader: boolean;
-  /** What it knows of the broker groups, for tools in the same process. */
-  readonly groups: BrokerGroups;
-  /** Whether the controllers have a leader. */
-  ready(): boolean;
-  close(): Promise<void>;
-}
+export type Controller = Readonly<Awaited<ReturnType<typeof startController>>>;
 
 /** Resolves once it listens. Rejects with a `NetworkError`, or a `DiskError` for its state. */
 export async function startController(
   machine: Runtime,
   config: ControllerConfig,
   { configFile, given, registry = new MetricsRegistry() }: ControllerOptions = {},
-): Promise<Controller> {
+) {
   const credentials = ownCredentialsOf(machine, config, 'controller');
   const runtime = secured(machine, config, undefined);
   if (given?.has('controllerStorePath') === false) {
@@ -60,14 +48,14 @@ export async function startController(
   }
   makeDurableFolder(runtime.disk, config.controllerStorePath);
   const lock = await runtime.disk.lock(config.controllerStorePath);
-  const parts = assemble(runtime, config, credentials);
-  const { client, groups, node, relay } = parts;
-  const elections = new MasterElection(parts);
+  const shared = assemble(runtime, config, credentials);
+  const parts = { ...shared, elections: new Elections(shared), configFile };
+  const { client, elections, groups, internalErrors, node, relay } = parts;
   const membership = new RaftMembership(parts);
   // Only Raft changes what a controller stores. All else decides, so its bugs are contained.
   const watch = runtime.clock.every(config.scanNotActiveBrokerInterval, () => {
-    runtime.internalErrors.attempt('checking the brokers', () => elections.scan());
-    runtime.internalErrors.attempt('checking the controllers', () => membership.reconcile());
+    internalErrors.attempt('checking the brokers', () => elections.scan());
+    internalErrors.attempt('checking the controllers', () => membership.reconcile());
   });
   const close = async (): Promise<void> => {
     watch.cancel();
@@ -77,31 +65,7 @@ export async function startController(
     lock.release();
   };
   let closing: Promise<void> | undefined;
-  const isStopping = (): boolean => closing !== undefined;
-  const listening = listen({ ...parts, elections, configFile }, registry, isStopping);
-  const server = await listening.catch(async (error: unknown) => {
-    await close();
-    throw error;
-  });
-  const { address } = server;
-  runtime.log.info('Controller started', { address: formatAddress(address) });
-  const stop = (): Promise<void> => (closing ??= server.close().then(close));
-  return {
-    address,
-    registry,
-    groups,
-    get isLeader() {
-      return node.isLeader;
-    },
-    ready: () => !isStopping() && node.leader !== undefined && !node.isBehind,
-    close: stop,
-    [Symbol.asyncDispose]: stop,
-  };
-}
-
-async function listen(parts: Parts, registry: MetricsRegistry, isStopping: () => boolean) {
-  const { config, elections, internalErrors, live, relay } = parts;
-  const metrics = observe(registry, parts, elections);
+  const metrics = registry.add(meterOf(parts));
   showInternalErrors(parts, metrics);
   const handlers = controllerHandlers(parts);
   const options = {
@@ -117,12 +81,26 @@ async function listen(parts: Parts, registry: MetricsRegistry, isStopping: () =>
     onClosed: (connection) => {
       relay.close([connection]);
       // Connections that this controller closes say nothing about the brokers.
-      if (isStopping()) return;
-      internalErrors.attempt('a closed connection', () =>
-        elections.onBrokersLost(live.onDisconnected(connection), 'closed'),
-      );
+      if (closing) return;
+      internalErrors.attempt('a closed connection', () => elections.onDisconnected(connection));
     },
+  }).catch(async (error: unknown) => {
+    await close();
+    throw error;
   });
   observeLimits(metrics, server);
-  return server;
+  const { address } = server;
+  runtime.log.info('Controller started', { address: formatAddress(address) });
+  const stop = (): Promise<void> => (closing ??= server.close().then(close));
+  return {
+    address,
+    registry,
+    groups,
+    get isLeader() {
+      return node.isLeader;
+    },
+    ready: () => !closing && node.isInQuorum,
+    close: stop,
+    [Symbol.asyncDispose]: stop,
+  };
 }

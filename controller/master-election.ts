@@ -1,147 +1,128 @@
 /**
- * Keeps a working master in each broker group while this controller is the leader. It notices the
+ * Keeps a working master in one broker group while this controller is the leader. It notices the
  * occasions for an election, and carries out what `election-rules.ts` decides.
+ *
+ * The commands of the group go to Raft one after another, so a decision is applied to exactly the
+ * state from which it was made. Promises reject with a `RaftRefusal` if this is not the leader.
  */
 import { syncStateSet } from '../protocol/bodies/mod.ts';
 import { brokerRequests, Failure } from '../protocol/mod.ts';
+import { RaftRefusal } from '../raft/mod.ts';
 import { assert, sleep } from '../runtime/mod.ts';
 import { type Outcome, UNKNOWN_GROUP } from './broker-groups.ts';
-import type { BrokerGroup } from './commands.ts';
+import type { BrokerGroup, Command } from './commands.ts';
 import { causeOf, type Occasion } from './election-history.ts';
-import {
-  type Choice,
-  commandFor,
-  commandWithoutMaster,
-  decide,
-  isNew,
-  type Situation,
-} from './election-rules.ts';
-import { type Heartbeat, isMasterOf } from './live-brokers.ts';
-import { isOutdated } from './lost-history.ts';
+import * as rules from './election-rules.ts';
+import { type Heartbeat, hasMaster, LiveBrokers } from './live-brokers.ts';
 import type { ControllerParts } from './parts.ts';
 import { masterFieldsOf } from './safety.ts';
 import { StalledMasters } from './stalled-masters.ts';
 
 /** A new leader may not have received heartbeats from all brokers yet. */
 const GRACE_MS = 3000;
-/** A scan that is later than this shows that the controller itself did not run. */
-const PAUSE_MS_MIN = 200;
-const LONG_PAUSE_MS = 1000;
 const RETRY_MS = 3000;
 const LOSSES = { silent: 'it is silent', closed: 'its connection is closed' };
 
-/** What this controller remembers of a group beside the replicated state. */
-interface Notes {
-  isElecting?: boolean;
-  /** Since when the group has needed a master, and the reason that was logged last. */
-  waitingSinceMs?: number | undefined;
-  warned?: string;
-  /** Elections after the first, by the state of the master that they replaced. */
-  readonly replacements: Record<'alive' | 'lost', number>;
-}
-
 export class MasterElection {
+  readonly live: LiveBrokers;
+  /** Elections after the first, by the state of the master that they replaced. */
+  readonly replacements = { alive: 0, lost: 0 };
   readonly #parts: ControllerParts;
-  readonly #stalled = new StalledMasters();
-  readonly #notes = new Map<string, Notes>();
-  /** When this controller became the leader; undefined while it is not the leader. */
-  #leaderSinceMs: number | undefined;
-  #scannedMs: number;
-  #wokeMs = Number.NEGATIVE_INFINITY;
-  electionCount = 0;
+  readonly #name: string;
+  #stalled = new StalledMasters();
+  /** The end of the last task, while there is one. */
+  #turn: Promise<unknown> | undefined;
+  #isElecting = false;
+  /** Since when the group has needed a master, and the reason that was logged last. */
+  #waiting: { sinceMs?: number; reason?: string } = {};
 
-  constructor(parts: ControllerParts) {
+  constructor(parts: ControllerParts, brokerName: string) {
     this.#parts = parts;
-    this.#scannedMs = parts.clock.monotonicMs();
+    this.#name = brokerName;
+    this.live = new LiveBrokers(() => this.group, parts.log);
   }
 
-  /** Whether requests that it reads now may have waited so long that their senders have given up. */
-  get hasJustWoken(): boolean {
-    const awakeMs = this.#parts.clock.monotonicMs() - this.#wokeMs;
-    return this.#pauseMs > LONG_PAUSE_MS || awakeMs < LONG_PAUSE_MS;
+  get group(): BrokerGroup | undefined {
+    return this.#parts.groups.find(this.#name);
   }
 
-  notesOn({ brokerName }: BrokerGroup): Notes {
-    const notes = this.#notes.get(brokerName) ?? { replacements: { alive: 0, lost: 0 } };
-    this.#notes.set(brokerName, notes);
-    return notes;
+  get isUnused(): boolean {
+    return !this.group && !this.#turn && this.live.alive.length === 0;
   }
 
-  /** Expires silent brokers, and starts an election for each group without a working master. */
-  scan(): void {
-    const { clock, groups, internalErrors, live, node } = this.#parts;
-    const [nowMs, pauseMs] = [clock.monotonicMs(), this.#pauseMs];
-    this.#scannedMs = nowMs;
-    if (pauseMs > LONG_PAUSE_MS) this.#wokeMs = nowMs;
-    if (pauseMs > PAUSE_MS_MIN) live.discount(pauseMs, nowMs);
-    if (pauseMs > PAUSE_MS_MIN || !node.isLeader) this.#stalled.clear();
-    for (const name of this.#notes.keys()) if (!groups.find(name)) this.#notes.delete(name);
-    this.onBrokersLost(live.expire(nowMs), 'silent');
-    this.#leaderSinceMs = node.isLeader ? (this.#leaderSinceMs ?? nowMs) : undefined;
-    if (this.#leaderSinceMs === undefined) return;
-    const isNewLeader = nowMs - this.#leaderSinceMs < GRACE_MS;
-    for (const group of groups.all) {
-      const check = (): void => this.#begin(group, this.#findOccasion(group, isNewLeader));
-      // A bug that one group meets must not stop the elections of the others.
-      internalErrors.attempt('checking a broker group', check, { brokerName: group.brokerName });
-    }
+  /** Expires silent brokers, and starts an election if the group has no working master. */
+  scan(pauseMs: number, ledMs: number): void {
+    const [{ clock, node }, { group }] = [this.#parts, this];
+    if (pauseMs > 0 || !node.isLeader) this.#stalled = new StalledMasters();
+    this.onLost(this.live.expire(clock.monotonicMs(), pauseMs), 'silent');
+    if (group === undefined) this.#waiting = {};
+    else if (node.isLeader) void this.#begin(this.#findOccasion(group, ledMs));
   }
 
   /** Brokers have died, or have lost their connection to this controller. */
-  onBrokersLost(brokers: readonly Heartbeat[], why: keyof typeof LOSSES): void {
-    const { groups, log, node } = this.#parts;
-    for (const broker of brokers) {
-      const { brokerName, brokerId, address } = broker;
+  onLost(brokers: readonly Heartbeat[], why: keyof typeof LOSSES): void {
+    const { log, node } = this.#parts;
+    for (const { brokerName, brokerId, address } of brokers) {
       log.warn('Lost a broker', { brokerName, brokerId, address, reason: LOSSES[why] });
-      const group = groups.find(brokerName);
-      if (node.isLeader && group && isMasterOf(group, broker)) this.#begin(group, { why });
     }
+    if (node.isLeader && this.group && hasMaster(this.group, brokers)) void this.#begin({ why });
   }
 
-  /** Holds an election with the current state. `MasterNotAvailable` ends the master's term. */
-  hold(brokerName: string, occasion: Occasion): Promise<Outcome> {
-    const { clock, groups, log, proposals } = this.#parts;
-    return proposals.decide(brokerName, async (propose) => {
-      const group = groups.find(brokerName);
-      if (group === undefined) return new Failure('BrokerNotRegistered', UNKNOWN_GROUP);
-      const situation = this.#situationOf(group);
-      if (isOutdated(group, situation.alive)) {
-        log.warn('The brokers know a later state: learning the group again', { brokerName });
-        this.#notes.delete(brokerName);
-        await propose({ kind: 'clean-brokers', brokerName, alive: [], mayBeAlive: true });
-        return new Failure('BrokerNotRegistered', UNKNOWN_GROUP);
+  /** Rejects with a `Failure` if the command is refused. */
+  propose(command: Command): Promise<BrokerGroup> {
+    return this.#inTurn(() => this.#commit(command));
+  }
+
+  /** Like `propose`, but a group without a history may have to wait. */
+  alterSet(change: Omit<Command<'alter-sync-state-set'>, 'alive' | 'kind'>): Promise<BrokerGroup> {
+    return this.#inTurn(async () => {
+      await this.#parts.node.readBarrier();
+      const [{ group }, heard] = [this, this.live.ids];
+      if (group === undefined) throw new Failure('AlterSyncStateSetFailed', UNKNOWN_GROUP);
+      const { requiredCopies, syncStateSet: asked } = change;
+      const reason = rules.findReasonToWait(group, asked.length, requiredCopies);
+      if (reason !== undefined) {
+        this.#warnOnce('A group takes no messages yet', reason);
+        throw new Failure('AlterSyncStateSetFailed', reason);
       }
-      const choice = this.choose(situation, occasion);
-      const cause = causeOf(group, occasion, clock.wallMs());
-      if (choice instanceof Failure) {
-        const hasEnded = choice.name === 'MasterNotAvailable' && group.masterId !== undefined;
-        if (hasEnded) await propose({ ...commandWithoutMaster(group), cause });
-        return choice;
-      }
-      if (occasion.why === 'stalled') {
-        const facts = { brokerName, masterId: group.masterId };
-        log.warn('The master reaches too few replicas: trying another one', facts);
-      }
-      const elected = await propose({ ...commandFor(situation, choice, cause.timestamp), cause });
-      assert(!(elected instanceof Failure), 'an election on the state that has decided it');
-      this.#announce(situation, choice, elected);
-      return elected;
+      // Gantry's master proposes only replicas that follow it, whether the controllers hear them or
+      // not. For others, a member that is not heard must not prevent the removal of a dead one.
+      const alive = requiredCopies === undefined ? [...heard, ...group.syncStateSet] : asked;
+      const cause = { timestamp: this.#parts.clock.wallMs(), heard };
+      return this.#commit({ kind: 'alter-sync-state-set', ...change, alive, cause });
     });
   }
 
-  /** Decides, and notes since when and why the group waits. */
-  choose(situation: Situation, occasion: Occasion): Choice | Failure {
-    const choice = decide(situation, occasion, this.#parts.config.enableElectUncleanMaster);
-    if (!(choice instanceof Failure) || choice.name !== 'MasterNotAvailable') return choice;
-    this.notesOn(situation.group).waitingSinceMs ??= this.#parts.clock.monotonicMs();
-    this.warnOnce(situation.group, 'Cannot elect a master', choice.message);
-    return choice;
+  /** Holds an election with the current state. `MasterNotAvailable` ends the master's term. */
+  hold(occasion: Occasion): Promise<Outcome> {
+    const [{ log, node }, brokerName] = [this.#parts, this.#name];
+    return this.#inTurn(async () => {
+      await node.readBarrier();
+      const now = this.group && this.situationOf(this.group);
+      if (now && !rules.isOutdated(now)) return this.#elect(now, occasion);
+      if (now) {
+        log.warn('The brokers know a later state: learning the group again', { brokerName });
+        await this.#commit({ kind: 'clean-brokers', brokerName, alive: [], mayBeAlive: true });
+        this.#waiting = {};
+      }
+      return new Failure('BrokerNotRegistered', UNKNOWN_GROUP);
+    });
   }
 
-  warnOnce(group: BrokerGroup, message: string, reason: string): void {
-    const [notes, { brokerName }] = [this.notesOn(group), group];
-    if (notes.warned !== reason) this.#parts.log.warn(message, { brokerName, reason });
-    notes.warned = reason;
+  situationOf(group: BrokerGroup): rules.Situation {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const alive = this.live.alive.filter(({ brokerId }) => group.replicas.has(brokerId));
+    const waitedMs = nowMs - (this.#waiting.sinceMs ?? nowMs);
+    return { group, alive, waitedMs, confirmed: this.live.lastOfStoppedMaster(group) };
+  }
+
+  /** Decides, and notes since when and why the group waits. */
+  choose(situation: rules.Situation, occasion: Occasion): rules.Choice | Failure {
+    const choice = rules.decide(situation, occasion, this.#parts.config.enableElectUncleanMaster);
+    if (!(choice instanceof Failure) || choice.name !== 'MasterNotAvailable') return choice;
+    this.#waiting.sinceMs ??= this.#parts.clock.monotonicMs();
+    this.#warnOnce('Cannot elect a master', choice.message);
+    return choice;
   }
 
   /** A broker that misses the notice asks for the master a little later. */
@@ -154,67 +135,83 @@ export class MasterElection {
     client.notify(address, { code, fields, body }).catch(() => undefined);
   }
 
-  get #pauseMs(): number {
-    const { clock, config } = this.#parts;
-    return clock.monotonicMs() - this.#scannedMs - config.scanNotActiveBrokerInterval;
-  }
-
-  #findOccasion(group: BrokerGroup, isNewLeader: boolean): Occasion | undefined {
-    const { clock, live } = this.#parts;
-    const { brokerName, masterId } = group;
-    const situation = this.#situationOf(group);
+  #findOccasion(group: BrokerGroup, ledMs: number): Occasion | undefined {
+    const now = this.situationOf(group);
     const occasion = { why: 'notAlive' } as const;
-    if (isOutdated(group, situation.alive)) return occasion;
-    if (live.hasMaster(group)) {
-      const next = this.#stalled.findSuccessor(group, live.of(brokerName), clock.monotonicMs());
+    if (rules.isOutdated(now)) return occasion;
+    if (hasMaster(group, now.alive)) {
+      const next = this.#stalled.findSuccessor(group, now.alive, this.#parts.clock.monotonicMs());
       return next && { why: 'stalled', brokerId: next.brokerId, seen: group };
     }
-    if (isNewLeader && !live.isSurelyLost(brokerName, masterId)) return undefined;
-    if (masterId !== undefined) return occasion;
+    if (ledMs < GRACE_MS && !this.live.isSurelyLost(group.masterId)) return undefined;
+    if (group.masterId !== undefined) return occasion;
     // The brokers of a new group ask for its first election.
-    const waits = isNew(group) || this.choose(situation, occasion) instanceof Failure;
-    return waits ? undefined : occasion;
+    return rules.isNew(group) || this.choose(now, occasion) instanceof Failure
+      ? undefined
+      : occasion;
   }
 
-  #begin(group: BrokerGroup, occasion: Occasion | undefined): void {
-    const [notes, { brokerName }] = [this.notesOn(group), group];
-    if (occasion === undefined || notes.isElecting === true) return;
-    const held = this.hold(brokerName, occasion);
-    notes.isElecting = true;
-    void held
-      .catch((error: unknown) => {
-        // This controller has lost the leadership: the next leader holds the election.
-        if (error instanceof Failure) return undefined;
-        // Only Raft changes a group. The pause keeps repeated attempts from filling its log.
-        this.#parts.internalErrors.contain('an election', error, { brokerName });
-        return sleep(this.#parts.clock, RETRY_MS);
-      })
-      .then(() => (notes.isElecting = false));
+  async #begin(occasion: Occasion | undefined): Promise<void> {
+    if (occasion === undefined || this.#isElecting) return;
+    this.#isElecting = true;
+    try {
+      await this.hold(occasion);
+    } catch (error) {
+      // This controller has lost the leadership: the next leader holds the election.
+      if (error instanceof RaftRefusal) return;
+      // Only Raft changes a group. The pause keeps repeated attempts from filling its log.
+      this.#parts.internalErrors.contain('an election', error, { brokerName: this.#name });
+      await sleep(this.#parts.clock, RETRY_MS);
+    } finally {
+      this.#isElecting = false;
+    }
   }
 
-  #announce(before: Situation, { master, acceptsLoss }: Choice, group: BrokerGroup): void {
-    const { live, log } = this.#parts;
-    const { brokerName, masterEpoch, masterId } = group;
-    assert(masterId === master.brokerId, 'the chosen master');
-    const notes = this.notesOn(group);
-    const wasAlive = before.alive.some((broker) => isMasterOf(before.group, broker));
-    if (before.group.masterEpoch > 0) notes.replacements[wasAlive ? 'alive' : 'lost']++;
-    notes.waitingSinceMs = undefined;
-    notes.warned = '';
-    this.electionCount++;
+  async #elect(now: rules.Situation, occasion: Occasion): Promise<Outcome> {
+    const { clock, counts, log } = this.#parts;
+    const { brokerName, masterEpoch: formerEpoch, masterId: formerId } = now.group;
+    const choice = this.choose(now, occasion);
+    const cause = causeOf(now.group, occasion, clock.wallMs());
+    if (choice instanceof Failure) {
+      const hasEnded = choice.name === 'MasterNotAvailable' && formerId !== undefined;
+      if (hasEnded) await this.#commit(rules.commandFor(now, undefined, cause));
+      return choice;
+    }
+    if (occasion.why === 'stalled') {
+      const facts = { brokerName, masterId: formerId };
+      log.warn('The master reaches too few replicas: trying another one', facts);
+    }
+    const group = await this.#commit(rules.commandFor(now, choice, cause));
+    const { masterEpoch, masterId } = group;
+    assert(masterEpoch > formerEpoch, 'an election on the state that has decided it');
+    assert(masterId === choice.master.brokerId, 'the chosen master');
+    this.#waiting = {};
+    if (formerEpoch > 0) this.replacements[hasMaster(now.group, now.alive) ? 'alive' : 'lost']++;
+    counts.elections++;
     log.info('Elected a master', { brokerName, masterId, masterEpoch });
-    if (acceptsLoss) log.warn('The new master may lack messages', { brokerName, masterId });
-    for (const broker of live.of(brokerName)) this.notify(group, broker);
+    if (choice.acceptsLoss) log.warn('The new master may lack messages', { brokerName, masterId });
+    for (const broker of this.live.alive) this.notify(group, broker);
+    return group;
   }
 
-  #situationOf(group: BrokerGroup): Situation {
-    const { clock, live } = this.#parts;
-    const nowMs = clock.monotonicMs();
-    return {
-      group,
-      alive: live.membersOf(group),
-      waitedMs: nowMs - (this.notesOn(group).waitingSinceMs ?? nowMs),
-      confirmed: live.lastOfStoppedMaster(group),
-    };
+  #warnOnce(message: string, reason: string): void {
+    if (this.#waiting.reason === reason) return;
+    this.#waiting.reason = reason;
+    this.#parts.log.warn(message, { brokerName: this.#name, reason });
+  }
+
+  #inTurn<Result>(task: () => Promise<Result>): Promise<Result> {
+    const result = this.#turn?.then(task) ?? task();
+    const turn = Promise.allSettled([result]).then(() => {
+      if (this.#turn === turn) this.#turn = undefined;
+    });
+    this.#turn = turn;
+    return result;
+  }
+
+  async #commit(command: Command): Promise<BrokerGroup> {
+    const outcome = await this.#parts.node.propose(Buffer.from(JSON.stringify(command)));
+    if (outcome instanceof Failure) throw outcome;
+    return outcome as BrokerGroup;
   }
 }

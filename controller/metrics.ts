@@ -1,16 +1,10 @@
 /** The metrics of a controller. */
 import { accessMetrics } from '../access/mod.ts';
-import {
-  counter,
-  gauge,
-  internalErrorMetrics,
-  type MetricsRegistry,
-  meter,
-} from '../metrics/mod.ts';
+import { counter, gauge, internalErrorMetrics, meter } from '../metrics/mod.ts';
 import { limitMetrics, requestMetrics } from '../remoting/mod.ts';
 import type { BrokerGroup } from './commands.ts';
-import type { MasterElection } from './master-election.ts';
-import type { ControllerParts } from './parts.ts';
+import type { Parts } from './handlers.ts';
+import { hasMaster } from './live-brokers.ts';
 
 export const controllerMetrics = {
   ...requestMetrics,
@@ -42,39 +36,32 @@ export const controllerMetrics = {
 } as const;
 
 /** Values that other objects already keep are read at each scrape. */
-export function observe(
-  registry: MetricsRegistry,
-  parts: ControllerParts,
-  elections: MasterElection,
-) {
-  const { groups, live, node } = parts;
-  const metrics = registry.add(meter(controllerMetrics));
-  const collector = (value: () => number) => () => [{ labels: {}, value: value() }];
-  const withoutMaster = (): number => groups.all.filter((group) => !live.hasMaster(group)).length;
-  metrics.gantry_controller_leader.observe(collector(() => (node.isLeader ? 1 : 0)));
-  metrics.gantry_controller_term.observe(collector(() => node.term));
-  metrics.gantry_controller_log_bytes.observe(collector(() => node.fileBytes));
-  metrics.gantry_controller_brokers.observe(collector(() => live.size));
-  metrics.gantry_controller_groups_without_master.observe(collector(withoutMaster));
-  metrics.gantry_controller_elections_total.observe(collector(() => elections.electionCount));
-  metrics.gantry_controller_members.observe(collector(() => node.members.length));
-  metrics.gantry_controller_in_quorum.observe(
-    collector(() => Number(node.leader !== undefined && !node.isBehind)),
-  );
+export function meterOf({ counts, elections, groups, node }: Parts) {
+  const metrics = meter(controllerMetrics);
+  const one = (value: () => number | boolean) => () => [{ labels: {}, value: Number(value()) }];
+  const isLed = (group: BrokerGroup) => hasMaster(group, elections.of(group.brokerName).live.alive);
+  const withoutMaster = () => groups.all.filter((group) => !isLed(group));
+  const alive = () => [...elections.byName.values()].flatMap(({ live }) => live.alive);
+  metrics.gantry_controller_leader.observe(one(() => node.isLeader));
+  metrics.gantry_controller_term.observe(one(() => node.term));
+  metrics.gantry_controller_log_bytes.observe(one(() => node.fileBytes));
+  metrics.gantry_controller_brokers.observe(one(() => alive().length));
+  metrics.gantry_controller_groups_without_master.observe(one(() => withoutMaster().length));
+  metrics.gantry_controller_elections_total.observe(one(() => counts.elections));
+  metrics.gantry_controller_members.observe(one(() => node.members.length));
+  metrics.gantry_controller_in_quorum.observe(one(() => node.isInQuorum));
   // A follower may be cut off, and then its state is outdated.
-  const ofLeader = (value: (group: BrokerGroup) => number) => () =>
+  const ofLeader = (value: (group: BrokerGroup) => number | boolean) => () =>
     (node.isLeader ? groups.all : []).map((group) => ({
       labels: { broker_group: group.brokerName },
-      value: value(group),
+      value: Number(value(group)),
     }));
-  metrics.gantry_controller_group_has_master.observe(
-    ofLeader((group) => Number(live.hasMaster(group))),
-  );
+  metrics.gantry_controller_group_has_master.observe(ofLeader(isLed));
   metrics.gantry_controller_group_replicas.observe(ofLeader(({ replicas }) => replicas.size));
   // Followers show their zeros too: Prometheus does not count the first value of a series.
   metrics.gantry_controller_group_elections_total.observe(() =>
     groups.all.flatMap((group) =>
-      Object.entries(elections.notesOn(group).replacements).map(([former, value]) => ({
+      Object.entries(elections.of(group.brokerName).replacements).map(([former, value]) => ({
         labels: { broker_group: group.brokerName, former_master: former },
         value,
       })),

@@ -5,11 +5,8 @@ import { INTERNAL_ERROR, PeerSender, RemotingClient, signing } from '../remoting
 import type { Runtime } from '../runtime/mod.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import type { Command } from './commands.ts';
-import { type ControllerConfig, peersOf } from './config.ts';
-import { LiveBrokers } from './live-brokers.ts';
-import { Proposals } from './proposals.ts';
+import { type ControllerConfig, peersOf, STATE_FILE } from './config.ts';
 import { Relay } from './relay.ts';
-import { STATE_FILE } from './state-folder.ts';
 
 export type ControllerParts = Readonly<ReturnType<typeof assemble>>;
 
@@ -19,7 +16,6 @@ export function assemble(runtime: Runtime, config: ControllerConfig, own: Creden
   const client = new RemotingClient(signing(runtime, own), { connectTimeoutMs: 500 });
   const sender = new PeerSender(clock, client);
   const groups = new BrokerGroups();
-  const live = new LiveBrokers(groups, log);
   const machine = {
     // A command changes its group in one step, at its end. So one that throws has changed nothing.
     apply: (data: Buffer) =>
@@ -48,6 +44,5 @@ export function assemble(runtime: Runtime, config: ControllerConfig, own: Creden
     },
   });
   const relay: Relay = new Relay(runtime, node);
-  const proposals = new Proposals(node);
-  return { ...runtime, config, client, sender, groups, live, node, relay, proposals };
+  return { ...runtime, config, client, sender, groups, node, relay, counts: { elections: 0 } };
 }

@@ -82,18 +82,16 @@ test.each(defects)(
   SEARCH_MS_MAX,
 );
 
-type CommandOf<K extends Command['kind']> = Extract<Command, { kind: K }>;
-
 /** Controllers carry out another command than they agreed on. */
 function beforehand<K extends Command['kind']>(
   kind: K,
-  change: (command: CommandOf<K>, group: BrokerGroup) => Command,
+  change: (command: Command<K>, group: BrokerGroup) => Command,
 ): () => Disposable {
   return () =>
     replace(BrokerGroups.prototype, 'apply', (apply, groups) => (command) => {
       const group = groups.find(command.brokerName);
       if (command.kind !== kind || group === undefined) return apply(command);
-      return apply(change(command as CommandOf<K>, group));
+      return apply(change(command as never, group));
     });
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { controllerRequests } from '../protocol/mod.ts';
+import type { Member } from '../raft/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../simulation/mod.ts';
@@ -10,27 +11,25 @@ const member = (id: string) => ({ id, address: `${id}:9878` });
 const [a, b, c] = [member('a'), member('b'), member('c')];
 
 describe('the next step to the wanted controllers', () => {
-  const knows = (...ids: string[]) => ({
-    ownId: 'a',
-    isCaughtUp: (id: string) => ids.includes(id),
-  });
+  const next = (members: Member[], wanted: Member[], caughtUp = '') =>
+    nextMembers({ members, leader: a, isCaughtUp: (id) => id === caughtUp }, wanted);
 
   test('adds a new one without a vote, which it gets when it has everything', () => {
     const learner = { ...b, isLearner: true };
-    expect(nextMembers([a], [a, b, c], knows())).toEqual([a, learner]);
-    expect(nextMembers([a, learner], [a, b, c], knows())).toBeUndefined();
-    expect(nextMembers([a, learner], [a, b, c], knows('b'))).toEqual([a, b]);
+    expect(next([a], [a, b, c])).toEqual([a, learner]);
+    expect(next([a, learner], [a, b, c])).toBeUndefined();
+    expect(next([a, learner], [a, b, c], 'b')).toEqual([a, b]);
   });
 
   test('takes over a new address first', () => {
     const moved = { id: 'b', address: 'elsewhere:9878' };
-    expect(nextMembers([a, b], [a, moved, c], knows())).toEqual([a, moved]);
+    expect(next([a, b], [a, moved, c])).toEqual([a, moved]);
   });
 
   test('removes one at a time, the leader last', () => {
-    expect(nextMembers([a, b, c], [c], knows())).toEqual([a, c]);
-    expect(nextMembers([a, c], [c], knows())).toEqual([c]);
-    expect(nextMembers([c], [c], knows())).toBeUndefined();
+    expect(next([a, b, c], [c])).toEqual([a, c]);
+    expect(next([a, c], [c])).toEqual([c]);
+    expect(next([c], [c])).toBeUndefined();
   });
 });
 
@@ -183,4 +182,29 @@ test.each([2, 3])('controllers go on after %i have lost their disks one by one',
   expect(await world.addGroup('new')).toBe(true);
   await world.simulation.run(1000);
   expect(world.groups).toEqual(['new', 'new', 'new']);
+});
+
+test.each([0, 8000])(
+  'a single controller joins two new ones that have begun without it, if its list follows after %i ms',
+  async (pauseMs) => {
+    const world = new World();
+    const [old, second, third] = world.hosts as [Host, Host, Host];
+    world.start(old, [old]);
+    await world.simulation.run(3000);
+    for (const host of [second, third]) world.start(host, world.hosts);
+    await world.simulation.run(2000 + pauseMs);
+    await world.setPeers([old], world.hosts);
+    expect(await world.state(old)).toEqual(await world.state(second));
+    second.kill();
+    await world.simulation.run(3000);
+    expect(await world.addGroup('new')).toBe(true);
+  },
+);
+
+test('a controller whose list lacks most of its members says why none leads', async () => {
+  const [world, first] = await withHistory();
+  for (const host of world.hosts) host.kill();
+  world.start(first, [first]);
+  await world.simulation.run(2000);
+  expect([...world.simulation.history.sentences].join()).toContain('differs from the stored');
 });

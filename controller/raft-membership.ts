@@ -8,14 +8,19 @@
  * A list that the group has once matched is done. If the members change after that, another leader
  * had a newer list, and this controller does not undo it.
  */
-import { type Member, RaftRefusal } from '../raft/mod.ts';
+import { type Member, type RaftNode, RaftRefusal } from '../raft/mod.ts';
 import { peersOf } from './config.ts';
 import type { ControllerParts } from './parts.ts';
 
+const OUTDATED = 'The controllers have changed: update controllerDLegerPeers of this one';
+const NO_LEADER =
+  'No controller leads, and controllerDLegerPeers differs from the stored members: start most of these, or remove the data of all controllers';
+
 export class RaftMembership {
   readonly #parts: ControllerParts;
-  #list = '';
-  #state: 'open' | 'done' | 'outdated' = 'open';
+  /** The present list, if it is done. */
+  #done: string | undefined;
+  #warning: string | undefined;
 
   constructor(parts: ControllerParts) {
     this.#parts = parts;
@@ -23,77 +28,50 @@ export class RaftMembership {
 
   /** Call it regularly. */
   reconcile(): void {
-    const { config, node } = this.#parts;
-    this.#compareLists();
-    if (!node.isLeader || this.#state !== 'open') return;
-    const next = nextMembers(node.members, peersOf(config), {
-      ownId: config.controllerDLegerSelfId,
-      isCaughtUp: (id) => node.isCaughtUp(id),
-    });
-    if (next !== undefined) void this.#change(next);
-  }
-
-  #compareLists(): void {
     const { config, log, node } = this.#parts;
     const [list, members] = [textOf(peersOf(config)), textOf(node.members)];
-    if (list !== this.#list) this.#state = 'open';
-    this.#list = list;
-    if (node.leader === undefined || node.isBehind) return;
-    if (list === members) this.#state = 'done';
-    else if (this.#state === 'done') {
-      this.#state = 'outdated';
-      log.warn('The controllers have changed: update controllerDLegerPeers of this one', {
-        members,
-      });
-    }
+    if (list !== this.#done) this.#done = list === members && node.isInQuorum ? list : undefined;
+    if (list === members || node.isBehind) return;
+    const warning = node.leader === undefined ? NO_LEADER : this.#done && OUTDATED;
+    if (warning && warning !== this.#warning) log.warn(warning, { members });
+    this.#warning = warning;
+    if (node.isLeader && !this.#done) this.#change(nextMembers(node, peersOf(config)));
   }
 
-  async #change(members: readonly Member[]): Promise<void> {
-    try {
-      await this.#parts.node.changeMembers(members);
-      const names = members.map(({ id, isLearner }) => (isLearner ? `${id} (no vote yet)` : id));
-      this.#parts.log.info('Other controllers belong to the group', { members: names });
-    } catch (error) {
-      // Another change is under way, or the leader has changed: the next call tries again.
-      if (!(error instanceof RaftRefusal)) throw error;
-    }
+  #change(next: readonly Member[] | undefined): void {
+    const { log, node } = this.#parts;
+    if (next === undefined) return;
+    node.changeMembers(next).then(
+      () => log.info('Other controllers belong to the group', { members: textOf(next) }),
+      (error: unknown) => {
+        // Another change is under way, or the leader has changed: the next call tries again.
+        if (!(error instanceof RaftRefusal)) throw error;
+      },
+    );
   }
 }
 
 function textOf(members: readonly Member[]): string {
-  const texts = members.map(
-    ({ address, id, isLearner }) => `${id}-${address}${isLearner ? ' (no vote yet)' : ''}`,
-  );
-  return texts.toSorted((one, other) => one.localeCompare(other)).join(';');
-}
-
-interface LeaderView {
-  readonly ownId: string;
-  readonly isCaughtUp: (id: string) => boolean;
+  const all = members.map((it) => `${it.id}-${it.address}${it.isLearner ? ' (no vote yet)' : ''}`);
+  return all.toSorted((one, other) => one.localeCompare(other)).join(';');
 }
 
 /** The members after the next step towards `wanted`; undefined if no step is possible now. */
 export function nextMembers(
-  members: readonly Member[],
+  node: Pick<RaftNode, 'isCaughtUp' | 'leader' | 'members'>,
   wanted: readonly Member[],
-  { ownId, isCaughtUp }: LeaderView,
 ): readonly Member[] | undefined {
-  const isWanted = ({ id }: Member): boolean => wanted.some((peer) => peer.id === id);
-  const addressOf = ({ address, id }: Member): string =>
-    wanted.find((peer) => peer.id === id)?.address ?? address;
-  if (members.some((member) => member.address !== addressOf(member))) {
-    return members.map((member) => ({ ...member, address: addressOf(member) }));
-  }
-  const learner = members.find((member) => member.isLearner === true && isWanted(member));
-  if (learner !== undefined) {
-    if (!isCaughtUp(learner.id)) return undefined;
-    const { id, address } = learner;
-    return members.map((member) => (member === learner ? { id, address } : member));
-  }
+  const { leader, members } = node;
+  const addresses = new Map(wanted.map(({ id, address }) => [id, address]));
+  const moved = members.map((it) => ({ ...it, address: addresses.get(it.id) ?? it.address }));
+  if (textOf(moved) !== textOf(members)) return moved;
+  const learner = wanted.find(({ id }) => members.some((it) => it.id === id && it.isLearner));
+  if (learner && !node.isCaughtUp(learner.id)) return undefined;
+  if (learner) return members.map((member) => (member.id === learner.id ? learner : member));
   const added = wanted.find(({ id }) => members.every((member) => member.id !== id));
   if (added !== undefined) return [...members, { ...added, isLearner: true }];
   // The leader leaves last, because it has to make the other changes.
-  const leaving = members.filter((member) => !isWanted(member));
-  const removed = leaving.find(({ id }) => id !== ownId) ?? leaving[0];
+  const leaving = members.filter(({ id }) => !addresses.has(id));
+  const removed = leaving.find(({ id }) => id !== leader?.id) ?? leaving[0];
   return removed && members.filter((member) => member !== removed);
 }

@@ -7,10 +7,12 @@
  *
  * Bound: one connection to the leader, and one more for each connection that brings heartbeats.
  */
-import { type Command, FOR_LEADER } from '../protocol/mod.ts';
+import { type Command, controllerRequests, FOR_LEADER } from '../protocol/mod.ts';
 import type { RaftNode } from '../raft/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
+import { NO_ANSWER, RemotingClient, type Request } from '../remoting/mod.ts';
 import { NetworkError, type Runtime } from '../runtime/mod.ts';
+
+type Asked = Request<typeof controllerRequests, keyof typeof controllerRequests>;
 
 const LIMITS = { connectTimeoutMs: 500, callTimeoutMs: 1000, idleMs: 10_000 };
 
@@ -29,17 +31,21 @@ export class Relay {
     return remark === FOR_LEADER && !this.#node.isLeader;
   }
 
-  /** Resolves with the leader's answer; undefined if none has come. */
-  async ask({ code, fields, body }: Command, isLate: () => boolean): Promise<Command | undefined> {
+  /** A master relies on it that a request which it has given up takes no effect much later. */
+  async ask({ command: { code, fields, body }, connection, name }: Asked, isLate: () => boolean) {
     const [client, leader] = [this.#clientFor(this), this.#node.leader];
-    if (leader === undefined) return undefined;
     try {
-      await client.connect(leader.address);
-      return isLate() ? undefined : await client.call(leader.address, { code, fields, body });
+      if (leader) await client.connect(leader.address);
+      if (leader && !isLate()) {
+        const answer = await client.call(leader.address, { code, fields, body });
+        return { ...answer, header: controllerRequests[name].response.decode(answer.fields) };
+      }
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      return undefined;
     }
+    // A refusal would say that the request has had no effect, which is not known.
+    connection.destroy();
+    return NO_ANSWER;
   }
 
   /** Its connection ends with that of the broker, so the leader learns of a death at once. */

@@ -1,11 +1,12 @@
 /**
- * Which brokers of a group have every confirmed record.
+ * Which brokers have every confirmed record: those of the SyncStateSet, and eligible ones.
  *
  * A master confirms nothing while its SyncStateSet is smaller than `requiredCopies`. So the brokers
  * that leave such a set, or that an election leaves out of it, stay complete. They are eligible: the
  * controllers may elect them. The master confirms again only after it has learned that none is left.
  */
-import type { BrokerGroup, Safety } from './commands.ts';
+import { Failure } from '../protocol/mod.ts';
+import type { BrokerGroup, Command, Safety } from './commands.ts';
 
 /** Without a record of its own, the group is treated as RocketMQ treats it. */
 export function safetyOf(group: BrokerGroup): Safety {
@@ -21,22 +22,49 @@ export function completeReplicas(group: BrokerGroup): number[] {
   );
 }
 
-/** The master has changed the set to `members`, or has announced another number of copies. */
-export function safetyAfterChange(
-  group: BrokerGroup,
-  members: readonly number[],
-  requiredCopies: number,
-): Safety {
+/** Only the master changes the set. The checks have RocketMQ's order, to give the same codes. */
+export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sync-state-set'>) {
+  const { syncStateSet: next, alive, masterId, requiredCopies } = command;
+  const { syncStateSet: present, brokerName, replicas } = group;
+  const shown = next.join(', ');
+  const isSame = next.length === present.length && next.every((id) => present.includes(id));
+  // Gantry's masters also send the same set, to announce how many copies they need.
+  if (isSame && requiredCopies === undefined) {
+    return new Failure('AlterSyncStateSetFailed', `The replicas in sync are ${shown} already`);
+  }
+  for (const [key, failure, name] of FENCES) {
+    if (group[key] === command[key]) continue;
+    return new Failure(failure, `${name} is ${group[key] ?? 'not elected'}, not ${command[key]}`);
+  }
+  if (next.some((id) => !replicas.has(id))) {
+    return new Failure('InvalidReplicas', `Not all of ${shown} are replicas of "${brokerName}"`);
+  }
+  if (next.some((id) => !alive.includes(id))) {
+    return new Failure('BrokerNotAlive', `Not all of ${shown} are alive`);
+  }
+  if (!next.includes(masterId)) {
+    return new Failure('AlterSyncStateSetFailed', `The master is missing from ${shown}`);
+  }
+  // Version 0.1 refuses the same set, so its epoch must not change.
+  const syncStateSetEpoch = group.syncStateSetEpoch + Number(!isSame);
+  const safety = { ...safetyAfterChange(group, next, requiredCopies), syncStateSetEpoch };
+  return { ...group, syncStateSet: next, syncStateSetEpoch, safety };
+}
+
+const FENCES = [
+  ['masterId', 'InvalidMaster', 'The master'],
+  ['masterEpoch', 'FencedMasterEpoch', 'The master epoch'],
+  ['syncStateSetEpoch', 'FencedSyncStateSetEpoch', 'The epoch of the set'],
+] as const;
+
+/** The master has changed the set, or has announced another number of copies. */
+export function safetyAfterChange(group: BrokerGroup, set: readonly number[], requiredCopies = 0) {
   const before = safetyOf(group);
-  const isTooSmall = members.length < requiredCopies;
+  const isTooSmall = set.length < requiredCopies;
   // A master that did not wait for its replicas has left none of them complete.
   const complete = isTooSmall && before.requiredCopies > 0 ? completeReplicas(group) : [];
-  return {
-    ...before,
-    requiredCopies,
-    eligible: complete.filter((id) => !members.includes(id)),
-    isBlank: before.isBlank && isTooSmall,
-  };
+  const eligible = complete.filter((id) => !set.includes(id));
+  return { ...before, requiredCopies, eligible, isBlank: before.isBlank && isTooSmall };
 }
 
 /** The header fields in which brokers learn the state of their group. */

@@ -12,66 +12,38 @@ const WAIT_MS = 750;
 /** A master that has lost its replicas has waited for them already. */
 const WAIT_AFTER_LOSS_MS = 250;
 const WAIT_MS_MAX = 30_000;
-
-interface Stall {
-  sinceMs: number;
-  attempts: number;
-  /** The brokers that have been the master during the stall, the most recent last. */
-  tried: readonly number[];
-}
+const TRIED_MAX = 32;
 
 export class StalledMasters {
-  readonly #stalls = new Map<string, Stall>();
-  /** For each group, the last master epoch that had enough replicas. */
-  readonly #servedEpochs = new Map<string, number>();
+  /** The brokers that have been the master during the stall, the most recent last. */
+  #tried: number[] = [];
+  #untilMs = 0;
+  /** The last master epoch that had enough replicas. */
+  #servedEpoch: number | undefined;
 
-  /** Call it regularly for each group with a live master. Returns the broker to try next. */
-  findSuccessor(
-    group: BrokerGroup,
-    alive: readonly Heartbeat[],
-    nowMs: number,
-  ): Heartbeat | undefined {
-    const { brokerName, masterId = 0 } = group;
-    const { eligible, requiredCopies } = safetyOf(group);
-    if (eligible.length === 0) this.#servedEpochs.set(brokerName, group.masterEpoch);
-    const others = alive.filter(({ brokerId }) => brokerId !== masterId);
-    const candidates = eligible.length === 0 ? [] : candidatesOf(group, alive, others);
-    if (candidates.length === 0 || others.length < requiredCopies) {
-      this.#stalls.delete(brokerName);
-      return undefined;
+  /** Call it regularly while the group has a live master. Returns the broker to try next. */
+  findSuccessor(group: BrokerGroup, alive: readonly Heartbeat[], nowMs: number) {
+    const { masterEpoch, masterId = 0 } = group;
+    const isServing = safetyOf(group).eligible.length === 0;
+    if (isServing) this.#servedEpoch = masterEpoch;
+    const candidates = isServing ? [] : candidatesOf(group, alive);
+    if (candidates.length === 0) this.#tried = [];
+    else if (this.#tried.at(-1) !== masterId) {
+      const waitMs = Math.min(WAIT_MS_MAX, WAIT_MS * 2 ** this.#tried.length);
+      this.#untilMs = nowMs + (this.#servedEpoch === masterEpoch ? WAIT_AFTER_LOSS_MS : waitMs);
+      this.#tried = [...this.#tried, masterId].slice(-TRIED_MAX);
     }
-    const stall = this.#stalls.get(brokerName) ?? { sinceMs: nowMs, attempts: 0, tried: [] };
-    this.#stalls.set(brokerName, stall);
-    if (stall.tried.at(-1) !== masterId) {
-      stall.tried = [...stall.tried.filter((id) => id !== masterId), masterId];
-      stall.sinceMs = nowMs;
-      stall.attempts++;
-    }
-    if (nowMs - stall.sinceMs < this.#waitMsOf(group, stall)) return undefined;
-    const lastTry = ({ brokerId }: Heartbeat): number => stall.tried.indexOf(brokerId);
+    if (nowMs < this.#untilMs) return undefined;
+    const lastTry = ({ brokerId }: Heartbeat): number => this.#tried.lastIndexOf(brokerId);
     const earliest = Math.min(...candidates.map(lastTry));
     return chooseBest(candidates.filter((candidate) => lastTry(candidate) === earliest));
   }
-
-  clear(): void {
-    this.#stalls.clear();
-    this.#servedEpochs.clear();
-  }
-
-  #waitMsOf({ brokerName, masterEpoch }: BrokerGroup, { attempts }: Stall): number {
-    if (attempts === 1 && this.#servedEpochs.get(brokerName) === masterEpoch) {
-      return WAIT_AFTER_LOSS_MS;
-    }
-    return Math.min(WAIT_MS_MAX, WAIT_MS * 2 ** (attempts - 1));
-  }
 }
 
-/** The brokers beside the master that have every confirmed record. */
-function candidatesOf(
-  group: BrokerGroup,
-  alive: readonly Heartbeat[],
-  others: readonly Heartbeat[],
-): readonly Heartbeat[] {
+/** The brokers beside the master that have every confirmed record, if they can serve without it. */
+function candidatesOf(group: BrokerGroup, alive: readonly Heartbeat[]): readonly Heartbeat[] {
+  const others = alive.filter(({ brokerId }) => brokerId !== group.masterId);
+  if (others.length < safetyOf(group).requiredCopies) return [];
   const eligible = others.filter(({ brokerId }) => safetyOf(group).eligible.includes(brokerId));
   const certain = eligible.filter(({ logState }) => logState === 'complete');
   if (certain.length > 0) return certain;

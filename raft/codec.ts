@@ -7,6 +7,7 @@
  * In the head, `isPreVote` is spelled `isTrial`. The messages of `StreamRaft` have no data, and are
  * plain JSON.
  */
+import { Failure } from '../protocol/mod.ts';
 import { areMembers, decodeMembers } from './members.ts';
 import type { Entry, EntryKind, Message, Snapshot, StreamMessage } from './message.ts';
 
@@ -157,4 +158,14 @@ export function decodeMessage(bytes: Buffer): Message {
     return { index: ++index, term, kind, data };
   });
   return { ...head, entries } as unknown as Message;
+}
+
+/** Decodes the body of a request, or throws the `Failure` that refuses it. */
+export function requireMessage<Decoded>(decode: (bytes: Buffer) => Decoded, body: Buffer): Decoded {
+  try {
+    return decode(body);
+  } catch (error) {
+    if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
+    throw new Failure('MalformedRequest', `Cannot read a Raft message: ${error.message}`);
+  }
 }

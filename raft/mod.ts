@@ -3,6 +3,7 @@ export {
   decodeStreamMessage,
   encodeMessage,
   encodeStreamMessage,
+  requireMessage,
 } from './codec.ts';
 export type { Effects, PersistentState } from './effects.ts';
 export type {

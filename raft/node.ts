@@ -110,6 +110,11 @@ export class RaftNode {
     return this.#raft.vote.isBehind === true;
   }
 
+  /** Whether it leads, or follows a leader and has caught up. */
+  get isInQuorum(): boolean {
+    return this.leader !== undefined && !this.isBehind;
+  }
+
   get term(): number {
     return this.#raft.term;
   }

@@ -74,23 +74,25 @@ function isText(value: unknown): boolean {
   return typeof value === 'string';
 }
 
+/** A change of the master or of the SyncStateSet. For an election, `brokerId` is the new master. */
+const groupEvent = body({
+  brokerId: maybe(whole),
+  epoch: whole,
+  formerMasterId: maybe(whole),
+  /** `elected`, `handedOver`, `forcedElection`, `masterLost`, `joinedSync` or `leftSync`. */
+  kind: text,
+  reason: maybe(text),
+  timestamp: whole,
+});
+export type GroupEvent = BodyOf<typeof groupEvent>;
+
 /** The last changes of master and SyncStateSet, by the name of the broker group. */
 export const electionHistory = body({
   groups: tableOf(
     body({
       cluster: text,
       /** The oldest comes first. */
-      events: listOf(
-        body({
-          brokerId: maybe(whole),
-          epoch: whole,
-          formerMasterId: maybe(whole),
-          /** `elected`, `handedOver`, `forcedElection`, `masterLost`, `joinedSync` or `leftSync`. */
-          kind: text,
-          reason: maybe(text),
-          timestamp: whole,
-        }),
-      ),
+      events: listOf(groupEvent),
     }),
   ),
 });

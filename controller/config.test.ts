@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { loadConfig } from '../config/mod.ts';
-import { controllerSchema } from './config.ts';
-import { defaultStateFolder } from './state-folder.ts';
+import { controllerSchema, defaultStateFolder } from './config.ts';
 
 const FOLDER = '/data/DLedgerController';
 const OWN = `${FOLDER}/controller-n0`;

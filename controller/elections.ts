@@ -1,0 +1,56 @@
+/** Drives the elections of all broker groups, and notices when this controller itself did not run. */
+import { MasterElection } from './master-election.ts';
+import type { ControllerParts } from './parts.ts';
+
+/** A scan that is later than this shows a pause. */
+const PAUSE_MS_MIN = 200;
+const LONG_PAUSE_MS = 1000;
+
+export class Elections {
+  readonly byName = new Map<string, MasterElection>();
+  readonly #parts: ControllerParts;
+  #leaderSinceMs: number | undefined;
+  #scanDueMs: number;
+  #wokeMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: ControllerParts) {
+    this.#parts = parts;
+    this.#scanDueMs = parts.clock.monotonicMs() + parts.config.scanNotActiveBrokerInterval;
+  }
+
+  /** Whether requests that it reads now may have waited so long that their senders have given up. */
+  get hasJustWoken(): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    return nowMs - this.#scanDueMs > LONG_PAUSE_MS || nowMs - this.#wokeMs < LONG_PAUSE_MS;
+  }
+
+  /** The next scan drops it if it is unused. */
+  of(brokerName: string): MasterElection {
+    const election = this.byName.get(brokerName) ?? new MasterElection(this.#parts, brokerName);
+    this.byName.set(brokerName, election);
+    return election;
+  }
+
+  onDisconnected(connection: object): void {
+    for (const election of this.byName.values()) {
+      election.onLost(election.live.onDisconnected(connection), 'closed');
+    }
+  }
+
+  scan(): void {
+    const { clock, config, groups, internalErrors, node } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    const lateMs = nowMs - this.#scanDueMs;
+    this.#scanDueMs = nowMs + config.scanNotActiveBrokerInterval;
+    if (lateMs > LONG_PAUSE_MS) this.#wokeMs = nowMs;
+    this.#leaderSinceMs = node.isLeader ? (this.#leaderSinceMs ?? nowMs) : undefined;
+    const ledMs = nowMs - (this.#leaderSinceMs ?? nowMs);
+    for (const { brokerName } of groups.all) this.of(brokerName);
+    for (const [brokerName, election] of this.byName) {
+      const scan = (): void => election.scan(lateMs > PAUSE_MS_MIN ? lateMs : 0, ledMs);
+      // A bug that one group meets must not stop the elections of the others.
+      internalErrors.attempt('checking a broker group', scan, { brokerName });
+      if (election.isUnused) this.byName.delete(brokerName);
+    }
+  }
+}

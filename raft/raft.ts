@@ -319,7 +319,9 @@ export class Raft {
       ...this.#options,
       term: this.term,
     });
-    this.#appendOwn('empty', NO_DATA);
+    // A node from a former group has other initial members, so the first entry names these.
+    if (this.#log.lastIndex === 0) this.#appendOwn('members', encodeMembers(this.members));
+    else this.#appendOwn('empty', NO_DATA);
   }
 
   #onLeaderMessage(message: AppendEntries | InstallSnapshot): void {

@@ -45,8 +45,6 @@ export class ControllerRegistration {
   /** The store has had an id, even if it has given it up since. */
   #wasMember = false;
   #isIdUnknown = false;
-  /** The newest state with a master that the controllers have told. It shows them if theirs is older. */
-  #seen: GroupState | undefined;
   #conflictSinceMs: number | undefined;
   #reportedNews = '';
 
@@ -78,7 +76,7 @@ export class ControllerRegistration {
       isMaster: role.isMaster,
       masterEpoch: Math.max(core.epoch, this.#epochAtStart),
       setEpoch: this.#set.epoch,
-      seenSetEpoch: this.#seen?.syncStateSetEpoch,
+      seenSetEpoch: state.saved.seen?.setEpoch,
       groupSize: this.#wasMember ? state.saved.groupSize : undefined,
       requiredCopies,
       epoch: rank.epoch,
@@ -122,9 +120,7 @@ export class ControllerRegistration {
     try {
       const answer = await this.#controllers.ask(rows.CONTROLLER_GET_REPLICA_INFO, { header });
       const state = stateOf(answer);
-      const { masterEpoch = 0, syncStateSetEpoch = 0 } = this.#seen ?? {};
-      const lead = state.masterEpoch - masterEpoch || state.syncStateSetEpoch - syncStateSetEpoch;
-      if (state.masterBrokerId !== undefined && lead > 0) this.#seen = state;
+      if (state.masterBrokerId !== undefined) this.#noteEpochs(state);
       this.#noteGroupSize(state.syncStateSet.length, answer.header.replicaCount);
       return state;
     } catch (error) {
@@ -142,6 +138,13 @@ export class ControllerRegistration {
     this.#controllers.broadcast(rows.BROKER_HEARTBEAT, this.header);
   }
 
+  #noteEpochs({ masterEpoch, syncStateSetEpoch: setEpoch }: GroupState): void {
+    const { state } = this.#replication;
+    const { seen = { masterEpoch: 0, setEpoch: 0 } } = state.saved;
+    const lead = masterEpoch - seen.masterEpoch || setEpoch - seen.setEpoch;
+    if (lead > 0) state.note({ seen: { masterEpoch, setEpoch } });
+  }
+
   /** The most brokers that were in sync together, unless some were removed from the group since. */
   #noteGroupSize(inSyncCount: number, replicaCount?: number): void {
     const { requiredCopies, state } = this.#replication;
@@ -152,6 +155,8 @@ export class ControllerRegistration {
   }
 
   async #applyFor(formerId: number | undefined): Promise<number> {
+    // Controllers that do not know this store may count their epochs anew.
+    this.#replication.state.note({ seen: undefined });
     const { disk } = this.#replication.runtime;
     const { brokerAddress, brokerName, clusterName, invokeTime } = this.header;
     const [applied, names] = [`${this.#path}-temp`, `${clusterName}#${brokerName}`];
@@ -177,7 +182,6 @@ export class ControllerRegistration {
   async #onFailure(error: Error): Promise<void> {
     const { clock, log } = this.#replication.runtime;
     this.#isIdUnknown = isRefusal(error, ...UNKNOWN);
-    if (this.#isIdUnknown) this.#seen = undefined;
     if (!isRefusal(error, 'CONTROLLER_BROKER_ID_INVALID')) return;
     this.#conflictSinceMs ??= clock.monotonicMs();
     const limitMs = CONFLICT_TIMEOUTS * this.header.heartbeatTimeoutMills;

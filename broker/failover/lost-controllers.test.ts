@@ -1,5 +1,5 @@
 /** A group whose controllers have no history of it, on simulated hosts. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { GROUP, quorumOf } from '../../simulation/life/cluster.ts';
@@ -336,20 +336,42 @@ test.each<[string, (group: Group) => Promise<void>]>([
   expect(await group.send('orders')).toBe(3);
 });
 
-test('replicas show that a restored set is outdated, although their master has died', async () => {
-  const group = await Group.ofThree();
-  const [master, one, other] = group.roles;
-  await group.stop(one);
+test.each([0, 2])(
+  'replicas disprove a restored set without their master, if %i restart',
+  async (count) => {
+    const group = await Group.ofThree();
+    const [master, one, other] = group.roles;
+    await group.stop(one);
+    await group.send('orders');
+    const copies = group.controllers.map((host) => host.snapshot());
+    await group.stop(other);
+    await group.heal();
+    await group.simulation.run(2000);
+    expect(await group.send('orders')).toBe(1);
+    master.kill();
+    const restarted = [other, one].slice(0, count);
+    for (const host of restarted) host.kill();
+    loseControllers(group, copies);
+    for (const host of restarted) group.start(host);
+    await group.simulation.run(6000);
+    expect(await group.send('orders')).toBe(2);
+  },
+);
+
+test('controllers of an earlier version, which do not count brokers, erase no group size', async () => {
+  const group = await groupOf(3);
+  const { response } = controllerRequests.CONTROLLER_GET_REPLICA_INFO;
+  const { decode } = response;
+  using earlier = vi.spyOn(response, 'decode');
+  earlier.mockImplementation((fields) => ({ ...decode(fields), replicaCount: undefined }));
   await group.send('orders');
-  const copies = group.controllers.map((host) => host.snapshot());
-  await group.stop(other);
-  await group.heal();
-  await group.simulation.run(2000);
-  expect(await group.send('orders')).toBe(1);
-  master.kill();
-  loseControllers(group, copies);
+  await group.simulation.run(2500);
+  expect(earlier).toHaveBeenCalled();
+  await cutPower(group);
+  loseControllers(group);
+  for (const host of group.brokers.slice(0, 2)) group.start(host);
   await group.simulation.run(6000);
-  expect(await group.send('orders')).toBe(2);
+  expect(await group.send('orders')).toBeUndefined();
 });
 
 test('controllers with full disks start and elect', async () => {

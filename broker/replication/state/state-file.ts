@@ -37,6 +37,8 @@ export interface Saved {
   readonly lone?: ({ readonly lastEpoch: number } & Rank) | undefined;
   /** Controllers that have lost their data may have to wait for so many brokers. */
   readonly groupSize?: number | undefined;
+  /** The newest epochs that the controllers have told. They disprove an old copy of their state. */
+  readonly seen?: { readonly masterEpoch: number; readonly setEpoch: number } | undefined;
   /** The rest is for configured roles. The last start at which the log may have lost its end. */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
   /** Whether the last master of this store waited for it. */

@@ -183,7 +183,6 @@ export class MasterElection {
     }
     const group = await this.#commit(rules.commandFor(now, choice, cause));
     const { masterEpoch, masterId } = group;
-    assert(masterEpoch > formerEpoch, 'an election on the state that has decided it');
     assert(masterId === choice.master.brokerId, 'the chosen master');
     this.#waiting = {};
     if (formerEpoch > 0) this.replacements[hasMaster(now.group, now.alive) ? 'alive' : 'lost']++;

@@ -3,7 +3,12 @@
  * It has a server of its own, so that busy clients do not delay an election.
  */
 import { dledgerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
-import { decodeStreamMessage, encodeStreamMessage, type StreamMessage } from '../../raft/mod.ts';
+import {
+  decodeStreamMessage,
+  encodeStreamMessage,
+  requireMessage,
+  type StreamMessage,
+} from '../../raft/mod.ts';
 import { dispatcher, NO_ANSWER, PeerSender, type RemotingServer } from '../../remoting/mod.ts';
 import { type Address, changeState, formatAddress, SampledWarning } from '../../runtime/mod.ts';
 import { type Peer, peersOf } from '../options/dledger.ts';
@@ -53,7 +58,7 @@ export class RaftPort {
         DLEDGER_VOTE: refuse,
         DLEDGER_HEART_BEAT: refuse,
         DLEDGER_RAFT_MESSAGE: ({ body, connection, header }) => {
-          const message = read(body);
+          const message = requireMessage(decodeStreamMessage, body);
           const { host } = this.#requireSender(header, message, connection).place;
           const address = { host, port: header.listenPort };
           const log = { host, port: header.haListenPort };
@@ -92,14 +97,5 @@ export class RaftPort {
     // An old DNS record may have led here. The sender looks the name up again.
     connection.destroy();
     throw new Failure('InvalidParameter', `Cannot take a Raft message: ${reason}`);
-  }
-}
-
-function read(body: Buffer): StreamMessage {
-  try {
-    return decodeStreamMessage(body);
-  } catch (error) {
-    if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
-    throw new Failure('MalformedRequest', `Cannot read a Raft message: ${error.message}`);
   }
 }

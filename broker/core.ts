@@ -145,7 +145,7 @@ function repairFromRegistered(
       clock: runtime.clock,
       client: replication.follower.client,
       findOthers: () => others.findMembers({ brokerName, clusterName }, brokerId),
-      replication: { epochAt: () => undefined, requiredCopies: 0 },
+      replication,
       isStopped: () => others.isClosed,
     }),
   );

@@ -78,10 +78,7 @@ export class DledgerElections implements Elections {
     };
     this.forcedCleaning = new ForcedCleaning(replication, client, findOthers);
     // A slave may know no other broker than its master.
-    const asked = {
-      epochAt: (at: number) => replication.epochAt(at),
-      requiredCopies: Math.min(2, votes),
-    };
+    const asked = { epochAt: replication.epochAt, requiredCopies: Math.min(2, votes) };
     store.rawLog.repairFrom(
       recordSource({ clock, client, findOthers, replication: asked, isStopped }),
     );

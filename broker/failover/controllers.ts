@@ -12,7 +12,6 @@ import {
   type TypedRow,
 } from '../../remoting/mod.ts';
 import { type Address, formatAddress, NetworkError } from '../../runtime/mod.ts';
-import type { Members } from '../replication/elections.ts';
 
 const ASK_MS = 1000;
 /** After this time, a request whose answer was lost can no longer take effect. */
@@ -62,7 +61,7 @@ export class Controllers {
   }
 
   /** The brokers of a group, in sync and not. Rejects like `ask`. */
-  async askForMembers(brokerName: string): Promise<Members | undefined> {
+  async askForMembers(brokerName: string) {
     const request = { header: {}, body: brokerNames.encode([brokerName]) };
     const { body } = await this.ask(controllerRequests.CONTROLLER_GET_SYNC_STATE_DATA, request);
     return brokerReplicas.decode(body).replicasInfoTable.get(brokerName);

@@ -95,12 +95,12 @@ test.each([0, 1])('a hand-over passes over replica %d if it is frozen', async (p
 test('a replica can take over although the controllers learn a moment later that it is complete', async () => {
   const group = await Group.ofThree();
   const [, fresh] = group.roles;
-  const replication = group.brokerOn(fresh)?.replication ?? {};
-  Object.defineProperty(replication, 'logState', { value: 'mayLackTail', configurable: true });
+  const follower = group.brokerOn(fresh)?.replication.follower ?? {};
+  Object.defineProperty(follower, 'logState', { value: 'mayLackTail', configurable: true });
   await group.simulation.run(50);
   const answer = askToHandOver(group, fresh);
   await group.simulation.run(100);
-  Reflect.deleteProperty(replication, 'logState');
+  Reflect.deleteProperty(follower, 'logState');
   expect(await group.simulation.settle(answer)).toBe(true);
 });
 
@@ -146,8 +146,8 @@ test('a message that arrives during a hand-over is stored if that fails', async 
   const group = await Group.ofThree();
   await group.send('orders');
   const [, unfit] = group.roles;
-  const replication = group.brokerOn(unfit)?.replication ?? {};
-  Object.defineProperty(replication, 'logState', { value: 'mayLackTail', configurable: true });
+  const follower = group.brokerOn(unfit)?.replication.follower ?? {};
+  Object.defineProperty(follower, 'logState', { value: 'mayLackTail', configurable: true });
   await group.simulation.run(50);
   const answer = askToHandOver(group, unfit);
   await group.simulation.run(100);

@@ -135,6 +135,7 @@ test.each([
 
 test.each([
   ['won 5', 'one election for an epoch'],
+  ['lost 6\nepochSaved 7 100', 'an election before an epoch'],
   ['lost 4', 'an epoch that does not fall'],
   ['log 150\ntick 25', 'all that it has promised'],
 ])('%j breaks an invariant', (lines, invariant) => {

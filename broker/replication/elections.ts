@@ -2,7 +2,6 @@
  * What decides which broker is the master: `configured-roles.ts`, `../failover/elections.ts` or
  * `../dledger/elections.ts`. It gives its results and its ticks to `Replication.step`.
  */
-import type { BrokerReplicas } from '../../protocol/bodies/mod.ts';
 import type { brokerRequests } from '../../protocol/mod.ts';
 import type { Handlers, RemotingServer, ServerParts } from '../../remoting/mod.ts';
 import type { ElectionResult, Facts } from './core-events.ts';
@@ -36,8 +35,6 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** Whether this broker should take the backups of its group. */
   isChosenForBackups(): Promise<boolean> | boolean;
 }
-
-export type Members = NonNullable<ReturnType<BrokerReplicas['replicasInfoTable']['get']>>;
 
 export interface OtherBroker {
   /** Where it serves clients. */

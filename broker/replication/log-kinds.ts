@@ -1,10 +1,10 @@
 /**
  * All that differs between the modes when a log is copied: what shows that two logs are equal, and
- * what was promised. `follower.ts` and `log-fit.ts` get one of these rows.
+ * what was promised. `replication.ts`, `follower.ts` and `log-fit.ts` get one of these rows.
  */
-import type { Address } from '../../runtime/mod.ts';
+import { type Address, DiskError } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import { PLAIN_EPOCH } from './epochs.ts';
+import { type Epoch, PLAIN_EPOCH } from './epochs.ts';
 import { findCommonEnd, hasAnyEpoch, hasOtherStart, type Readers } from './log-comparison.ts';
 import { type FitRules, findAcknowledged, findConfirmed, type MasterLog } from './log-fit.ts';
 import { Protocol } from './protocols.ts';
@@ -15,6 +15,10 @@ export interface LogKind extends FitRules {
   compare(readers: Readers, master: Address, ownEpochs: readonly number[]): Promise<MasterLog>;
   /** The master has all of this log now. */
   noteFitted(state: ReplicaState, store: MessageStore, master: MasterLog): void;
+  /** The epoch of the record at `offset`. All brokers with that epoch there have the same record. */
+  epochAt(state: ReplicaState, offset: number): Epoch | undefined;
+  /** Returns the offset at which a new master's epoch begins. Throws `DiskError`. */
+  beginEpoch(state: ReplicaState, store: MessageStore, epoch: number, copies: number): number;
 }
 
 const CONFLICT =
@@ -37,6 +41,8 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
       state.note({ origin, lack: undefined, promotedAt: undefined, acknowledgedEnd: undefined });
       state.noteExit();
     },
+    epochAt: () => undefined,
+    beginEpoch: (_, store) => store.writtenEnd,
   },
   controllers: {
     areTerms: false,
@@ -57,6 +63,12 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     noteFitted(state, store, { history }) {
       state.epochs.cutAt(history === undefined ? 0 : store.writtenEnd);
       noteInGroup(state, store);
+    },
+    epochAt: ({ epochs, exitOffset }, at) => (at < exitOffset ? epochs.at(at) : undefined),
+    beginEpoch(state, { minOffset, writtenEnd }, epoch, copies) {
+      if (copies > 1) state.keepRankIfLone(epoch);
+      // The epoch also covers the records from outside the group.
+      return state.epochs.last === undefined ? minOffset : Math.min(writtenEnd, state.exitOffset);
     },
   },
   dledger: {
@@ -79,6 +91,18 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
       if (history === undefined) state.epochs.adoptTerms(store);
       else state.epochs.cutAt(store.writtenEnd);
       noteInGroup(state, store);
+    },
+    epochAt({ epochs }, offset) {
+      const found = epochs.at(offset);
+      // A term alone names the record. Brokers may not know where their first term began.
+      return found && { ...found, start: 0 };
+    },
+    beginEpoch(_, store, term) {
+      store.write();
+      const start = store.rawLog.beginTerm(term);
+      store.write();
+      if (store.writtenEnd === start) return start;
+      throw new DiskError('NoSpace', `Cannot begin term ${term}: the log is not written`);
     },
   },
 };

@@ -4,7 +4,7 @@
  */
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
-import { type Address, assert, DiskError, type Facts, type Timer } from '../../runtime/mod.ts';
+import { type Address, assert, type Facts, type Timer } from '../../runtime/mod.ts';
 import type { LogLoss } from '../offsets/lost-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
@@ -14,7 +14,7 @@ import type { Topics } from '../topics/topics.ts';
 import { ReplicaCore } from './core.ts';
 import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';
-import type { Epoch, Epochs } from './epochs.ts';
+import type { Epochs } from './epochs.ts';
 import { Follower, type FollowerParts } from './follower.ts';
 import type { Prepared } from './log-fit.ts';
 import type { MasterLink } from './master-link.ts';
@@ -225,13 +225,7 @@ export class Replication<Source extends Elections = Elections> {
     return { ...log, isSync, mayLackTail, startMs, ...this.replicas.offer(isForBroker) };
   }
 
-  /** The epoch of the record at `offset`. All brokers with that epoch there have the same record. */
-  epochAt(offset: number): Epoch | undefined {
-    if (!this.hasElections || offset >= this.state.exitOffset) return undefined;
-    const found = this.epochs.at(offset);
-    // A term alone names the record. Brokers may not know where their first term began.
-    return found && this.#parts.logKind.areTerms ? { ...found, start: 0 } : found;
-  }
+  readonly epochAt = (offset: number) => this.#parts.logKind.epochAt(this.state, offset);
 
   onTablesLost(): void {
     this.follower.noteLostTables();
@@ -337,7 +331,7 @@ export class Replication<Source extends Elections = Elections> {
     assert(epoch >= (epochs.last?.epoch ?? 0), 'an epoch that is not older than the log');
     const isLossAccepted = epochs.last !== undefined && (follower.lossEpoch ?? epoch) >= epoch;
     const error = findDiskError(() => {
-      const start = logKind.areTerms ? this.#beginTerm(epoch) : this.#findEpochStart(epoch);
+      const start = logKind.beginEpoch(state, store, epoch, this.requiredCopies);
       epochs.begin(epoch, start, mayUseSpare);
       epochs.shorten(store.minOffset);
     });
@@ -350,28 +344,11 @@ export class Replication<Source extends Elections = Elections> {
     return { kind: 'epochSaved', epoch, start: epochs.last?.start ?? 0 };
   }
 
-  /** The epoch also covers the records from outside the group. */
-  #findEpochStart(epoch: number): number {
-    const { minOffset, writtenEnd } = this.store;
-    if (this.requiredCopies > 1) this.state.keepRankIfLone(epoch);
-    return this.epochs.last === undefined ? minOffset : Math.min(writtenEnd, this.state.exitOffset);
-  }
-
-  /** Each record of a DLedger log names its term. */
-  #beginTerm(term: number): number {
-    const { store } = this;
-    store.write();
-    const start = store.rawLog.beginTerm(term);
-    store.write();
-    if (store.writtenEnd === start) return start;
-    throw new DiskError('NoSpace', `Cannot begin term ${term}: the log is not written`);
-  }
-
   /** Most reports release no sender and no consumer, and then no end-of-turn work is needed. */
   #onReport(): void {
     const { schedule, store } = this;
     // A master whose log no election has accepted learns from a slave that it has lost nothing.
-    if (!this.core.isElected) this.state.noteComplete();
+    if (!this.hasElections) this.state.noteComplete();
     const confirmsMore = Math.min(this.#confirmLimit, store.writtenEnd) > store.confirmOffset;
     if (confirmsMore || Math.min(this.#storedEnd, this.#replicatedEnd) > this.acknowledgedEnd) {
       schedule();

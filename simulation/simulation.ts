@@ -102,29 +102,31 @@ export class Simulation {
 }
 
 /**
+ * Runs all waiting promise and `nextTick` callbacks, however long their chains are. Node calls it
+ * after each `setImmediate` callback, but one of those for each event would cost more.
+ */
+const runCallbacks = Reflect.get(process, '_tickCallback') as () => void;
+
+/**
  * Calls `step` until it returns false, `stepsATurn` times in a turn of the event loop. Before each
- * call, all promise callbacks have run that follow from the one before: Node empties that queue after
- * each `setImmediate` callback, however long its chains are.
+ * call, all promise callbacks have run that follow from the one before.
  */
 function repeat(stepsATurn: number, step: () => boolean): Promise<void> {
   return new Promise((resolve, reject) => {
-    let goesOn = true;
-    const stepOnce = (): void => {
-      if (!goesOn) return;
+    const turn = (): void => {
       try {
-        goesOn = step();
-        if (!goesOn) resolve();
+        for (let count = 1; step(); count++) {
+          runCallbacks();
+          if (count < stepsATurn) continue;
+          nextLoopTurn(turn);
+          return;
+        }
+        resolve();
       } catch (error) {
-        goesOn = false;
         reject(error as Error);
       }
     };
-    const turn = (): void => {
-      if (!goesOn) return;
-      for (let count = 0; count < stepsATurn; count++) nextLoopTurn(stepOnce);
-      nextLoopTurn(turn);
-    };
-    turn();
+    nextLoopTurn(turn);
   });
 }
 

@@ -31,7 +31,7 @@ export async function crash(
   flush: 'SYNC_FLUSH' | 'ASYNC_FLUSH',
   kind: Trouble,
 ): Promise<Outcome> {
-  const simulation = new Simulation(seed);
+  const simulation = new Simulation(seed, { eventsATurn: 64 });
   const broker = simulation.host('broker', { mayDieOf: isExpected });
   const settings = [
     `flushDiskType=${flush}`,

@@ -32,7 +32,7 @@ export async function repeatsAndCrash(
   client: IdempotentProducer = new IdempotentProducer(),
 ): Promise<RepeatsOutcome> {
   using _ = forbidGlobals();
-  const simulation = new Simulation(seed);
+  const simulation = new Simulation(seed, { eventsATurn: 64 });
   const broker = simulation.host('broker', { mayDieOf: isExpected });
   const settings = [`flushDiskType=${flush}`, ...SMALL_FILES, 'cleanFileForciblyEnable=false'];
   broker.start(brokerProgram(broker, settings));

@@ -44,7 +44,7 @@ export async function sendAndCrash(plan: Plan): Promise<Outcome> {
   using _ = forbidGlobals();
   const swarm = new Prng(plan.seed).stream('swarm');
   const load = drawLoad(swarm);
-  const simulation = new Simulation(plan.seed, { network: drawNetwork(swarm) });
+  const simulation = new Simulation(plan.seed, { network: drawNetwork(swarm), eventsATurn: 64 });
   const syncsNothing = plan.syncsNothing === true;
   const broker = simulation.host('broker', { disk: { syncsNothing }, mayDieOf: isExpected });
   broker.start(brokerProgram(broker, drawConfig(swarm, plan)));

@@ -81,7 +81,7 @@ interface Load {
 export async function storeAndCrash(plan: StorePlan): Promise<StoreOutcome> {
   using _ = forbidGlobals();
   const swarm = new Prng(plan.seed).stream('swarm');
-  const simulation = new Simulation(plan.seed);
+  const simulation = new Simulation(plan.seed, { eventsATurn: 64 });
   const syncsNothing = plan.syncsNothing === true;
   const host = simulation.host('store', { disk: { syncsNothing }, mayDieOf: isExpected });
   const ledger: Ledger = { confirmed: [], broken: [], starts: 0, appends: 0 };

@@ -35,7 +35,7 @@ export async function timersAndCrash(
   flush: 'SYNC_FLUSH' | 'ASYNC_FLUSH',
   kind: Trouble,
 ): Promise<TimerOutcome> {
-  const simulation = new Simulation(seed);
+  const simulation = new Simulation(seed, { eventsATurn: 64 });
   const broker = simulation.host('broker', { mayDieOf: isExpected });
   const settings = [
     `flushDiskType=${flush}`,

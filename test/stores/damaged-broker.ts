@@ -72,7 +72,7 @@ async function withFiles<T>(
   use: (client: Client, runtime: Runtime) => Promise<T>,
   isStopped = true,
 ): Promise<{ result: T; disk: Disk; said: string[] }> {
-  const simulation = new Simulation(1);
+  const simulation = new Simulation(1, { eventsATurn: 64 });
   const host = simulation.host('broker');
   const run = async (runtime: Runtime): Promise<T> => {
     for (const [path, bytes] of files) write(runtime.disk, `${STORE}/${path}`, bytes);

@@ -51,7 +51,7 @@ export class DrivenStore {
     seed = 1,
     mounts: Readonly<Record<string, number>> = {},
   ) {
-    this.simulation = new Simulation(seed);
+    this.simulation = new Simulation(seed, { eventsATurn: 64 });
     const disks = Object.entries(mounts).map(([name, bytes]) => [`${FOLDER}/${name}`, bytes]);
     this.host = this.simulation.host('store', { disk, mounts: Object.fromEntries(disks) });
     this.options = {

@@ -13,41 +13,46 @@ process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.c
 
 const hasCoverage = process.argv.includes('--coverage');
 const components = layers.flat().join(',');
-/** Generated tests of whole simulated clusters. They run with the simulations, without coverage. */
-const searches = [
+/** Long tests of whole simulated clusters. They run with the simulations, without coverage. */
+const longClusters = [
   `{${components}}/**/planted-defects.test.ts`,
-  'broker/poison-messages.test.ts',
+  'broker/{limits,poison-messages}.test.ts',
+  'broker/failover/{full-disks,mistakes,recovery}.test.ts',
   'controller/containment.test.ts',
   'dashboard/teams.test.ts',
-  'test/{closed-teams,closed-retries,counted-requests}.test.ts',
+  'operator/brokerset/scaling/returning-groups.test.ts',
+  'test/{closed-cluster,closed-teams,closed-retries,counted-requests,shared-users}.test.ts',
   'test/servers/*.test.ts',
 ];
 
 /** Slow files that a form leaves to the other forms. */
 const leftOut = byForm({
   quick: [
-    ...searches,
+    ...longClusters,
     'admin/survey/topology-reader.test.ts',
-    'broker/{backups,bad-requests,damaged-files,delivery-model,limits,live-options,restoring}.test.ts',
+    'broker/{backups,bad-requests,damaged-files,delivery-model,live-options,restoring}.test.ts',
     'broker/acting/{acting,lacking-messages,slave-commits}.test.ts',
     'broker/dledger/{conversion,dledger}.test.ts',
-    'broker/failover/{damaged-logs,full-disks,lost-controllers,mistakes,recovery}.test.ts',
+    'broker/failover/{damaged-logs,lost-controllers}.test.ts',
     'broker/failover/{failover,hand-over,light-queues,rolling-update,unlisted-master}.test.ts',
     'broker/idempotence/duplicates.test.ts',
-    'broker/{removals,journal/log-tables}.test.ts',
+    'broker/{removals,clients/held-memory,journal/{log-tables,spare-snapshots}}.test.ts',
     'broker/offsets/{lag,lost-offsets}.test.ts',
     'broker/pop/many-queues.test.ts',
     'broker/replication/{compacted-copy,copied-tables,replication}.test.ts',
-    'client/{consumer/sql-filter,transactions/transaction-producer}.test.ts',
-    'manifest/objects/components.test.ts',
-    'operator/brokerset/scaling/{delivery-model,returning-groups}.test.ts',
+    'cli/{admin/users/take-over,migrate/check,young-heap}.test.ts',
+    'client/{consumer/sql-filter,transactions/{half-retries,transaction-producer}}.test.ts',
+    'controller/relay.test.ts',
+    'manifest/{kinds/every-field,objects/components}.test.ts',
+    'operator/admin/replicated-access.test.ts',
+    'operator/brokerset/scaling/delivery-model.test.ts',
     'operator/cluster/security-steps.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
     'simulation/life/{acting-master,models,versions}.test.ts',
     'simulation/scenarios/{*-and-crash,*failover,elected-master}.test.ts',
     'store/{long-run,appending/record-copier,checkpoint/write-behind,repair/index-build}.test.ts',
-    'test/{closed-*,quotas,searches-and-lists,shared-users,survey}.test.ts',
+    'test/{closed-*,internal-records,quotas,searches-and-lists,survey,without-server-user}.test.ts',
     'test/integration/!(ali-ons|launcher|leftovers).test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
     'test/kubernetes/with-api-server/add-ons.test.ts',
@@ -81,15 +86,23 @@ const common = {
   expect: { poll: { timeout: 20_000 } },
 };
 
-/** Tests make much short-lived garbage. */
-const largeYoungHeap = ['--min-semi-space-size=64', '--max-semi-space-size=64'];
+const workerFlags = [
+  // Tests make much short-lived garbage.
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  // They run much code a little: the best compiler pays only for the hottest of it.
+  '--invocation-count-for-turbofan=30000',
+  '--no-flush-bytecode',
+  // Some tests set this flag. After a change of flags, V8 refuses the compile cache.
+  '--expose-gc',
+];
 
 /** Tests without processes keep no global state, so their files share loaded and compiled code. */
 const inProcess = {
   ...common,
   isolate: false,
   execArgv: [
-    ...largeYoungHeap,
+    ...workerFlags,
     // By default, the buffers of a few simulated servers are enough to start a full collection.
     '--external-memory-accounted-in-global-limit',
     '--initial-old-space-size=1024',
@@ -134,7 +147,7 @@ export default defineConfig({
           ...inProcess,
           name: 'unit',
           include: [`{${components},tools,bench}/**/*.test.ts`],
-          exclude: [...common.exclude, ...searches],
+          exclude: [...common.exclude, ...longClusters],
         },
       },
       {
@@ -142,9 +155,9 @@ export default defineConfig({
           ...inProcess,
           name: 'architecture',
           // The memory bound of fuzzed parsers counts garbage, so buffers must be freed as usual.
-          execArgv: largeYoungHeap,
+          execArgv: workerFlags,
           include: ['test/*.test.ts', 'test/{contract,wire}/**/*.test.ts'],
-          exclude: [...common.exclude, ...searches],
+          exclude: [...common.exclude, ...longClusters],
         },
       },
       {
@@ -152,7 +165,7 @@ export default defineConfig({
           ...inProcess,
           name: 'simulation',
           // With coverage they take more than twice as long, and add little to it.
-          include: hasCoverage ? [] : ['simulation/**/*.test.ts', ...searches],
+          include: hasCoverage ? [] : ['simulation/**/*.test.ts', ...longClusters],
           // In the gate they get only the processor time that the other tests leave.
           testTimeout: byForm({ quick: 120_000, gate: 3_600_000, long: 3_600_000 }),
         },

@@ -80,6 +80,7 @@ function keepRestored({ config, store }: Sources): void {
   const isKept = (): boolean => store.expiry.cutoffMs(config.fileReservedTime * HOUR_MS) < startMs;
   store.keepFor({
     name: 'retentionStartsAt',
+    delaysExpiry: true,
     neededFrom: () => (isKept() ? 0 : Number.POSITIVE_INFINITY),
   });
 }

@@ -25,6 +25,7 @@ export interface TopicRetentionParts {
 
 export class TopicRetentions {
   readonly name = 'a topic with retention.hours';
+  readonly delaysExpiry = true;
   readonly #parts: TopicRetentionParts;
   readonly #topics = new Set<StoredTopic>();
 

@@ -53,6 +53,20 @@ describe('files of the log', () => {
     expect(logFiles(driven)).toBe(1);
   });
 
+  test.each([
+    [false, 0],
+    [true, 3 * 8192],
+  ])('within the retention of a topic go only by force (%s)', async (mayCleanForcibly, start) => {
+    const diskLevels = { ...levels };
+    const driven = await filled({ diskLevels, mayCleanForcibly });
+    driven.store.setCleanup('orders', { isCompacted: false, keptMs: 6 * HOUR_MS });
+    diskLevels.cleanForciblyRatio = -1;
+    await driven.pass(3 * HOUR_MS);
+    expect(driven.store.minOffset).toBe(start);
+    await driven.pass(4 * HOUR_MS);
+    expect(driven.store.minOffset).toBe(3 * 8192);
+  });
+
   test('stay outside the configured hours, unless an administrator asks', async () => {
     const driven = await filled({ deleteHours: [] });
     await driven.pass(10 * HOUR_MS);

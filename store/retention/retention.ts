@@ -56,6 +56,8 @@ export interface RetentionHold {
   readonly name: string;
   /** The log offset of the oldest message that it needs; infinite if there is none. */
   readonly neededFrom: () => number;
+  /** Its messages have a longer retention time, so only `mayCleanForcibly` removes them early. */
+  readonly delaysExpiry?: boolean;
 }
 
 /** Where the log could begin. */
@@ -152,9 +154,12 @@ export class Retention {
     // Archived parts of the log go first. If that frees space, no message is removed yet.
     if (isForcible && removed > 0) return undefined;
     const isTight = cleaningRatio > Math.min(levels.cleanForciblyRatio, levels.refuseRatio);
+    const isOver = (next: number): boolean =>
+      this.#hasExpired(next) &&
+      !this.#users.some((it) => it.delaysExpiry && it.neededFrom() < next);
     return {
       expiredEnd: this.#findEnd((next) => this.#hasExpired(next) && !this.#isKept(next, true)),
-      forcedEnd: isTight ? this.#findEnd((next) => isForcible || this.#hasExpired(next)) : 0,
+      forcedEnd: isTight ? this.#findEnd((next) => isForcible || isOver(next)) : 0,
     };
   }
 

@@ -130,10 +130,10 @@ export function commonEnd(
   areTerms = false,
 ): number | undefined {
   for (const [index, { epoch, start }] of [...ours.epochs.entries()].reverse()) {
-    const place = theirs.epochs.findIndex((each) => each.epoch === epoch);
-    const starts = [start, theirs.epochs[place]?.start];
-    const isSame = areTerms || starts[0] === starts[1] || starts.includes(UNKNOWN_START);
-    if (place < 0 || !isSame) continue;
+    const isSame = (other: number) =>
+      areTerms || other === start || [other, start].includes(UNKNOWN_START);
+    const place = theirs.epochs.findIndex((each) => each.epoch === epoch && isSame(each.start));
+    if (place < 0) continue;
     const ourEnd = ours.epochs[index + 1]?.start ?? ours.end;
     const theirEnd = theirs.epochs[place + 1]?.start ?? theirs.end;
     // A replica that cannot store what it receives has epochs beyond the end of its log.

@@ -136,8 +136,7 @@ export function encodeHistory({ end, epochs }: LogHistory): Buffer {
   frame.writeInt32BE(EPOCH_BYTES * epochs.length, 4);
   writeLong(frame, end, 8);
   let at = frame.writeInt32BE(epochs.at(-1)?.epoch ?? -1, 16);
-  for (const { epoch, start } of epochs)
-    at = writeLong(frame, start, frame.writeInt32BE(epoch, at));
+  for (const one of epochs) at = writeLong(frame, one.start, frame.writeInt32BE(one.epoch, at));
   return frame;
 }
 

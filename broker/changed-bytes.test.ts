@@ -1,6 +1,12 @@
 /** Any byte of any kind of record changes, or becomes unreadable, on any one broker of a group. */
 import { expect, test } from 'vitest';
-import { decodeRecord, decodeRecords, encodeBatch, SYS_FLAG } from '../protocol/mod.ts';
+import {
+  decodeRecord,
+  decodeRecords,
+  encodeBatch,
+  METADATA_JOURNAL_TOPIC,
+  SYS_FLAG,
+} from '../protocol/mod.ts';
 import { ActingPair } from '../simulation/clusters/acting-pair.ts';
 import { Cluster } from '../simulation/life/cluster.ts';
 import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
@@ -126,13 +132,14 @@ test.each(cases)('with $mode, all is delivered and repaired: $seed', async ({ cr
   const readLog = (): string => host.readFile(path).toString('latin1', 0, end);
   const [before, position] = [readLog(), chooseByte(simulation, broker)];
   const fault = simulation.prng.pick(['changed', 'changed', 'unreadable', 'in an unreadable page']);
-  // A configured master does not start if it cannot read the end of its log.
+  // After a crash, a configured master does not start if it can read no record after the bad page.
   const isReplica = broker.replication.hasElections || host !== group.master;
-  const isKilled = (isReplica || fault === 'changed') && simulation.prng.chance(1, 2);
+  const isFollowed = (broker.store.rawLog.lastRecord() ?? 0) > position + 4096;
+  const isKilled = (isReplica || isFollowed || fault === 'changed') && simulation.prng.chance(1, 2);
   if (!isKilled) await simulation.settle(broker.close());
   host.kill();
   if (fault === 'changed') host.flipBit(path, position, simulation.prng.below(8));
-  else if (fault === 'unreadable' || !isReplica) host.failReads(path, position, 1);
+  else if (fault === 'unreadable') host.failReads(path, position, 1);
   else host.failReads(path, position - (position % 4096), 4096);
   await group.bringBack(host);
 
@@ -141,6 +148,73 @@ test.each(cases)('with $mode, all is delivered and repaired: $seed', async ({ cr
   await simulation.run(SCAN_MS - 3000);
   expect(readLog() === before, what).toBe(true);
   expect(group.brokerOn(host)?.store.rawLog.check(0, end), what).toBe(false);
+});
+
+function clientOf({ simulation }: Group): GroupClient {
+  return new GroupClient(simulation.host('client').boot(), () => ['master:10911']);
+}
+
+test('a crashed master soon serves and is copied, although only it had a damaged record', async () => {
+  const group = await configured(1);
+  const [{ master, simulation }, slave, client] = [
+    group,
+    group.brokers[1] as Host,
+    clientOf(group),
+  ];
+  const send = (topic: string) => simulation.settle(client.attemptSend(topic, 'b'.repeat(500), {}));
+  const storeOn = (host: Host) => (group.brokerOn(host) as Broker).store;
+  await send('orders');
+  await simulation.run(300);
+  slave.kill();
+  await send('orders');
+  const { lastRecord } = storeOn(master).topic('orders').queue(0);
+  const path = storeOn(master).rawLog.pathOf(0);
+  master.kill();
+  master.flipBit(path, lastRecord + 200, 0);
+  await group.bringBack(master);
+  await simulation.run(1500);
+  expect(await send('others')).toBeDefined();
+  await group.bringBack(slave);
+  await simulation.run(3000);
+  expect(storeOn(slave).writtenEnd).toBe(storeOn(master).writtenEnd);
+  const { minOffset, maxOffset } = storeOn(slave).topic('orders').queue(0);
+  expect([minOffset, maxOffset]).toEqual([0, 2]);
+});
+
+test.each([1, 4096])(
+  'a master keeps the changes after %i unreadable bytes of its journal',
+  async (bytes) => {
+    const group = await configured(1);
+    const [{ master, simulation }, client] = [group, clientOf(group)];
+    const { store } = group.brokerOn(master) as Broker;
+    await simulation.settle(sendAllKinds(client, client.runtime.clock.wallMs()));
+    const commit = async (commitOffset: number): Promise<number> => {
+      await simulation.settle(client.attemptSend('orders', 'b'.repeat(5000), {}));
+      await simulation.settle(client.ask('UPDATE_CONSUMER_OFFSET', { ...QUEUE, commitOffset }));
+      await simulation.run(100);
+      return store.topic(METADATA_JOURNAL_TOPIC).queue(0).lastRecord;
+    };
+    const [at] = [await commit(1), await commit(2)];
+    master.kill();
+    master.failReads(store.rawLog.pathOf(0), at - (at % bytes), bytes);
+    await group.bringBack(master);
+    const answer = await simulation.settle(client.ask('QUERY_CONSUMER_OFFSET', QUEUE));
+    expect(answer?.fields).toMatchObject({ offset: '2' });
+  },
+);
+
+test('a stopped master repairs the unreadable last page of its log', async () => {
+  const group = await configured(1);
+  const [{ master, simulation }, client] = [group, clientOf(group)];
+  await simulation.settle(sendAllKinds(client, client.runtime.clock.wallMs()));
+  await simulation.run(300);
+  const broker = group.brokerOn(master) as Broker;
+  await simulation.settle(broker.close());
+  master.kill();
+  const { rawLog, writtenEnd } = broker.store;
+  master.failReads(rawLog.pathOf(0), writtenEnd - (writtenEnd % 4096), 4096);
+  await group.bringBack(master);
+  expect(await readBodies(group, client)).toEqual(Object.keys(kinds).sort());
 });
 
 test('a repeated batch is stored once, although DLedger has headers between its records', async () => {

@@ -1,5 +1,5 @@
 /** Creates the parts that all others are built on: tables, replication, intake, journal and clients. */
-import { type Host, parseIp } from '../protocol/mod.ts';
+import { type Host, METADATA_JOURNAL_TOPIC, parseIp } from '../protocol/mod.ts';
 import { bufferBytesMaxOf, type NoteRefusal } from '../remoting/mod.ts';
 import type { Address, Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
@@ -144,8 +144,11 @@ function repairFromRegistered(
     recordSource({
       clock: runtime.clock,
       client: replication.follower.client,
-      findOthers: () => others.findMembers({ brokerName, clusterName }, brokerId),
       replication,
+      // A master without a journal has never had a slave that could come back with a copy.
+      findOthers: async () =>
+        (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
+        (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined),
       isStopped: () => others.isClosed,
     }),
   );

@@ -11,7 +11,7 @@
 import { ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
 import { openBucket as openS3 } from '../bucket/mod.ts';
 import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
-import { brokerRequests, loadNativeCrc32 } from '../protocol/mod.ts';
+import { brokerRequests, loadNativeCrc32, METADATA_JOURNAL_TOPIC } from '../protocol/mod.ts';
 import {
   BUFFER_BYTES_MIN,
   bufferBytesMaxOf,
@@ -168,7 +168,13 @@ export async function startBroker(
   };
 }
 
-async function loadTables({ delivery, group, journal, userSharing }: BrokerParts): Promise<void> {
+async function loadTables(parts: BrokerParts): Promise<void> {
+  const { delivery, group, journal, store, tables, userSharing } = parts;
+  // A master that stopped at a damaged record would undo all later changes with its snapshot.
+  const { journalOffset, lacksJournalled } = tables.metadata;
+  const first = lacksJournalled ? 0 : journalOffset;
+  if (group.role.isMaster && first !== undefined)
+    await store.whenIntact(METADATA_JOURNAL_TOPIC, first);
   if (!journal.load()) group.replication.onTablesLost();
   if (group.role.isMaster) await delivery.transactions.load();
   await userSharing.catchUp('start');

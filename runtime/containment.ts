@@ -6,6 +6,7 @@
  * change. It becomes a `FatalError`, which nothing contains, and recovery repairs the state.
  */
 import { AssertionError } from './assert.ts';
+import { DiskError } from './disk-error.ts';
 import type { Facts, Log } from './log.ts';
 
 /** The state in memory or on disk can no longer be trusted, so the process must end. */
@@ -48,16 +49,17 @@ export class InternalErrors {
 
   /**
    * Counts `error`, and logs it once for each kind of `work` and place in the code. The caller then
-   * fails that work and goes on. A `FatalError` is thrown again.
+   * fails that work and goes on. A `FatalError` is thrown again; a `DiskError` is no bug.
    */
   contain(work: string, error: unknown, facts?: Facts): void {
     if (error instanceof FatalError) throw error;
-    this.count++;
+    const isBug = !(error instanceof DiskError);
+    if (isBug) this.count++;
     const place = error instanceof Error ? PLACE.exec(error.stack ?? '') : null;
     const key = work + (place?.[0] ?? '');
     if (this.#logged.has(key) || this.#logged.size >= LOGGED_MAX) return;
     this.#logged.add(key);
-    this.#log.error(CONTAINED, { work, ...facts, error });
+    this.#log.error(isBug ? CONTAINED : 'The disk has failed', { work, ...facts, error });
   }
 
   /** The result of `run`; undefined if its error was contained. */

@@ -265,7 +265,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   truncate(offset: LogOffset): void {
     changeState(() => {
       const { copier, dispatch, log, observers } = this.parts;
-      assert(this.records.isBoundary(offset), `a record at ${offset} to cut the log at`);
+      assert(this.rawLog.boundaryAt(offset) === offset, `a record at ${offset} to cut the log at`);
       copier.register();
       dispatch.rollBack(log.writtenEnd);
       log.dropStaged();

@@ -189,7 +189,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   writeAbort(disk, folder);
   for (const remover of found.removers) remover.prepare();
   reportOpened(runtime, folder, { log, recovered, wasCrash }, startedMs);
-  const hasSkipped = (): boolean => repair.skipped.holdsAppends;
+  const hasSkipped = (): boolean => repair.skipped.areOpen;
   const replay = new Replay({ ...derived, log: logger, extents, hasSkipped }, log.writtenEnd);
   const copier = new RecordCopier({
     log,
@@ -245,7 +245,8 @@ function lastRecordOf(
 function createRepairs(
   runtime: StoreRuntime,
   options: StoreOptions,
-  parts: ReturnType<typeof openDerived> & Pick<StoreParts, 'extents' | 'log' | 'recovered'>,
+  parts: ReturnType<typeof openDerived> &
+    Pick<StoreParts, 'extents' | 'log' | 'recovered' | 'truncationArchive'>,
 ): Repairs {
   const dispatchEnd = (): number => parts.dispatch.end;
   const [{ clock, log: logger }, { skipped }] = [runtime, parts.recovered];
@@ -428,16 +429,18 @@ function openLogSegments(
 /** Opens the log at the end that recovery found; everything after it is removed. */
 function openLog(
   runtime: StoreRuntime,
-  files: LogFiles & LeftoverParts,
+  files: LogFiles & LeftoverParts & { readonly confirmedEnd: number },
   options: StoreOptions,
   { recovered, mode }: { recovered: Recovered; mode: StartMode },
 ): CommitLog {
-  const { end, hasLeftovers, isCutAtDamage, isRebuilt, start } = recovered;
+  const { end, hasLeftovers, isCutAtDamage, isRebuilt, skipped, start } = recovered;
   if (isCutAtDamage) {
     const text = 'The commit log is damaged after its confirmed end: the rest must be copied again';
     runtime.log.warn(text, { from: end });
-    files.filesEnd.noteLoss();
   }
+  // No other broker may have an unconfirmed record, so one with an intact log is the better master.
+  const hasGap = options.confirmBy && skipped.some(({ from }) => from >= files.confirmedEnd);
+  if (isCutAtDamage || hasGap) files.filesEnd.noteLoss();
   const leftoversEnd = saveLeftovers(runtime, files, end);
   if (isCutAtDamage) clearUnreadable(files.segments, end, leftoversEnd);
   const log = new CommitLog(files, end, options);

@@ -38,7 +38,6 @@ export class RawLog {
       this.#parts.log.lend(offset, bytes, lent);
     } catch (error) {
       lent.giveBack();
-      this.check(offset, bytes);
       throw error;
     }
     return lent;
@@ -77,6 +76,12 @@ export class RawLog {
     return this.#parts.repair.log.check(offset, bytes);
   }
 
+  /** Like `check`, for the next record of a replica, which must get past it even if it is lost. */
+  prepareCopy(offset: number): boolean {
+    this.#parts.repair.log.neededAt = offset;
+    return this.check(offset);
+  }
+
   /** Whether the newest record waits for its repair. What it says cannot be trusted then. */
   get endsInDamage(): boolean {
     const { dispatch, log, repair } = this.#parts;
@@ -98,9 +103,13 @@ export class RawLog {
     } catch (error) {
       if (!this.#parts.log.segments.hasCopies) throw error;
       requireDiskError(error);
-      this.check(offset);
       return undefined;
     }
+  }
+
+  /** Like `findRecord` of the store, but it also finds padding. For comparing two logs. */
+  findRecord(offset: number): Buffer | undefined {
+    return this.#parts.repair.log.findRecord(offset);
   }
 
   /** What a `RecordSource` gives for `offset`; undefined if no record begins there. */
@@ -160,9 +169,10 @@ export class RawLog {
     return logOffset(offset + (record?.length ?? 0));
   }
 
-  /** `offset` if a record begins or the log ends there, so that the log can be cut. */
+  /** `offset` if a record or damage begins or the log ends there, so that the log can be cut. */
   boundaryAt(offset: number): LogOffset | undefined {
-    return this.#records.isBoundary(offset) ? logOffset(offset) : undefined;
+    const isIntact = this.#unlessUnreadable(offset, (at) => this.#records.isBoundary(at));
+    return isIntact || this.#parts.repair.log.beginsDamage(offset) ? logOffset(offset) : undefined;
   }
 
   /** Where the newest record begins; undefined if there is none. */
@@ -180,7 +190,8 @@ export class RawLog {
     const end = this.recordEnd(offset);
     if (end === offset) return false;
     const fileEnd = segments.startFor(end) + segments.fileBytes;
-    return end === writtenEnd || (fileEnd === writtenEnd && this.#records.isBlank(end));
+    if (fileEnd !== writtenEnd) return end === writtenEnd;
+    return this.#unlessUnreadable(end, (at) => this.#records.isBlank(at)) === true;
   }
 
   /** Index and term of the newest record, written or not; undefined if it has no header. */

@@ -9,6 +9,7 @@ import {
   isJournalTopic,
   MalformedFrame,
 } from '../protocol/mod.ts';
+import { sleep } from '../runtime/mod.ts';
 import { filesEndOf, findCompacted, placeOf, readCompacted } from './compaction/compacted-read.ts';
 import { compactedOf } from './compaction/compacted-topic.ts';
 import type { Compaction } from './compaction/compaction.ts';
@@ -16,7 +17,6 @@ import { CompactedTransfer } from './compaction/transfer.ts';
 import type { LightQueue } from './light/light-queue.ts';
 import type { LightQueues } from './light/light-queues.ts';
 import type { QueueOffset } from './log/offsets.ts';
-import { RecordReader } from './log/record-reader.ts';
 import type { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
 import type { ConsumeQueue } from './queues/consume-queue.ts';
@@ -29,6 +29,10 @@ import { SpanReader } from './reading/span-reader.ts';
 import { TagSearch } from './reading/tag-search.ts';
 import { type Boundary, offsetByTime, timeAt } from './reading/time-search.ts';
 import { TopicRetentions } from './reading/topic-retention.ts';
+import { REPAIR_MS_MAX } from './repair/log-repair.ts';
+import { isPadding } from './repair/padding.ts';
+
+const REPAIR_CHECK_MS = 20;
 
 /** What happens to the old messages of a topic, if not what the store does with all others. */
 export interface CleanupRule {
@@ -48,7 +52,6 @@ export class StoredMessages {
   readonly expiry: StoreParts['expiry'];
   protected readonly parts: StoreParts;
   protected readonly topicRetentions: TopicRetentions;
-  protected readonly records: RecordReader;
   readonly #reader: QueueReader;
   readonly #spans: SpanReader;
 
@@ -58,12 +61,12 @@ export class StoredMessages {
     this.properties = new PropertyReader(log, parts.repair.log);
     this.light = parts.light;
     this.keys = new KeySearch(parts);
-    this.records = new RecordReader(log);
+    const { storeTimeOf } = parts.repair.log;
     this.tags = new TagSearch({
       clock: parts.runtime.clock,
       cold: parts.cold,
       properties: this.properties,
-      storeTimeOf: this.records.storeTimeOf,
+      storeTimeOf,
       queuesOf: (topic) => (this.topicNames.has(topic) ? this.queuesOf(topic) : []),
       logMin: () => log.minOffset,
     });
@@ -72,7 +75,6 @@ export class StoredMessages {
     this.expiry = parts.expiry;
     this.coldReader = new ColdReader(parts);
     this.compactedTransfer = new CompactedTransfer(parts);
-    const { storeTimeOf } = this.records;
     this.topicRetentions = new TopicRetentions({
       ...parts,
       clock: parts.runtime.clock,
@@ -171,6 +173,20 @@ export class StoredMessages {
     return isIntact;
   }
 
+  /** Waits, for a limited time, until the topic's messages from `first` on are intact or lost. */
+  async whenIntact(topic: string, first: number): Promise<void> {
+    const [{ clock }, { skipped }] = [this.parts.runtime, this.parts.repair];
+    const untilMs = clock.monotonicMs() + REPAIR_MS_MAX;
+    while (skipped.holdsAppends) await sleep(clock, REPAIR_CHECK_MS);
+    for (const queue of this.topicNames.has(topic) ? this.queuesOf(topic) : []) {
+      let offset = Math.max(first, queue.minOffset);
+      while (offset < queue.maxOffset && clock.monotonicMs() < untilMs) {
+        if (this.isIntact(queue, offset)) offset++;
+        else await sleep(clock, REPAIR_CHECK_MS);
+      }
+    }
+  }
+
   /** Starts the repair of the queue's entries from `first` to `end`, which do not match the log. */
   repair(queue: ConsumeQueue, first: number, end: number): void {
     this.parts.repair.request(queue, first, end);
@@ -202,7 +218,8 @@ export class StoredMessages {
    * the record fits into `memory`, it is copied to its start, and all of `memory` is returned.
    */
   findRecord(offset: number, memory?: Buffer): Buffer | undefined {
-    return this.parts.repair.log.findRecord(offset, memory);
+    const record = this.parts.repair.log.findRecord(offset, memory);
+    return record === undefined || isPadding(record) ? undefined : record;
   }
 
   /** Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic. */
@@ -240,26 +257,26 @@ export class StoredMessages {
   }
 
   offsetByTime(queue: ConsumeQueue, timeMs: number, boundary: Boundary): QueueOffset {
-    return offsetByTime(queue, timeMs, boundary, this.records.storeTimeOf);
+    return offsetByTime(queue, timeMs, boundary, this.parts.repair.log.storeTimeOf);
   }
 
   lightOffsetByTime(queue: LightQueue, timeMs: number, boundary: Boundary): number {
-    return queue.offsetByTime(timeMs, boundary, this.records.storeTimeOf);
+    return queue.offsetByTime(timeMs, boundary, this.parts.repair.log.storeTimeOf);
   }
 
   /** Store time of the first message at or after `offset`; undefined if there is none. */
   lightStoreTimeOf(queue: LightQueue, offset: number): number | undefined {
     const [entry] = queue.read(offset, 1);
-    return entry && this.records.storeTimeOf(entry.logOffset);
+    return entry && this.parts.repair.log.storeTimeOf(entry.logOffset);
   }
 
   /** Store time of the message at `offset` of the queue; undefined if there is none. */
   storeTimeOf(queue: ConsumeQueue, offset: number): number | undefined {
     if (this.parts.compaction.has(queue.topic.name) && offset >= 0 && offset < queue.maxOffset) {
-      return timeAt(queue, offset, this.records.storeTimeOf) || undefined;
+      return timeAt(queue, offset, this.parts.repair.log.storeTimeOf) || undefined;
     }
     return offset >= queue.minOffset
-      ? this.records.storeTimeOf(queue.logOffsetOf(offset))
+      ? this.parts.repair.log.storeTimeOf(queue.logOffsetOf(offset))
       : undefined;
   }
 

@@ -10,6 +10,7 @@ import { type PropertyList } from '../../protocol/mod.ts';
 import {
   type Clock,
   continueSoon,
+  DiskError,
   type InternalErrors,
   type Log,
   type Timer,
@@ -143,7 +144,7 @@ export class DelayedQueue {
     } catch (error) {
       this.#parts.internalErrors.contain('a delayed message', error, { logOffset });
       this.#next = Math.min(this.#next, offset);
-      return undefined;
+      return error instanceof DiskError ? false : undefined;
     }
   }
 

@@ -31,7 +31,7 @@ test('a broker that stops does not give up a record that it has asked for', asyn
     replication: { epochAt: () => undefined, requiredCopies: 2 },
     isStopped: () => state.isStopped,
   });
-  const checks = { isValid: () => true, resembles: () => true, findWitness: () => undefined };
+  const checks = { isValid: () => true, resembles: () => true, findWitnesses: () => [] };
   void source({ offset: 0, ...checks }).then(() => (state.isGivenUp = true));
   state.isStopped = true;
   await simulation.run(5000);

@@ -66,6 +66,8 @@ async function askOne(
   if (!wanted.isValid(copy)) return undefined;
   // Without an epoch, a former master may have another record at this offset.
   if (replication.epochAt(wanted.offset) !== undefined || wanted.resembles(copy)) return copy;
-  const witness = wanted.findWitness();
-  return witness?.bytes.equals(await ask(witness.offset)) ? copy : undefined;
+  for (const { bytes, offset } of wanted.findWitnesses(copy)) {
+    if (bytes.equals(await ask(offset))) return copy;
+  }
+  return undefined;
 }

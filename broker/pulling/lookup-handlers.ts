@@ -12,7 +12,7 @@ type Names = 'VIEW_MESSAGE_BY_ID' | 'QUERY_CONSUME_QUEUE';
 export interface LookupParts {
   readonly topics: Topics;
   readonly consumers: Consumers;
-  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findRecord' | 'findServedRecord'>;
+  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findServedRecord' | 'rawLog'>;
 }
 
 const ENTRIES_MAX = 1000;
@@ -23,7 +23,7 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
     VIEW_MESSAGE_BY_ID: ({ connection, header: { offset } }) => {
       // A replica compares its log with this request, and would cut off what it is not shown.
       const record = connection.isReplica
-        ? store.findRecord(offset)
+        ? store.rawLog.findRecord(offset)
         : store.findServedRecord(offset);
       if (record !== undefined) return { body: bodyOf([record], connection) };
       if (connection.isReplica && store.awaitsRepair(offset)) {
@@ -32,7 +32,7 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
           `Cannot read the record at ${offset}: it is being repaired`,
         );
       }
-      const reason = store.findRecord(offset) === undefined ? '' : `: ${WITHHELD_RECORD}`;
+      const reason = store.rawLog.findRecord(offset) === undefined ? '' : `: ${WITHHELD_RECORD}`;
       throw new Failure('InternalError', `can not find message by the offset, ${offset}${reason}`);
     },
 

@@ -13,7 +13,7 @@ import type { LogHistory } from './epochs.ts';
 
 export interface Readers {
   readonly client: Pick<RemotingClient, 'request'>;
-  readonly store: Pick<MessageStore, 'findRecord' | 'rawLog' | 'writtenEnd'>;
+  readonly store: Pick<MessageStore, 'rawLog' | 'writtenEnd'>;
 }
 
 export async function askForHistory({ client }: Readers, master: Address): Promise<LogHistory> {
@@ -61,7 +61,7 @@ export async function hasOtherStart(parts: Readers, master: Address): Promise<bo
 }
 
 async function findBoth({ client, store }: Readers, master: Address, offset: number) {
-  const ours = store.findRecord(offset);
+  const ours = store.rawLog.findRecord(offset);
   if (ours === undefined && store.rawLog.check(offset)) {
     throw new NetworkError('Refused', `the record at ${offset} is being repaired`);
   }

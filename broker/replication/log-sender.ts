@@ -46,6 +46,7 @@ export class LogSender implements ConnectionEvents {
   readonly #lent: { giveBack(): void }[] = [];
   /** From the first report to the end, while the connection has no unsent bytes. */
   #mayWrite = false;
+  #awaitsRepair = false;
   #announced = -1;
   #reason: string | undefined;
 
@@ -95,6 +96,10 @@ export class LogSender implements ConnectionEvents {
   }
 
   tick(): void {
+    if (this.#awaitsRepair && this.#reason === undefined) {
+      this.#checkFirstRecord();
+      this.send();
+    }
     const due = this.pulse.tick(this.nextOffset);
     if (due === 'end') this.end('it is silent');
     if (due === 'heartbeat' && this.#mayWrite) this.#write([this.#header(0)]);
@@ -122,7 +127,7 @@ export class LogSender implements ConnectionEvents {
   }
 
   onDrain(): void {
-    this.#mayWrite = this.nextOffset >= 0;
+    this.#mayWrite = this.nextOffset >= 0 && !this.#awaitsRepair;
     this.#giveBack();
     this.send();
   }
@@ -140,11 +145,15 @@ export class LogSender implements ConnectionEvents {
     // An empty replica gets all that there is.
     this.nextOffset = this.#requireInLog(logEnd === 0 ? store.minOffset : logEnd);
     store.rawLog.noteCopies();
-    // A replica that gets a damaged record connects again, and asks for it first.
-    if (store.rawLog.check(this.nextOffset)) refuse('it needs a record that is being repaired');
     runtime.log.info('A replica follows the log', { replica: this.address, logEnd });
-    this.#mayWrite = true;
+    this.#checkFirstRecord();
     return true;
+  }
+
+  /** A replica that gets a damaged record connects again, and asks for it first. */
+  #checkFirstRecord(): void {
+    this.#awaitsRepair = this.#parts.store.rawLog.prepareCopy(this.nextOffset);
+    this.#mayWrite = !this.#awaitsRepair;
   }
 
   #requireInLog(offset: number): number {

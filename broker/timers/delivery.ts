@@ -9,7 +9,7 @@ import {
   type PropertyList,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { type Clock, type InternalErrors, type Log } from '../../runtime/mod.ts';
+import { type Clock, DiskError, type InternalErrors, type Log } from '../../runtime/mod.ts';
 import type { AppendStatus, MessageStore } from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../storing/intake.ts';
@@ -80,6 +80,7 @@ export class Delivery {
   #postponeAfter(error: unknown, logOffset: number): Outcome {
     const { internalErrors } = this.#parts;
     internalErrors.contain('a timed message', error, { logOffset });
+    if (error instanceof DiskError) return 'later';
     const outcome = internalErrors.attempt('a timed message', () => {
       const record = this.#reader.find(logOffset);
       return record && this.#postpone(record, this.#reader.properties);

@@ -71,6 +71,8 @@ export interface WriteBehindParts extends SnapshotParts, DirtyFilesParts {
   readonly background: BackgroundDisk;
   readonly log: CommitLog;
   readonly guard: { readonly hasRoom: boolean };
+  /** A start must scan skipped records again, until their queues know them. */
+  readonly repair: { readonly skipped: { readonly areOpen: boolean } };
   readonly onFailure: (error: DiskError) => void;
 }
 
@@ -153,7 +155,8 @@ export class WriteBehind {
    * minutes, whereas the next start recovers them from the log in a second.
    */
   get shouldFinish(): boolean {
-    const { dispatch, memory } = this.#parts;
+    const { dispatch, memory, repair } = this.#parts;
+    if (repair.skipped.areOpen) return false;
     const queues = this.#pass.length + memory.writer.backlog + dispatch.dirty.length;
     const files = this.#dirtyFiles.count + queues;
     const hasCheckpoint = this.#durable >= 0;
@@ -233,7 +236,8 @@ export class WriteBehind {
   }
 
   get #isRoundDue(): boolean {
-    const { clock, dispatch } = this.#parts;
+    const { clock, dispatch, repair } = this.#parts;
+    if (repair.skipped.areOpen) return false;
     const newBytes = dispatch.end - this.#durable;
     const dueBytes = Math.max(ROUND_BYTES, ROUND_BYTES_PER_QUEUE * dispatch.dirty.length);
     const dueMs = Math.max(this.#roundEndMs + this.#intervalMs, this.#nextPassMs);

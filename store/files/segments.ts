@@ -271,6 +271,27 @@ export class Segments {
     return filled;
   }
 
+  /**
+   * Like `read`, for files that can be rebuilt. It overwrites unreadable pages with zeros, so that
+   * they are ordinary damage, and the repair can write parts of them.
+   */
+  readOrClear(into: Buffer, position: number): number {
+    try {
+      return this.read(into, position);
+    } catch (error) {
+      requireDiskError(error);
+    }
+    const end = Math.min(position + into.length, this.end);
+    for (let at = position - ((position % this.fileBytes) % PAGE_BYTES); at < end; ) {
+      const page = Buffer.alloc(this.rangeAt(at, PAGE_BYTES).bytes);
+      // A file that cannot be opened is not damaged: this throws.
+      const file = this.fileAt(at);
+      if (!this.tryRead(page, at)) file.write(page.fill(0), at % this.fileBytes);
+      at += page.length;
+    }
+    return this.read(into, position);
+  }
+
   /** A copy of these bytes, with zeros for the pages that are missing or cannot be read. */
   salvage(position: number, bytes: number): Buffer {
     const copy = Buffer.alloc(bytes);

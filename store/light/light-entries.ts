@@ -92,7 +92,7 @@ export class LightEntries {
       return decode(view, (number % CHUNK_ENTRIES) * ENTRY_BYTES);
     }
     const view = this.#readView;
-    if (this.segments.read(this.#read, number * ENTRY_BYTES) < ENTRY_BYTES) return undefined;
+    if (this.segments.readOrClear(this.#read, number * ENTRY_BYTES) < ENTRY_BYTES) return undefined;
     return view.getInt32(AT.checksum) === checksumOf(view, 0, number) ? decode(view, 0) : undefined;
   }
 

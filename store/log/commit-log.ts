@@ -40,6 +40,8 @@ export interface LogFiles {
 export class CommitLog {
   readonly segments: Segments;
   readonly prefetcher: LogPrefetcher;
+  /** Called before a read of the log throws its `DiskError`. */
+  onUnreadable: ((offset: number, bytes: number) => void) | undefined;
   readonly #files: OpenFiles;
   readonly #filesEnd: FilesEnd;
   readonly #tail: LogTail;
@@ -310,7 +312,7 @@ export class CommitLog {
       const chunk = this.#tail.find(at);
       const limit = Math.min(wanted - copied, (chunk?.end ?? this.#tail.nextStart(at)) - at);
       if (chunk === undefined) {
-        const count = this.segments.read(into.subarray(copied, copied + limit), at);
+        const count = this.#read(into.subarray(copied, copied + limit), at);
         copied += count;
         if (count < limit) break;
       } else {
@@ -342,7 +344,7 @@ export class CommitLog {
       const block = this.#findLoaded(at);
       let limit = Math.min(end, this.#tail.nextStart(at));
       if (block === undefined) {
-        const count = this.segments.read(into.subarray(start, start + limit - at), at);
+        const count = this.#read(into.subarray(start, start + limit - at), at);
         assert(count === limit - at, `the log to have ${limit - at} bytes at ${at}`);
       } else {
         limit = Math.min(limit, block.end);
@@ -390,13 +392,22 @@ export class CommitLog {
       const limit = Math.min(end, chunk?.end ?? this.#tail.nextStart(at));
       if (chunk === undefined) {
         const buffer = this.#buffers.take(limit - at);
-        const count = this.segments.read(buffer.subarray(0, limit - at), at);
+        const count = this.#read(buffer.subarray(0, limit - at), at);
         assert(count === limit - at, `the log to have ${limit - at} bytes at ${at}`);
         lent.addRead(buffer, limit - at, this.#buffers);
       } else {
         lent.addChunk(chunk, at - chunk.start, limit - chunk.start);
       }
       at = limit;
+    }
+  }
+
+  #read(into: Buffer, offset: number): number {
+    try {
+      return this.segments.read(into, offset);
+    } catch (error) {
+      this.onUnreadable?.(offset, into.length);
+      throw error;
     }
   }
 

@@ -209,6 +209,7 @@ test('an empty queue that is ahead of its master takes the messages of the log',
   await follower.open();
   leader.put({ body: 'a' }, { body: 'b' });
   copyLog(leader, follower);
+  follower.store.removeTopic('orders');
   follower.store.alignQueues('orders', new Map([[0, 16]]), leader.output.logOffset);
   expect(follower.served()).toEqual([]);
   leader.put({ body: 'c' });

@@ -62,6 +62,7 @@ export function clearUnreadable(segments: Segments, logEnd: number, leftoversEnd
  */
 export function markEnd(segments: Segments, end: number): void {
   const mark = Buffer.alloc(MARK_BYTES);
+  if (!segments.tryRead(mark, end)) clearUnreadable(segments, end, end);
   if (segments.read(mark, end) < MARK_BYTES) return;
   const isMarked = isZeros(mark);
   try {

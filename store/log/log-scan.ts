@@ -54,10 +54,8 @@ export interface ScanOptions {
   readonly rewriteFrom?: number;
   /** Below this offset, invalid bytes are damage: they are reported and skipped. */
   readonly validEnd?: number;
-  /** After `validEnd`: whether the log ends at an unreadable record. By default the error is thrown. */
-  readonly endsIfUnreadable?: (offset: number) => boolean;
-  /** After `validEnd`: the end of the invalid bytes at `offset`, if they are damage all the same. */
-  readonly findDamageEnd?: ((offset: number) => number | undefined) | undefined;
+  /** After `validEnd`: where the log goes on after invalid bytes. Without it an `error` is thrown. */
+  readonly findDamageEnd?: (offset: number, error?: DiskError) => number | undefined;
   /** With an `error`, the bytes could not be read. That is thrown unless the log has copies. */
   readonly onDamage?: (from: number, end: number, error?: DiskError) => void;
   /** Whether a record that `isChanged` counts as invalid. By default it is visited. */
@@ -270,22 +268,20 @@ export class LogScan {
 
   /** Where the next record after a damaged part begins; undefined if the log ends here. */
   #skipDamage(end: number, options: ScanOptions): number | undefined {
-    const { endsIfUnreadable, findDamageEnd, onDamage, validEnd = 0 } = options;
+    const { findDamageEnd, onDamage, validEnd = 0 } = options;
     const { error } = this;
-    if (error !== undefined && end >= validEnd) {
-      if (endsIfUnreadable?.(end)) return undefined;
-      throw error;
-    }
-    const next = end < validEnd ? this.#findNext(end + 1, validEnd) : findDamageEnd?.(end);
+    if (error !== undefined && end >= validEnd && findDamageEnd === undefined) throw error;
+    const next =
+      end < validEnd ? (this.findNext(end + 1, validEnd) ?? validEnd) : findDamageEnd?.(end, error);
     if (next !== undefined) onDamage?.(end, next, error);
     return next;
   }
 
-  /** Finds the next complete record before `limit`. */
-  #findNext(from: number, limit: number): number {
+  /** The offset of the first complete record in [from, limit). */
+  findNext(from: number, limit: number): number | undefined {
     this.#rewrite();
     const isRecord = (offset: number): boolean => this.find(offset) !== undefined;
-    return findFirstPlace(this.#segments, from, limit, isRecord) ?? limit;
+    return findFirstPlace(this.#segments, from, limit, isRecord);
   }
 
   /** The record or entry at `offset`, if any. Reads no more. Valid until the next call. */

@@ -13,8 +13,11 @@ export interface AlignmentParts {
   readonly extents: Extents;
   readonly dispatch: { readonly end: number; readonly pending: PendingRing };
   readonly repair: { isIntact(queue: ConsumeQueue, offset: number): boolean };
-  /** The entries of all messages from `start` on were made since the store was opened. */
-  readonly recovered: { readonly start: number };
+  /** The entries of all messages from `start` on were made in this process, unless `skipped`. */
+  readonly recovered: {
+    readonly start: number;
+    readonly skipped: readonly { readonly end: number }[];
+  };
 }
 
 export interface QueueEnds {
@@ -32,8 +35,14 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
   const isUnused = (queue: ConsumeQueue): boolean => !mayHaveLater(parts, queue, at);
   if (ends.size === 0 && queues.queuesOf(name).every(isUnused)) return false;
   for (const queue of findMisaligned(parts, wanted)) {
+    const [end, { maxOffset, minOffset, nextOffset }] = [ends.get(queue.queueId) ?? 0, queue];
+    // If earlier messages have not expired, the last ones are damaged.
+    if (end > 0 && minOffset < maxOffset && maxOffset === nextOffset) {
+      queues.leaveHole(queue, end);
+      continue;
+    }
     extents.note(queue);
-    queue.clear(ends.get(queue.queueId) ?? 0);
+    queue.clear(end);
     extents.restart(queue);
   }
   if (ends.size === 0) queues.doubtBatches(name, 'deletion');
@@ -78,6 +87,8 @@ function isUndecided(
   const { maxOffset, minOffset, nextOffset, topic } = queue;
   if (nextOffset > maxOffset || minOffset === maxOffset) return false;
   // A later message would have a new entry. But a damaged queue of batches takes no new entries.
-  if (at >= recovered.start && !topic.hasBatches) return false;
-  return !repair.isIntact(queue, maxOffset - 1);
+  if (at >= (recovered.skipped.at(-1)?.end ?? recovered.start) && !topic.hasBatches) return false;
+  // An earlier message may decide it.
+  const isLater = queue.logOffsetOf(maxOffset - 1) < 0 && queue.lastRecord > at;
+  return !isLater && !repair.isIntact(queue, maxOffset - 1);
 }

@@ -93,7 +93,7 @@ export class BatchFiles {
       page.owner = undefined;
       const count = Math.min(PAGE_UNITS, this.#memoryFirst - first);
       const part = page.buffer.subarray(0, count * UNIT_BYTES);
-      page.count = Math.floor(this.#segments.read(part, first * UNIT_BYTES) / UNIT_BYTES);
+      page.count = Math.floor(this.#segments.readOrClear(part, first * UNIT_BYTES) / UNIT_BYTES);
       page.first = first;
       page.owner = this;
     }

@@ -8,6 +8,9 @@ import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { QueueEntries } from './queue-entries.ts';
 import type { FilesState, QueueExtent } from './queue-files.ts';
 
+/** How far the last message of a queue is searched. */
+const LOST_ENTRIES_MAX = 1024;
+
 /** The rules of a topic that is compacted, or has a retention time of its own. */
 export interface TopicCleanup {
   /** See the getters of `ConsumeQueue`. */
@@ -162,9 +165,13 @@ export abstract class ConsumeQueue {
     return run.count === 1 && run.isMessage(0) ? run.logOffset(0) : -1;
   }
 
-  /** Log offset of the last message; -1 if there is none. */
+  /** Log offset of the last message that is not damaged or lost; -1 if there is none. */
   get lastRecord(): number {
-    return this.maxOffset === 0 ? -1 : this.logOffsetOf(this.maxOffset - 1);
+    for (let back = 1; back <= Math.min(this.maxOffset, LOST_ENTRIES_MAX); back++) {
+      const logOffset = this.logOffsetOf(this.maxOffset - back);
+      if (logOffset >= 0 || this.maxOffset - back <= this.minOffset) return logOffset;
+    }
+    return -1;
   }
 }
 

@@ -124,7 +124,7 @@ export class QueueFiles {
   read(offset: number, into: Buffer): number {
     const count = this.fitting(offset, into.length / ENTRY_BYTES);
     const part = into.subarray(0, count * ENTRY_BYTES);
-    return Math.floor(this.#segments.read(part, offset * ENTRY_BYTES) / ENTRY_BYTES);
+    return Math.floor(this.#segments.readOrClear(part, offset * ENTRY_BYTES) / ENTRY_BYTES);
   }
 
   /** How many of `entries` entries from `offset` on fit into the file of `offset`. */

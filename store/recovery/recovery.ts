@@ -10,7 +10,7 @@
  * successful. So the scan writes the records that it accepts again, for the sync that follows. With
  * a checkpoint, that is a few hundred MiB; without one, `REWRITE_BYTES_MAX` limits it.
  */
-import type { Log } from '../../runtime/mod.ts';
+import type { DiskError, Log } from '../../runtime/mod.ts';
 import type { Checkpoint, DurablePoint } from '../checkpoint/checkpoint.ts';
 import type { Dispatch } from '../dispatch/dispatch.ts';
 import type { DispatchRequests } from '../dispatch/dispatch-requests.ts';
@@ -69,6 +69,8 @@ export interface Recovered {
 interface Scan extends ScanOptions {
   /** Messages after this offset are registered but wait for confirmation. */
   readonly confirmOffset: number;
+  /** Whether a normal stop has saved the end of the log. */
+  readonly isEndKnown: boolean;
 }
 
 /** Messages after `confirmOffset` may still be cut from the log and are not shown to consumers. */
@@ -87,12 +89,9 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
   const scan = {
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
     validEnd: findValidEnd(parts, mode),
-    findDamageEnd: (at: number) => (at < confirmOffset ? findDamageEnd(segments, at) : undefined),
-    // Without a checkpoint the scan covers old files too, and a cut could remove most of the log.
-    endsIfUnreadable: (at: number) =>
-      parts.startsAsReplica && at >= (parts.extents.log?.end ?? Number.POSITIVE_INFINITY),
     rejectsChanged: () => true,
     confirmOffset,
+    isEndKnown: mode === 'afterStop' && parts.checkpoint.point !== undefined,
     termBefore: start === undefined ? 0 : termBefore,
     // Version 0.1 stops normally after a write that a full disk has cut.
     mayBeTorn: mode === 'afterCrash' || parts.checkpoint.point !== undefined,
@@ -299,11 +298,8 @@ function startByTime({ checkpoint, segments }: RecoveryParts): number {
 }
 
 /** Adds the messages from `start` on to queues and index, as far as they are confirmed. */
-function replay(
-  parts: RecoveryParts,
-  start: number,
-  { confirmOffset, ...options }: Scan,
-): Recovered {
+function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
+  const { confirmOffset } = options;
   const { checkpoint, dispatch, light, log, segments } = parts;
   const skipped: LogRange[] = [];
   const hasSkipped = (): boolean => segments.hasCopies && skipped.length > 0;
@@ -326,10 +322,14 @@ function replay(
       // Appends stop while too many messages wait. So if more follow, the oldest were confirmed.
       while (pending.hasConfirmed) dispatch.advance(pending.firstEnd);
     },
-    { ...options, onDamage },
+    { ...options, onDamage, findDamageEnd: (at, error) => skipDamage(parts, options, at, error) },
   );
   // The repair of a queue reads only what is dispatched.
-  if (skipped.at(-1)?.end === end && end <= confirmOffset) dispatch.end = end;
+  const skippedEnd = skipped.at(-1)?.end ?? 0;
+  const { confirmedEnd } = dispatch;
+  dispatch.advance(skippedEnd);
+  dispatch.confirmedEnd = confirmedEnd;
+  dispatch.end = Math.max(dispatch.end, skippedEnd);
   return {
     start,
     end,
@@ -337,7 +337,23 @@ function replay(
     scannedBytes: end - start,
     isRebuilt: false,
     hasLeftovers: new LogScan(segments).find(end) !== undefined,
-    isCutAtDamage: scan.error !== undefined || findDamageEnd(segments, end) !== undefined,
+    isCutAtDamage: scan.error ? parts.startsAsReplica : findDamageEnd(segments, end) !== undefined,
     skipped,
   };
+}
+
+/**
+ * Where the log goes on after changed or unreadable bytes; undefined if it ends there. Damage is kept
+ * for the repair, unless it is in the unconfirmed end of a log that a master will send again.
+ */
+function skipDamage(parts: RecoveryParts, scan: Scan, at: number, error?: DiskError) {
+  const { extents, segments, startsAsReplica } = parts;
+  // Without a checkpoint the scan covers old files too, and a cut could remove most of the log.
+  const unconfirmedFrom = Math.max(scan.confirmOffset, extents.log?.end ?? segments.end);
+  if (scan.isEndKnown || (startsAsReplica && at >= unconfirmedFrom)) return undefined;
+  if (error === undefined) return findDamageEnd(segments, at);
+  const next = new LogScan(segments).findNext(at + 1, segments.end);
+  // Nothing shows where the log ends, and these may be the only copies of its last messages.
+  if (next === undefined && !startsAsReplica) throw error;
+  return next;
 }

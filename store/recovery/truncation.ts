@@ -7,6 +7,7 @@
  * and the log last.
  */
 
+import { RECORD_BYTES_MIN } from '../../protocol/mod.ts';
 import type { Checkpoint } from '../checkpoint/checkpoint.ts';
 import type { WriteBehind } from '../checkpoint/write-behind.ts';
 import type { Dispatch } from '../dispatch/dispatch.ts';
@@ -19,7 +20,6 @@ import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, recordBefore } from '../log/log-scan.ts';
 import type { LogOffset } from '../log/offsets.ts';
 import { hasQueueOffset } from '../log/record-layout.ts';
-import { firstFrom } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { IndexBuild } from '../repair/index-build.ts';
@@ -113,7 +113,7 @@ function cutDerived(parts: TruncationParts, writeBehind: WriteBehind, offset: Lo
 function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: LogOffset): void {
   const ends = new Map<string, Map<number, number>>();
   const until = dispatch.end;
-  let damageCount = 0;
+  let damagedBytes = 0;
   new LogScan(log.segments).run(
     offset,
     ({ buffer, queueId, queueOffset, sysFlag, topicStart, topicEnd }) => {
@@ -124,7 +124,12 @@ function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: 
       // A topic that was deleted and created again starts at 0 again.
       ofTopic.set(queueId, Math.min(queueOffset, ofTopic.get(queueId) ?? queueOffset));
     },
-    { until, validEnd: until, rejectsChanged: () => true, onDamage: () => damageCount++ },
+    {
+      until,
+      validEnd: until,
+      rejectsChanged: () => true,
+      onDamage: (from, end) => (damagedBytes += end - from),
+    },
   );
   for (const [topic, ofTopic] of ends) {
     if (!queues.names.has(topic)) continue;
@@ -134,9 +139,14 @@ function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: 
       extents.note(queue);
     }
   }
-  // Damaged records do not say which queues they are in.
-  for (const queue of damageCount > 0 ? queues.all() : []) {
-    queue.cutTo(firstFrom(queue, queue.minOffset, offset));
+  if (damagedBytes === 0) return;
+  // Damaged records do not say which queues they are in, and their entries may not say where they were.
+  for (const queue of queues.all()) {
+    const low = Math.max(queue.minOffset, queue.maxOffset - damagedBytes / RECORD_BYTES_MIN);
+    const stays = (logOffset: number): boolean => logOffset >= 0 && logOffset < offset;
+    let end = queue.maxOffset;
+    while (end > low && !stays(queue.logOffsetOf(end - 1))) end--;
+    queue.cutTo(end);
     extents.note(queue);
   }
 }

@@ -6,10 +6,12 @@ import { byForm } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { BLANK_BYTES } from '../log/entry-layout.ts';
+import type { LogOffset } from '../log/offsets.ts';
 import type { StoreOptions } from '../store-options.ts';
 
 const FILE_BYTES = 8192;
 const numRuns = byForm({ quick: 8, gate: 40, long: 3000 });
+const NO_ANSWER = (): Promise<undefined> => new Promise(() => undefined);
 const pathOf = (offset: number): string =>
   `${FOLDER}/commitlog/${String(offset - (offset % FILE_BYTES)).padStart(20, '0')}`;
 
@@ -87,11 +89,13 @@ test('no reader gets a changed or unreadable record: it waits for the copy', asy
 
 test('a start after a crash cuts nothing that is confirmed, and knows when it cuts more', async () => {
   const property = fc.asyncProperty(anyPlace, fc.boolean(), async (place, isConfirmed) => {
-    const driven = await Damaged.filled();
+    const driven = await Damaged.filled({}, 'b', 0);
     const [served, end] = [driven.served(), driven.store.writtenEnd];
     driven.kill();
     driven.damage(place);
-    const store = await driven.open(isConfirmed ? {} : { confirmBy: () => 0 });
+    const store = await driven.open(
+      isConfirmed ? {} : { confirmBy: () => 0, startsAsReplica: true },
+    );
     await driven.pass(200);
     expect(store.facts().lacksLastFiles).toBe(store.writtenEnd < end);
     expect(isConfirmed ? driven.served() : served).toEqual(served);
@@ -132,24 +136,88 @@ test('a slave keeps a skipped message, if the next one of its queue comes before
   expect(slave.served()).toEqual(master.served());
 });
 
-test('appends do not wait for ever for the repair of a skipped record', async () => {
+test.each([
+  { byte: 100, waitMs: 2100 },
+  { byte: 5, waitMs: 91_000 },
+])('appends wait for a repair, and not long if the record has its fields: %o', async (given) => {
   const driven = await Damaged.filled();
+  const { queueOffset } = driven.output;
   driven.kill();
-  driven.damage(IN_PROPERTIES);
-  (await driven.open()).rawLog.repairFrom(() => new Promise(() => undefined));
-  await driven.pass(91_000);
-  expect(driven.append().status).toBe('stored');
+  driven.damage({ ...given, record: -1, bit: 0 });
+  (await driven.open()).rawLog.repairFrom(NO_ANSWER);
+  await driven.pass(given.waitMs);
+  const next = queueOffset + Number(given.byte === 100);
+  expect(driven.append({ queueId: 3 })).toMatchObject({ status: 'stored', queueOffset: next });
 });
 
-test('a replica cuts its log at an unreadable page after the checkpoint; a master does not', async () => {
+test.each(['kill', 'close'] as const)('a %s before the repair loses nothing', async (end) => {
+  const driven = await Damaged.filled();
+  const served = driven.served();
+  driven.kill();
+  driven.damage({ record: -2, byte: 5, bit: 0 });
+  (await driven.open()).rawLog.repairFrom(NO_ANSWER);
+  await driven.pass(40_000);
+  await driven[end]();
+  await driven.open();
+  await driven.pass(200);
+  expect(driven.served()).toEqual(served);
+});
+
+test('a replica copies past any record that is lost', async () => {
+  const property = fc.asyncProperty(anyPlace, async (place) => {
+    const [master, replica] = [await Damaged.filled(), new DrivenStore()];
+    master.put();
+    master.hasOthers = false;
+    master.kill();
+    const offset = master.damage({ ...place, byte: 5 });
+    const { rawLog, writtenEnd } = await master.open();
+    rawLog.prepareCopy(offset);
+    await master.pass(200);
+    const bytes = Buffer.concat(rawLog.lend(0, writtenEnd).buffers);
+    expect((await replica.open()).appendRecords(bytes, 0, bytes.length)).toBe(writtenEnd);
+    expect(master.store.findRecord(offset)).toBeUndefined();
+  });
+  await fc.assert(property, { numRuns });
+});
+
+test('a queue whose last message is lost outlasts an old snapshot, and follows a cut', async () => {
+  const driven = await Damaged.filled();
+  driven.hasOthers = false;
+  driven.kill();
+  const offset = driven.damage({ record: -1, byte: 100, bit: 0 });
+  const store = await driven.open();
+  await driven.pass(200);
+  expect(store.alignQueues('orders', new Map(), 0)).toBe(true);
+  expect(driven.served()).toHaveLength(39);
+  store.truncate(offset as LogOffset);
+  expect(driven.append({ queueId: 3 }).queueOffset).toBe(3);
+});
+
+test('a damaged time hides no message from a search', async () => {
+  const driven = await Damaged.filled();
+  await driven.close();
+  driven.damage({ record: 0, byte: 5, bit: 0 });
+  const store = await driven.open();
+  expect(store.offsetByTime(store.topic('orders').queue(0), 1, 'LOWER')).toBe(0);
+});
+
+test.each([true, false])('a log can be cut where damage begins: unreadable %s', async (how) => {
+  const driven = await Damaged.filled();
+  driven.hasOthers = false;
+  await driven.close();
+  const offset = driven.damage({ record: 16, byte: 5, bit: 0 }, how);
+  const store = await driven.open();
+  store.truncate(store.rawLog.boundaryAt(offset) as LogOffset);
+  expect(store.writtenEnd).toBe(offset);
+});
+
+test('a replica cuts the unconfirmed end of its log at an unreadable page', async () => {
   const property = fc.asyncProperty(fc.integer({ min: 1, max: 4 }), async (page) => {
     const driven = await Damaged.filled({}, 'b', 1);
     const [{ log }, served] = [driven, driven.served()];
     driven.kill();
     driven.host.failReads(pathOf(page * PAGE_BYTES), (page * PAGE_BYTES) % FILE_BYTES, PAGE_BYTES);
-    await expect(driven.open()).rejects.toThrow(DiskError);
-    driven.kill();
-    await driven.open({ startsAsReplica: true });
+    await driven.open({ startsAsReplica: true, confirmBy: () => 0 });
     driven.crash();
     const store = await driven.open();
     expect(store.facts().lacksLastFiles).toBe(true);
@@ -164,11 +232,33 @@ test('a replica cuts its log at an unreadable page after the checkpoint; a maste
   await fc.assert(property, { numRuns });
 });
 
-test('without a checkpoint, a read error cuts nothing from the log of a replica', async () => {
+test('any other unreadable page is repaired, and what follows it stays', async () => {
+  const anyStart = fc.constantFrom(
+    { checkpointAt: 1 },
+    { checkpointAt: 1, startsAsReplica: true },
+    { checkpointAt: 1, confirmBy: () => 0 },
+    { checkpointAt: -1, startsAsReplica: true, confirmBy: () => 0 },
+  );
+  const property = fc.asyncProperty(fc.nat(3), anyStart, async (page, start) => {
+    const driven = await Damaged.filled({}, 'b', start.checkpointAt);
+    const [{ log }, served] = [driven, driven.served()];
+    driven.kill();
+    driven.host.failReads(pathOf(page * PAGE_BYTES), (page * PAGE_BYTES) % FILE_BYTES, PAGE_BYTES);
+    const { checkpointAt: _, ...options } = start;
+    const store = await driven.open(options);
+    await driven.pass(200);
+    store.confirmBy(() => store.writtenEnd);
+    await driven.pass(200);
+    expect([driven.served(), driven.log === log]).toEqual([served, true]);
+  });
+  await fc.assert(property, { numRuns });
+});
+
+test('a crashed master does not give up an unreadable end of its log', async () => {
   const driven = await Damaged.filled();
   driven.kill();
-  driven.host.failReads(pathOf(0), PAGE_BYTES, PAGE_BYTES);
-  await expect(driven.open({ startsAsReplica: true })).rejects.toThrow(DiskError);
+  driven.damage({ ...IN_PROPERTIES, record: -1 }, true);
+  await expect(driven.open()).rejects.toThrow(DiskError);
 });
 
 test('what is left of a record tells its copy from that of a diverged log', async () => {

@@ -2,19 +2,25 @@
  * Verifies what readers get from the log's files, and replaces damaged records with the copies that
  * other brokers have. Readers wait meanwhile. One repair runs at a time.
  *
- * If no broker has a copy, a record whose body is intact is used as it is; any other is lost.
+ * If no broker has a copy, a record whose body is intact is used as it is; any other is lost. But a
+ * read error may pass, so its readers get the error, as on a broker without replicas.
  */
-import { RECORD, SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
-import type { Log } from '../../runtime/mod.ts';
+import { RECORD, RECORD_BYTES_MIN, SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
+import type { Clock, Log } from '../../runtime/mod.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { headerBytesAt, sizeAt } from '../log/entry-layout.ts';
 import type { MemoryLimit } from '../log/log-prefetcher.ts';
 import { BLANK, ScannedRecord } from '../log/log-scan.ts';
+import { isRecordAt } from '../log/record-layout.ts';
 import { RecordReader } from '../log/record-reader.ts';
+import type { TruncationArchive } from '../log/truncation-archive.ts';
 import { LogDamage } from './log-damage.ts';
+import { encodePadding } from './padding.ts';
 
+/** Longer than one repair waits for a broker that is away. */
+export const REPAIR_MS_MAX = 90_000;
 /** Beyond this, the oldest failure is forgotten, and tried again when it is read. */
 const FAILURES_MAX = 1000;
 /** Copies are written when there are this many bytes of them. */
@@ -28,8 +34,8 @@ export interface WantedRecord {
   isValid(copy: Buffer): boolean;
   /** Whether the damaged bytes still show that they were this record. */
   resembles(copy: Buffer): boolean;
-  /** An intact record after the damage. A log that has it too is equal to this one before it. */
-  findWitness(): { readonly offset: number; readonly bytes: Buffer } | undefined;
+  /** Intact records around the damage. A log that has one of them too has the right copy. */
+  findWitnesses(copy: Buffer): { readonly offset: number; readonly bytes: Buffer }[];
 }
 
 /** Resolves with a valid copy from a log that is equal to this one there, if there is one. */
@@ -38,7 +44,10 @@ export type RecordSource = (wanted: WantedRecord) => Promise<Buffer | undefined>
 export interface LogRepairParts {
   readonly logger: Log;
   readonly log: CommitLog;
-  readonly options: { readonly readLimits: MemoryLimit };
+  readonly clock: Clock;
+  readonly dispatch: { readonly lastTimestamp: number };
+  readonly truncationArchive: TruncationArchive;
+  readonly options: { readonly readLimits: MemoryLimit; readonly startsAsReplica: boolean };
 }
 
 export class LogRepair {
@@ -55,6 +64,8 @@ export class LogRepair {
   /** Undefined before the broker has joined its group, and after the store has closed. */
   source: RecordSource | undefined;
   isRunning = false;
+  /** Where a replica has last asked for the log. */
+  neededAt = -1;
   readonly counts = { found: 0, repairedBytes: 0 };
 
   constructor(parts: LogRepairParts) {
@@ -62,6 +73,7 @@ export class LogRepair {
     this.#suspectEnd = parts.log.writtenEnd;
     this.#reader = new RecordReader(parts.log);
     this.#damage = new LogDamage(parts.log.segments);
+    parts.log.onUnreadable = (offset, bytes) => this.check(offset, bytes);
   }
 
   /** Whether a `request` would begin its repair at once. */
@@ -106,6 +118,12 @@ export class LogRepair {
     return at;
   }
 
+  beginsDamage(offset: number): boolean {
+    return (
+      this.#clip(offset, 1) > offset && this.#damage.findIntactEnd(offset, offset + 1) === offset
+    );
+  }
+
   /** Records before `end` may be damaged. */
   suspect(end: number): void {
     this.#suspectEnd = Math.max(this.#suspectEnd, end);
@@ -144,6 +162,12 @@ export class LogRepair {
       return undefined;
     }
   }
+
+  /** A record that waits for its repair counts as the newest, so that nothing expires by its time. */
+  readonly storeTimeOf = (offset: number): number | undefined =>
+    this.shouldVerifyPull(offset) && this.request(offset)
+      ? this.#parts.dispatch.lastTimestamp
+      : this.#reader.storeTimeOf(offset);
 
   /** Whether the `records`, which were read at `offset`, may be used. If not, see `request`. */
   verify(records: Buffer, offset: number): boolean {
@@ -197,6 +221,7 @@ export class LogRepair {
     try {
       end = await this.#copyRun(from);
       if (end > from) await this.#restoreSealBefore(from);
+      else if (from === this.neededAt && this.#pad(from)) return;
     } catch (error) {
       logger.warn('Cannot repair the commit log', { offset: from, error: requireDiskError(error) });
     }
@@ -239,6 +264,19 @@ export class LogRepair {
     return end;
   }
 
+  /** Gives up a damaged part, unless a broker that is away must have it. Returns whether it did. */
+  #pad(from: number): boolean {
+    const { clock, log, logger, options, truncationArchive } = this.#parts;
+    const padding = !options.startsAsReplica && this.#isDamaged(from) && encodePadding(log, from);
+    if (!padding) return false;
+    const end = from + padding.length;
+    const savedAs = truncationArchive.save(log.segments, from, end, clock.wallMs());
+    log.rewrite(padding, from);
+    this.#failures.delete(from);
+    logger.error('The commit log is damaged: messages are lost', { from, end, savedAs });
+    return true;
+  }
+
   /** The damage may have begun earlier: a record that has lost its whole seal looks intact. */
   async #restoreSealBefore(offset: number): Promise<void> {
     const before = this.#isInLog(offset, 1) ? this.#damage.findBefore(offset) : undefined;
@@ -250,18 +288,35 @@ export class LogRepair {
   }
 
   async #fetch(offset: number): Promise<Buffer | undefined> {
-    const { log } = this.#parts;
     const copy = await this.source?.({
       offset,
       isValid: (bytes) => this.#isValid(bytes, offset),
       resembles: (bytes) => this.#resembles(bytes, offset),
-      findWitness: () => {
-        const { logOffset, size = 0 } = this.#damage.findAfter(offset, log.writtenEnd) ?? {};
-        if (logOffset === undefined) return undefined;
-        return { offset: logOffset, bytes: log.segments.salvage(logOffset, size) };
-      },
+      findWitnesses: (bytes) => this.#findWitnesses(bytes, offset),
     });
     return copy && this.#isInLog(offset, copy.length) ? copy : undefined;
+  }
+
+  /**
+   * The record after the damage proves the copy, but it may be missing, or too new for the others. The
+   * one before it will do if the copy replaces nothing that still looks like another record.
+   */
+  #findWitnesses(copy: Buffer, offset: number) {
+    const { minOffset, segments, writtenEnd } = this.#parts.log;
+    const witness = (record: ScannedRecord | undefined) =>
+      record
+        ? [{ offset: record.logOffset, bytes: segments.salvage(record.logOffset, record.size) }]
+        : [];
+    const after = witness(this.#damage.findAfter(offset, writtenEnd));
+    const head = segments.salvage(offset, RECORD_BYTES_MIN);
+    const isOther =
+      isRecordAt(viewOf(head), 0, offset) &&
+      head.some((byte, at) => byte !== 0 && byte !== copy[at]);
+    if (isOther || offset + sizeAt(viewOf(copy), 0) > (after[0]?.offset ?? writtenEnd))
+      return after;
+    const fileBefore = Math.max(minOffset, segments.startFor(offset) - 1);
+    const before = this.#damage.findBefore(offset) ?? this.#damage.findBefore(fileBefore);
+    return [...after, ...witness(before)];
   }
 
   /** Each of these names a record: its seal, and its first fields with their checksum and times. */

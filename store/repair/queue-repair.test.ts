@@ -33,6 +33,19 @@ test('an entry that is damaged while the store runs is detected and soon repaire
   expect(bodies(driven)).toEqual(from(0));
 });
 
+test.each([0, 200, 600])('the unreadable queue file %i is rebuilt', async (start) => {
+  const driven = await filled();
+  driven.host.failReads(
+    `${FOLDER}/consumequeue/orders/0/${String(start).padStart(20, '0')}`,
+    0,
+    200,
+  );
+  await driven.open();
+  bodies(driven);
+  await driven.pass(100);
+  expect(bodies(driven)).toEqual(from(0));
+});
+
 test('a log with a damaged end opens after the checkpoint is removed, as the error message says', async () => {
   const driven = await filled();
   const last = 4 * 8192;

@@ -1,20 +1,22 @@
 /**
  * Has the damage repaired that a start has found. A later message shows that its queue lacks an entry.
  * But if the damaged message was the last of its queue, only the repaired record shows that. Until
- * then, a new message could get its queue offset.
+ * then, a new message could get its queue offset, so appends and checkpoints wait.
  */
+import { viewOf } from '../../protocol/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
-import { type LogRange, LogScan, type ScannedRecord } from '../log/log-scan.ts';
+import { type LogRange, LogScan, ScannedRecord } from '../log/log-scan.ts';
 import { hasQueueOffset } from '../log/record-layout.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { Queues } from '../queues/queues.ts';
-import type { LogRepair } from './log-repair.ts';
+import { type LogRepair, REPAIR_MS_MAX } from './log-repair.ts';
 
 const CHECK_MS = 20;
-/** Longer than one repair waits for a broker that is away. */
-const HOLD_MS_MAX = 90_000;
+/** After this time, what is left of a record is believed. */
+const HOLD_MS = 2000;
+const RECORD_BYTES_MAX = 8 * 1024 * 1024;
 
 export interface SkippedRecordsParts {
   readonly clock: Clock;
@@ -35,18 +37,35 @@ export class SkippedRecords {
     this.#parts = parts;
     this.#repair = repair;
     this.#ranges = parts.skipped;
-    this.holdsAppends = parts.skipped.length > 0 && parts.log.segments.hasCopies;
+    this.holdsAppends = this.areOpen;
     if (parts.skipped.length === 0) return;
-    const holdEndMs = parts.clock.monotonicMs() + HOLD_MS_MAX;
+    const holdMs = parts.skipped.every((range) => this.#findRemains(range))
+      ? HOLD_MS
+      : REPAIR_MS_MAX;
+    const holdEndMs = parts.clock.monotonicMs() + holdMs;
     this.#timer = parts.clock.every(CHECK_MS, () => {
-      this.#check();
-      this.holdsAppends &&= this.#ranges.length > 0 && parts.clock.monotonicMs() < holdEndMs;
+      try {
+        this.#check();
+        if (!this.holdsAppends || (this.areOpen && parts.clock.monotonicMs() < holdEndMs)) return;
+        this.holdsAppends = false;
+        for (const range of this.#ranges) this.#addRemains(range);
+      } catch (error) {
+        requireDiskError(error);
+        this.holdsAppends &&= parts.clock.monotonicMs() < holdEndMs;
+      }
     });
+  }
+
+  /** Whether another broker may still bring a skipped record. */
+  get areOpen(): boolean {
+    return this.#ranges.length > 0 && this.#parts.log.segments.hasCopies;
   }
 
   /** The log is cut at `offset`. */
   forgetFrom(offset: number): void {
-    this.#ranges = this.#ranges.filter(({ end }) => end <= offset);
+    this.#ranges = this.#ranges
+      .filter(({ from }) => from < offset)
+      .map(({ from, end }) => ({ from, end: Math.min(end, offset) }));
   }
 
   stop(): void {
@@ -59,12 +78,25 @@ export class SkippedRecords {
     if (range === undefined || this.#repair.isRunning) return;
     const { from, end } = range;
     if (this.#repair.request(from, end - from)) return;
-    try {
-      new LogScan(this.#parts.log.segments).run(from, this.#add, { until: end, validEnd: end });
-      this.#ranges = rest;
-    } catch (error) {
-      requireDiskError(error);
-    }
+    new LogScan(this.#parts.log.segments).run(from, this.#add, { until: end, validEnd: end });
+    // Consumers may have seen a lost message.
+    this.#addRemains(range);
+    this.#ranges = rest;
+  }
+
+  #addRemains(range: LogRange): void {
+    const record = this.#findRemains(range);
+    if (record !== undefined) this.#add(record);
+  }
+
+  /** The record that fills the range, if its lengths fit each other. */
+  #findRemains({ from, end }: LogRange): ScannedRecord | undefined {
+    const bytes = this.#parts.log.segments.salvage(from, Math.min(end - from, RECORD_BYTES_MAX));
+    const record = new ScannedRecord();
+    const size = record.read(bytes, viewOf(bytes), 0, bytes.length);
+    // If the body is damaged, the other fields are probably not.
+    record.isChanged &&= size > 0;
+    return record.propertiesEnd === end - from ? record : undefined;
   }
 
   readonly #add = (record: ScannedRecord): void => {

@@ -28,7 +28,6 @@ import { StoreError } from '../files/store-error.ts';
 import type { MessageIndex } from '../index/message-index.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { ExpiryClock } from '../log/expiry-clock.ts';
-import { RecordReader } from '../log/record-reader.ts';
 import type { TruncationArchive } from '../log/truncation-archive.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { QueuePlace, Queues } from '../queues/queues.ts';
@@ -69,6 +68,7 @@ export interface RemovalProposal {
 }
 
 export interface RetentionParts {
+  readonly repair: { readonly log: { storeTimeOf(offset: number): number | undefined } };
   readonly expiry: ExpiryClock;
   readonly logStart: LogStart;
   readonly clock: Clock;
@@ -86,7 +86,6 @@ export interface RetentionParts {
 
 export class Retention {
   readonly #parts: RetentionParts;
-  readonly #records: RecordReader;
   readonly #users: RetentionHold[] = [];
   /** Who needs the oldest file, which has expired. */
   #keptFor: RetentionHold | undefined;
@@ -105,7 +104,6 @@ export class Retention {
 
   constructor(parts: RetentionParts, options: RetentionOptions) {
     this.#parts = parts;
-    this.#records = new RecordReader(parts.log);
     this.options = options;
     this.#corrected = parts.log.minOffset;
   }
@@ -205,7 +203,7 @@ export class Retention {
 
   /** Whether all messages before `next`, the start of a file, are old enough. */
   #hasExpired(next: number): boolean {
-    const finishedMs = this.#records.storeTimeOf(next);
+    const finishedMs = this.#parts.repair.log.storeTimeOf(next);
     if (finishedMs === undefined) return false;
     return finishedMs <= this.#cutoffMs;
   }

@@ -1,0 +1,60 @@
+/**
+ * A replica takes only valid records, so it cannot copy past a lost one. Padding takes the place of
+ * that: a rolled-back record of the journal, which is in no queue, or a blank at the end of a file.
+ */
+import {
+  encodeRecord,
+  METADATA_JOURNAL_TOPIC,
+  RECORD,
+  RECORD_BYTES_MIN,
+  SYS_FLAG,
+  viewOf,
+} from '../../protocol/mod.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import { writeBlank } from '../log/entry-layout.ts';
+import { LogScan } from '../log/log-scan.ts';
+
+/** A person should look at larger damage. */
+const BYTES_MAX = 8 * 1024 * 1024;
+const NO_HOST = { address: Buffer.alloc(4), port: 0 };
+
+export function isPadding(record: Buffer): boolean {
+  const isRolledBack = record.readInt32BE(RECORD.sysFlag) === SYS_FLAG.transactionRollback;
+  return isRolledBack && record.readInt32BE(RECORD.queueOffset) === -1;
+}
+
+/** For the damage at `from`; undefined if its record can be used, or may become readable again. */
+export function encodePadding(
+  { segments, writtenEnd }: CommitLog,
+  from: number,
+): Buffer | undefined {
+  const scan = new LogScan(segments);
+  const next = scan.findNext(from, writtenEnd);
+  // The padding takes its time from the next record. A master soon writes one for its replica.
+  if (next === undefined || next === from || next - from > BYTES_MAX) return undefined;
+  const damaged = Buffer.alloc(segments.rangeAt(from, next - from).bytes);
+  const storeTimestamp = scan.find(next)?.storeTimestamp;
+  if (storeTimestamp === undefined || !segments.tryRead(damaged, from)) return undefined;
+  if ((from + damaged.length) % segments.fileBytes === 0) {
+    writeBlank(viewOf(damaged.fill(0)), 0, damaged.length, false);
+    return damaged;
+  }
+  const bodyBytes = damaged.length - RECORD_BYTES_MIN - METADATA_JOURNAL_TOPIC.length;
+  if (bodyBytes < 0) return undefined;
+  return encodeRecord({
+    topic: METADATA_JOURNAL_TOPIC,
+    queueId: 0,
+    queueOffset: -1,
+    logOffset: from,
+    sysFlag: SYS_FLAG.transactionRollback,
+    flag: 0,
+    bornTimestamp: storeTimestamp,
+    bornHost: NO_HOST,
+    storeTimestamp,
+    storeHost: NO_HOST,
+    reconsumeTimes: 0,
+    preparedTransactionOffset: 0,
+    body: Buffer.alloc(bodyBytes),
+    properties: Buffer.alloc(0),
+  });
+}

@@ -12,7 +12,10 @@ export interface AlignmentParts {
   readonly queues: Queues;
   readonly extents: Extents;
   readonly dispatch: { readonly end: number; readonly pending: PendingRing };
-  readonly repair: { isIntact(queue: ConsumeQueue, offset: number): boolean };
+  readonly repair: {
+    isIntact(queue: ConsumeQueue, offset: number): boolean;
+    readonly skipped: { readonly areOpen: boolean };
+  };
   /** The entries of all messages from `start` on were made in this process, unless `skipped`. */
   readonly recovered: {
     readonly start: number;
@@ -36,8 +39,9 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
   if (ends.size === 0 && queues.queuesOf(name).every(isUnused)) return false;
   for (const queue of findMisaligned(parts, wanted)) {
     const [end, { maxOffset, minOffset, nextOffset }] = [ends.get(queue.queueId) ?? 0, queue];
-    // If earlier messages have not expired, the last ones are damaged.
-    if (end > 0 && minOffset < maxOffset && maxOffset === nextOffset) {
+    // The missing messages have expired only if all earlier ones have.
+    const mayBeDamaged = minOffset < maxOffset || parts.repair.skipped.areOpen;
+    if (end > 0 && mayBeDamaged && maxOffset === nextOffset) {
       queues.leaveHole(queue, end);
       continue;
     }

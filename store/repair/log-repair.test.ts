@@ -193,6 +193,19 @@ test('a queue whose last message is lost outlasts an old snapshot, and follows a
   expect(driven.append({ queueId: 3 }).queueOffset).toBe(3);
 });
 
+test('a snapshot that comes before the repair keeps the only message of a queue', async () => {
+  const driven = await Damaged.filled();
+  driven.put({ topic: 'young' });
+  const { logOffset, logEnd } = driven.output;
+  driven.copies.set(logOffset, driven.store.rawLog.copyForRepair(logOffset) as Buffer);
+  driven.put();
+  driven.kill();
+  driven.damage({ ...IN_PROPERTIES, record: -1 });
+  (await driven.open()).alignQueues('young', new Map([[0, 1]]), logEnd);
+  await driven.pass(200);
+  expect(driven.servedOf('young', 0)).toHaveLength(1);
+});
+
 test('a damaged time hides no message from a search', async () => {
   const driven = await Damaged.filled();
   await driven.close();

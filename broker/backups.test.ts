@@ -291,6 +291,21 @@ test.each([[[4, 0, 0]], [[0, 4, 0, 0]], [[0, -4, -4, 0]], [[40, -4, 4, 0]]])(
   },
 );
 
+test('a restart does not make a backup from the future count as new', async () => {
+  const world = new BackupWorld();
+  const host = world.newHost();
+  host.wallClock.offsetMs = DAY_MS;
+  await world.backUp(await world.startAlone(BACKED_UP, host));
+  host.kill();
+  host.wallClock.offsetMs = 0;
+  for (const object of world.bucket.objects.values()) object.writtenMs -= DAY_MS;
+  await world.simulation.run(2000);
+  const request = `backupRequestedAt=${new Date(world.nowMs).toISOString()}`;
+  await world.startAlone([...BACKED_UP, request], host);
+  await world.simulation.run(5000);
+  expect(await world.backups()).toHaveLength(2);
+});
+
 test('a disk that is lost after a backup from the future is noticed', async () => {
   const world = new BackupWorld();
   const host = world.newHost();

@@ -52,6 +52,8 @@ export interface Backup extends Origin {
   readonly head: string;
   /** What it added to the bucket. */
   readonly addedBytes: number;
+  /** By the clock of the bucket; absent until that has listed it. */
+  readonly writtenMs?: number;
   readonly sum: string;
 }
 
@@ -118,7 +120,7 @@ export async function listBackups(bucket: Bucket, of: Origin | string): Promise<
   const folder = typeof of === 'string' ? `${of}/backups/` : folderOf('backups', of);
   const backups: Backup[] = [];
   for await (const page of bucket.list(folder)) {
-    backups.push(...page.flatMap(({ key }) => parseBackup(key) ?? []));
+    backups.push(...page.flatMap(({ key, writtenMs }) => parseBackup(key, writtenMs) ?? []));
   }
   return backups.sort((one, other) => one.timeMs - other.timeMs || one.end - other.end);
 }
@@ -192,7 +194,7 @@ export function manifestSum(backup: Omit<Backup, 'sum'>, bytes: Buffer): string 
   return beginSum(factsOf(backup)).update(bytes).digest('hex').slice(0, NO_LINK.length);
 }
 
-function parseBackup(key: string): Backup | undefined {
+function parseBackup(key: string, writtenMs: number): Backup | undefined {
   const match = BACKUP_KEY.exec(key);
   if (match === null) return undefined;
   const text = (index: number): string => match[index] ?? '';
@@ -208,5 +210,6 @@ function parseBackup(key: string): Backup | undefined {
     head: text(8),
     addedBytes: number(9),
     sum: text(10),
+    writtenMs,
   };
 }

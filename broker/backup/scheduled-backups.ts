@@ -58,7 +58,7 @@ export class ScheduledBackups {
   #pauseMs = 0;
   #nextTryMs = 0;
   #scheduled = { key: '', timeMs: 0 };
-  /** The monotonic time at which the last backup became known. */
+  /** The monotonic time at which the last backup appeared. */
   #seenMs = 0;
   /** Undefined until the bucket has answered. */
   known: Known | undefined;
@@ -168,7 +168,10 @@ export class ScheduledBackups {
 
   #note(backups: readonly Backup[]): void {
     const last = backups.at(-1);
-    if (last?.sum !== this.known?.last?.sum) this.#seenMs = this.#parts.clock.monotonicMs();
+    const { clock } = this.#parts;
+    // Only the bucket knows the age of a backup from before this process.
+    const ageMs = this.known ? 0 : Math.max(0, clock.wallMs() - (last?.writtenMs ?? NEVER));
+    if (last?.sum !== this.known?.last?.sum) this.#seenMs = clock.monotonicMs() - ageMs;
     this.known = { last, windows: windowsOf(backups) };
   }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { LogState } from '../protocol/mod.ts';
 import { BrokerGroups } from './broker-groups.ts';
 import type { BrokerGroup, Command, Replica } from './commands.ts';
-import { chooseSafely, commandFor } from './election-rules.ts';
+import { chooseSafely, commandFor, isOutdated } from './election-rules.ts';
 import { type Heartbeat, LiveBrokers } from './live-brokers.ts';
 import { completeReplicas, safetyAfterChange } from './safety.ts';
 import { StalledMasters } from './stalled-masters.ts';
@@ -267,4 +267,13 @@ test.each<[string, Heartbeat[], number, number | 'nobody']>([
   // A controller of version 0.1 changes the set without its safety record.
   const group = { ...all, masterId: undefined, lastMasterId: 3, syncStateSetEpoch: 8 };
   expect(chosen(group, alive, waitedMs)).toBe(expected);
+});
+
+test('a store that remembers a set epoch of former controllers does not disprove these', () => {
+  const replicas = new Map([...all.replicas].map(([id, it]) => [id, { ...it, startId: `s${id}` }]));
+  const disproves = (seenMasterEpoch: number): boolean => {
+    const alive = [{ ...broker(2, 'restarted', 100, 2), seenMasterEpoch, seenSetEpoch: 50 }];
+    return isOutdated({ group: { ...all, replicas }, alive, waitedMs: 0 });
+  };
+  expect([2, 3, 4].map(disproves)).toEqual([false, true, true]);
 });

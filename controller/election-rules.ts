@@ -231,10 +231,11 @@ export function isOutdated({ group, alive }: Situation): boolean {
   const master = alive.find((it) => it.brokerId === masterId);
   const leads = master?.isMaster === true && master.masterEpoch === masterEpoch;
   if (leads && (master.setEpoch ?? 0) > syncStateSetEpoch) return true;
+  // Controllers that lose their data count the epochs of the set anew, but not those of the master.
   const later = alive.filter(
     (it) =>
       (it === master ? it.masterEpoch : it.epoch) > masterEpoch ||
-      (it.seenSetEpoch ?? 0) > syncStateSetEpoch,
+      ((it.seenMasterEpoch ?? 0) >= masterEpoch && (it.seenSetEpoch ?? 0) > syncStateSetEpoch),
   );
   // A store from elsewhere may have any epoch. It counts for nothing against a working group.
   const agreeing = alive.filter(

@@ -77,6 +77,7 @@ export class ControllerRegistration {
       masterEpoch: Math.max(core.epoch, this.#epochAtStart),
       setEpoch: this.#set.epoch,
       seenSetEpoch: state.saved.seen?.setEpoch,
+      seenMasterEpoch: state.saved.seen?.masterEpoch,
       groupSize: this.#wasMember ? state.saved.groupSize : undefined,
       requiredCopies,
       epoch: rank.epoch,

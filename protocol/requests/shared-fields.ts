@@ -41,8 +41,9 @@ export const brokerHeartbeat = header({
   isMaster: optional(flag),
   /** The epoch of its SyncStateSet as the master. */
   setEpoch: optional(int),
-  /** The newest such epoch that the controllers have told it. */
+  /** The newest such epoch that the controllers have told it, and the master epoch then. */
   seenSetEpoch: optional(int),
+  seenMasterEpoch: optional(int),
   /** Whether it still lacks a table, so that another broker would serve sooner. */
   isInstalling: optional(flag),
 });

@@ -205,6 +205,20 @@ test('a controller whose list lacks most of its members says why none leads', as
   const [world, first] = await withHistory();
   for (const host of world.hosts) host.kill();
   world.start(first, [first]);
-  await world.simulation.run(2000);
+  await world.simulation.run(6000);
   expect([...world.simulation.history.sentences].join()).toContain('differs from the stored');
 });
+
+test.each(['by a restart', 'in all', 'in the leader'])(
+  'nobody is told to remove data when the list is changed %s',
+  async (way) => {
+    const [world, first, second, leader] = await withHistory();
+    if (way === 'by a restart') {
+      for (const host of world.hosts) host.kill();
+      for (const host of [first, second]) world.start(host, [first, second]);
+    } else if (way === 'in all') await world.setPeers(world.hosts, [first, leader]);
+    else await world.setPeers([leader], [first, second]);
+    await world.simulation.run(7000);
+    expect([...world.simulation.history.sentences].join()).not.toContain('remove the data');
+  },
+);

@@ -14,16 +14,20 @@ import type { ControllerParts } from './parts.ts';
 
 const OUTDATED = 'The controllers have changed: update controllerDLegerPeers of this one';
 const NO_LEADER =
-  'No controller leads, and controllerDLegerPeers differs from the stored members: start most of these, or remove the data of all controllers';
+  'This controller finds no leader, and controllerDLegerPeers differs from the stored members: start most of these. If they are gone for good, remove the data of all controllers';
+/** An ordinary start or election needs fewer election timeouts. */
+const LEADERLESS_TIMEOUTS = 10;
 
 export class RaftMembership {
   readonly #parts: ControllerParts;
   /** The present list, if it is done. */
   #done: string | undefined;
   #warning: string | undefined;
+  #ledMs: number;
 
   constructor(parts: ControllerParts) {
     this.#parts = parts;
+    this.#ledMs = parts.clock.monotonicMs();
   }
 
   /** Call it regularly. */
@@ -31,15 +35,11 @@ export class RaftMembership {
     const { config, log, node } = this.#parts;
     const [list, members] = [textOf(peersOf(config)), textOf(node.members)];
     if (list !== this.#done) this.#done = list === members && node.isInQuorum ? list : undefined;
-    if (list === members || node.isBehind) return;
-    const warning = node.leader === undefined ? NO_LEADER : this.#done && OUTDATED;
+    const problem = this.#findProblem();
+    const warning = list === members || node.isBehind ? undefined : problem;
     if (warning && warning !== this.#warning) log.warn(warning, { members });
     this.#warning = warning;
-    if (node.isLeader && !this.#done) this.#change(nextMembers(node, peersOf(config)));
-  }
-
-  #change(next: readonly Member[] | undefined): void {
-    const { log, node } = this.#parts;
+    const next = node.isLeader && !this.#done ? nextMembers(node, peersOf(config)) : undefined;
     if (next === undefined) return;
     node.changeMembers(next).then(
       () => log.info('Other controllers belong to the group', { members: textOf(next) }),
@@ -48,6 +48,17 @@ export class RaftMembership {
         if (!(error instanceof RaftRefusal)) throw error;
       },
     );
+  }
+
+  /** What it means if the list differs from the members. */
+  #findProblem(): string | undefined {
+    const { clock, config, node } = this.#parts;
+    if (node.leader) this.#ledMs = clock.monotonicMs();
+    if (this.#done) return OUTDATED;
+    const isLong = clock.monotonicMs() - this.#ledMs > LEADERLESS_TIMEOUTS * config.electionMs;
+    // No leader talks to a controller that was removed.
+    const isListed = peersOf(config).some(({ id }) => id === config.controllerDLegerSelfId);
+    return isLong && isListed ? NO_LEADER : undefined;
   }
 }
 

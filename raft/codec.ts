@@ -21,29 +21,25 @@ interface Head extends Readonly<Record<string, unknown>> {
 }
 
 export function encodeMessage(message: Message): Buffer {
-  const head = Buffer.from(JSON.stringify(headOf(message)));
+  const [json, data = []] = split(message);
+  const head = Buffer.from(JSON.stringify(json));
   const length = Buffer.alloc(4);
   length.writeInt32BE(head.length);
-  return Buffer.concat([length, head, ...dataOf(message)]);
+  return Buffer.concat([length, head, ...data]);
 }
 
-function headOf(message: Message): unknown {
+function split(message: Message): [head: unknown, data?: readonly Buffer[]] {
   if (message.kind === 'vote' || message.kind === 'vote-answer') {
     const { isPreVote, ...rest } = message;
-    return { ...rest, isTrial: isPreVote };
+    return [{ ...rest, isTrial: isPreVote }];
   }
   if (message.kind === 'install') {
-    const { data: _, ...snapshot } = message.snapshot;
-    return { ...message, snapshot };
+    const { data, ...snapshot } = message.snapshot;
+    return [{ ...message, snapshot }, [data]];
   }
-  if (message.kind !== 'append') return message;
+  if (message.kind !== 'append') return [message];
   const entries = message.entries.map(({ term, kind, data }) => [term, kind, data.length]);
-  return { ...message, entries };
-}
-
-function dataOf(message: Message): readonly Buffer[] {
-  if (message.kind === 'install') return [message.snapshot.data];
-  return message.kind === 'append' ? message.entries.map(({ data }) => data) : [];
+  return [{ ...message, entries }, message.entries.map(({ data }) => data)];
 }
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;

@@ -41,11 +41,9 @@ export class FollowerProgress {
 
   /** The follower has lost its log. */
   onDataLost(next: number): void {
-    this.state = 'probing';
     this.match = 0;
     this.#doubts = 0;
-    this.next = next;
-    this.#inFlight = [];
+    this.#enter('probing', next);
   }
 
   /** Whether entries may be sent now. A heartbeat may always be sent. */
@@ -60,9 +58,7 @@ export class FollowerProgress {
   }
 
   onInstall(snapshotIndex: number): void {
-    this.state = 'installing';
-    this.next = snapshotIndex + 1;
-    this.#inFlight = [];
+    this.#enter('installing', snapshotIndex + 1);
     this.#installTicks = 0;
   }
 
@@ -71,11 +67,7 @@ export class FollowerProgress {
     this.#doubts = 0;
     this.#inFlight = this.#inFlight.filter((last) => last > index);
     if (this.state === 'installing' && this.match < this.next - 1) return;
-    if (this.state !== 'streaming') {
-      this.state = 'streaming';
-      this.#inFlight = [];
-      this.next = this.match + 1;
-    }
+    if (this.state !== 'streaming') this.#enter('streaming', this.match + 1);
     this.next = Math.max(this.next, this.match + 1);
   }
 
@@ -91,21 +83,22 @@ export class FollowerProgress {
     }
     if (this.state === 'probing' && previousIndex !== this.next - 1) return;
     if (this.state === 'installing') return;
-    this.state = 'probing';
-    this.next = Math.max(this.match + 1, Math.min(previousIndex, candidate));
-    this.#inFlight = [];
+    this.#enter('probing', Math.max(this.match + 1, Math.min(previousIndex, candidate)));
   }
 
   /**
    * A heartbeat is due. A probe or a snapshot may have been lost: a probe is repeated with each
    * heartbeat, a snapshot after `installTicksMax`.
    */
-  onHeartbeatDue(ticks: number, installTicksMax: number): void {
+  onHeartbeatDue(installTicksMax: number): void {
     if (this.state === 'probing') this.#inFlight = [];
     if (this.state !== 'installing') return;
-    this.#installTicks += ticks;
-    if (this.#installTicks < installTicksMax) return;
-    this.state = 'probing';
-    this.next = this.match + 1;
+    if (++this.#installTicks >= installTicksMax) this.#enter('probing', this.match + 1);
+  }
+
+  #enter(state: FollowerState, next: number): void {
+    this.state = state;
+    this.next = next;
+    this.#inFlight = [];
   }
 }

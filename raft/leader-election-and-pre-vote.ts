@@ -11,6 +11,8 @@
 import { isMajority } from './members.ts';
 import type { Member } from './message.ts';
 
+export type ElectionKind = 'pre-vote' | 'real' | 'transfer';
+
 export class Election {
   readonly isPreVote: boolean;
   readonly isTransfer: boolean;
@@ -18,24 +20,10 @@ export class Election {
   /** Voters that may have lost entries. */
   readonly #doubtful = new Set<string>();
 
-  /** The first step of a node whose election timeout has passed. */
-  static preVote(): Election {
-    return new Election(true, false);
-  }
-
-  /** The real election, after a pre-vote was won. */
-  static afterPreVote(): Election {
-    return new Election(false, false);
-  }
-
-  /** The election that the leader has asked for. */
-  static forTransfer(): Election {
-    return new Election(false, true);
-  }
-
-  private constructor(isPreVote: boolean, isTransfer: boolean) {
-    this.isPreVote = isPreVote;
-    this.isTransfer = isTransfer;
+  /** A `transfer` is the election that the leader has asked for. */
+  constructor(kind: ElectionKind) {
+    this.isPreVote = kind === 'pre-vote';
+    this.isTransfer = kind === 'transfer';
   }
 
   /** Only the first answer of a voter counts. */

@@ -9,27 +9,15 @@
 import { FollowerProgress } from './follower-progress.ts';
 import type { RaftLog } from './log.ts';
 import { isMajority, reachedByMajority } from './members.ts';
-import type {
-  AppendAnswer,
-  AppendEntries,
-  InstallSnapshot,
-  Message,
-  TimeoutNow,
-} from './message.ts';
+import type { AppendAnswer, AppendEntries, InstallSnapshot, Message } from './message.ts';
 
 export interface LeadershipOptions {
   readonly id: string;
   readonly term: number;
-  readonly heartbeatTicks: number;
   readonly electionTicks: number;
   /** An append gets no further entry once it has this many bytes. */
   readonly appendBytesMax: number;
   readonly inFlightMax: number;
-}
-
-interface WaitingRead {
-  readonly ticket: number;
-  readonly round: number;
 }
 
 export class Leadership {
@@ -38,26 +26,18 @@ export class Leadership {
   readonly #followers = new Map<string, FollowerProgress>();
   /** The first entry of this term. Once it is committed, the leader knows the commit index. */
   readonly #firstIndex: number;
-  /** The last index that this node has on its own disk. */
-  #saved: number;
   /** Answers to appends of a round prove that this node led when the round began. */
   #round = 0;
   #sentRound = 0;
-  #reads: WaitingRead[] = [];
-  #heartbeatTicks = 0;
+  #reads: { readonly ticket: number; readonly round: number }[] = [];
   #isHeartbeatDue = true;
-  #transfer: { readonly to: string; ticks: number; isSent: boolean } | undefined;
+  transfer: { readonly to: string; ticksLeft: number; isSent: boolean } | undefined;
 
-  constructor(log: RaftLog, saved: number, options: LeadershipOptions) {
+  constructor(log: RaftLog, options: LeadershipOptions) {
     this.#log = log;
-    this.#saved = saved;
     this.#options = options;
     this.#firstIndex = log.lastIndex + 1;
     this.updateFollowers();
-  }
-
-  get transferTarget(): string | undefined {
-    return this.#transfer?.to;
   }
 
   /** Whether another member holds the log up to `index`, and counts for a quorum. */
@@ -79,20 +59,12 @@ export class Leadership {
     }
   }
 
-  onSaved(index: number): void {
-    this.#saved = Math.max(this.#saved, index);
-  }
-
+  /** Each tick brings a heartbeat. */
   tick(): void {
-    this.#heartbeatTicks++;
-    if (this.#transfer !== undefined && ++this.#transfer.ticks >= this.#options.electionTicks) {
-      this.#transfer = undefined;
-    }
-    if (this.#heartbeatTicks < this.#options.heartbeatTicks) return;
+    if (this.transfer && --this.transfer.ticksLeft === 0) this.transfer = undefined;
     for (const follower of this.#followers.values()) {
-      follower.onHeartbeatDue(this.#heartbeatTicks, 2 * this.#options.electionTicks);
+      follower.onHeartbeatDue(2 * this.#options.electionTicks);
     }
-    this.#heartbeatTicks = 0;
     this.#isHeartbeatDue = true;
   }
 
@@ -119,10 +91,10 @@ export class Leadership {
     }
   }
 
-  /** The last entry that is committed, given that all up to `commit` are. */
-  committed(commit: number): number {
+  /** The last entry that is committed, given that all up to `commit` are. `saved` is on this disk. */
+  committed(commit: number, saved: number): number {
     const reached = reachedByMajority(this.#log.members, (id) =>
-      id === this.#options.id ? this.#saved : this.#quorumValue(id, 'match'),
+      id === this.#options.id ? saved : this.#quorumValue(id, 'match'),
     );
     // An entry of an older term may still be replaced, even if a majority has it.
     if (this.#log.termAt(reached) !== this.#options.term) return commit;
@@ -168,10 +140,6 @@ export class Leadership {
     return ready.map(({ ticket }) => ticket);
   }
 
-  transferTo(id: string): void {
-    this.#transfer = { to: id, ticks: 0, isSent: false };
-  }
-
   /** All messages that are due now. */
   messages(commit: number): Message[] {
     const messages = [...this.#followers].flatMap(([id, follower]) =>
@@ -179,12 +147,10 @@ export class Leadership {
     );
     this.#isHeartbeatDue = false;
     this.#sentRound = this.#round;
-    const transfer = this.#transfer;
-    if (transfer !== undefined && !transfer.isSent) {
-      if (this.#followers.get(transfer.to)?.match === this.#log.lastIndex) {
-        transfer.isSent = true;
-        messages.push({ kind: 'take-over', ...this.#envelope(transfer.to) } satisfies TimeoutNow);
-      }
+    const [{ transfer }, { lastIndex }] = [this, this.#log];
+    if (transfer?.isSent === false && this.#followers.get(transfer.to)?.match === lastIndex) {
+      transfer.isSent = true;
+      messages.push({ kind: 'take-over', ...this.#envelope(transfer.to) });
     }
     return messages;
   }

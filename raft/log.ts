@@ -6,21 +6,14 @@ import { assert } from '../runtime/mod.ts';
 import { decodeMembers } from './members.ts';
 import type { Entry, Member, Snapshot } from './message.ts';
 
-interface Membership {
-  /** The index of the entry or snapshot that contains these members. */
-  readonly index: number;
-  readonly members: readonly Member[];
-}
-
 export class RaftLog {
   #snapshot: Snapshot;
-  #entries: Entry[];
+  #entries: Entry[] = [];
   /** Oldest first, beginning with the snapshot's. The last one applies, even if not committed. */
-  #memberships: Membership[] = [];
+  #memberships: Pick<Snapshot, 'index' | 'members'>[] = [];
 
   constructor(snapshot: Snapshot, entries: readonly Entry[]) {
     this.#snapshot = snapshot;
-    this.#entries = [];
     this.restore(snapshot);
     this.append(entries);
   }
@@ -94,10 +87,9 @@ export class RaftLog {
   /** Drops the entries that `snapshot`, taken by this node, contains. */
   compact(snapshot: Snapshot): void {
     assert(this.termAt(snapshot.index) === snapshot.term, 'a snapshot of this log');
-    const newer = this.#memberships.filter(({ index }) => index > snapshot.index);
-    this.#entries = this.#entries.slice(snapshot.index - this.#snapshot.index);
-    this.#snapshot = snapshot;
-    this.#memberships = [{ index: snapshot.index, members: snapshot.members }, ...newer];
+    const newer = this.#entries.slice(snapshot.index - this.#snapshot.index);
+    this.restore(snapshot);
+    this.append(newer);
   }
 
   /** The members as they were at `index`, for a snapshot. */
@@ -105,7 +97,7 @@ export class RaftLog {
     return this.#memberships.findLast((membership) => membership.index <= index)?.members ?? [];
   }
 
-  /** Replaces the whole log by a snapshot of another node. */
+  /** Replaces the whole log by a snapshot. */
   restore(snapshot: Snapshot): void {
     this.#snapshot = snapshot;
     this.#entries = [];

@@ -34,14 +34,10 @@ export function refusalOfChange(
 ): string | undefined {
   if (new Set(after.map(({ id }) => id)).size !== after.length) return 'a member is named twice';
   if (votersOf(after).length === 0) return 'no voter would be left';
-  const differing = [...before, ...after].filter(
-    ({ id }, index, all) =>
-      isVoter(before, id) !== isVoter(after, id) &&
-      all.findIndex((other) => other.id === id) === index,
-  );
+  const ids = new Set(votersOf([...before, ...after]));
+  const differing = [...ids].filter((id) => isVoter(before, id) !== isVoter(after, id));
   if (differing.length <= 1) return undefined;
-  const names = differing.map(({ id }) => id).join(', ');
-  return `only one voter can come or go at a time, not ${names}`;
+  return `only one voter can come or go at a time, not ${differing.join(', ')}`;
 }
 
 export function encodeMembers(members: readonly Member[]): Buffer {

@@ -38,13 +38,11 @@ export interface RaftNodeOptions {
 /** This node is not the leader, has lost the leadership, or cannot accept the change now. */
 export class RaftRefusal extends Error {
   override readonly name = 'RaftRefusal';
-  readonly refusal: Refusal;
 
   constructor(refusal: Refusal) {
     super(
       `Cannot change the group's state: ${typeof refusal === 'string' ? refusal : refusal.invalid}`,
     );
-    this.refusal = refusal;
   }
 }
 
@@ -97,7 +95,7 @@ export class RaftNode {
       this.#schedule();
     });
     // The only voter of a group need not wait for an election timeout.
-    if (members.length === 1) this.#raft.campaign();
+    if (members.length === 1) this.#raft.campaign('pre-vote');
     this.#schedule();
   }
 
@@ -130,14 +128,6 @@ export class RaftNode {
   /** Whether another member has all committed entries; false unless this node is the leader. */
   isCaughtUp(id: string): boolean {
     return this.#raft.isCaughtUp(id);
-  }
-
-  get lastIndex(): number {
-    return this.#raft.lastIndex;
-  }
-
-  get commitIndex(): number {
-    return this.#raft.commitIndex;
   }
 
   get fileBytes(): number {
@@ -173,17 +163,10 @@ export class RaftNode {
     await this.#wait(this.#reads, ticket);
   }
 
-  /** Starts a leadership transfer and returns at once. The transfer may never complete. */
-  transferTo(id: string): void {
-    const refusal = this.#raft.transferTo(id);
-    if (refusal !== undefined) throw new RaftRefusal(refusal);
-    this.#schedule();
-  }
-
   close(): void {
     this.#isClosed = true;
     this.#ticks.cancel();
-    this.#rejectAll('NotLeader');
+    this.#rejectAll();
     if (!this.#isBusy) this.#storage.close();
   }
 
@@ -193,7 +176,6 @@ export class RaftNode {
     return new Raft(
       {
         id,
-        heartbeatTicks: 1,
         electionTicks: Math.max(2, Math.round(electionMs / heartbeatMs)),
         appendBytesMax: APPEND_BYTES_MAX,
         inFlightMax: IN_FLIGHT_MAX,
@@ -249,26 +231,19 @@ export class RaftNode {
 
   async #run(): Promise<void> {
     this.#isBusy = true;
-    for (let effects = this.#takeEffects(); effects !== undefined; effects = this.#takeEffects()) {
-      this.#send(effects.messagesNow);
+    while (!this.#isClosed) {
+      this.#checkLeaderChange();
+      const effects = this.#raft.takeEffects();
+      if (effects === undefined) break;
+      for (const message of effects.messagesNow) this.#options.send(message);
       await this.#save(effects);
       if (this.#isClosed) break;
-      this.#send(effects.messages);
+      for (const message of effects.messages) this.#options.send(message);
       this.#apply(effects);
       this.#compact();
     }
     this.#isBusy = false;
     if (this.#isClosed) this.#storage.close();
-  }
-
-  #takeEffects(): Effects | undefined {
-    if (this.#isClosed) return undefined;
-    this.#checkLeaderChange();
-    return this.#raft.takeEffects();
-  }
-
-  #send(messages: readonly Message[]): void {
-    for (const message of messages) this.#options.send(message);
   }
 
   /** Messages wait until the data is durable, so a full disk only makes this node silent. */
@@ -325,14 +300,14 @@ export class RaftNode {
     const now = `${this.#raft.term} ${this.#raft.leader ?? ''}`;
     if (now === this.#lastTermAndLeader) return;
     this.#lastTermAndLeader = now;
-    if (!this.#raft.isLeader) this.#rejectAll('NotLeader');
+    if (!this.#raft.isLeader) this.#rejectAll();
     this.#options.onChange?.();
   }
 
-  #rejectAll(refusal: Refusal): void {
+  #rejectAll(): void {
     const waiting = [...this.#proposals.values(), ...this.#reads.values()];
     this.#proposals.clear();
     this.#reads.clear();
-    for (const { reject } of waiting) reject(new RaftRefusal(refusal));
+    for (const { reject } of waiting) reject(new RaftRefusal('NotLeader'));
   }
 }

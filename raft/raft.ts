@@ -8,7 +8,6 @@
  */
 import { assert } from '../runtime/mod.ts';
 import type { Effects, PersistentState, Proposed, Refusal } from './effects.ts';
-import { Election } from './leader-election-and-pre-vote.ts';
 import { Leadership, type LeadershipOptions } from './leadership.ts';
 import { RaftLog } from './log.ts';
 import { CatchingUp, isOfOtherGroup, voteIn } from './lost-data.ts';
@@ -103,17 +102,9 @@ export class Raft {
     return this.#log.members;
   }
 
-  get commitIndex(): number {
-    return this.#commit;
-  }
-
   /** Up to here entries were handed out to be applied. */
   get appliedIndex(): number {
     return this.#takenCommit;
-  }
-
-  get lastIndex(): number {
-    return this.#log.lastIndex;
   }
 
   get snapshotIndex(): number {
@@ -146,28 +137,24 @@ export class Raft {
       if (this.#voter.elapsedTicks < this.#options.electionTicks) return;
       this.#voter.elapsedTicks = 0;
       if (!this.#leadership.checkQuorum()) this.#voter.follow(undefined);
-    } else if (this.#voter.hasTimedOut && this.#mayCampaign()) {
-      this.#voter.campaign(Election.preVote());
-    }
+    } else if (this.#voter.hasTimedOut) this.campaign('pre-vote');
   }
 
-  /** Starts a pre-vote without waiting for the election timeout. */
-  campaign(): void {
-    if (this.#leadership === undefined && this.#mayCampaign()) {
-      this.#voter.campaign(Election.preVote());
-    }
+  /** Does not wait for the election timeout. */
+  campaign(kind: 'pre-vote' | 'transfer'): void {
+    if (this.#leadership === undefined && this.#mayCampaign()) this.#voter.campaign(kind);
   }
 
   propose(data: Buffer): Proposed | Refusal {
     if (this.#leadership === undefined) return 'NotLeader';
-    if (this.#leadership.transferTarget !== undefined) return 'HandingOver';
+    if (this.#leadership.transfer !== undefined) return 'HandingOver';
     return this.#appendOwn('data', data);
   }
 
   /** Changes the members of the group. At most one voter may be added or removed. */
   changeMembers(members: readonly Member[]): Proposed | Refusal {
     if (this.#leadership === undefined) return 'NotLeader';
-    if (this.#leadership.transferTarget !== undefined) return 'HandingOver';
+    if (this.#leadership.transfer !== undefined) return 'HandingOver';
     // The previous change must be committed, and so must an entry of this term (Ongaro, 2015).
     const isSettled = this.#log.membersIndex <= this.#commit;
     if (!isSettled || this.#log.termAt(this.#commit) !== this.term) return 'ChangeUnderWay';
@@ -189,11 +176,12 @@ export class Raft {
     return undefined;
   }
 
-  transferTo(id: string): Refusal | undefined {
+  transferTo(to: string): Refusal | undefined {
     if (this.#leadership === undefined) return 'NotLeader';
-    if (this.#leadership.transferTarget !== undefined) return 'HandingOver';
-    if (!isVoter(this.#log.members, id)) return { invalid: `"${id}" is no voter of this group` };
-    if (id !== this.#options.id) this.#leadership.transferTo(id);
+    if (this.#leadership.transfer !== undefined) return 'HandingOver';
+    if (!isVoter(this.#log.members, to)) return { invalid: `"${to}" is no voter of this group` };
+    const { electionTicks: ticksLeft, id } = this.#options;
+    if (to !== id) this.#leadership.transfer = { to, ticksLeft, isSent: false };
     return undefined;
   }
 
@@ -206,15 +194,13 @@ export class Raft {
     if (message.kind === 'vote') this.#voter.onRequest(message);
     else if (message.kind === 'vote-answer') this.#voter.onAnswer(message);
     else if (message.kind === 'append-answer') this.#leadership?.onAnswer(message);
-    else if (message.kind === 'take-over') this.#onTimeoutNow();
+    else if (message.kind === 'take-over') this.campaign('transfer');
     else this.#onLeaderMessage(message);
   }
 
   /** All entries up to `index`, as they were handed out, are durable. */
   onSaved({ index, term }: Proposed): void {
-    if (this.#log.termAt(index) !== term) return;
-    this.#saved = Math.max(this.#saved, index);
-    this.#leadership?.onSaved(index);
+    if (this.#log.termAt(index) === term) this.#saved = Math.max(this.#saved, index);
   }
 
   /** Undefined when there is nothing to do. */
@@ -254,7 +240,7 @@ export class Raft {
   #advanceLeadership(): readonly number[] {
     const leadership = this.#leadership;
     if (leadership === undefined) return [];
-    this.#commit = leadership.committed(this.#commit);
+    this.#commit = leadership.committed(this.#commit, this.#saved);
     const reads = leadership.takeReads(this.#commit);
     const isRemoved = !isVoter(this.#log.members, this.#options.id);
     if (isRemoved && this.#log.membersIndex <= this.#commit) this.#voter.follow(undefined);
@@ -309,16 +295,8 @@ export class Raft {
     }
   }
 
-  #onTimeoutNow(): void {
-    if (this.#leadership !== undefined || !this.#mayCampaign()) return;
-    this.#voter.campaign(Election.forTransfer());
-  }
-
   #lead(): void {
-    this.#leadership = new Leadership(this.#log, this.#saved, {
-      ...this.#options,
-      term: this.term,
-    });
+    this.#leadership = new Leadership(this.#log, { ...this.#options, term: this.term });
     // A node from a former group has other initial members, so the first entry names these.
     if (this.#log.lastIndex === 0) this.#appendOwn('members', encodeMembers(this.members));
     else this.#appendOwn('empty', NO_DATA);

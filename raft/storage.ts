@@ -170,9 +170,8 @@ function damaged(path: string, where: string): DiskError {
 }
 
 function replay(rows: readonly Row[]): PersistentState {
-  let vote: Vote = { term: 0, votedFor: undefined };
-  let members: readonly Member[] = [];
-  let snapshot: Snapshot = { index: 0, term: 0, members, data: Buffer.alloc(0) };
+  let { vote, snapshot } = emptyState([]);
+  let { members } = snapshot;
   const entries: Entry[] = [];
   for (const { kind, index, term, data } of rows) {
     if (kind === 'vote') {
@@ -204,13 +203,7 @@ function checksum(header: Buffer, data: Buffer): number {
   return crc32(header, 4, HEADER_BYTES) ^ crc32(data, 0, data.length);
 }
 
-interface Read {
-  readonly row: Row;
-  readonly batchStart: number;
-  readonly end: number;
-}
-
-function readRow(bytes: Buffer, at: number): Read | undefined {
+function readRow(bytes: Buffer, at: number) {
   if (at + HEADER_BYTES > bytes.length) return undefined;
   const header = bytes.subarray(at, at + HEADER_BYTES);
   const length = header.readInt32BE(4);

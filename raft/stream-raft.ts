@@ -15,7 +15,7 @@
  * `isBehind`, and follows only a leader that it has elected, or that a majority of the others has
  * confirmed since their first contact.
  */
-import { Election } from './leader-election-and-pre-vote.ts';
+import type { Election } from './leader-election-and-pre-vote.ts';
 import { isMajority, reachedByMajority } from './members.ts';
 import type {
   Heartbeat,
@@ -159,7 +159,7 @@ export class StreamRaft {
     if (this.#followers !== undefined) this.#tickLeader(this.#followers);
     else if (!voter.hasTimedOut || this.#patientTicks > 0) return;
     else if (this.#log.isFit() || this.#hasWaited(UNFIT_TIMEOUTS)) {
-      voter.campaign(Election.preVote());
+      voter.campaign('pre-vote');
     } else voter.follow(undefined);
   }
 
@@ -177,7 +177,7 @@ export class StreamRaft {
     else if (message.term < this.term) return;
     else if (message.kind === 'vote-answer') voter.onAnswer(message);
     else if (message.kind === 'heartbeat-answer') this.#onHeartbeatAnswer(message);
-    else if (!this.isLeader) voter.campaign(Election.forTransfer());
+    else if (!this.isLeader) voter.campaign('transfer');
   }
 
   /** The connection from this node has closed. If it leads, it may be dead. */

@@ -2,7 +2,7 @@
  * The part of a Raft node that decides who leads: its term, its vote, its election timeout and its
  * campaigns. `Raft` and `StreamRaft` differ in how they replicate the log, and supply their rules.
  */
-import { Election } from './leader-election-and-pre-vote.ts';
+import { Election, type ElectionKind } from './leader-election-and-pre-vote.ts';
 import { votersOf } from './members.ts';
 import type {
   LogPosition,
@@ -34,9 +34,6 @@ export interface VoterRules {
   /** The message may be sent when the vote is durable. */
   readonly send: (message: VoteRequest | VoteAnswer) => void;
 }
-
-/** Any message of a node. */
-type Incoming = Message | StreamMessage;
 
 export class Voter {
   readonly #options: VoterOptions;
@@ -79,7 +76,7 @@ export class Voter {
    * Handles a message of a newer term that must not change the term of this node, and returns
    * whether it was one: a pre-vote, or a candidate that disturbs a live leader.
    */
-  keepsTerm(message: Incoming): boolean {
+  keepsTerm(message: Message | StreamMessage): boolean {
     if (message.kind === 'vote') {
       const hasLiveLeader =
         this.leader !== undefined && this.elapsedTicks < this.#options.electionTicks;
@@ -114,9 +111,9 @@ export class Voter {
     this.#countVotes(election);
   }
 
-  campaign(election: Election): void {
+  campaign(kind: ElectionKind): void {
     this.follow(undefined);
-    this.#election = election;
+    const election = (this.#election = new Election(kind));
     const { id: from } = this.#options;
     const { members, nextTerm, position, send } = this.#rules;
     const { isPreVote, isTransfer } = election;
@@ -140,7 +137,7 @@ export class Voter {
     if (!this.#rules.isWon(election)) {
       if (election.isLost(this.#rules.members())) this.#election = undefined;
     } else if (election.isPreVote) {
-      this.campaign(Election.afterPreVote());
+      this.campaign('real');
     } else {
       this.#election = undefined;
       this.leader = this.#options.id;

@@ -150,7 +150,6 @@ export class RaftGroup {
     return new Raft(
       {
         id,
-        heartbeatTicks: 1,
         electionTicks: ELECTION_TICKS,
         appendBytesMax: 30,
         inFlightMax: 3,

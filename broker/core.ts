@@ -15,7 +15,7 @@ import type { BrokerConfig } from './config.ts';
 import { recordSource } from './failover/record-source.ts';
 import { MetadataJournal } from './journal/journal.ts';
 import { LogTables } from './journal/log-tables.ts';
-import { type TableParts, tablesOf } from './journal/tables.ts';
+import { tablesOf } from './journal/tables.ts';
 import { sizesOf } from './message-sizes.ts';
 import type { BrokerMeter } from './metrics.ts';
 import { NameServerList } from './name-server-list.ts';
@@ -102,6 +102,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
   const clients = createClients(base, tables);
   const logTables = new LogTables({ clock, log, internalErrors, store, replication, schedule });
   const removals = new Removals({ clock, store, group, hasJournal: () => journal.isOn });
+  const ownTopics = predefinedTopics(config).map(({ topicName }) => topicName);
   const journal: MetadataJournal = new MetadataJournal({
     clock,
     log,
@@ -113,7 +114,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     logTables,
     schedule,
     topics,
-    tables: journalledOf(config, tables, ports, { removals, timers }),
+    tables: tablesOf({ ...tables, ...ports, removals, timers, ownTopics }),
   });
   const nameServers = new NameServerList(runtime, config);
   const otherBrokers = new OtherBrokers(runtime, nameServers);
@@ -152,28 +153,6 @@ function repairFromRegistered(
       isStopped: () => others.isClosed,
     }),
   );
-}
-
-function journalledOf(
-  config: BrokerConfig,
-  { topics, mappings, groups, offsets, delays, modes, users, groupLocks }: Tables,
-  { dropTopic }: CorePorts,
-  { removals, timers }: Pick<TableParts, 'removals' | 'timers'>,
-) {
-  return tablesOf({
-    topics,
-    mappings,
-    groups,
-    offsets,
-    delays,
-    modes,
-    users,
-    removals,
-    timers,
-    dropTopic,
-    locks: groupLocks,
-    ownTopics: predefinedTopics(config).map(({ topicName }) => topicName),
-  });
 }
 
 function createStoring(

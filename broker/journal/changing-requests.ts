@@ -2,12 +2,11 @@
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
 import type { QueueLocks } from '../clients/queue-locks.ts';
-import type { Metadata } from '../metadata/metadata.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { MetadataJournal } from './journal.ts';
+import type { JournalParts } from './parts.ts';
 
 /** Replicas that have just started join within this time. The operator waits two seconds. */
 const JOIN_MS = 1500;
@@ -49,12 +48,9 @@ const changes: { readonly [N in keyof BrokerHandlers]: Kind } = {
   UPDATE_CONSUMER_OFFSET: 'commit',
 };
 
-export interface SafeAnswerParts {
-  readonly clock: Clock;
+interface SafeAnswerParts extends Pick<JournalParts, 'clock' | 'metadata' | 'store'> {
   readonly journal: MetadataJournal;
-  readonly metadata: Pick<Metadata, 'saved' | 'urgentOffsets'>;
   readonly admission: Admission;
-  readonly store: Pick<MessageStore, 'hasUnsafeRemovals' | 'isWritable' | 'writtenEnd'>;
   readonly locks: Pick<QueueLocks, 'noteAllSafe' | 'wasRenewal'>;
   readonly role: Pick<BrokerRole, 'isMaster' | 'changes'>;
   readonly hasElections: boolean;

@@ -39,8 +39,6 @@ export interface SafetyWaiter {
 
 interface LogTablesParts extends ReaderParts {
   readonly replication: { hasElections: boolean; sendTimeout: { timeoutMs: number } };
-  /** Port to the server: requests the end-of-turn work of this turn. */
-  readonly schedule: () => void;
 }
 
 export class LogTables {

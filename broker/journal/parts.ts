@@ -14,6 +14,4 @@ export interface JournalParts extends ReaderParts {
   readonly logTables: LogTables;
   readonly tables: Tables;
   readonly topics: Topics;
-  /** Port to the server: requests the end-of-turn work of this turn. */
-  readonly schedule: () => void;
 }

@@ -40,6 +40,8 @@ export interface ReadTable {
 
 export interface ReaderParts extends Pick<Runtime, 'clock' | 'internalErrors' | 'log'> {
   readonly store: MessageStore;
+  /** Port to the server: requests the end-of-turn work of this turn. */
+  readonly schedule: () => void;
 }
 
 interface Source {

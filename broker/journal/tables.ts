@@ -42,7 +42,7 @@ export interface TableParts {
   readonly removals: Rows['removals'];
   readonly timers: Timers | undefined;
   /** Undefined if no other broker can become the master. */
-  readonly locks: Rows['locks'] | undefined;
+  readonly groupLocks: Rows['locks'] | undefined;
   /** The topics that this broker's own settings create. The master may not have them. */
   readonly ownTopics: readonly string[];
   /** Port to all parts: removes the topic and what they keep for it, except for its queues. */
@@ -51,7 +51,7 @@ export interface TableParts {
 
 /** In the order of a record. */
 export function tablesOf(parts: TableParts) {
-  const { delays, groups, locks, modes, offsets, removals, timers, users } = parts;
+  const { delays, groups, groupLocks: locks, modes, offsets, removals, timers, users } = parts;
   return {
     delays,
     timers: timers && timersTable(timers),

@@ -4,22 +4,17 @@
  */
 import { compactedOffer } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure } from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
-import { type Address, DiskError, type Log, NetworkError } from '../../runtime/mod.ts';
-import { type MessageStore, type OfferSource, StoreError } from '../../store/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { type Address, DiskError, NetworkError } from '../../runtime/mod.ts';
+import { type OfferSource, StoreError } from '../../store/mod.ts';
+import type { CopyParts } from './copied-tables.ts';
 
 const TIMEOUT_MS = 10_000;
 const EXPECTED = [DiskError, Failure, NetworkError, RemoteRefusal, StoreError];
 
-export interface CompactedCopyParts {
-  readonly log: Log;
-  readonly client: RemotingClient;
-  readonly store: MessageStore;
-}
-
 /** Rejects with a `NetworkError` if an empty replica must try again. Others follow in any case. */
 export async function copyCompacted(
-  { client, log, store }: CompactedCopyParts,
+  { client, log, store }: Pick<CopyParts, 'client' | 'log' | 'store'>,
   master: Address,
   isWanted: () => boolean,
 ): Promise<void> {

@@ -29,11 +29,13 @@ const PROOFS_PER_LIST = 256;
 const RETRY_MS = 2000;
 const RETRY_MS_MAX = 600_000;
 
-export interface CopyParts {
+export interface CopyParts extends Pick<PolledMaster, 'client' | 'clock'> {
   readonly log: Log;
   readonly store: MessageStore;
   /** A function, because timers need the intake, which is created after replication. */
   readonly tables: () => Tables;
+  /** Whether this slave is connected to the master's log. */
+  readonly followsLog: () => boolean;
 }
 
 type ListName = 'topics' | 'groups' | 'forbidden' | 'modes' | 'offsets';
@@ -55,6 +57,8 @@ export class CopiedTables {
   #listed: Partial<Record<ListName, Set<string>>> = {};
   #versions: Partial<Record<ListName, DataVersion>>;
   #missing = new Map<string, MissingTopic>();
+  /** The master's version of the groups that were copied last, and this table's changes until then. */
+  #copiedGroups: readonly unknown[] = [];
 
   constructor(parts: CopyParts) {
     const { groups, modes, offsets, topics } = (this.#tables = parts.tables());
@@ -95,14 +99,18 @@ export class CopiedTables {
     const { dataVersion } = pages[0] as SubscriptionGroupTable;
     const forbidden = flatMap(pages, (page) => page.forbiddenTable);
     const configs = flatMap(pages, (page) => page.subscriptionGroupTable);
+    const { groups } = this.#tables;
+    const isCopied = isDeepStrictEqual(this.#copiedGroups, [dataVersion, groups.changes.count]);
     this.#noteVersion('groups', dataVersion);
-    this.#tables.groups.adoptVersion(dataVersion);
+    groups.adoptVersion(dataVersion);
+    // RocketMQ clears these bits without a new version.
     yield* this.#list('forbidden', forbidden, (group, bits) => {
       this.#setOfGroup(group, 'forbidden', bits.size === 0 ? undefined : bits);
     });
     yield* this.#list('groups', configs, (groupName, config) => {
-      this.#setOfGroup(groupName, 'config', { ...config, groupName });
+      if (!isCopied) this.#setOfGroup(groupName, 'config', { ...config, groupName });
     });
+    this.#copiedGroups = [dataVersion, groups.changes.count];
   }
 
   /** In one step, because they belong to one place in the journal of POP. */

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { subscriptionGroupConfig, subscriptionGroupTable } from '../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { pageOf } from '../metadata/pages.ts';
-import { fetchGroups, type PolledMaster } from './master-tables.ts';
+import { fetchPages, type PolledMaster } from './master-tables.ts';
 
 const COUNT = 4500;
 
@@ -38,7 +39,12 @@ async function requestsFor({ pageMax, hasTotal = true, changesAt }: Kind): Promi
   };
   await simulated(1, async ({ clock }) => {
     const master = { clock, client: { request }, isFollowed: () => true };
-    const pages = await fetchGroups(master as unknown as PolledMaster);
+    const pages = await fetchPages(
+      master as unknown as PolledMaster,
+      brokerRequests.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
+      subscriptionGroupTable,
+      'subscriptionGroupTable',
+    );
     const names = pages.flatMap((page) => [...page.subscriptionGroupTable.keys()]);
     expect(names).toEqual([...groups.keys()]);
   });

@@ -5,19 +5,12 @@
  * Invariant: a result has every key that the master had at one version. So it shows deletions, which
  * a list of the changes since a cursor would not.
  */
-import {
-  type DataVersion,
-  isSameVersion,
-  subscriptionGroupTable,
-  topicConfigTable,
-  versionText,
-} from '../../protocol/bodies/mod.ts';
-import { brokerRequests } from '../../protocol/mod.ts';
-import type { RemotingClient } from '../../remoting/mod.ts';
+import { type DataVersion, isSameVersion, versionText } from '../../protocol/bodies/mod.ts';
+import type { RemotingClient, TypedRow } from '../../remoting/mod.ts';
 import { type Address, type Clock, endOfTurn, NetworkError } from '../../runtime/mod.ts';
 
-/** RocketMQ's own page size. */
-const PAGE_ENTRIES = 2000;
+/** RocketMQ's own. Each request takes the fields that its row names. */
+const PAGE_SIZE = { maxTopicNum: 2000, maxGroupNum: 2000 };
 /** For a table that comes in one answer: about 700,000 groups. A larger one is not copied. */
 export const TABLE_BYTES_MAX = 256 * 1024 * 1024;
 export const TABLE_MS = 30_000;
@@ -30,33 +23,36 @@ export interface PolledMaster {
   readonly isFollowed: () => boolean;
 }
 
-interface Page<T> {
-  readonly table: T;
-  readonly size: number;
-  /** The size of the whole table; undefined if the master knows no pages. */
-  readonly total: number | undefined;
-}
+type Page<Key extends string> = { dataVersion: DataVersion } & Record<Key, { size: number }>;
+type Totals = { [Name in 'totalTopicNum' | 'totalGroupNum']?: number | undefined };
 
-/** The pages of the table, all of the same version. */
-export function fetchTopics(master: PolledMaster) {
-  return fetchPages(async (topicSeq, maxTopicNum, dataVersion) => {
-    const { GET_ALL_TOPIC_CONFIG: row } = brokerRequests;
-    const request = { header: { topicSeq, maxTopicNum, dataVersion }, timeoutMs: TABLE_MS };
+/** The pages of the table that the answers have under `key`, all of the same version. */
+export async function fetchPages<Key extends string, T extends Page<Key>>(
+  master: PolledMaster,
+  row: TypedRow<object, Totals>,
+  codec: { decodeInSlices(body: Buffer, key: string): Generator<'pause', T> },
+  key: Key,
+): Promise<T[]> {
+  const fetch = async (page: object) => {
+    const request = { header: page, timeoutMs: TABLE_MS };
     const { body, header } = await master.client.request(master.address, row, request);
-    const table = await runFor(master, topicConfigTable.decodeInSlices(body, 'topicConfigTable'));
-    return { table, size: table.topicConfigTable.size, total: header.totalTopicNum };
-  });
-}
-
-export function fetchGroups(master: PolledMaster) {
-  return fetchPages(async (groupSeq, maxGroupNum, dataVersion) => {
-    const { GET_ALL_SUBSCRIPTIONGROUP_CONFIG: row } = brokerRequests;
-    const request = { header: { groupSeq, maxGroupNum, dataVersion }, timeoutMs: TABLE_MS };
-    const { body, header } = await master.client.request(master.address, row, request);
-    const slices = subscriptionGroupTable.decodeInSlices(body, 'subscriptionGroupTable');
-    const table = await runFor(master, slices);
-    return { table, size: table.subscriptionGroupTable.size, total: header.totalGroupNum };
-  });
+    const table = await runFor(master, codec.decodeInSlices(body, key));
+    return { table, size: table[key].size, total: header.totalTopicNum ?? header.totalGroupNum };
+  };
+  const pages: T[] = [];
+  for (let first = 0; ; ) {
+    const version = pages[0]?.dataVersion;
+    const dataVersion = version === undefined ? '' : versionText(version);
+    const page = { ...PAGE_SIZE, topicSeq: first, groupSeq: first, dataVersion };
+    const { table, size, total } = await fetch(page);
+    if (total === undefined || size >= total) return [table];
+    // A change moves entries between pages. Beginning again might never end on a busy master.
+    const hasChanged = version !== undefined && !isSameVersion(version, table.dataVersion);
+    if (hasChanged || size === 0 || first + size > total) return [(await fetch({})).table];
+    pages.push(table);
+    first += size;
+    if (first === total) return pages;
+  }
 }
 
 /** Runs one slice in each turn, because senders may wait for this slave. See `requireFollowed`. */
@@ -73,23 +69,4 @@ export async function runFor<T>(master: PolledMaster, slices: Generator<'pause',
 export function requireFollowed(master: PolledMaster): void {
   if (master.isFollowed()) return;
   throw new NetworkError('Reset', 'Cannot use the answer: it is from a former master');
-}
-
-/** Without arguments, `fetch` gets the whole table. */
-async function fetchPages<T extends { readonly dataVersion: DataVersion }>(
-  fetch: (first?: number, count?: number, dataVersion?: string) => Promise<Page<T>>,
-): Promise<T[]> {
-  const pages: T[] = [];
-  for (let first = 0; ; ) {
-    const version = pages[0]?.dataVersion;
-    const dataVersion = version === undefined ? '' : versionText(version);
-    const { table, size, total } = await fetch(first, PAGE_ENTRIES, dataVersion);
-    if (total === undefined || size >= total) return [table];
-    // A change moves entries between pages. Beginning again might never end on a busy master.
-    const hasChanged = version !== undefined && !isSameVersion(version, table.dataVersion);
-    if (hasChanged || size === 0 || first + size > total) return [(await fetch()).table];
-    pages.push(table);
-    first += size;
-    if (first === total) return pages;
-  }
 }

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import {
   consumerOffsetTable,
   delayOffsetTable,
@@ -22,7 +22,7 @@ import { newTopic } from '../topics/topic-config.ts';
 import { Topics } from '../topics/topics.ts';
 import { Users } from '../users/users.ts';
 import { CopiedTables, type CopyParts } from './copied-tables.ts';
-import { MetadataCopy, type MetadataCopyParts } from './metadata-copy.ts';
+import { MetadataCopy } from './metadata-copy.ts';
 
 const MASTER = { host: '127.0.0.1', port: 10911 };
 
@@ -76,7 +76,7 @@ test('a slave knows of delivered messages only when it has them', () =>
       client,
       store,
       tables: tablesWith({ delays }),
-    } as unknown as MetadataCopyParts);
+    } as unknown as CopyParts);
     copy.follow(MASTER);
     copy.start();
     await sleep(clock, 1000);
@@ -111,7 +111,7 @@ function copyingOffsets({ clock, log }: Pick<Runtime, 'clock' | 'log'>) {
     client: { request },
     store,
     tables: tablesWith({ offsets }),
-  } as unknown as MetadataCopyParts);
+  } as unknown as CopyParts);
   /** The master serves pops up to this number; returns the slave's offset after its next copy. */
   const copiedAfter = async (pops: number) => {
     theirs.commit('orders', 'g', 0, pops);
@@ -172,7 +172,7 @@ function copyingTopics({ clock, log }: Pick<Runtime, 'clock' | 'log'>, onSlice: 
   };
   const tables = tablesWith({ topics });
   const parts = { clock, log, client: { request }, store: { writtenEnd: 0 }, tables };
-  const copy = new MetadataCopy(parts as unknown as MetadataCopyParts);
+  const copy = new MetadataCopy(parts as unknown as CopyParts);
   copy.follow(MASTER);
   copy.start();
   return { copy, topics };
@@ -218,7 +218,7 @@ test.each([
       Promise.resolve({ header: {}, body: Buffer.from(JSON.stringify(answers.get(code) ?? {})) });
     const store = { writtenEnd: 1000, confirmOffset: 1000, topicNames: [] };
     const parts = { clock, log, client: { request }, store, tables, followsLog: () => true };
-    const copy = new MetadataCopy(parts as unknown as MetadataCopyParts);
+    const copy = new MetadataCopy(parts as unknown as CopyParts);
     // As when the controllers give it its id.
     copy.start();
     copy.stop();
@@ -275,4 +275,18 @@ test("copied groups have the master's version, and are saved only if they have c
     return groups.isUnsaved;
   };
   expect([4, 4, 0].map(isUnsavedAfter)).toEqual([true, false, true]);
+});
+
+test('groups are compared again only after a change on either side', () => {
+  const tables = tablesWith();
+  const copy = new CopiedTables({ tables } as CopyParts);
+  const comparedAt = (counter: number): number => {
+    using entryOf = vi.spyOn(tables().groups, 'entryOf');
+    const json = { dataVersion: { counter }, subscriptionGroupTable: { g: {} } };
+    runAtOnce(copy.copyGroups([subscriptionGroupTable.decode(Buffer.from(JSON.stringify(json)))]));
+    return entryOf.mock.calls.length;
+  };
+  expect([1, 1, 2].map(comparedAt)).toEqual([1, 0, 1]);
+  tables().groups.remove('g');
+  expect(comparedAt(2)).toBe(1);
 });

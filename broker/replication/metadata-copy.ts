@@ -7,8 +7,10 @@ import {
   consumerOffsetTable,
   type DelayOffsetTable,
   delayOffsetTable,
+  subscriptionGroupTable as groupTable,
   haRuntimeInfo,
   requestModeTable,
+  topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
 import { RemoteRefusal, type TypedRow } from '../../remoting/mod.ts';
@@ -22,24 +24,20 @@ import {
 import { TIMERS_KEY } from '../journal/tables.ts';
 import { CopiedTables, type CopyParts } from './copied-tables.ts';
 import {
-  fetchGroups,
-  fetchTopics,
+  fetchPages,
   type PolledMaster,
   requireFollowed,
   runFor,
   TABLE_MS,
 } from './master-tables.ts';
 
+const ALL_TOPICS = brokerRequests.GET_ALL_TOPIC_CONFIG;
+const ALL_GROUPS = brokerRequests.GET_ALL_SUBSCRIPTIONGROUP_CONFIG;
 const PERIOD_MS = 3000;
 const EXPECTED_ERRORS = [RemoteRefusal, Failure, NetworkError, DiskError];
 
-export interface MetadataCopyParts extends CopyParts, Pick<PolledMaster, 'client' | 'clock'> {
-  /** Whether this slave is connected to the master's log. */
-  readonly followsLog: () => boolean;
-}
-
 export class MetadataCopy {
-  readonly #parts: MetadataCopyParts;
+  readonly #parts: CopyParts;
   #master: Address | undefined;
   #timer: Timer | undefined;
   /** Made at the first start, when the files are loaded. A slave also starts when it gets its id. */
@@ -52,7 +50,7 @@ export class MetadataCopy {
   #earlyDelays: { readonly table: DelayOffsetTable; readonly logEnd: number } | undefined;
   #earlyOffsets: ConsumerOffsetTable | undefined;
 
-  constructor(parts: MetadataCopyParts) {
+  constructor(parts: CopyParts) {
     this.#parts = parts;
   }
 
@@ -119,9 +117,11 @@ export class MetadataCopy {
       return (await client.request(master.address, row, { header: {}, timeoutMs })).body;
     };
     const fetchStatus = async () => haRuntimeInfo.decode(await fetch('GET_BROKER_HA_STATUS'));
+    const topics = () => fetchPages(master, ALL_TOPICS, topicConfigTable, 'topicConfigTable');
+    const groups = () => fetchPages(master, ALL_GROUPS, groupTable, 'subscriptionGroupTable');
     return {
-      topics: async () => runFor(master, copy.copyTopics(await fetchTopics(master))),
-      groups: async () => runFor(master, copy.copyGroups(await fetchGroups(master))),
+      topics: async () => runFor(master, copy.copyTopics(await topics())),
+      groups: async () => runFor(master, copy.copyGroups(await groups())),
       // A POP group's offset is past its unacknowledged messages, which only the log knows about.
       offsets: async () => {
         const body = await fetch('GET_ALL_CONSUMER_OFFSET', TABLE_MS);

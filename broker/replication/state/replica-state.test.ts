@@ -3,6 +3,7 @@ import { readText, replaceFile } from '../../../runtime/mod.ts';
 import { Simulation } from '../../../simulation/mod.ts';
 import type { LogOffset, MessageStore } from '../../../store/mod.ts';
 import { ReplicaState } from './replica-state.ts';
+import { LACKS } from './state-file.ts';
 
 const PATH = '/data/gantry-replica';
 
@@ -52,12 +53,22 @@ test('a backup and a power cut make a log incomplete until it has caught up, but
 test.each([
   [[0], { origin: 'async' }],
   [[4096], { origin: 'async' }],
-  [[0, 4096], { origin: 'sync', lack: 'tables', acknowledgedEnd: 1000 }],
+  [[0, 4096], { origin: 'sync', lack: 'restored', acknowledgedEnd: 1000 }],
 ])('with damage in the copies at %j, the state is %j', (copies, expected) => {
   const one = machine();
   one.start().save({ origin: 'async', stoppedAt: 1000 });
   for (const at of copies) one.host.flipBit(PATH, at + 20);
   expect(one.start().saved).toMatchObject(expected);
+});
+
+test.each([undefined, ...LACKS])('a damaged state keeps the rank of a log with lack %s', (lack) => {
+  const one = machine();
+  const before = one.start();
+  before.epochs.begin(3, 0);
+  before.save({ lack });
+  one.leave({ replica: '' });
+  const { logState, rank } = one.start('kill');
+  expect([logState, rank]).toEqual(['mayLackTail', before.rank]);
 });
 
 test('a power cut after a change that is not synced keeps all others', () => {

@@ -49,7 +49,7 @@ export interface Saved {
   readonly acknowledgedEnd?: number | undefined;
 }
 
-const WORST: Saved = { lack: 'tables', origin: 'sync', acknowledgedEnd: Number.MAX_SAFE_INTEGER };
+const WORST: Saved = { origin: 'sync', acknowledgedEnd: Number.MAX_SAFE_INTEGER };
 
 type Reader = (words: readonly string[], numbers: readonly number[]) => Saved | false;
 
@@ -87,7 +87,8 @@ export function loadState(disk: Disk, folder: string, log: Log): Saved {
   }
   if (saved !== undefined) return all;
   log.warn('gantry-replica is damaged: this log counts as incomplete');
-  return { ...all, ...WORST };
+  // A log without tables loses an election even to a shorter one, so only the marker may say that.
+  return { ...all, ...WORST, lack: all.lack === 'tables' ? 'tables' : 'restored' };
 }
 
 /** Without `isDurable`, a power cut may undo it. Throws `DiskError`. */

@@ -136,21 +136,19 @@ export function createCore(base: Base, ports: CorePorts): Core {
 
 /** With configured roles, only the name servers know the brokers that have copies of the log. */
 function repairFromRegistered(
-  { config, runtime, store }: Base,
+  { config, store }: Base,
   others: OtherBrokers,
   { replication }: Core['group'],
 ): void {
   const { brokerClusterName: clusterName, brokerId, brokerName } = config;
   store.rawLog.repairFrom(
     recordSource({
-      clock: runtime.clock,
       client: replication.follower.client,
       replication,
       // A master without a journal has never had a slave that could come back with a copy.
       findOthers: async () =>
         (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
         (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined),
-      isStopped: () => others.isClosed,
     }),
   );
 }

@@ -25,7 +25,6 @@ function withTables(body: (parts: BrokerParts) => void | Promise<void>): Promise
       schedule: nothing,
       dropTopic: () => undefined,
       membershipPorts: {
-        onAssigned: nothing,
         onMaster: nothing,
         onCutOff: nothing,
         isListed: () => true,

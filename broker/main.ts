@@ -32,8 +32,7 @@ import type { OpenBucket } from './backups.ts';
 import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
 import { dropTopic } from './deletions.ts';
-import { holdGroupAddress } from './failover/group-address.ts';
-import { GroupPort } from './failover/group-port.ts';
+import { GroupPort, holdGroupAddress } from './failover/group-port.ts';
 import { startServices } from './lifecycle.ts';
 import { fastLiteAck, fastLitePop } from './lite/fast-requests.ts';
 import { fastPull } from './pulling/fast-pull.ts';
@@ -117,8 +116,10 @@ export async function startBroker(
     dropTopic: (name) => dropTopic(parts, name),
     schedule: () => schedule(),
     membershipPorts: {
-      onAssigned: () => registration.start(),
-      onMaster: () => groupPort?.onElected(),
+      onMaster: (isFirst) => {
+        groupPort?.onElected();
+        if (isFirst) registration.start();
+      },
       onCutOff: () => groupPort?.onCutOff(),
       isListed: () => registration.isListed,
     },
@@ -332,10 +333,7 @@ async function serveGroup(
     network,
     address: { host, port },
     server,
-    role,
-    master: () => replication.follower.master,
-    isCutOff: () => replication.core.isCutOff,
-    reconnectMs: () => config.groupReconnectMillis,
+    replication,
     // Each has two connections, and the broker has clients of its own.
     relaysMax: connectionsMaxOf(disk, 1 / 4),
     noteRefusal,

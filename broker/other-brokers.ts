@@ -30,7 +30,6 @@ export class OtherBrokers {
   #client: RemotingClient | undefined;
   /** Addresses by broker name. */
   readonly #known = new Map<string, string>();
-  isClosed = false;
 
   constructor(runtime: Runtime, nameServers: NameServerList) {
     this.#runtime = runtime;
@@ -88,7 +87,6 @@ export class OtherBrokers {
   }
 
   async close(): Promise<void> {
-    this.isClosed = true;
     await this.#client?.close();
   }
 

@@ -74,7 +74,7 @@ export class Removals {
 
   #lead({ expiredEnd, forcedEnd }: RemovalProposal): void {
     const { group, hasJournal, store } = this.#parts;
-    const { forcedCleaning } = group.replication.elections;
+    const { countDisks } = group.replication.elections;
     const needsRoom = forcedEnd > store.minOffset;
     const waitingEnd = Math.max(this.#decided, this.#appended.logStart);
     const isWaiting = waitingEnd > Math.max(this.#confirmed.logStart, store.minOffset);
@@ -82,16 +82,13 @@ export class Removals {
       this.#decide(forcedEnd);
       store.retention.removeBefore(forcedEnd, true);
     };
-    if (forcedCleaning === undefined) {
+    if (countDisks === undefined) {
       if (needsRoom) makeRoom();
     } else if (needsRoom || isWaiting) {
-      void this.#ask(
-        () => forcedCleaning.countDisks(),
-        ({ isAnyFull, isGroupFull }) => {
-          if (needsRoom && isGroupFull) makeRoom();
-          else if (isAnyFull) store.retention.removeBefore(waitingEnd);
-        },
-      );
+      void this.#ask(countDisks, ({ isAnyFull, isGroupFull }) => {
+        if (needsRoom && isGroupFull) makeRoom();
+        else if (isAnyFull) store.retention.removeBefore(waitingEnd);
+      });
     }
     this.#decide(expiredEnd);
     const canRecord = hasJournal() && !store.isFull;

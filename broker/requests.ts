@@ -156,7 +156,6 @@ function replicaGroupHandlers(parts: BrokerParts, registration: Registration): B
   return {
     ...copyHandlers({
       replication,
-      journal: parts.journal,
       light: parts.light,
       isFromBroker: (command) => hasRole(parts.tables.users.findSigner(command), 'broker'),
     }),

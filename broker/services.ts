@@ -78,7 +78,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
       stop: () => replication.stop(),
     },
     // A stop first leaves the routes, so that clients use other brokers. A broker without a role
-    // must not be in any route: with elections, `onAssigned` starts the registration.
+    // must not be in any route: with elections, the first `onMaster` starts the registration.
     registration: {
       after: ['membership'],
       start: () => (replication.hasRole ? registration.start() : undefined),

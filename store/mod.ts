@@ -14,7 +14,7 @@ export { orEnd, syncOrEnd } from './files/fatal-sync.ts';
 export { FileRemover } from './files/file-remover.ts';
 export { hasSeveralLogFolders } from './files/log-folders.ts';
 export { ownerOf } from './files/owner.ts';
-export { StoreError, type StoreErrorCode } from './files/store-error.ts';
+export { requireDiskError, StoreError, type StoreErrorCode } from './files/store-error.ts';
 export type { KeyQuery } from './index/message-index.ts';
 export { encodeJournal, type JournalChange } from './light/light-changes.ts';
 export type { LightEntry } from './light/light-entries.ts';

@@ -19,7 +19,7 @@ export interface ActingHandlerParts {
   readonly slave: SlaveSide;
 }
 
-import { requireOwnGroup } from '../replication/shared-options.ts';
+import { requireOwnGroup } from '../replication/replication-handlers.ts';
 
 type Names = 'EXCHANGE_BROKER_HA_INFO' | 'TAKE_SLAVE_PROGRESS';
 

@@ -186,7 +186,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
 
   get #hasMaster(): boolean {
     const { config, replication } = this.#parts;
-    const silentMs = replication.masterConnection?.pulse.silentMs ?? Number.POSITIVE_INFINITY;
+    const silentMs = replication.follower.link?.pulse.silentMs ?? Number.POSITIVE_INFINITY;
     return silentMs <= config.haSendHeartbeatInterval + LATE_MS;
   }
 

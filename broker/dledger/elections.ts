@@ -7,11 +7,11 @@ import { brokerReplicas } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { type LogPosition, type StreamMessage, StreamRaft, type Vote } from '../../raft/mod.ts';
 import { formatAddress, SampledWarning, sleep } from '../../runtime/mod.ts';
-import { ForcedCleaning } from '../failover/forced-cleaning.ts';
+import { diskCounter } from '../failover/forced-cleaning.ts';
 import { recordSource } from '../failover/record-source.ts';
 import { listOf, type Peer, peersOf } from '../options/dledger.ts';
 import type { ElectionResult, Facts } from '../replication/core-events.ts';
-import type { Elections, OpenPort } from '../replication/elections.ts';
+import type { CountDisks, Elections, OpenPort } from '../replication/elections.ts';
 import { PLAIN_EPOCH } from '../replication/epochs.ts';
 import type { Replication } from '../replication/replication.ts';
 import { findDiskError } from '../replication/state/spare-file.ts';
@@ -31,7 +31,7 @@ const POLL_MS = 2;
 
 export class DledgerElections implements Elections {
   readonly quorum: Facts['quorum'];
-  readonly forcedCleaning: ForcedCleaning;
+  readonly countDisks: CountDisks;
   readonly handlers: Elections['handlers'] = {
     CONTROLLER_GET_SYNC_STATE_DATA: () => ({ body: this.#describeMembers() }),
   };
@@ -46,7 +46,7 @@ export class DledgerElections implements Elections {
   readonly #tickMs: number;
   /** By its file; the settings later show the elected role. */
   readonly #wasSlave: boolean;
-  #isRunning = false;
+  #isStarted = false;
   /** Until then, this broker becomes the master only if no other does. */
   #standsBackUntilMs = Number.NEGATIVE_INFINITY;
   /** The term of the leader that this broker is or follows; undefined without one. */
@@ -55,7 +55,7 @@ export class DledgerElections implements Elections {
   #installTicks = 0;
 
   constructor(replication: Replication) {
-    const { config, isStopped, runtime, store } = replication;
+    const { config, runtime, store } = replication;
     this.#replication = replication;
     const members = (this.#members = peersOf(config));
     replication.ownId = members.find(({ id }) => id === config.dLegerSelfId)?.brokerId ?? 0;
@@ -71,17 +71,14 @@ export class DledgerElections implements Elections {
     this.#noMaster = new SampledWarning(runtime, 'The DLedger group has no master');
     this.#raft = this.#createRaft(this.#openLog());
     const { heard } = (this.#port = new RaftPort(replication));
-    const [{ clock }, client] = [runtime, replication.createClient()];
+    const client = replication.createClient();
     const findOthers = () => {
       const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
       return Promise.resolve(known.map((one) => ({ address: formatAddress(one), isDead: false })));
     };
-    this.forcedCleaning = new ForcedCleaning(replication, client, findOthers);
+    this.countDisks = diskCounter(replication, client, findOthers);
     // A slave may know no other broker than its master.
-    const asked = { epochAt: replication.epochAt, requiredCopies: Math.min(2, votes) };
-    store.rawLog.repairFrom(
-      recordSource({ clock, client, findOthers, replication: asked, isStopped }),
-    );
+    store.rawLog.repairFrom(recordSource({ client, findOthers, replication }, 2));
   }
 
   get term(): number {
@@ -105,20 +102,16 @@ export class DledgerElections implements Elections {
 
   async listen(open: OpenPort): Promise<void> {
     const take = (message: StreamMessage) => this.#run(() => this.#raft.step(message));
-    await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
+    const server = await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
+    this.#replication.atStop?.push(() => server.close());
     // A master without this port would be elected again and again, and confirm nothing.
-    await this.#replication.replicas.holdPort();
+    const logPort = await this.#replication.replicas.holdPort();
+    this.#replication.atStop?.push(() => logPort.close());
   }
 
   start(): void {
-    this.#isRunning = true;
+    this.#isStarted = true;
     this.#replication.every(this.#tickMs, () => this.#tick());
-  }
-
-  async stop(): Promise<void> {
-    this.#isRunning = false;
-    await this.#port.server?.close();
-    await this.#replication.replicas.releasePort();
   }
 
   async elect(successor?: number): Promise<ElectionResult> {
@@ -200,7 +193,7 @@ export class DledgerElections implements Elections {
   }
 
   #run(event: () => void): void {
-    if (!this.#isRunning) return;
+    if (!this.#isStarted || this.#replication.isStopped()) return;
     event();
     const isSaved = this.#saveVote();
     if (!isSaved) this.#raft.stepDown();

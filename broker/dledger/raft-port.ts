@@ -9,7 +9,7 @@ import {
   requireMessage,
   type StreamMessage,
 } from '../../raft/mod.ts';
-import { dispatcher, NO_ANSWER, PeerSender, type RemotingServer } from '../../remoting/mod.ts';
+import { dispatcher, NO_ANSWER, PeerSender } from '../../remoting/mod.ts';
 import { type Address, changeState, formatAddress, SampledWarning } from '../../runtime/mod.ts';
 import { type Peer, peersOf } from '../options/dledger.ts';
 import type { Master } from '../replication/core-events.ts';
@@ -31,7 +31,6 @@ export class RaftPort {
   readonly #header: Header;
   readonly #sender: PeerSender;
   readonly #strangers: SampledWarning;
-  server: RemotingServer | undefined;
 
   constructor(replication: Replication) {
     const { config, runtime } = replication;
@@ -53,7 +52,7 @@ export class RaftPort {
       throw new Failure('IllegalOperation', MIXED);
     };
     const port = this.#peers.find(({ id }) => id === config.dLegerSelfId)?.place.port ?? 0;
-    this.server = await open(port, {
+    return await open(port, {
       dispatcher: dispatcher(runtime, dledgerRequests, {
         DLEDGER_VOTE: refuse,
         DLEDGER_HEART_BEAT: refuse,

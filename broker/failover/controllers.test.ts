@@ -18,8 +18,9 @@ test('the name of the leader is looked up again if it has led to another control
   const address = { host: 'c', port: 9878 };
   await simulation.settle(RemotingServer.listen(server, { address }, { dispatcher: follower }));
   const client = new RemotingClient(simulation.host('broker').boot());
-  const controllers = new Controllers(client, client, () => [address]);
-  await expect(simulation.settle(controllers.askForMembers('g'))).rejects.toThrow('does not lead');
+  const config = { brokerName: 'g', controllerAddr: [address] } as never;
+  const controllers = new Controllers({ config, createClient: () => client });
+  await expect(simulation.settle(controllers.askForMembers())).rejects.toThrow('does not lead');
   await simulation.run(100);
   expect(client.connected).toEqual([]);
 });

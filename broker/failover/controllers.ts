@@ -11,7 +11,8 @@ import {
   type TypedRequest,
   type TypedRow,
 } from '../../remoting/mod.ts';
-import { type Address, formatAddress, NetworkError } from '../../runtime/mod.ts';
+import { formatAddress, NetworkError } from '../../runtime/mod.ts';
+import type { Replication } from '../replication/replication.ts';
 
 const ASK_MS = 1000;
 /** After this time, a request whose answer was lost can no longer take effect. */
@@ -24,9 +25,9 @@ interface Route {
 }
 
 export class Controllers {
-  readonly #client: RemotingClient;
+  readonly client: RemotingClient;
   readonly #steady: RemotingClient;
-  readonly #addresses: () => readonly Address[];
+  readonly #config: Replication['config'];
   #route: Route | undefined;
   /** The controllers that gave no answer since the leader last gave one directly. */
   readonly #failed = new Set<string>();
@@ -35,10 +36,10 @@ export class Controllers {
    * `client` closes a connection whose answer is late, and controllers take a broker without
    * connections for dead. So heartbeats also go through `steady`, which asks nothing.
    */
-  constructor(client: RemotingClient, steady: RemotingClient, addresses: () => readonly Address[]) {
-    this.#client = client;
-    this.#steady = steady;
-    this.#addresses = addresses;
+  constructor(replication: Pick<Replication, 'config' | 'createClient'>) {
+    this.client = replication.createClient();
+    this.#steady = replication.createClient();
+    this.#config = replication.config;
   }
 
   /** Rejects with a `RemoteRefusal`, or with a `NetworkError` if no controller leads. */
@@ -47,35 +48,35 @@ export class Controllers {
     if (remark !== undefined) this.#returnToLeader(address).catch(requireExpected);
     try {
       const options = { timeoutMs: ASK_MS, remark, ...request };
-      const reply = await this.#client.request(address, row, options);
+      const reply = await this.client.request(address, row, options);
       if (remark === undefined) this.#failed.clear();
       return reply;
     } catch (error) {
       const isOther = isRefusal(error, 'CONTROLLER_NOT_LEADER');
       // An old DNS record may have led to another controller.
-      if (isOther) this.#client.disconnect(address);
+      if (isOther) this.client.disconnect(address);
       if (error instanceof NetworkError) this.#failed.add(address);
       if (isOther || error instanceof NetworkError) this.#route = undefined;
       throw error;
     }
   }
 
-  /** The brokers of a group, in sync and not. Rejects like `ask`. */
-  async askForMembers(brokerName: string) {
-    const request = { header: {}, body: brokerNames.encode([brokerName]) };
+  /** The brokers of the group, in sync and not. Rejects like `ask`. */
+  async askForMembers() {
+    const request = { header: {}, body: brokerNames.encode([this.#config.brokerName]) };
     const { body } = await this.ask(controllerRequests.CONTROLLER_GET_SYNC_STATE_DATA, request);
-    return brokerReplicas.decode(body).replicasInfoTable.get(brokerName);
+    return brokerReplicas.decode(body).replicasInfoTable.get(this.#config.brokerName);
   }
 
   /** Sends a oneway request to all controllers, so that each knows which brokers are alive. */
   broadcast<Q>(row: TypedRow<Q, unknown>, header: Q): void {
     const fields = row.request.encode(header);
-    const addresses = new Set(this.#addresses().map((address) => formatAddress(address)));
+    const addresses = new Set(this.#config.controllerAddr.map((address) => formatAddress(address)));
     // A controller that has just joined may lead before `controllerAddr` names it.
     if (this.#route !== undefined) addresses.add(this.#route.address);
     const remark = this.#failed.size > 0 ? FOR_LEADER : this.#route?.remark;
     for (const address of addresses) {
-      for (const client of [this.#client, this.#steady]) {
+      for (const client of [this.client, this.#steady]) {
         client.notify(address, { code: row.code, fields, remark }).catch(() => undefined);
       }
     }
@@ -83,7 +84,7 @@ export class Controllers {
 
   /** Uses the first answer that shows a way. An isolated controller names no leader, or is late. */
   async #findRoute(): Promise<Route> {
-    const answers = this.#addresses().map(async (controller): Promise<Route> => {
+    const answers = this.#config.controllerAddr.map(async (controller): Promise<Route> => {
       const address = formatAddress(controller);
       const { controllerLeaderAddress: leader, isLeader, passesOn } = await this.#askWho(address);
       if (!leader) throw new NetworkError('Refused', `The controller at ${address} has no leader`);
@@ -105,7 +106,7 @@ export class Controllers {
 
   async #askWho(address: string) {
     const { CONTROLLER_GET_METADATA_INFO: row } = controllerRequests;
-    return (await this.#client.request(address, row, { header: {}, timeoutMs: ASK_MS })).header;
+    return (await this.client.request(address, row, { header: {}, timeoutMs: ASK_MS })).header;
   }
 }
 

@@ -3,15 +3,15 @@
  * their decisions into events. While none can be reached, it keeps its role.
  */
 import { brokerRequests, controllerRequests, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
 import { type Address, changeState, NetworkError, parseAddress, sleep } from '../../runtime/mod.ts';
-import { askForFacts } from '../replication/broker-facts.ts';
 import type { ElectionResult, Facts } from '../replication/core-events.ts';
-import type { Elections, FindOthers } from '../replication/elections.ts';
+import type { CountDisks, Elections, FindOthers, OtherBroker } from '../replication/elections.ts';
+import { askForFacts } from '../replication/log-comparison.ts';
 import type { Replication } from '../replication/replication.ts';
 import { ControllerRegistration, type GroupState, stateOf } from './controller-registration.ts';
 import { Controllers, isRefusal, requireExpected, UNSURE_MS } from './controllers.ts';
-import { ForcedCleaning } from './forced-cleaning.ts';
+import { diskCounter } from './forced-cleaning.ts';
 import { recordSource } from './record-source.ts';
 import { SyncStateSet } from './sync-state-set.ts';
 
@@ -29,7 +29,7 @@ const LISTED_ID = 'listedBrokerId';
 export class ControllerElections implements Elections {
   contact: Facts['contact'] = 'electors';
   readonly quorum: SyncStateSet;
-  readonly forcedCleaning: ForcedCleaning;
+  readonly countDisks: CountDisks;
   readonly handlers: Elections['handlers'] = {
     NOTIFY_BROKER_ROLE_CHANGED: (request) => {
       const state = stateOf(request);
@@ -38,11 +38,12 @@ export class ControllerElections implements Elections {
     },
   };
   readonly #replication: Replication;
-  readonly #client: RemotingClient;
   readonly #controllers: Controllers;
   readonly #registration: ControllerRegistration;
   /** The last epoch for which this broker was elected while too few brokers had room. */
   #fullEpoch: number | undefined;
+  /** As they were last known since this broker was elected: the controllers may be away later. */
+  #others: readonly OtherBroker[] | undefined;
   #ignoredEpoch = -1;
   /** It had a role when the controllers stopped knowing it, and has no new one yet. */
   #isDetached = false;
@@ -53,26 +54,28 @@ export class ControllerElections implements Elections {
   #listed: readonly number[] = [];
 
   constructor(replication: Replication) {
-    const { config, epochs, isStopped, runtime, store } = replication;
+    const { epochs, store } = replication;
     this.#replication = replication;
     if (store.rawLog.endsWithEntries && store.rawLog.lastEntry() !== undefined) {
       epochs.adoptTerms(store);
       epochs.forgetFirstStart();
     }
-    const client = (this.#client = replication.createClient());
-    const steady = replication.createClient();
-    this.#controllers = new Controllers(client, steady, () => config.controllerAddr);
+    this.#controllers = new Controllers(replication);
+    const { client } = this.#controllers;
+    const recallOthers: FindOthers = async () => {
+      await this.#findOthers().then((others) => (this.#others = others), requireExpected);
+      return this.#others;
+    };
     this.quorum = new SyncStateSet(replication, {
       controllers: this.#controllers,
       onRefused: () => this.#sync(),
-      onChanged: () => void this.forcedCleaning.findOthers(),
+      onChanged: () => void recallOthers(),
     });
     this.#registration = new ControllerRegistration(replication, this.#controllers, this.quorum);
     // After a power cut the log may end before epochs that it had reached.
     epochs.cutAt(store.writtenEnd + 1);
-    const [{ clock }, findOthers] = [runtime, this.#findOthers];
-    store.rawLog.repairFrom(recordSource({ clock, client, findOthers, replication, isStopped }));
-    this.forcedCleaning = new ForcedCleaning(replication, client, findOthers);
+    store.rawLog.repairFrom(recordSource({ client, findOthers: this.#findOthers, replication }));
+    this.countDisks = diskCounter(replication, client, recallOthers);
   }
 
   get peers(): Facts['peers'] {
@@ -130,7 +133,7 @@ export class ControllerElections implements Elections {
   /** The live replica in sync with the lowest id, or else the master. */
   async isChosenForBackups(): Promise<boolean> {
     if (!this.#replication.hasRole) return false;
-    const members = await this.#controllers.askForMembers(this.#replication.config.brokerName);
+    const members = await this.#controllers.askForMembers();
     const replicas = (members?.inSyncReplicas ?? [])
       .filter(({ brokerId, alive }) => alive !== false && brokerId !== members?.masterBrokerId)
       .map(({ brokerId }) => brokerId);
@@ -160,8 +163,9 @@ export class ControllerElections implements Elections {
     this.quorum.begin(state);
     if (this.#replication.lead(masterEpoch, mayUseSpare, { masterEpoch }) || mayUseSpare) return;
     // If the others could take no sends either, consumers need this broker as their master.
-    void this.forcedCleaning.mayOthersServe().then((mayServe) => {
-      if (mayServe) return;
+    void this.countDisks().then((disks) => {
+      const needed = Math.max(1, this.#replication.requiredCopies);
+      if (disks === undefined || (!disks.isGroupFull && disks.notFull >= needed)) return;
       this.#fullEpoch = masterEpoch;
       this.#sync();
     });
@@ -172,6 +176,7 @@ export class ControllerElections implements Elections {
     // An earlier process of this broker may have been elected.
     const address = masterId === ownId ? undefined : parseAddress(masterAddress ?? '');
     this.contact = 'electors';
+    this.#others = undefined;
     runtime.log.info('This broker is a slave', { masterId, masterAddress, masterEpoch });
     this.#replication.step({ kind: 'lost', epoch: masterEpoch, master: address && { address } });
     if (address !== undefined) void this.#findReplicationPort(address);
@@ -184,7 +189,7 @@ export class ControllerElections implements Elections {
     for (; isWanted(); await sleep(runtime.clock, PORT_RETRY_MS)) {
       const answer = await this.#greet(master);
       // An old DNS record may have led to a broker of another group.
-      if (answer instanceof RemoteRefusal) this.#client.disconnect(master);
+      if (answer instanceof RemoteRefusal) this.#controllers.client.disconnect(master);
       if (answer instanceof Error || !isWanted()) continue;
       const log = parseAddress(answer.header.masterHaAddress ?? '');
       follower.followLog(log);
@@ -195,7 +200,9 @@ export class ControllerElections implements Elections {
   #greet(master: Address, limit?: { readonly timeoutMs: number }) {
     const { EXCHANGE_BROKER_HA_INFO: row } = brokerRequests;
     const header = { brokerName: this.#replication.config.brokerName };
-    return this.#client.request(master, row, { header, ...limit }).catch(requireExpected);
+    return this.#controllers.client
+      .request(master, row, { header, ...limit })
+      .catch(requireExpected);
   }
 
   #sync(): void {
@@ -259,12 +266,11 @@ export class ControllerElections implements Elections {
 
   /** By address, because the controllers still list the former id of a replaced disk. */
   readonly #findOthers: FindOthers = async () => {
-    const { config, ownId } = this.#replication;
-    const members = await this.#controllers.askForMembers(config.brokerName);
+    const members = await this.#controllers.askForMembers();
     if (members === undefined) return undefined;
     const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
     return [...Map.groupBy(all, ({ brokerAddress }) => brokerAddress)]
-      .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== ownId))
+      .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== this.#replication.ownId))
       .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
   };
 
@@ -274,7 +280,7 @@ export class ControllerElections implements Elections {
     const isUnlisted = role.isMaster && hasNameServers && !isListed();
     const others = (isUnlisted ? await this.#findOthers() : undefined) ?? [];
     const ids = others.map(async ({ address }) => {
-      const facts = await askForFacts(this.#client, address).catch(requireExpected);
+      const facts = await askForFacts(this.#controllers.client, address).catch(requireExpected);
       return facts instanceof Error ? -1 : Number(facts.get(LISTED_ID));
     });
     this.#listed = await Promise.all(ids);

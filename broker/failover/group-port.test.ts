@@ -31,17 +31,14 @@ test('what a client sends before a master is known reaches it later, with the ad
   });
   const { address } = free;
   await free.close();
-  let known: Address | undefined;
+  const follower: { master?: Address } = {};
   const refused: string[] = [];
   const role = { isMaster: false };
   const port = new GroupPort({
     ...runtime,
     address,
     server: slave,
-    role,
-    master: () => known,
-    isCutOff: () => false,
-    reconnectMs: () => 0,
+    replication: { role, follower, core: { isCutOff: false } } as never,
     relaysMax: 1,
     noteRefusal: (limit) => refused.push(limit),
   });
@@ -49,7 +46,7 @@ test('what a client sends before a master is known reaches it later, with the ad
   await using remoting = new RemotingClient(runtime);
   const answer = remoting.call(formatAddress(address), { code });
   runtime.clock.after(50, () => {
-    known = master.address;
+    follower.master = master.address;
   });
   expect((await answer).body.toString()).toBe('master');
   expect(client).toMatch(/^127\.0\.0\.1:\d+$/);

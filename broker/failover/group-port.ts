@@ -1,7 +1,8 @@
 /**
- * A port on which every broker of a group accepts clients: the master serves them, and the slaves
- * relay their connections to the master. So a load balancer in front of the group always reaches
- * the master, and needs to know nothing about elections.
+ * Two ways to reach the present master by one address. RocketMQ's clients request routes only every
+ * 30 seconds; if the address stays the same, they need no new route after a failover. Either the master
+ * holds that address, or every broker accepts clients on the group port, and the slaves relay them to
+ * the master. Then a load balancer in front of the group needs to know nothing about elections.
  *
  * The master gets the address of a client from a PROXY header. After an election the connections
  * are closed, so that clients reconnect to the new master.
@@ -21,7 +22,7 @@ import {
   sleep,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { BrokerRole } from '../role.ts';
+import type { Replication } from '../replication/replication.ts';
 
 const CONNECT_MS_MAX = 1000;
 /**
@@ -36,13 +37,7 @@ const WAIT_MS_MAX = 5000;
 export interface GroupPortParts extends Pick<Runtime, 'clock' | 'network'> {
   readonly address: Address;
   readonly server: Pick<RemotingServer, 'accept' | 'stopListening'>;
-  readonly role: Pick<BrokerRole, 'isMaster'>;
-  /** Where the master serves clients; undefined while it is unknown. */
-  readonly master: () => Address | undefined;
-  /** Whether this broker cannot reach its group. Clients must then try another broker. */
-  readonly isCutOff: () => boolean;
-  /** The time after an election at which all relays are closed once more; 0 for never. */
-  readonly reconnectMs: () => number;
+  readonly replication: Pick<Replication, 'config' | 'core' | 'follower' | 'role'>;
   readonly relaysMax: number;
   readonly noteRefusal: NoteRefusal;
 }
@@ -79,13 +74,14 @@ export class GroupPort {
 
   /** Another broker became the master, perhaps this one. */
   onElected(): void {
-    const { clock, reconnectMs, role, server } = this.#parts;
+    const { clock, replication, server } = this.#parts;
+    const reconnectMs = replication.config.groupReconnectMillis;
     const relays = [...this.#relays];
     // Answers of this turn leave first, such as that to the request to hand over.
-    if (!role.isMaster) clock.after(1, () => void server.stopListening(this.#options));
+    if (!replication.role.isMaster) clock.after(1, () => void server.stopListening(this.#options));
     clock.after(FORMER_MS, () => this.#closeRelays(relays));
     this.#reconnect?.cancel();
-    if (reconnectMs() > 0) this.#reconnect = clock.after(reconnectMs(), () => this.#closeRelays());
+    if (reconnectMs > 0) this.#reconnect = clock.after(reconnectMs, () => this.#closeRelays());
   }
 
   /** Disconnects all clients, so that they try another broker. */
@@ -110,12 +106,12 @@ export class GroupPort {
   }
 
   #accept(client: Connection): ConnectionEvents {
-    const { isCutOff, role, server } = this.#parts;
-    if (role.isMaster && !isCutOff()) return server.accept(client, this.#options);
+    const { core, role } = this.#parts.replication;
+    if (role.isMaster && !core.isCutOff) return this.#parts.server.accept(client, this.#options);
     const relay: Relay = { remote: client.remote, quietSweeps: 0, client };
     this.#relays.add(relay);
     this.#drop(this.#limit.add(relay));
-    if (isCutOff()) this.#closeRelays([relay]);
+    if (core.isCutOff) this.#closeRelays([relay]);
     const early: Buffer[] = [];
     const onData = (bytes: Buffer): void => {
       client.pause();
@@ -149,7 +145,7 @@ export class GroupPort {
     const events = this.#forward(relay, 'master', 'client');
     const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
     for (; this.#relays.has(relay) && clock.monotonicMs() < untilMs; await sleep(clock, RETRY_MS)) {
-      const master = this.#parts.master();
+      const { master } = this.#parts.replication.follower;
       try {
         if (master !== undefined) return await network.dial(master, events, CONNECT_MS_MAX);
       } catch (error) {
@@ -172,6 +168,35 @@ export class GroupPort {
       onClose: () => this.#closeRelays([relay]),
     };
   }
+}
+
+/** A service of the master. The former master may hold the address a little longer. */
+export function holdGroupAddress({ clock, log }: Runtime, server: RemotingServer, at: Address) {
+  let wanted: ListenerOptions | undefined;
+  const listen = async (options: ListenerOptions): Promise<void> => {
+    wanted = options;
+    for (let attempt = 0; wanted === options; attempt++) {
+      try {
+        await server.alsoListen(options);
+        if (wanted !== options) await server.stopListening(options);
+        return;
+      } catch (error) {
+        if (!(error instanceof NetworkError)) throw error;
+        const facts = { address: formatAddress(at), reason: error.message };
+        if (attempt === 0) log.warn('Cannot take the address of the group yet', facts);
+        await sleep(clock, RETRY_MS);
+      }
+    }
+  };
+  return {
+    // Shared, because a frozen former master cannot release the address.
+    start: (): void => void listen({ address: { ...at, isShared: true } }),
+    /** Clients that came by this address are disconnected, and find the next master there. */
+    stop(): void {
+      if (wanted !== undefined) void server.stopListening(wanted);
+      wanted = undefined;
+    },
+  };
 }
 
 function proxyHeader({ local, remote }: Connection): Buffer {

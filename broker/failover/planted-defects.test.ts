@@ -58,7 +58,7 @@ const defects: readonly Defect[] = [
   {
     defect: 'a replica reports more than it has',
     found: 'no replica is believed to have more than it ever had',
-    seed: 1,
+    seed: 3,
     plant: () =>
       replace(Protocol.prototype, 'report', (report) => (logEnd) => report(logEnd + 500)),
   },

@@ -25,11 +25,9 @@ test('a broker that stops does not give up a record that it has asked for', asyn
   const runtime = simulation.host('broker').boot();
   const state = { isStopped: false, isGivenUp: false };
   const source = recordSource({
-    clock: runtime.clock,
     client: new RemotingClient(runtime),
     findOthers: () => Promise.resolve(undefined),
-    replication: { epochAt: () => undefined, requiredCopies: 2 },
-    isStopped: () => state.isStopped,
+    replication: { runtime, requiredCopies: 2, isStopped: () => state.isStopped } as never,
   });
   const checks = { isValid: () => true, resembles: () => true, findWitnesses: () => [] };
   void source({ offset: 0, ...checks }).then(() => (state.isGivenUp = true));

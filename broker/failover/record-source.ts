@@ -1,7 +1,7 @@
 /** Fetches records from the other brokers of the group, for a store whose log is damaged. */
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
-import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
+import { NetworkError, sleep } from '../../runtime/mod.ts';
 import type { RecordSource, WantedRecord } from '../../store/mod.ts';
 import type { Replication } from '../replication/replication.ts';
 import { requireExpected } from './controllers.ts';
@@ -10,27 +10,20 @@ import { requireExpected } from './controllers.ts';
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 1000;
 
-export interface RecordSourceParts {
-  readonly clock: Clock;
-  readonly client: Pick<RemotingClient, 'request'>;
+interface Group {
+  readonly client: RemotingClient;
   readonly findOthers: () => Promise<readonly { readonly address: string }[] | undefined>;
-  readonly replication: Pick<Replication, 'epochAt'> & { readonly requiredCopies: number };
-  readonly isStopped: () => boolean;
+  readonly replication: Replication;
 }
 
-/** How many brokers, this one included, have no valid copy, and how many have not answered. */
-interface Misses {
-  answered: number;
-  away: number;
-}
-
-export function recordSource(parts: RecordSourceParts): RecordSource {
+export function recordSource(parts: Group, answersMax = Number.POSITIVE_INFINITY): RecordSource {
+  const { isStopped, runtime } = parts.replication;
   return async (wanted) => {
-    for (let attempts = 0; !parts.isStopped(); await sleep(parts.clock, RETRY_MS)) {
+    for (let attempts = 0; !isStopped(); await sleep(runtime.clock, RETRY_MS)) {
       const result = await askAll(parts, wanted);
       if (Buffer.isBuffer(result)) return result;
       // A group that cannot take messages waits without a limit.
-      if (result.answered < parts.replication.requiredCopies) continue;
+      if (result.answered < Math.min(answersMax, parts.replication.requiredCopies)) continue;
       if (result.away === 0 || ++attempts === ATTEMPTS_MAX) return undefined;
     }
     // Without a copy the record would count as lost, and the readers that still run would skip it.
@@ -38,8 +31,8 @@ export function recordSource(parts: RecordSourceParts): RecordSource {
   };
 }
 
-/** Resolves with the first valid copy. */
-async function askAll(parts: RecordSourceParts, wanted: WantedRecord): Promise<Buffer | Misses> {
+/** Resolves with the first valid copy, or with how many brokers lack it (this one too) and are away. */
+async function askAll(parts: Group, wanted: WantedRecord) {
   const others = await parts.findOthers().catch(requireExpected);
   if (others === undefined || others instanceof Error) return { answered: 0, away: 1 };
   const misses = { answered: 1, away: 0 };
@@ -52,11 +45,7 @@ async function askAll(parts: RecordSourceParts, wanted: WantedRecord): Promise<B
   return Promise.race([copy, Promise.all(answers).then(() => misses)]);
 }
 
-async function askOne(
-  { client, replication }: RecordSourceParts,
-  address: string,
-  wanted: WantedRecord,
-): Promise<Buffer | undefined> {
+async function askOne({ client, replication }: Group, address: string, wanted: WantedRecord) {
   const ask = async (offset: number): Promise<Buffer> => {
     const { epoch = -1, start: epochStart = -1 } = replication.epochAt(offset) ?? {};
     const header = { offset, epoch, epochStart };

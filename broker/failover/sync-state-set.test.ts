@@ -13,13 +13,9 @@ const refusal = (code: number): RemoteRefusal =>
 
 /** A master that wants a second broker in sync; `ask` answers its proposals. */
 function masterOf(runtime: Runtime, ask: () => Promise<never>, promisedEnd = 100) {
-  const caughtUp = new SyncStateSetPolicy(1, () => 1000).decide([1], {
-    nowMs: 0,
-    writtenEnd: 100,
-    promisedEnd,
-    epochStart: 0,
-    ends: new Map([[2, 100]]),
-  });
+  const replicas = { ends: () => new Map([[2, 100]]) };
+  const facts = { nowMs: 0, ownId: 1, log: { writtenEnd: 100 }, promisedEnd, replicas };
+  const caughtUp = new SyncStateSetPolicy().decide([1], facts as never, 0, 1000);
   const ignore = (): void => undefined;
   const config = { ...brokerConfig(), allAckInSyncStateSet: true, minInSyncReplicas: 1 };
   const core = { caughtUp };

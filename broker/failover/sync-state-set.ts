@@ -8,13 +8,12 @@
  * while brokers outside the set can be elected (`controller/safety.ts`), no sender is answered.
  */
 import { syncStateSet as setBody } from '../../protocol/bodies/mod.ts';
-import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
+import { controllerRequests } from '../../protocol/mod.ts';
 import { assert, NetworkError } from '../../runtime/mod.ts';
 import { type Quorum, reachedBy } from '../replication/quorum.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { GroupState } from './controller-registration.ts';
-import { type Controllers, UNSURE_MS } from './controllers.ts';
+import { type Controllers, isRefusal, requireExpected, UNSURE_MS } from './controllers.ts';
 
 const RETRY_MS = 100;
 const ALTER = controllerRequests.CONTROLLER_ALTER_SYNC_STATE_SET;
@@ -141,7 +140,7 @@ export class SyncStateSet implements Quorum {
     this.#waitFor([...this.#proposed, ...added]);
     this.#isProposing = true;
     void this.#propose(members, copies)
-      .catch((error: unknown) => this.#onFailure(error))
+      .catch((error: unknown) => this.#onFailure(requireExpected(error)))
       .finally(() => (this.#isProposing = false));
   }
 
@@ -158,13 +157,12 @@ export class SyncStateSet implements Quorum {
     this.follow({ ...answer.header, ...setBody.decode(answer.body), masterEpoch });
   }
 
-  #onFailure(error: unknown): void {
+  #onFailure(error: Error): void {
     const nowMs = this.#replication.runtime.clock.monotonicMs();
     this.#nextProposalMs = nowMs + RETRY_MS;
     if (error instanceof NetworkError) this.#unsureUntilMs = nowMs + UNSURE_MS;
-    else if (!(error instanceof RemoteRefusal)) throw error;
     // A former leader may have replicated the proposal: only the next leader knows.
-    else if (error.code === responseCodes.CONTROLLER_NOT_LEADER) {
+    else if (isRefusal(error, 'CONTROLLER_NOT_LEADER')) {
       this.#unsureUntilMs = Math.max(this.#unsureUntilMs ?? 0, nowMs);
     } else if (this.#unsureUntilMs === undefined) this.#waitFor([]);
     this.#owner.onRefused();

@@ -45,6 +45,7 @@ export class ConfiguredRoles implements Elections {
     // The settings are the result of the only election.
     core.epoch = 0;
     this.#noteStart();
+    replication.atStop?.push(() => this.#saveAcknowledged());
     if (state.noteExit()) {
       runtime.log.warn(
         'This store leaves its group, because enableControllerMode is off. If the group goes on, it replaces what is stored here from now on',
@@ -96,10 +97,6 @@ export class ConfiguredRoles implements Elections {
   start(): void {
     const { config, every } = this.#replication;
     if (config.brokerRole === 'SYNC_MASTER') every(SAVE_MS, () => this.#saveAcknowledged());
-  }
-
-  stop(): void {
-    this.#saveAcknowledged();
   }
 
   elect(): never {

@@ -151,7 +151,7 @@ export class ReplicaCore {
     assert(start <= log.writtenEnd, 'an epoch that begins within the log');
     this.#office = {
       start,
-      policy: new SyncStateSetPolicy(ownId, () => this.#settings.haMaxTimeSlaveNotCatchup),
+      policy: new SyncStateSetPolicy(),
       caughtUp: { members: [ownId], joining: [] },
       successors: [],
       // Brokers that prefer each other must leave time for messages.
@@ -196,16 +196,12 @@ export class ReplicaCore {
   #checkOffice(elapsedMs: number, facts: Facts): Effect[] {
     const office = this.#office;
     if (office === undefined) return [];
-    const { log, nowMs, promisedEnd, quorum, replicas } = facts;
+    const { log, promisedEnd, quorum } = facts;
     assert(promisedEnd <= log.writtenEnd, 'a master with all that it has promised');
     const isMajority = quorum.electable === 'majority';
-    office.caughtUp = office.policy.decide(this.#inSync(quorum), {
-      nowMs,
-      writtenEnd: log.writtenEnd,
-      promisedEnd: isMajority ? 0 : promisedEnd,
-      epochStart: office.start,
-      ends: replicas.ends(),
-    });
+    const progress = isMajority ? { ...facts, promisedEnd: 0 } : facts;
+    const lagMsMax = this.#settings.haMaxTimeSlaveNotCatchup;
+    office.caughtUp = office.policy.decide(this.#inSync(quorum), progress, office.start, lagMsMax);
     const effects = isMajority ? this.#checkMajority(office, elapsedMs, facts) : [];
     if (office.troubleMs.alone < ALONE_MS_MAX) {
       return [

@@ -25,11 +25,10 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   readonly runtimeInfo?: Readonly<Record<string, string>>;
   /** The present term of Raft. */
   readonly term?: number;
-  readonly forcedCleaning?: { countDisks(): Promise<GroupDisks | undefined> };
+  readonly countDisks?: CountDisks;
   /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;
-  stop?(): Promise<void> | void;
   /** Has this successor elected; without one, any other broker. */
   elect(successor?: number): Promise<ElectionResult>;
   /** Whether this broker should take the backups of its group. */
@@ -46,8 +45,6 @@ export interface OtherBroker {
 export type FindOthers = () => Promise<readonly OtherBroker[] | undefined>;
 
 /** What a master knows about the disks of the other brokers. */
-export interface GroupDisks {
-  readonly isGroupFull: boolean;
-  readonly isAnyFull: boolean;
-  readonly notFull: number;
-}
+export type CountDisks = () => Promise<
+  { isGroupFull: boolean; isAnyFull: boolean; notFull: number } | undefined
+>;

@@ -15,21 +15,20 @@ import {
   sleep,
   type Timer,
 } from '../../runtime/mod.ts';
-import { type ConsumeQueue, StoreError } from '../../store/mod.ts';
+import type { ConsumeQueue } from '../../store/mod.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { findMessage } from '../storing/store-message.ts';
-import { askForFacts } from './broker-facts.ts';
 import { copyCompacted } from './compacted-copy.ts';
 import type { Master } from './core-events.ts';
 import type { LogHistory } from './epochs.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
-import { askForHistory } from './log-comparison.ts';
+import { askForFacts, askForHistory } from './log-comparison.ts';
 import { findGap, fitLog, type MasterLog, type OwnLog, type Prepared } from './log-fit.ts';
 import { MasterLink } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { MetadataCopy } from './metadata-copy.ts';
+import { refuse } from './protocols.ts';
 import { replicaDialer } from './replica-gate.ts';
-import { sharedOptionsOf } from './shared-options.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 
 /** A master with large tables needs some seconds for a snapshot. */
@@ -135,7 +134,7 @@ export class Follower {
   /** The log may have missed confirmed records. */
   distrustLog(): void {
     this.#masterEnd = Number.POSITIVE_INFINITY;
-    this.#state.noteDoubt();
+    this.#state.hasCaughtUp = false;
   }
 
   /** Sets where the master serves clients. Returns whether that is a change. */
@@ -277,12 +276,11 @@ export class Follower {
 
   #onHandshake(history: LogHistory): void {
     const { epoch } = this.#role;
-    if (this.#parts.logKind.areTerms && history.epochs.at(-1)?.epoch !== epoch) {
-      throw new StoreError('Unreadable', `it is not the master of term ${epoch}`);
-    }
+    const isOtherTerm = this.#parts.logKind.areTerms && history.epochs.at(-1)?.epoch !== epoch;
+    if (isOtherTerm) refuse(`it is not the master of term ${epoch}`);
     // A log without epochs was compared by its records.
     const fit = this.#state.epochs.last && this.#fit({ ...this.#compared, history });
-    if (fit === 'refuse') throw new StoreError('Unreadable', 'it lacks messages of this broker');
+    if (fit === 'refuse') refuse('it lacks messages of this broker');
     if (fit === 'copyAnew') this.reconnect();
     else this.#masterEnd = history.end;
   }
@@ -336,7 +334,7 @@ export class Follower {
   }
 
   /** Gets from the master what its log no longer has. */
-  async #catchUp(master: Address, prepared: Prepared, isWanted: () => boolean): Promise<void> {
+  async #catchUp(master: Address, prepared: Prepared, isFollowed: () => boolean): Promise<void> {
     const { journal, runtime, store } = this.#parts;
     if (store.writtenEnd === 0 && (prepared.minOffset ?? 0) > 0) {
       this.noteLostTables();
@@ -344,11 +342,12 @@ export class Follower {
       if (prepared.minOffset !== this.#minOffsetAtSnapshot) journal().forgetSnapshot();
     }
     if (prepared.hasCompacted === true) {
-      await copyCompacted({ log: runtime.log, client: this.client, store }, master, isWanted);
+      const source = { clock: runtime.clock, client: this.client, address: master, isFollowed };
+      await copyCompacted(source, store, runtime.log);
     }
     const mustAsk = journal().needsSnapshot && prepared.snapshotEnd === undefined;
     const answer = mustAsk ? await this.#askMaster(master, true) : prepared;
-    if (isWanted()) await this.#expectSnapshot(answer);
+    if (isFollowed()) await this.#expectSnapshot(answer);
   }
 
   async #expectSnapshot({ minOffset = 0, snapshotEnd, snapshotOffset }: Prepared = {}) {
@@ -363,9 +362,10 @@ export class Follower {
 
   /** Undefined if the master keeps no journal. */
   async #askMaster(master: Address, needsSnapshot: boolean): Promise<Prepared | undefined> {
+    const { brokerName, mappedFileSizeCommitLog, timerPrecisionMs } = this.#parts.config;
     try {
       const { code, header } = await this.client.request(master, brokerRequests.PREPARE_REPLICA, {
-        header: { needsSnapshot, ...sharedOptionsOf(this.#parts.config) },
+        header: { needsSnapshot, brokerName, mappedFileSizeCommitLog, timerPrecisionMs },
         outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
         timeoutMs: PREPARE_MS,
       });

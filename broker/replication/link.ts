@@ -1,5 +1,7 @@
 /** What is the same at both ends of a connection that carries the log. */
-import { DiskError, type Runtime } from '../../runtime/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { DiskError, NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { type MessageStore, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { LogKind } from './log-kinds.ts';
@@ -46,8 +48,9 @@ export class Pulse {
   }
 }
 
-/** Invalid bytes and a failed disk end only the connection. Other errors are thrown again. */
+/** What a peer or a disk causes ends only one attempt to copy. Other errors are thrown again. */
 export function reasonOf(error: unknown): string {
-  if (error instanceof StoreError || error instanceof DiskError) return error.message;
+  const expected = [DiskError, Failure, NetworkError, RemoteRefusal, StoreError];
+  if (expected.some((kind) => error instanceof kind)) return (error as Error).message;
   throw error;
 }

@@ -5,10 +5,9 @@
  * come from memory while the replica keeps up, and from files when it is behind.
  */
 import { type Connection, type ConnectionEvents, formatAddress } from '../../runtime/mod.ts';
-import { StoreError } from '../../store/mod.ts';
 import type { Epochs } from './epochs.ts';
 import { type LinkParts, Pulse, reasonOf } from './link.ts';
-import { encodeHistory } from './protocols.ts';
+import { encodeHistory, refuse } from './protocols.ts';
 
 /** Maximum bytes of the log in one write. */
 const WRITE_BYTES = 256 * 1024;
@@ -193,8 +192,4 @@ export class LogSender implements ConnectionEvents {
   #giveBack(): void {
     while (this.#lent.length > 0) this.#lent.pop()?.giveBack();
   }
-}
-
-function refuse(reason: string): never {
-  throw new StoreError('Unreadable', reason);
 }

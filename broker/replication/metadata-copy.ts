@@ -12,17 +12,12 @@ import {
   requestModeTable,
   topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, Failure, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
+import { brokerRequests, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
 import { RemoteRefusal, type TypedRow } from '../../remoting/mod.ts';
-import {
-  type Address,
-  DiskError,
-  formatAddress,
-  NetworkError,
-  type Timer,
-} from '../../runtime/mod.ts';
+import { type Address, formatAddress, type Timer } from '../../runtime/mod.ts';
 import { TIMERS_KEY } from '../journal/tables.ts';
 import { CopiedTables, type CopyParts } from './copied-tables.ts';
+import { reasonOf } from './link.ts';
 import {
   fetchPages,
   type PolledMaster,
@@ -34,7 +29,6 @@ import {
 const ALL_TOPICS = brokerRequests.GET_ALL_TOPIC_CONFIG;
 const ALL_GROUPS = brokerRequests.GET_ALL_SUBSCRIPTIONGROUP_CONFIG;
 const PERIOD_MS = 3000;
-const EXPECTED_ERRORS = [RemoteRefusal, Failure, NetworkError, DiskError];
 
 export class MetadataCopy {
   readonly #parts: CopyParts;
@@ -172,9 +166,4 @@ export class MetadataCopy {
     const journal = store.topic(POP_JOURNAL_TOPIC).queue(0);
     return journal.maxOffset > last && journal.logOffsetOf(last) < store.flushedEnd;
   }
-}
-
-function reasonOf(error: unknown): string {
-  if (!EXPECTED_ERRORS.some((kind) => error instanceof kind)) throw error;
-  return (error as Error).message;
 }

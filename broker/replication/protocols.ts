@@ -19,7 +19,6 @@
 import { readLong, writeLong } from '../../protocol/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import type { Epoch, LogHistory } from './epochs.ts';
-import { FrameBuffer } from './frame-buffer.ts';
 
 const [HANDSHAKE, TRANSFER] = [1, 2];
 const HELLO_BYTES = 16;
@@ -27,6 +26,8 @@ const HISTORY_BYTES = 20;
 const EPOCH_BYTES = 12;
 /** RocketMQ's own replicas take no larger frames. */
 const FRAME_BYTES_MAX = 4 * 1024 * 1024;
+/** Larger than any frame or record, so only those that the store refuses can fill it. */
+const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 const PLAIN = { reportBytes: 8, headerBytes: 12, offsetAt: 0, sizeAt: 8 };
 const WITH_EPOCHS = { reportBytes: 12, headerBytes: 36, offsetAt: 8, sizeAt: 4 };
 
@@ -119,7 +120,39 @@ export class Protocol {
     if (!this.hasEpochs || at + 4 > bytes.length) return false;
     const kind = bytes.readInt32BE(at);
     if (kind === HANDSHAKE || kind === TRANSFER) return kind === HANDSHAKE;
-    throw new StoreError('Unreadable', `it speaks no replication protocol: frame of kind ${kind}`);
+    return refuse(`it speaks no replication protocol: frame of kind ${kind}`);
+  }
+}
+
+/** Keeps the beginning of a frame or a record until the rest has come. */
+export class FrameBuffer {
+  /** The first `length` of them are valid. */
+  bytes: Buffer = Buffer.alloc(0);
+  length = 0;
+
+  /** Throws a `StoreError` if it is full. */
+  add(bytes: Buffer, start: number, end: number): void {
+    if (start === end) return;
+    const needed = this.length + end - start;
+    if (needed > KEPT_BYTES_MAX) refuse('the store takes no more: its disk may be full');
+    if (needed > this.bytes.length) this.bytes = Buffer.concat([this.bytes], 2 * needed);
+    this.length += bytes.copy(this.bytes, this.length, start, end);
+  }
+
+  drop(count: number): void {
+    this.bytes.copyWithin(0, count, this.length);
+    this.length -= count;
+  }
+
+  /** `take` returns the end of the frame at `at`, or `at` if that frame is not complete. */
+  cut(bytes: Buffer, take: (bytes: Buffer, at: number) => number): void {
+    const isFresh = this.length === 0;
+    if (!isFresh) this.add(bytes, 0, bytes.length);
+    const all = isFresh ? bytes : this.bytes.subarray(0, this.length);
+    let at = 0;
+    for (let next = take(all, at); next > at; next = take(all, at)) at = next;
+    if (isFresh) this.add(all, at, all.length);
+    else this.drop(at);
   }
 }
 
@@ -155,5 +188,10 @@ function takeHistory(bytes: Buffer, at: number, events: MasterEvents): number {
 /** Refuses an invalid frame size before memory is allocated for it. */
 function requireSize(bytes: number): number {
   if (bytes >= 0 && bytes <= FRAME_BYTES_MAX) return bytes;
-  throw new StoreError('Unreadable', `it sends no log: a frame of ${bytes} bytes`);
+  return refuse(`it sends no log: a frame of ${bytes} bytes`);
+}
+
+/** Ends the connection, from within the code that reads or writes it. */
+export function refuse(reason: string): never {
+  throw new StoreError('Unreadable', reason);
 }

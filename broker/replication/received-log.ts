@@ -4,8 +4,8 @@
  * a file, which can be almost as large as the file, only the first bytes are kept.
  */
 import { viewOf } from '../../protocol/mod.ts';
-import { BLANK_BYTES, isBlankAt, type MessageStore, StoreError, sizeAt } from '../../store/mod.ts';
-import { FrameBuffer } from './frame-buffer.ts';
+import { BLANK_BYTES, isBlankAt, type MessageStore, sizeAt } from '../../store/mod.ts';
+import { FrameBuffer, refuse } from './protocols.ts';
 
 export class ReceivedLog {
   readonly #store: MessageStore;
@@ -23,9 +23,7 @@ export class ReceivedLog {
     const store = this.#store;
     if (store.appendedEnd === 0 && this.#rest.length === 0) store.beginAt(logOffset);
     const expected = store.appendedEnd + this.#rest.length + this.#droppedBytes;
-    if (logOffset !== expected) {
-      throw new StoreError('Unreadable', `it sends the log from ${logOffset}, not ${expected}`);
-    }
+    if (logOffset !== expected) refuse(`it sends the log from ${logOffset}, not ${expected}`);
     let at = start;
     while (this.#rest.length > 0 && at < end) at = this.#complete(bytes, at, end);
     if (at < end) this.#rest.add(bytes, store.appendRecords(bytes, at, end), end);

@@ -19,7 +19,7 @@ export class Replicas {
   readonly #gate: ReplicaGate;
   readonly #noPort: SampledWarning;
   #listener: Promise<Listener | undefined> | undefined;
-  #held: Listener | undefined;
+  #isPortHeld = false;
   #isPortTaken = false;
   #timer: Timer | undefined;
 
@@ -44,12 +44,9 @@ export class Replicas {
   }
 
   /** For a broker that can be elected at any time. Rejects with a `NetworkError` if it is in use. */
-  async holdPort(): Promise<void> {
-    this.#held = await this.#open();
-  }
-
-  async releasePort(): Promise<void> {
-    await this.#held?.close();
+  holdPort(): Promise<Listener> {
+    this.#isPortHeld = true;
+    return this.#open();
   }
 
   /**
@@ -62,7 +59,7 @@ export class Replicas {
   }
 
   start(): void {
-    if (this.#held === undefined) this.#listen();
+    if (!this.#isPortHeld) this.#listen();
     this.#timer = this.#parts.runtime.clock.every(PULSE_MS, () => {
       for (const sender of this.senders) {
         if (this.#gate.isNoLongerTolerated(sender.connection)) sender.end(NO_TICKET);
@@ -78,11 +75,6 @@ export class Replicas {
     this.#listener = undefined;
     this.#gate.closeOpenings();
     for (const sender of this.senders) sender.end('this broker is no longer their master');
-  }
-
-  /** Tells the confirm offset to the replicas that have got no frame for `idleMs`. */
-  announce(confirmOffset: number, idleMs: number): void {
-    for (const sender of this.senders) sender.announce(confirmOffset, idleMs);
   }
 
   /** The connected replicas still need the log from here on; infinite if there are none. */

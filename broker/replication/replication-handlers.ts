@@ -2,22 +2,21 @@
 import { compactedOffer, epochCache, haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import { type Command, Failure } from '../../protocol/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
-import type { MetadataJournal } from '../journal/journal.ts';
 import type { GroupHandlers } from './elections.ts';
 import type { Replication } from './replication.ts';
-import { requireOwnGroup, requireSameOptions } from './shared-options.ts';
+
+const SHARED_OPTIONS = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecisionMs'] as const;
 
 interface Parts {
   readonly replication: Replication;
-  readonly journal: Pick<MetadataJournal, 'isOn' | 'writeSnapshot'>;
   /** Port to the light queues. */
   readonly light: { prepareReplica(): Promise<void> };
   /** A broker that only logs refusals also serves requests that no broker has signed. */
   readonly isFromBroker: (command: Command) => boolean;
 }
 
-export function copyHandlers({ isFromBroker, journal, light, replication }: Parts): GroupHandlers {
-  const { address, config, role, store } = replication;
+export function copyHandlers({ isFromBroker, light, replication }: Parts): GroupHandlers {
+  const { address, config, journal, role, store } = replication;
   const ofMaster = {
     masterAddress: formatAddress(address),
     masterHaAddress: formatAddress({ host: address.host, port: config.haListenPort }),
@@ -32,14 +31,20 @@ export function copyHandlers({ isFromBroker, journal, light, replication }: Part
 
     PREPARE_REPLICA: async ({ command, connection, header: { needsSnapshot, ...options } }) => {
       if (!role.isMaster) refuse('Cannot prepare a replica: this broker is a slave');
-      requireSameOptions(config, options);
+      requireSameOptions(replication, options);
       connection.isReplica = true;
       store.rawLog.noteCopies();
-      const isWanted = needsSnapshot || !journal.isOn;
+      const isWanted = needsSnapshot || !journal().isOn;
       const [snapshot] = isWanted
-        ? await Promise.all([journal.writeSnapshot(), light.prepareReplica()])
+        ? await Promise.all([journal().writeSnapshot(), light.prepareReplica()])
         : [];
-      return { header: { ...replication.offer(isFromBroker(command)), ...snapshot } };
+      const { isSync, mayLackTail = false, startMs } = replication.elections;
+      const log = {
+        minOffset: store.minOffset,
+        hasCompacted: store.compaction.isUsed || undefined,
+      };
+      const offer = replication.replicas.offer(isFromBroker(command));
+      return { header: { ...log, isSync, mayLackTail, startMs, ...offer, ...snapshot } };
     },
 
     COPY_COMPACTED: async ({ header: { topic, queueId = 0, offset = 0 } }) => {
@@ -100,8 +105,23 @@ export function roleHandlers(replication: Replication): GroupHandlers {
   };
 }
 
+/** This broker may have got the address of a broker of the caller's group. */
+export function requireOwnGroup({ brokerName }: { brokerName: string }, caller = brokerName): void {
+  if (caller === brokerName) return;
+  const reason = `this broker belongs to ${brokerName}`;
+  throw new Failure('IllegalOperation', `Cannot replicate with a broker of ${caller}: ${reason}`);
+}
+
+function requireSameOptions({ config }: Replication, replica: Record<string, unknown>): void {
+  const name = SHARED_OPTIONS.find((one) => (replica[one] ?? config[one]) !== config[one]);
+  if (name === undefined) return;
+  const found = `${name} is ${String(replica[name])} on the replica`;
+  throw new Failure('InvalidParameter', `${found}, expected ${config[name]} as on the master`);
+}
+
 function encodeStatus(replication: Replication, masterFlushOffset: number): Buffer {
-  const { masterConnection: source, role, runtime, store } = replication;
+  const { role, runtime, store } = replication;
+  const source = replication.follower.link;
   const nowMs = runtime.clock.wallMs();
   const replicas = replication.replicas.senders.map((replica) => ({
     addr: replica.address,

@@ -4,7 +4,7 @@
  */
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
-import { type Address, assert, type Facts, type Timer } from '../../runtime/mod.ts';
+import { type Address, assert, type Facts } from '../../runtime/mod.ts';
 import type { LogLoss } from '../offsets/lost-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
@@ -16,8 +16,6 @@ import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';
 import type { Epochs } from './epochs.ts';
 import { Follower, type FollowerParts } from './follower.ts';
-import type { Prepared } from './log-fit.ts';
-import type { MasterLink } from './master-link.ts';
 import { Replicas } from './replicas.ts';
 import { ReplicaState } from './state/replica-state.ts';
 import { findDiskError } from './state/spare-file.ts';
@@ -32,10 +30,8 @@ const ALONE =
 
 /** Ports to the registration and the group port, which are created later. */
 export interface MembershipPorts {
-  /** The broker has its first role, so clients may find it from now on. */
-  readonly onAssigned: () => void;
-  /** The group has a new master, which may be this broker. */
-  readonly onMaster: () => void;
+  /** The group has a new master, perhaps this broker. From the first on, clients may find this one. */
+  readonly onMaster: (isFirst: boolean) => void;
   readonly onCutOff: () => void;
   /** Whether a name server has this broker in its routes. */
   readonly isListed: () => boolean;
@@ -80,8 +76,8 @@ export class Replication<Source extends Elections = Elections> {
   /** The last takeover that may have lost messages which consumers had read, if one is known. */
   lastLoss: LogLoss | undefined;
   readonly #parts: ReplicationParts;
-  /** The timers and clients of the elections; undefined after `stop`. */
-  #running: Timer[] | undefined = [];
+  /** What ends the timers, clients and ports of the elections; undefined after `stop`. */
+  atStop: (() => Promise<void> | void)[] | undefined = [];
   /** The replicas that have accepted a log with a `loneRank` in this epoch. */
   readonly #accepters = new Set<number>();
   #handOver = Promise.withResolvers<number>();
@@ -116,22 +112,23 @@ export class Replication<Source extends Elections = Elections> {
     this.state.note({});
   }
 
-  readonly isStopped = (): boolean => this.#running === undefined;
+  readonly isStopped = (): boolean => this.atStop === undefined;
 
   readonly every = (periodMs: number, run: () => void): void => {
-    this.#running?.push(this.runtime.clock.every(periodMs, run));
+    const timer = this.runtime.clock.every(periodMs, run);
+    this.atStop?.push(() => timer.cancel());
   };
 
   createClient(): RemotingClient {
     const client = new RemotingClient(withinGroup(this.runtime, this.config), CONNECT);
-    this.#running?.push({ cancel: () => void client.close() });
+    this.atStop?.push(() => client.close());
     return client;
   }
 
   async stop(): Promise<void> {
-    for (const one of this.#running ?? []) one.cancel();
-    this.#running = undefined;
-    await this.elections.stop?.();
+    const { atStop = [] } = this;
+    this.atStop = undefined;
+    await Promise.all(atStop.map(async (end) => await end()));
   }
 
   /** This broker has won an election. Returns false if its disk keeps it from leading. */
@@ -157,7 +154,7 @@ export class Replication<Source extends Elections = Elections> {
     const { replicas, role, state, store } = this;
     this.step({ kind: 'tick', elapsedMs });
     if (!role.isMaster) return;
-    replicas.announce(store.confirmOffset, elapsedMs);
+    for (const sender of replicas.senders) sender.announce(store.confirmOffset, elapsedMs);
     // What this master wrote outside the group belongs to it once a quorum has some of it.
     const { exit } = state.saved;
     if (exit !== undefined && this.#confirmLimit > exit.offset) state.note({ exit: undefined });
@@ -177,10 +174,6 @@ export class Replication<Source extends Elections = Elections> {
   /** Whether this process has not had the whole log of its elected master yet. */
   get isCatchingUp(): boolean {
     return this.hasElections && !this.role.isMaster && this.follower.logState !== 'complete';
-  }
-
-  get masterConnection(): MasterLink | undefined {
-    return this.follower.link;
   }
 
   /** The copies that every confirmed record has; 0 if an election may lose records. */
@@ -215,14 +208,6 @@ export class Replication<Source extends Elections = Elections> {
     return this.hasElections && this.#replicatedEnd < store.writtenEnd
       ? { timeoutMs, code: SYSTEM_ERROR, remark: NO_QUORUM }
       : { timeoutMs, code: awaitsSlaves ? FLUSH_SLAVE_TIMEOUT : FLUSH_DISK_TIMEOUT };
-  }
-
-  /** What a replica needs to know before it connects. */
-  offer(isForBroker: boolean): Prepared {
-    const { isSync, mayLackTail = false, startMs } = this.elections;
-    const { compaction, minOffset } = this.store;
-    const log = { minOffset, hasCompacted: compaction.isUsed || undefined };
-    return { ...log, isSync, mayLackTail, startMs, ...this.replicas.offer(isForBroker) };
   }
 
   readonly epochAt = (offset: number) => this.#parts.logKind.epochAt(this.state, offset);
@@ -272,10 +257,7 @@ export class Replication<Source extends Elections = Elections> {
       admission.inSync(1, 1);
       role.become(this.ownId);
     },
-    moveClients: ({ isFirst }, { ports }) => {
-      ports.onMaster();
-      if (isFirst) ports.onAssigned();
-    },
+    moveClients: ({ isFirst }, { ports }) => ports.onMaster(isFirst),
     sendClientsAway: (_, { ports, runtime }) => {
       runtime.log.warn('Cut off from the group: clients should go to another broker');
       ports.onCutOff();

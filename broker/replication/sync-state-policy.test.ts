@@ -1,14 +1,26 @@
 import { expect, test } from 'vitest';
 import { SyncStateSetPolicy } from './sync-state-policy.ts';
 
+type Progress = Record<'nowMs' | 'promisedEnd' | 'writtenEnd', number> & {
+  ends: Map<number, number>;
+};
+
+function policyOfMaster() {
+  const policy = new SyncStateSetPolicy();
+  const decide = (members: readonly number[], { ends, writtenEnd, ...rest }: Progress) => {
+    const facts = { ...rest, ownId: 1, log: { writtenEnd }, replicas: { ends: () => ends } };
+    return policy.decide(members, facts as never, 0, 1000);
+  };
+  return { decide };
+}
+
 test('a replica joins when it has all, and leaves when it lacks messages for too long', () => {
-  const policy = new SyncStateSetPolicy(1, () => 1000);
+  const policy = policyOfMaster();
   const decide = (members: number[], nowMs: number, writtenEnd: number, ends: [number, number][]) =>
     policy.decide(members, {
       nowMs,
       writtenEnd,
       promisedEnd: Math.min(writtenEnd, 500),
-      epochStart: 0,
       ends: new Map(ends),
     }).members;
   expect(decide([1], 0, 900, [[2, 100]])).toEqual([1]);
@@ -21,13 +33,12 @@ test('a replica joins when it has all, and leaves when it lacks messages for too
 });
 
 test('senders wait for a replica as soon as it follows closely, and no longer than it does', () => {
-  const policy = new SyncStateSetPolicy(1, () => 1000);
+  const policy = policyOfMaster();
   const decide = (members: number[], writtenEnd: number, end: number) =>
     policy.decide(members, {
       nowMs: writtenEnd,
       writtenEnd,
       promisedEnd: writtenEnd,
-      epochStart: 0,
       ends: new Map([[2, end]]),
     });
   expect(decide([1], 1000, 500)).toEqual({ members: [1], joining: [] });
@@ -39,7 +50,7 @@ test('senders wait for a replica as soon as it follows closely, and no longer th
   // One that stops is not waited for.
   expect(decide([1], 1300, 1100)).toEqual({ members: [1], joining: [] });
   // One that may join is, however much was written meanwhile: else it would lack some of that.
-  const joins = { nowMs: 1400, writtenEnd: 1300, promisedEnd: 1100, epochStart: 0 };
+  const joins = { nowMs: 1400, writtenEnd: 1300, promisedEnd: 1100 };
   expect(policy.decide([1], { ...joins, ends: new Map([[2, 1100]]) })).toEqual({
     members: [1, 2],
     joining: [2],
@@ -50,11 +61,11 @@ test.each([
   [500, [1, 2]],
   [1100, [1]],
 ])('under steady load, a member that is always %i ms behind leaves the set %j', (lagMs, wanted) => {
-  const policy = new SyncStateSetPolicy(1, () => 1000);
+  const policy = policyOfMaster();
   let members: readonly number[] = [1, 2];
   for (let nowMs = 0; nowMs < 10_000; nowMs += 25) {
     const ends = new Map([[2, Math.max(0, nowMs - lagMs)]]);
-    const progress = { nowMs, writtenEnd: nowMs, promisedEnd: 0, epochStart: 0, ends };
+    const progress = { nowMs, writtenEnd: nowMs, promisedEnd: 0, ends };
     ({ members } = policy.decide(members, progress));
   }
   expect(members).toEqual(wanted);

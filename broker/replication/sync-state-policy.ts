@@ -6,17 +6,7 @@
  * - It shrinks when a member disconnects, or has not caught up for `haMaxTimeSlaveNotCatchup`.
  *   Otherwise a slow member would delay all senders.
  */
-
-interface ReplicaProgress {
-  readonly nowMs: number;
-  readonly writtenEnd: number;
-  /** Messages before this log offset were acknowledged, or consumers may have seen them. */
-  readonly promisedEnd: number;
-  /** The log offset at which the epoch of this master begins. */
-  readonly epochStart: number;
-  /** The end of the log of each connected replica, by its id. */
-  readonly ends: ReadonlyMap<number, number>;
-}
+import type { Facts } from './core-events.ts';
 
 export interface WantedSet {
   /** The members that the set should have. */
@@ -31,27 +21,20 @@ export interface WantedSet {
 
 /** One object serves one master epoch. */
 export class SyncStateSetPolicy {
-  readonly #ownId: number;
-  readonly #lagMsMax: () => number;
   /** When each replica last had all that was written. */
   readonly #caughtUpMs = new Map<number, number>();
   /** The end of the log at earlier calls, the oldest first, as far as a member may still reach it. */
-  #marks: Pick<ReplicaProgress, 'nowMs' | 'writtenEnd'>[] = [];
-
-  constructor(ownId: number, lagMsMax: () => number) {
-    this.#ownId = ownId;
-    this.#lagMsMax = lagMsMax;
-  }
+  #marks: { readonly nowMs: number; readonly writtenEnd: number }[] = [];
 
   /** Call this regularly, with the present members. */
-  decide(members: readonly number[], progress: ReplicaProgress): WantedSet {
-    const { ends, epochStart, nowMs, promisedEnd } = progress;
-    const last = this.#marks.at(-1) ?? progress;
-    this.#noteProgress(members, progress);
-    const wanted = { members: [this.#ownId], joining: [] as number[] };
-    for (const [id, end] of ends) {
+  decide(members: readonly number[], facts: Facts, epochStart: number, lagMsMax: number) {
+    const { nowMs, ownId, promisedEnd, replicas } = facts;
+    const last = this.#marks.at(-1) ?? facts.log;
+    this.#noteProgress(members, facts, lagMsMax);
+    const wanted = { members: [ownId], joining: [] as number[] };
+    for (const [id, end] of replicas.ends()) {
       const lagMs = nowMs - (this.#caughtUpMs.get(id) ?? Number.NEGATIVE_INFINITY);
-      if (id === this.#ownId || lagMs > this.#lagMsMax()) continue;
+      if (id === ownId || lagMs > lagMsMax) continue;
       const isMember = members.includes(id);
       if (isMember || end >= Math.max(epochStart, promisedEnd)) wanted.members.push(id);
       const isNear = end >= promisedEnd || end >= last.writtenEnd;
@@ -62,8 +45,9 @@ export class SyncStateSetPolicy {
   }
 
   /** A member may be several checks behind under load. Other replicas count only within one. */
-  #noteProgress(members: readonly number[], { ends, nowMs, writtenEnd }: ReplicaProgress): void {
-    const marks = [...this.#marks, { nowMs, writtenEnd }];
+  #noteProgress(members: readonly number[], { log, nowMs, replicas }: Facts, lagMsMax: number) {
+    const ends = replicas.ends();
+    const marks = [...this.#marks, { nowMs, writtenEnd: log.writtenEnd }];
     for (const id of this.#caughtUpMs.keys()) if (!ends.has(id)) this.#caughtUpMs.delete(id);
     for (const [id, end] of ends) {
       const reachable = members.includes(id) && this.#caughtUpMs.has(id) ? marks : marks.slice(-2);
@@ -71,7 +55,7 @@ export class SyncStateSetPolicy {
       if (reached !== undefined) this.#caughtUpMs.set(id, reached.nowMs);
     }
     const oldestMs = Math.min(nowMs, ...this.#caughtUpMs.values());
-    const fromMs = Math.max(nowMs - this.#lagMsMax(), oldestMs);
+    const fromMs = Math.max(nowMs - lagMsMax, oldestMs);
     this.#marks = marks.filter((mark) => mark.nowMs >= fromMs);
   }
 }

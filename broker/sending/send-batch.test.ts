@@ -43,7 +43,6 @@ async function storedOf(diskBytes: number, alone: number[], items: number[]): Pr
       schedule: () => undefined,
       dropTopic: () => undefined,
       membershipPorts: {
-        onAssigned: () => undefined,
         onMaster: () => undefined,
         onCutOff: () => undefined,
         isListed: () => true,

@@ -55,8 +55,9 @@ export type Version = Pick<typeof present, 'brokerProgram' | 'controllerProgram'
 interface Replication {
   readonly ownId?: number;
   readonly epochs?: { readonly last: Epoch | undefined; at(offset: number): Epoch | undefined };
+  readonly follower?: { readonly link: unknown };
+  /** Earlier versions have these names for the link. */
   readonly masterConnection?: unknown;
-  /** Release 0.1 has this name for the connection. */
   readonly source?: unknown;
 }
 
@@ -312,10 +313,10 @@ export class Cluster {
     const areInSync = (): boolean => {
       const { master } = this;
       const areFollowing = this.brokers.every((host) => {
-        const { masterConnection, source } = this.#replicationOn(host) ?? {};
+        const { follower, masterConnection, source } = this.#replicationOn(host) ?? {};
         return host === master
           ? this.brokerOn(host)?.role.isMaster
-          : (masterConnection ?? source) !== undefined;
+          : (follower?.link ?? masterConnection ?? source) !== undefined;
       });
       const isMet = areFollowing && modes[this.modeName].areInSync(this, end);
       end = areFollowing ? this.endOf(master) : Number.POSITIVE_INFINITY;

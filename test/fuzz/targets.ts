@@ -94,7 +94,6 @@ export const targets: Readonly<Record<string, Target>> = {
     load: () => import('./targets/replication.ts'),
     sources: [
       'broker/replication/protocols.ts',
-      'broker/replication/frame-buffer.ts',
       'broker/replication/received-log.ts',
       'store/appending/record-copier.ts',
       'store/dispatch/replay.ts',

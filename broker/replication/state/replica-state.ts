@@ -23,7 +23,7 @@ export class ReplicaState {
   /** What this process has saved last, if the disk has that and nothing newer. */
   #durable = '';
   /** Whether this process has had all that its group had confirmed. */
-  #hasCaughtUp = false;
+  hasCaughtUp = false;
 
   constructor({ disk, log }: Pick<Runtime, 'disk' | 'log'>, folder: string, store: Store) {
     this.epochs = new Epochs(disk, `${folder}/epochFileCheckpoint`);
@@ -49,7 +49,7 @@ export class ReplicaState {
 
   get logState(): LogState {
     if (this.saved.lack !== undefined) return 'mayLackTail';
-    return this.#hasCaughtUp ? 'complete' : 'restarted';
+    return this.hasCaughtUp ? 'complete' : 'restarted';
   }
 
   /** Where the records begin that the epochs ascribe to the group, but that were written outside it. */
@@ -98,12 +98,8 @@ export class ReplicaState {
   }
 
   noteComplete(): void {
-    this.#hasCaughtUp = true;
+    this.hasCaughtUp = true;
     if (this.saved.lack !== undefined) this.note({ lack: undefined });
-  }
-
-  noteDoubt(): void {
-    this.#hasCaughtUp = false;
   }
 
   noteAcknowledged(acknowledgedEnd: number): void {

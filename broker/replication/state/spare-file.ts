@@ -2,13 +2,8 @@
  * Replaces a small file also on a full disk. `NAME.spare` holds the room for that: it is overwritten,
  * and then changes places with the file. After a crash in between, the old version is `NAME.bak`.
  */
-import {
-  type Disk,
-  DiskError,
-  type OpenFile,
-  readText,
-  replaceFile,
-} from '../../../runtime/mod.ts';
+import { type Disk, type OpenFile, readText, replaceFile } from '../../../runtime/mod.ts';
+import { requireDiskError } from '../../../store/mod.ts';
 
 /** Durable when it returns. Throws `DiskError`. */
 export function replaceWithSpare(disk: Disk, path: string, text: string, mayUseSpare = true): void {
@@ -52,13 +47,12 @@ export function withFile(disk: Disk, path: string, use: (file: OpenFile) => void
 }
 
 /** A broker must start and go on with a disk that is full. */
-export function findDiskError(use: () => unknown): DiskError | undefined {
+export function findDiskError(use: () => unknown) {
   try {
     use();
     return undefined;
   } catch (error) {
-    if (error instanceof DiskError) return error;
-    throw error;
+    return requireDiskError(error);
   }
 }
 

@@ -145,7 +145,11 @@ function chooseRestarted(situation: Situation, candidates: Heartbeat[]): Heartbe
   }
   // Within one epoch, a longer log has everything that a shorter one has.
   const longer = alive.filter((it) => it.epoch === best.epoch && it.maxOffset > best.maxOffset);
-  return preferLastMaster(situation, chooseBest(longer) ?? best);
+  const ranked = chooseBest(longer) ?? best;
+  // A log without epochs ranks last, but it may be the only one that is known to have lost nothing.
+  const intact = chooseBest(candidates.filter(({ logState }) => logState === 'restarted'));
+  const hasMore = intact !== undefined && intact.epoch < 0 && intact.maxOffset > ranked.maxOffset;
+  return preferLastMaster(situation, hasMore ? intact : ranked);
 }
 
 /**

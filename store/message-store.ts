@@ -20,6 +20,7 @@ import { alignQueues, findMisaligned, findUndecided } from './queues/alignment.t
 import type { ConsumeQueue } from './queues/consume-queue.ts';
 import { RawLog } from './raw-log.ts';
 import { clear, truncate } from './recovery/truncation.ts';
+import { DamagedTail } from './repair/damaged-tail.ts';
 import type { StoreDisks } from './retention/disk-guard.ts';
 import { Housekeeping } from './retention/housekeeping.ts';
 import type { Retention, RetentionHold } from './retention/retention.ts';
@@ -55,13 +56,14 @@ export interface StoreFacts {
   readonly lacksCheckpoint: boolean;
   /** At the start the log lacked first files that no master had given up, or may have. */
   readonly lacksStart: boolean;
-  /** The last files of the log were missing at the start, or its end was cut at damage. */
+  /** The last files of the log were missing at the start, or its end was damaged. */
   readonly lacksLastFiles: boolean;
 }
 
 export class MessageStore extends StoredMessages implements AsyncDisposable {
   /** The log itself, as replicas see it. */
   readonly rawLog: RawLog;
+  readonly damagedTail: DamagedTail;
   readonly #flusher: Flusher;
   readonly #writeBehind: WriteBehind;
   readonly #housekeeping: Housekeeping;
@@ -85,6 +87,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     const { dispatch, log, options } = parts;
     const { clock } = parts.runtime;
     this.rawLog = new RawLog(parts);
+    this.damagedTail = new DamagedTail(parts, (offset) => this.truncate(offset));
     this.#confirmPolicy = options.confirmBy ?? confirmAll[options.flushMode];
     this.#confirmOffset = parts.confirmOffset;
     this.#flusher = new Flusher(clock, log, options, () => this.#onMoved());
@@ -416,6 +419,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.#isClosed = true;
     const isSwept = this.parts.sweep.finish();
     this.#housekeeping.stop();
+    this.damagedTail.stop();
     this.stopReading();
     this.#flusher.stop();
     this.#writeBehind.stop();

@@ -56,7 +56,7 @@ import { QueueMemory } from './queues/queue-memory.ts';
 import { QueueTable } from './queues/queue-table.ts';
 import { QueueWriter } from './queues/queue-writer.ts';
 import { type DamageListener, Queues } from './queues/queues.ts';
-import { type LeftoverParts, saveLeftovers } from './recovery/log-end.ts';
+import { CUT_AT_DAMAGE, type LeftoverParts, saveLeftovers } from './recovery/log-end.ts';
 import { QueueSweep } from './recovery/queue-sweep.ts';
 import { type Recovered, recover, type StartMode } from './recovery/recovery.ts';
 import { hasRocketmqCrashed, requireSupported } from './recovery/unsupported-parts.ts';
@@ -190,7 +190,8 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   for (const remover of found.removers) remover.prepare();
   reportOpened(runtime, folder, { log, recovered, wasCrash }, startedMs);
   const hasSkipped = (): boolean => repair.skipped.areOpen;
-  const replay = new Replay({ ...derived, log: logger, extents, hasSkipped }, log.writtenEnd);
+  const { registeredEnd } = recovered;
+  const replay = new Replay({ ...derived, log: logger, extents, hasSkipped }, registeredEnd);
   const copier = new RecordCopier({
     log,
     replay,
@@ -434,13 +435,10 @@ function openLog(
   { recovered, mode }: { recovered: Recovered; mode: StartMode },
 ): CommitLog {
   const { end, hasLeftovers, isCutAtDamage, isRebuilt, skipped, start } = recovered;
-  if (isCutAtDamage) {
-    const text = 'The commit log is damaged after its confirmed end: the rest must be copied again';
-    runtime.log.warn(text, { from: end });
-  }
+  if (isCutAtDamage) runtime.log.warn(CUT_AT_DAMAGE, { from: end });
   // No other broker may have an unconfirmed record, so one with an intact log is the better master.
   const hasGap = options.confirmBy && skipped.some(({ from }) => from >= files.confirmedEnd);
-  if (isCutAtDamage || hasGap) files.filesEnd.noteLoss();
+  if (isCutAtDamage || hasGap || recovered.registeredEnd < end) files.filesEnd.noteLoss();
   const leftoversEnd = saveLeftovers(runtime, files, end);
   if (isCutAtDamage) clearUnreadable(files.segments, end, leftoversEnd);
   const log = new CommitLog(files, end, options);

@@ -74,6 +74,8 @@ export class DledgerElections implements Elections {
     const client = replication.createClient();
     const findOthers = () => {
       const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
+      const isEarly = store.damagedTail.isOpen && known.length < members.length - 1;
+      if (isEarly) return Promise.resolve(undefined);
       return Promise.resolve(known.map((one) => ({ address: formatAddress(one), isDead: false })));
     };
     this.countDisks = diskCounter(replication, client, findOthers);
@@ -101,7 +103,10 @@ export class DledgerElections implements Elections {
   }
 
   async listen(open: OpenPort): Promise<void> {
-    const take = (message: StreamMessage) => this.#run(() => this.#raft.step(message));
+    const take = (message: StreamMessage): void => {
+      // It still campaigns, in vain: the answers tell it where to ask for the repair.
+      if (!this.#replication.store.damagedTail.isOpen) this.#run(() => this.#raft.step(message));
+    };
     const server = await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
     this.#replication.atStop?.push(() => server.close());
     // A master without this port would be elected again and again, and confirm nothing.

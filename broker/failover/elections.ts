@@ -206,7 +206,8 @@ export class ControllerElections implements Elections {
   }
 
   #sync(): void {
-    if (this.#isSyncing || this.#replication.isStopped()) return;
+    const { isStopped, store } = this.#replication;
+    if (this.#isSyncing || isStopped() || store.damagedTail.isOpen) return;
     this.#isSyncing = true;
     void this.#askForState()
       .catch((error: unknown) => this.#onFailure(requireExpected(error)))

@@ -10,7 +10,7 @@
  * replica it asks for one before it connects, and as a master it writes one.
  */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { assert, hasAny, runAtOnce, type Timer } from '../../runtime/mod.ts';
+import { assert, DiskError, hasAny, runAtOnce, type Timer } from '../../runtime/mod.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { type Answers, type LogTable, mayBeUndone, type Written } from './log-tables.ts';
@@ -194,6 +194,12 @@ export class MetadataJournal implements LogTable {
     this.#parts.metadata.journalOffset = undefined;
     this.#parts.metadata.ensureJournalled();
     this.forgetSnapshot();
+  }
+
+  /** Throws `DiskError` while a record waits for its repair: a new master would skip all after it. */
+  requireReadable(): void {
+    if (this.#isMaster || !this.isOn || this.#reader.readAll()) return;
+    throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
   }
 
   // On a master

@@ -313,6 +313,7 @@ export class Replication<Source extends Elections = Elections> {
     assert(epoch >= (epochs.last?.epoch ?? 0), 'an epoch that is not older than the log');
     const isLossAccepted = epochs.last !== undefined && (follower.lossEpoch ?? epoch) >= epoch;
     const error = findDiskError(() => {
+      if (!isLossAccepted) this.journal().requireReadable();
       const start = logKind.beginEpoch(state, store, epoch, this.requiredCopies);
       epochs.begin(epoch, start, mayUseSpare);
       epochs.shorten(store.minOffset);

@@ -12,6 +12,9 @@ import { LogScan, SECTOR_BYTES } from '../log/log-scan.ts';
 import { findFirstPlace } from '../log/record-search.ts';
 import type { TruncationArchive } from '../log/truncation-archive.ts';
 
+export const CUT_AT_DAMAGE =
+  'The commit log is damaged after its confirmed end: the rest must be copied again';
+
 /** How far the seal of a damaged record is searched. */
 const SEARCHED_BYTES = 8 * 1024 * 1024;
 

@@ -51,6 +51,8 @@ export interface Recovered {
   readonly start: number;
   /** Where the log ends. */
   readonly end: number;
+  /** Where the `DamagedTail` begins; `end` if there is none. */
+  readonly registeredEnd: number;
   /** Store time of the newest message in the scan; 0 if there was none. */
   readonly lastTimestamp: number;
   readonly scannedBytes: number;
@@ -62,7 +64,7 @@ export interface Recovered {
   readonly hasLeftovers: boolean;
   /** Whether the log ends at a damaged record. It and those after it may have been acknowledged. */
   readonly isCutAtDamage: boolean;
-  /** The damaged parts before the end. */
+  /** The damaged parts before `registeredEnd`. */
   readonly skipped: readonly LogRange[];
 }
 
@@ -304,7 +306,10 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
   const skipped: LogRange[] = [];
   const hasSkipped = (): boolean => segments.hasCopies && skipped.length > 0;
   const records = new Replay({ ...parts, hasSkipped }, start);
+  let tailStart: number | undefined;
   const onDamage = (from: number, to: number): void => {
+    if (isInTail(parts, options, from)) tailStart ??= from;
+    if (tailStart !== undefined) return;
     if (!segments.hasCopies) logDamage(log, segments, from, to);
     skipped.push({ from, end: to });
     light.files.noteDamage(from, to);
@@ -316,6 +321,7 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
   const end = scan.run(
     start,
     (record) => {
+      if (tailStart !== undefined) return;
       records.add(record);
       const { pending } = dispatch;
       dispatch.advance(Math.min(record.end, confirmOffset));
@@ -333,6 +339,7 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
   return {
     start,
     end,
+    registeredEnd: tailStart ?? end,
     lastTimestamp: records.lastTimestamp,
     scannedBytes: end - start,
     isRebuilt: false,
@@ -342,16 +349,22 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
   };
 }
 
+/** Whether `at` is in the unconfirmed end of a log that is never the only copy of a message. */
+function isInTail({ extents, segments, startsAsReplica }: RecoveryParts, scan: Scan, at: number) {
+  // Without a checkpoint the scan covers old files too, and a cut could remove most of the log.
+  const from = Math.max(scan.confirmOffset, scan.validEnd ?? 0, extents.log?.end ?? segments.end);
+  return startsAsReplica && at >= from;
+}
+
 /**
  * Where the log goes on after changed or unreadable bytes; undefined if it ends there. Damage is kept
- * for the repair, unless it is in the unconfirmed end of a log that a master will send again.
+ * for the repair, except for unreadable bytes in the tail.
  */
 function skipDamage(parts: RecoveryParts, scan: Scan, at: number, error?: DiskError) {
-  const { extents, segments, startsAsReplica } = parts;
-  // Without a checkpoint the scan covers old files too, and a cut could remove most of the log.
-  const unconfirmedFrom = Math.max(scan.confirmOffset, extents.log?.end ?? segments.end);
-  if (scan.isEndKnown || (startsAsReplica && at >= unconfirmedFrom)) return undefined;
+  const { segments, startsAsReplica } = parts;
+  if (scan.isEndKnown) return undefined;
   if (error === undefined) return findDamageEnd(segments, at);
+  if (isInTail(parts, scan, at)) return undefined;
   const next = new LogScan(segments).findNext(at + 1, segments.end);
   // Nothing shows where the log ends, and these may be the only copies of its last messages.
   if (next === undefined && !startsAsReplica) throw error;

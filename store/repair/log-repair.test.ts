@@ -87,18 +87,32 @@ test('no reader gets a changed or unreadable record: it waits for the copy', asy
   await fc.assert(property, { numRuns });
 });
 
-test('a start after a crash cuts nothing that is confirmed, and knows when it cuts more', async () => {
+test('a start after a crash cuts nothing that another broker can repair', async () => {
   const property = fc.asyncProperty(anyPlace, fc.boolean(), async (place, isConfirmed) => {
     const driven = await Damaged.filled({}, 'b', 0);
-    const [served, end] = [driven.served(), driven.store.writtenEnd];
+    const served = driven.served();
     driven.kill();
     driven.damage(place);
     const store = await driven.open(
       isConfirmed ? {} : { confirmBy: () => 0, startsAsReplica: true },
     );
     await driven.pass(200);
-    expect(store.facts().lacksLastFiles).toBe(store.writtenEnd < end);
-    expect(isConfirmed ? driven.served() : served).toEqual(served);
+    store.confirmBy(() => store.writtenEnd);
+    expect(driven.served()).toEqual(served);
+  });
+  await fc.assert(property, { numRuns });
+});
+
+test('an unconfirmed end is cut at damage of which nobody has a copy', async () => {
+  const property = fc.asyncProperty(anyPlace, async (place) => {
+    const driven = await Damaged.filled({}, 'b', 1);
+    driven.kill();
+    driven.hasOthers = false;
+    const offset = driven.damage({ ...place, record: Math.max(1, place.record) });
+    const store = await driven.open({ confirmBy: () => 0, startsAsReplica: true });
+    await driven.pass(200);
+    expect(store.facts()).toMatchObject({ lacksLastFiles: true, maxOffset: offset });
+    expect(store.damagedTail.isOpen).toBe(false);
   });
   await fc.assert(property, { numRuns });
 });

@@ -1,0 +1,72 @@
+/**
+ * The unconfirmed end of a log, from the first damaged record that a start has found there. It may have
+ * been acknowledged, and the other logs may be damaged too. But replicas cannot copy past damage. So it
+ * is repaired as far as the others have copies, and only the rest is cut.
+ *
+ * Its records are not registered for dispatch. While it `isOpen`, nothing may be appended or confirmed.
+ */
+import type { Timer } from '../../runtime/mod.ts';
+import { requireDiskError } from '../files/store-error.ts';
+import { LogScan, type ScannedRecord } from '../log/log-scan.ts';
+import { type LogOffset, logOffset } from '../log/offsets.ts';
+import type { StoreParts } from '../opening.ts';
+import { CUT_AT_DAMAGE, saveLeftovers } from '../recovery/log-end.ts';
+import { REPAIR_MS_MAX } from './log-repair.ts';
+
+const CHECK_MS = 20;
+const WAITING = 'The end of the commit log is damaged: this broker takes no role before the repair';
+
+export class DamagedTail {
+  readonly #parts: StoreParts;
+  readonly #timer: Timer | undefined;
+  #from: number;
+  isOpen: boolean;
+
+  constructor(parts: StoreParts, cutAt: (offset: LogOffset) => void) {
+    const { log, recovered, repair, runtime } = parts;
+    this.#parts = parts;
+    this.#from = recovered.registeredEnd;
+    this.isOpen = this.#from < recovered.end;
+    if (!this.isOpen) return;
+    runtime.log.warn(WAITING, { from: this.#from, waitMsMax: REPAIR_MS_MAX });
+    let leftMs = REPAIR_MS_MAX;
+    let isSaved = false;
+    this.#timer = runtime.clock.every(CHECK_MS, () => {
+      leftMs -= CHECK_MS;
+      try {
+        if (leftMs > 0 && (repair.log.isRunning || this.#advance())) return;
+        if (this.#from < log.writtenEnd) {
+          if (!isSaved) saveLeftovers(runtime, { ...parts, segments: log.segments }, this.#from);
+          isSaved = true;
+          cutAt(logOffset(this.#from));
+          runtime.log.warn(CUT_AT_DAMAGE, { from: this.#from });
+        }
+        this.isOpen = false;
+        this.stop();
+      } catch (error) {
+        requireDiskError(error);
+      }
+    });
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** Registers the records up to the next damage. Returns whether to wait for its repair. */
+  #advance(): boolean {
+    const { appender, dispatch, log, repair, replay } = this.#parts;
+    const add = (record: ScannedRecord): void => {
+      replay.add(record);
+      this.#from = record.end;
+      while (dispatch.pending.hasConfirmed) dispatch.advance(dispatch.pending.firstEnd);
+    };
+    this.#from = new LogScan(log.segments).run(this.#from, add, {
+      until: log.writtenEnd,
+      rejectsChanged: () => true,
+      findDamageEnd: () => undefined,
+    });
+    appender.noteTime(replay.lastTimestamp);
+    return repair.log.request(this.#from);
+  }
+}

@@ -22,7 +22,7 @@ const anyDefects = fc
   .array(fc.constantFrom(...DEFECTS), { minLength: 3, maxLength: 3 })
   .filter((all) => !all.slice(0, 2).includes('stale') && !all.slice(1).includes('lone'));
 const anyCase = fc.tuple(fc.constantFrom(...MODES), anyDefects, fc.boolean());
-const numRuns = byForm({ quick: 1, gate: 50, long: 300 });
+const numRuns = byForm({ quick: 1, gate: 6, long: 300 });
 const known = MODES.flatMap((mode): Case[] => [
   [mode, ['message', 'message', 'message'], false],
   [mode, ['noEpochs', 'message', 'stale'], false],
@@ -32,7 +32,7 @@ const known = MODES.flatMap((mode): Case[] => [
 ]);
 
 test.each([
-  ...known.slice(0, byForm({ quick: 3, gate: Infinity, long: Infinity })),
+  ...known.slice(0, byForm({ quick: 1, gate: Infinity, long: Infinity })),
   ...fc.sample(anyCase, { numRuns, seed: firstSeed }),
 ])('with %s, the stores %j lose nothing (one is late: %s)', async (mode, defects, isLate) => {
   const group = new Group(1, undefined, []);

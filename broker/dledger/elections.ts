@@ -74,8 +74,8 @@ export class DledgerElections implements Elections {
     const client = replication.createClient();
     const findOthers = () => {
       const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
-      const isEarly = store.damagedTail.isOpen && known.length < members.length - 1;
-      if (isEarly) return Promise.resolve(undefined);
+      const needsAll = store.damagedTail.isOpen && this.#raft.leader === undefined;
+      if (needsAll && known.length < members.length - 1) return Promise.resolve(undefined);
       return Promise.resolve(known.map((one) => ({ address: formatAddress(one), isDead: false })));
     };
     this.countDisks = diskCounter(replication, client, findOthers);
@@ -104,8 +104,9 @@ export class DledgerElections implements Elections {
 
   async listen(open: OpenPort): Promise<void> {
     const take = (message: StreamMessage): void => {
-      // It still campaigns, in vain: the answers tell it where to ask for the repair.
-      if (!this.#replication.store.damagedTail.isOpen) this.#run(() => this.#raft.step(message));
+      // It neither votes nor wins, but campaigns: the answers tell it where to ask for the repair.
+      if (this.#replication.store.damagedTail.isOpen && message.kind !== 'heartbeat') return;
+      this.#run(() => this.#raft.step(message));
     };
     const server = await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
     this.#replication.atStop?.push(() => server.close());
@@ -221,10 +222,10 @@ export class DledgerElections implements Elections {
   }
 
   #takeRole(): void {
-    const { role, runtime } = this.#replication;
+    const { role, runtime, store } = this.#replication;
     const { isLeader, leaderToFollow: leader, term } = this.#raft;
     const termOfRole = isLeader || leader !== undefined ? term : undefined;
-    if (termOfRole === this.#termOfRole) return;
+    if (termOfRole === this.#termOfRole || store.damagedTail.isOpen) return;
     this.#termOfRole = termOfRole;
     // Raft has let the brokers with room campaign first.
     const mayUseSpare = true;

@@ -1,6 +1,7 @@
 /**
  * Reads the whole log again and again, slowly, so that damage is repaired while other brokers still
- * have a copy. It reads off the event loop and past the page cache, one block at a time.
+ * have a copy. It reads off the event loop and past the page cache, one block at a time. Between
+ * blocks, `EntryCheck` compares the records with their queue entries.
  *
  * `gantry-scan` has the start of the file that it has reached. The next process goes on there. The
  * file also tells a master at its start that it has had a replica.
@@ -13,6 +14,7 @@ import { writeText } from '../files/store-files.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { BLANK_BYTES, sizeAt } from '../log/entry-layout.ts';
 import { BLANK, CUT, ScannedRecord } from '../log/log-scan.ts';
+import type { EntryCheck } from './entry-check.ts';
 import type { LogRepair } from './log-repair.ts';
 
 const MIB = 1024 * 1024;
@@ -20,7 +22,7 @@ const BLOCK_BYTES = MIB / 2;
 /** Larger records are read by the repair, because their size may be the damage. */
 const BLOCK_BYTES_MAX = 8 * MIB;
 /** A pause is as long as reading this much. So a small log is not read all the time. */
-const PAUSE_BYTES = { atStart: 256 * MIB, afterPass: 4096 * MIB };
+const PAUSE_BYTES = { atStart: 256 * MIB, afterPass: 4096 * MIB, afterQueue: MIB / 128 };
 const PAUSE_MS_MAX = 24 * 3_600_000;
 const REPAIR_MS = 200;
 
@@ -43,6 +45,7 @@ export function hasCopiesMark(disk: Disk, folder: string): boolean {
 export class LogPatrol {
   readonly #parts: LogPatrolParts;
   readonly #repair: LogRepair;
+  readonly #entries: EntryCheck;
   readonly #record = new ScannedRecord();
   /** Where the next record begins. */
   #position = 0;
@@ -55,9 +58,10 @@ export class LogPatrol {
   #isStopped = false;
   readonly counts = { scannedBytes: 0, passes: 0 };
 
-  constructor(parts: LogPatrolParts, repair: LogRepair) {
+  constructor(parts: LogPatrolParts, repair: LogRepair, entries: EntryCheck) {
     this.#parts = parts;
     this.#repair = repair;
+    this.#entries = entries;
   }
 
   start(): void {
@@ -76,11 +80,13 @@ export class LogPatrol {
     this.#end = Math.min(this.#end, offset);
     // A running read has old bytes.
     this.#block = undefined;
+    this.#entries.forget();
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
+    this.#entries.forget();
   }
 
   get #path(): string {
@@ -88,6 +94,7 @@ export class LogPatrol {
   }
 
   #pauseFor(bytes: number, msMin = 0): void {
+    if (this.#isStopped) return;
     const { options, runtime } = this.#parts;
     const pauseMs = Math.min(PAUSE_MS_MAX, Math.ceil((1000 * bytes) / options.scanBytesPerSecond));
     this.#timer = runtime.clock.after(Math.max(msMin, pauseMs), () => this.#step());
@@ -97,6 +104,8 @@ export class LogPatrol {
     const { log } = this.#parts;
     this.#end ||= log.flushedEnd;
     this.#position = Math.max(this.#position, log.minOffset);
+    if (this.#position >= this.#end) this.#entries.makeDue();
+    if (this.#entries.comparesNext(() => this.#pauseFor(PAUSE_BYTES.afterQueue))) return;
     if (this.#position < this.#end) {
       if (!this.#attempt(() => this.#read())) this.#pauseFor(PAUSE_BYTES.atStart);
       return;
@@ -133,6 +142,7 @@ export class LogPatrol {
     let at = 0;
     let size = record.read(block, view, at, block.length);
     while (size > 0 && record.start === from + at && !record.isSuspect) {
+      this.#entries.add(record);
       at += size;
       size = record.read(block, view, at, block.length);
     }
@@ -172,6 +182,7 @@ export class LogPatrol {
     const isOtherFile = file !== log.segments.startFor(this.#position);
     this.#position = position;
     if (!isOtherFile) return;
+    this.#entries.makeDue();
     this.#attempt(() => writeText(runtime.disk, this.#path, String(file).padStart(20, '0')));
   }
 

@@ -3,6 +3,7 @@ import { BatchQueue } from '../queues/batch-queue.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { SimpleQueue } from '../queues/simple-queue.ts';
 import { BatchRepair, type BatchRepairParts } from './batch-repair.ts';
+import { EntryCheck, type EntryCheckParts } from './entry-check.ts';
 import { LogPatrol, type LogPatrolParts } from './log-patrol.ts';
 import { LogRepair, type LogRepairParts } from './log-repair.ts';
 import { QueueRepair } from './queue-repair.ts';
@@ -17,12 +18,13 @@ export class Repairs {
 
   constructor(
     parts: Omit<BatchRepairParts, 'logRepair'> &
+      EntryCheckParts &
       LogRepairParts &
       LogPatrolParts &
       SkippedRecordsParts,
   ) {
     this.log = new LogRepair(parts);
-    this.patrol = new LogPatrol(parts, this.log);
+    this.patrol = new LogPatrol(parts, this.log, new EntryCheck(parts, this));
     this.skipped = new SkippedRecords(parts, this.log);
     this.#simple = new QueueRepair({ ...parts, logRepair: this.log });
     this.#batches = new BatchRepair({ ...parts, logRepair: this.log });

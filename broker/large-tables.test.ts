@@ -153,6 +153,7 @@ test('order locks are saved a few in each turn, in the format of RocketMQ', () =
     while (reads.count === 0) await endOfTurn(clock);
     expect(reads.count).toBeLessThan(locks.length);
     await sleep(clock, 1000);
-    expect(readText(runtime.disk, `${STORE}/config/consumerOrderInfo.json`)).toBe(expected);
+    const saved = readText(runtime.disk, `${STORE}/config/consumerOrderInfo.json`);
+    expect(saved.replace(/,"gantryChecksum":"[^"]+"/, '')).toBe(expected);
     metadata.stop();
   }));

@@ -37,6 +37,8 @@ export interface OpenFile {
   /** Cuts the file, or grows it with zeros that take no space. */
   resize(bytes: number): void;
   size(): number;
+  /** Sets the modification time, if the file system allows it. The next write changes it again. */
+  setModifiedMs(timeMs: number): void;
   close(): void;
 }
 
@@ -78,6 +80,8 @@ export interface Disk {
   /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */
   allocate(bytes: number): Buffer;
   exists(path: string): boolean;
+  /** The modification time of a file, in whole milliseconds. */
+  modifiedMs(path: string): number;
   /** Sorted by name; empty when the folder is missing. */
   list(folder: string): FolderEntry[];
   /** Makes the folder and those above it; `makeDurableFolder` also makes their names durable. */

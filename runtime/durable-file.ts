@@ -6,7 +6,12 @@ import type { Disk } from './disk.ts';
 import { makeDurableFolder } from './durable-folder.ts';
 
 /** Durable when it returns. Throws `DiskError`, and then the old version is still there. */
-export function replaceFile(disk: Disk, path: string, content: string | Buffer): void {
+export function replaceFile(
+  disk: Disk,
+  path: string,
+  content: string | Buffer,
+  modifiedMs?: number,
+): void {
   const slash = path.lastIndexOf('/');
   const folder = slash < 0 ? '.' : path.slice(0, Math.max(1, slash));
   const beside = `${path}.tmp`;
@@ -15,6 +20,7 @@ export function replaceFile(disk: Disk, path: string, content: string | Buffer):
   try {
     file.resize(0);
     file.write(typeof content === 'string' ? Buffer.from(content) : content, 0);
+    if (modifiedMs !== undefined) file.setModifiedMs(modifiedMs);
     file.syncNow();
   } finally {
     file.close();

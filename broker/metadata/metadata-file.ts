@@ -1,6 +1,7 @@
 /**
  * One JSON file in the store's `config` folder, in RocketMQ's format. Next to it is a copy with the
- * suffix `.bak`: the previous version, or after a clean stop the newest one.
+ * suffix `.bak`: the previous version, or after a clean stop the newest one. A file that fails its
+ * checksum (`JsonChecksum`) counts as unreadable.
  *
  * Invariant: a new version is renamed to its final name only after it is on disk. So a crash during
  * a save loses at most the change being saved and never leaves an unreadable file.
@@ -16,7 +17,7 @@ import {
   type OpenFile,
   replaceFile,
 } from '../../runtime/mod.ts';
-import { StoreError } from '../../store/mod.ts';
+import { isChangedByDisk, JsonChecksum, StoreError } from '../../store/mod.ts';
 import type { SavedFile } from './table-file.ts';
 
 /** Encodes and decodes a table; decoding throws `Failure`. */
@@ -26,7 +27,7 @@ export interface TableCodec<T> {
 }
 
 export interface FileParts {
-  readonly clock: Pick<Clock, 'endOfTurn'>;
+  readonly clock: Pick<Clock, 'endOfTurn' | 'wallMs'>;
   readonly disk: Disk;
   readonly log: Log;
 }
@@ -127,7 +128,8 @@ export class MetadataFile<T> implements SavedFile<T> {
     try {
       const bytes = Buffer.alloc(file.size());
       file.read(bytes, 0);
-      replaceFile(disk, this.#sparePath, bytes.toString('utf8'));
+      if (isChangedByDisk(disk, this.path, bytes)) return;
+      replaceFile(disk, this.#sparePath, bytes, disk.modifiedMs(this.path));
       this.#isAhead = false;
     } finally {
       file.close();
@@ -135,10 +137,10 @@ export class MetadataFile<T> implements SavedFile<T> {
   }
 
   #begin(content: T): NextVersion {
-    const { disk } = this.#parts;
+    const { clock, disk } = this.#parts;
     makeDurableFolder(disk, this.#folder);
     const file = disk.open(this.#nextPath, 'create', this.path);
-    this.#next = new NextVersion(file, this.#codec.encodeInParts(content));
+    this.#next = new NextVersion(file, this.#codec.encodeInParts(content), clock);
     return this.#next;
   }
 
@@ -182,6 +184,10 @@ export class MetadataFile<T> implements SavedFile<T> {
       if (/^\s*(?:\{\s*\})?\s*$/.test(content.toString('latin1', 0, 64))) {
         return new Failure('InvalidParameter', 'it is empty');
       }
+      if (isChangedByDisk(this.#parts.disk, path, content)) {
+        const reason = 'its checksum is wrong (if you have edited the file, run touch on it)';
+        return new Failure('InvalidParameter', reason);
+      }
       return { content: this.#codec.decode(content) };
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
@@ -200,20 +206,25 @@ function isContent<T>(found: Found<T>): found is { readonly content: T } {
 class NextVersion {
   readonly file: OpenFile;
   readonly #parts: Iterator<Buffer>;
-  #position = 0;
+  readonly #clock: FileParts['clock'];
+  readonly #written = new JsonChecksum();
 
-  constructor(file: OpenFile, parts: Iterable<Buffer>) {
+  constructor(file: OpenFile, parts: Iterable<Buffer>, clock: FileParts['clock']) {
+    this.#clock = clock;
     this.file = file;
     this.#parts = parts[Symbol.iterator]();
   }
 
-  /** Writes the next part; returns false if there is none left. Throws `DiskError`. */
+  /** Writes the next part. If none is left, writes the checksum and returns false. Throws `DiskError`. */
   writeOn(): boolean {
     const { done, value } = this.#parts.next();
-    if (done === true) return false;
-    if (this.#position === 0) this.file.resize(0);
-    this.file.write(value, this.#position);
-    this.#position += value.length;
+    if (done === true) {
+      this.#written.writeTo(this.file, this.#clock.wallMs());
+      return false;
+    }
+    if (this.#written.size === 0) this.file.resize(0);
+    this.file.write(value, this.#written.size);
+    this.#written.add(value);
     return true;
   }
 }

@@ -188,6 +188,7 @@ test('a large table is written over many turns, but at once during a stop', asyn
     for (let at = 0; at < 5000; at++) large.table.set(`name-${at}`, 'x'.repeat(100));
     let turns = 0;
     const clock = {
+      wallMs: () => runtime.clock.wallMs(),
       endOfTurn: (resume: () => void): void => {
         turns++;
         runtime.clock.endOfTurn(resume);

@@ -62,7 +62,11 @@ test('order locks and request modes are saved in the files of RocketMQ', () =>
     await popClient.ack(a);
     await restart();
     const pt = a.handle.popMs;
-    const file = (name: string) => readText(runtime.disk, `${STORE}/config/${name}.json`);
+    const file = (name: string) =>
+      readText(runtime.disk, `${STORE}/config/${name}.json`).replace(
+        /,"gantryChecksum":"[^"]+"/,
+        '',
+      );
     expect(file('consumerOrderInfo')).toBe(
       `{"table":{"orders@g":{0:{"a":"abc","cm":1,"i":10000,"l":${pt},"o":[0,1,2],"oc":{0:1},"popTime":${pt}}}}}`,
     );

@@ -37,6 +37,7 @@ export const nodeDisk: Disk = {
   makePrivate,
   allocate,
   exists,
+  modifiedMs: (path) => Math.round(translated(`stat ${path}`, () => statSync(path).mtimeMs)),
   list,
   makeFolder(folder) {
     translated(`make ${folder}`, () => mkdirSync(folder, { recursive: true }));

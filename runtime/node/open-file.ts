@@ -7,6 +7,7 @@ import {
   fdatasyncSync,
   fstatSync,
   ftruncateSync,
+  futimesSync,
   openSync,
   read,
   readSync,
@@ -171,6 +172,15 @@ class NodeFile implements OpenFile {
   size(): number {
     this.#assertOpen();
     return translated(`stat ${this.path}`, () => fstatSync(this.#descriptor).size);
+  }
+
+  setModifiedMs(timeMs: number): void {
+    this.#assertOpen();
+    try {
+      futimesSync(this.#descriptor, timeMs / 1000, timeMs / 1000);
+    } catch {
+      // The file has another owner, or its file system sets all times itself.
+    }
   }
 
   close(): void {

@@ -65,6 +65,10 @@ export class SimulatedDisk implements Disk {
     return exists;
   }
 
+  modifiedMs(path: string): number {
+    return this.#stored.requireFile(path).modifiedMs;
+  }
+
   list(folder: string): FolderEntry[] {
     this.#stored.cache.list(folder);
     const node = this.#stored.find(folder);

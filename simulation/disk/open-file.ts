@@ -110,6 +110,11 @@ export class SimulatedFile implements OpenFile {
     return this.#file.bytes;
   }
 
+  setModifiedMs(timeMs: number): void {
+    this.#assertUsable();
+    this.#file.modifiedMs = timeMs;
+  }
+
   close(): void {
     this.#closed = true;
   }

@@ -37,6 +37,8 @@ export interface Snapshot {
 export type Survival = 'none' | 'all' | 'some';
 
 export class StoredFile {
+  /** The time that a process has set; 0 once the file is written again. */
+  modifiedMs = 0;
   #cached: Pages = new Map();
   #bytes = 0;
   readonly #durable: Pages = new Map();
@@ -67,6 +69,7 @@ export class StoredFile {
       copy.#durable.set(index, Buffer.from(page));
     }
     copy.#bytes = copy.#durableBytes = this.#bytes;
+    copy.modifiedMs = this.modifiedMs;
     return copy;
   }
 
@@ -101,6 +104,7 @@ export class StoredFile {
 
   /** Writes; `mayGrow` is asked before each page that takes space, and may throw. */
   write(bytes: Buffer, position: number, mayGrow: () => void): void {
+    this.modifiedMs = 0;
     let done = 0;
     while (done < bytes.length) {
       const index = Math.floor((position + done) / PAGE_BYTES);
@@ -135,6 +139,7 @@ export class StoredFile {
   }
 
   resize(bytes: number): void {
+    this.modifiedMs = 0;
     if (bytes < this.#bytes) this.#cut(bytes);
     this.#bytes = bytes;
   }

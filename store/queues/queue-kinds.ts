@@ -9,6 +9,7 @@
 import { topicConfigTable } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
+import { isChangedByDisk } from '../files/json-checksum.ts';
 import { foldersIn, readBytes } from '../files/store-files.ts';
 
 const BATCH = 'BatchCQ';
@@ -29,7 +30,7 @@ export function findBatchTopics(disk: Disk, root: string, folder: string): Set<s
 function readBatchTopics(disk: Disk, path: string): string[] | undefined {
   if (!disk.exists(path)) return undefined;
   const bytes = readBytes(disk, path);
-  if (bytes.length === 0) return undefined;
+  if (bytes.length === 0 || isChangedByDisk(disk, path, bytes)) return undefined;
   // The usual case. Do not decode the table here: it may be large, and the broker decodes it again.
   if (!bytes.includes(BATCH)) return [];
   try {

@@ -28,6 +28,18 @@ describe.each(worlds)('the %s disk', (_name, inWorld) => {
       file.close();
     }));
 
+  test('a modification time outlasts a sync and a rename, but not a write', () =>
+    inWorld(async ({ runtime: { disk }, folder }) => {
+      const [file, timeMs] = [disk.open(`${folder}/new`, 'create'), 1_700_000_000_123];
+      file.setModifiedMs(timeMs);
+      file.syncNow();
+      disk.rename(file.path, `${folder}/table`);
+      expect(disk.modifiedMs(`${folder}/table`)).toBe(timeMs);
+      file.write(Buffer.from('a'), 0);
+      expect(disk.modifiedMs(`${folder}/table`)).not.toBe(timeMs);
+      file.close();
+    }));
+
   test('a hole reads as zeros', () =>
     inWorld(async ({ runtime: { disk }, folder }) => {
       const file = disk.open(`${folder}/log`, 'create');

@@ -15,7 +15,7 @@ import type { BrokerConfig } from './config.ts';
 import { recordSource } from './failover/record-source.ts';
 import { MetadataJournal } from './journal/journal.ts';
 import { LogTables } from './journal/log-tables.ts';
-import { tablesOf } from './journal/tables.ts';
+import { type TableParts, tablesOf } from './journal/tables.ts';
 import { sizesOf } from './message-sizes.ts';
 import type { BrokerMeter } from './metrics.ts';
 import { NameServerList } from './name-server-list.ts';
@@ -114,7 +114,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     logTables,
     schedule,
     topics,
-    tables: tablesOf({ ...tables, ...ports, removals, timers, ownTopics }),
+    tables: journalTables(tables, { removals, timers, ownTopics, dropTopic: ports.dropTopic }),
   });
   const nameServers = new NameServerList(runtime, config);
   const otherBrokers = new OtherBrokers(runtime, nameServers);
@@ -224,4 +224,24 @@ function hostBytes({ address, port }: Host): Buffer {
   address.copy(bytes);
   bytes.writeInt32BE(port, address.length);
   return bytes;
+}
+
+function journalTables(
+  { delays, groupLocks, groups, mappings, modes, offsets, topics, users }: Core['tables'],
+  { dropTopic, ownTopics, removals, timers }: Omit<TableParts, keyof Core['tables']>,
+): MetadataJournal['tables'] {
+  return tablesOf({
+    delays,
+    dropTopic,
+    groupLocks,
+    groups,
+    mappings,
+    modes,
+    offsets,
+    ownTopics,
+    removals,
+    timers,
+    topics,
+    users,
+  });
 }

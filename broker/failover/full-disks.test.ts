@@ -148,6 +148,22 @@ test('full brokers remove files early while no controller runs', async () => {
   expect(starts()).not.toContain(0);
 });
 
+test('a broker that was full at its election removes files early while no controller runs', async () => {
+  const { group, roles, starts, fill } = await groupWithFiles();
+  const [master, ...others] = roles;
+  await group.simulation.run(11_000);
+  fill(1, 99, 99);
+  for (const host of others) host.diskFaults.full = true;
+  master.kill();
+  const leads = (host: Host) => group.brokerOn(host)?.role.isMaster === true;
+  await group.simulation.run(20_000, () => others.some(leads));
+  for (const host of group.controllers) host.kill();
+  const place = roles.findIndex(leads);
+  expect(starts()[place]).toBe(0);
+  await group.simulation.run(80_000);
+  expect(starts()[place]).toBeGreaterThan(0);
+});
+
 test('a replica that stops on a full disk keeps the changes that it could not save', async () => {
   const group = await Group.ofThree();
   const queue = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };

@@ -4,7 +4,7 @@ import { MASTER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
-import { Replication } from '../replication/replication.ts';
+import { Replicas } from '../replication/replicas.ts';
 
 const { consumerGroup: group, topic } = QUEUE;
 
@@ -48,7 +48,7 @@ test('the progress reaches a master that has restarted while its slave was conne
   afterProgress(async (world) => {
     let answers = 0;
     // The first answer is that of an earlier process.
-    using _ = replace(Replication.prototype, 'offer', (offer) => (isForBroker) => ({
+    using _ = replace(Replicas.prototype, 'offer', (offer) => (isForBroker) => ({
       ...offer(isForBroker),
       ...(answers++ === 0 && { startMs: 1 }),
     }));
@@ -140,7 +140,7 @@ test.each([
   ['has not changed', 5, 15],
   ['was reset', 2, 2],
 ])('a master without the request gets a commit only if its offset %s', async (_, set, expected) => {
-  using __ = replace(Replication.prototype, 'offer', (offer) => (isForBroker) => ({
+  using __ = replace(Replicas.prototype, 'offer', (offer) => (isForBroker) => ({
     ...offer(isForBroker),
     startMs: undefined as never,
   }));

@@ -10,6 +10,7 @@ import { findLastRecord, Journal } from '../pop/journal.ts';
 import { PopService } from '../pop/pop-service.ts';
 import { HalfMessages } from '../transactions/half-messages.ts';
 import { QueueChanges } from './queue-changes.ts';
+import { Writer } from './writer.ts';
 
 const COUNT = 600;
 const LIGHT = '%LMQ%$orders$a';
@@ -104,6 +105,23 @@ test.each(Object.keys(tables))('a new master has the %s without reading them', a
   const reads = await readsOf(group, () => failOver(group));
   expect(reads.reduce((sum, count) => sum + count, 0)).toBeLessThan(50);
   await check?.();
+});
+
+test('an election needs no snapshot, also if a former master has cut its log before', async () => {
+  const group = await Group.ofThree();
+  await group.send('orders');
+  const [first, ...others] = group.roles;
+  for (const { name } of others) group.simulation.network.partition(first.name, name);
+  void group.sendSoon('orders');
+  await group.simulation.run(50);
+  await failOver(group);
+  await group.heal();
+  await group.simulation.run(2000);
+
+  using written = vi.spyOn(Writer.prototype, 'writeSnapshot');
+  await failOver(group);
+  expect(await group.send('orders')).toBe(1);
+  expect(written.mock.calls.flat().filter((audience) => audience !== 'repair')).toEqual([]);
 });
 
 test('brokers that start read a table in slices', async () => {

@@ -281,6 +281,7 @@ export class Follower {
     // A log without epochs was compared by its records.
     const fit = this.#state.epochs.last && this.#fit({ ...this.#compared, history });
     if (fit === 'refuse') refuse('it lacks messages of this broker');
+    if (fit === 'cut') this.#parts.journal().keepExpecting(this.answer.snapshotEnd);
     if (fit === 'copyAnew') this.reconnect();
     else this.#masterEnd = history.end;
   }
@@ -354,6 +355,7 @@ export class Follower {
     const journal = this.#parts.journal();
     if (snapshotOffset !== undefined && snapshotEnd !== undefined) {
       this.#minOffsetAtSnapshot = minOffset;
+      this.answer = { ...this.answer, snapshotEnd };
       await journal.expect({ snapshotOffset, snapshotEnd });
     } else if (!journal.isOn || (journal.needsSnapshot && this.lacksTables)) {
       throw new NetworkError('Refused', 'The master cannot write a snapshot now');

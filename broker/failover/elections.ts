@@ -4,7 +4,14 @@
  */
 import { brokerRequests, controllerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
-import { type Address, changeState, NetworkError, parseAddress, sleep } from '../../runtime/mod.ts';
+import {
+  type Address,
+  changeState,
+  formatAddress,
+  NetworkError,
+  parseAddress,
+  sleep,
+} from '../../runtime/mod.ts';
 import type { ElectionResult, Facts } from '../replication/core-events.ts';
 import type { CountDisks, Elections, FindOthers, OtherBroker } from '../replication/elections.ts';
 import { askForFacts } from '../replication/log-comparison.ts';
@@ -270,7 +277,10 @@ export class ControllerElections implements Elections {
     const members = await this.#controllers.askForMembers();
     if (members === undefined) return undefined;
     const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
-    return [...Map.groupBy(all, ({ brokerAddress }) => brokerAddress)]
+    const byAddress = Map.groupBy(all, ({ brokerAddress }) => brokerAddress);
+    // Before its registration, this broker does not know its id.
+    byAddress.delete(formatAddress(this.#replication.address));
+    return [...byAddress]
       .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== this.#replication.ownId))
       .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
   };

@@ -61,6 +61,19 @@ test.each([
   expect(await group.send('orders')).toBe(PLACES.length);
 });
 
+test('a broker that is alone does not count its own answer as that of another', async () => {
+  const group = new Group(1, undefined, []);
+  group.enter('controllers');
+  group.grow(3);
+  await group.heal();
+  const hosts = group.roles;
+  await fill(group, hosts, ['message']);
+  await killAndDamage(group, hosts, ['message']);
+  group.start(hosts[0]);
+  await group.simulation.run(80_000);
+  expect(group.brokerOn(hosts[0])?.store.damagedTail.isOpen).toBe(true);
+});
+
 async function fill(group: Group, hosts: Group['roles'], defects: Defect[]): Promise<void> {
   const create = async (topic: string): Promise<void> => {
     const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: 'false' };

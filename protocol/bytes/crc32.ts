@@ -6,7 +6,6 @@
  */
 import { createRequire } from 'node:module';
 import { crc32 as zlibCrc32 } from 'node:zlib';
-import { SliceCache } from './data-view.ts';
 
 const CALL_FROM_BYTES = 200;
 const MASK = 0x7fff_ffff;
@@ -27,7 +26,6 @@ for (let index = 256; index < 2048; index++) {
 type Checksum = (bytes: Uint8Array) => number;
 
 let ofLarge: Checksum = zlibCrc32;
-const slices = new SliceCache();
 
 export function crc32(buffer: Buffer, start: number, end: number): number {
   return fullCrc(buffer, start, end) & MASK;
@@ -36,21 +34,8 @@ export function crc32(buffer: Buffer, start: number, end: number): number {
 /** With all 32 bits, which `extendCrc` and `joinCrcs` need. */
 export function fullCrc(buffer: Buffer, start: number, end: number): number {
   if (end - start < CALL_FROM_BYTES) return slicingBy8(buffer, start, end);
-  return ofLarge(slices.of(buffer, start, end)) | 0;
-}
-
-/** Copies [start, end) of `buffer` to `into`, and returns the `fullCrc` of these bytes. */
-// oxlint-disable-next-line eslint/max-params -- the shape of memcpy; an object would be allocated
-export function copyWithCrc(
-  buffer: Buffer,
-  start: number,
-  end: number,
-  into: Buffer,
-  at: number,
-): number {
-  const bytes = slices.of(buffer, start, end);
-  into.set(bytes, at);
-  return end - start < CALL_FROM_BYTES ? slicingBy8(buffer, start, end) : ofLarge(bytes) | 0;
+  const isWhole = start === 0 && end === buffer.length;
+  return ofLarge(isWhole ? buffer : buffer.subarray(start, end)) | 0;
 }
 
 export function maskCrc(full: number): number {

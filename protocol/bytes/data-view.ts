@@ -27,23 +27,6 @@ export class ViewCache {
   }
 }
 
-/** Like `subarray`, but asks the engine only once for the memory of a buffer: that call is slow. */
-export class SliceCache {
-  #buffer: Buffer = NOTHING;
-  #memory: ArrayBufferLike = NOTHING.buffer;
-  #offset = 0;
-
-  of(buffer: Buffer, start: number, end: number): Uint8Array {
-    if (start === 0 && end === buffer.length) return buffer;
-    if (buffer !== this.#buffer) {
-      this.#buffer = buffer;
-      this.#memory = buffer.buffer;
-      this.#offset = buffer.byteOffset;
-    }
-    return new Uint8Array(this.#memory, this.#offset + start, Math.min(end, buffer.length) - start);
-  }
-}
-
 /**
  * Memory for writes through a `DataView` whose speed matters. The view is longer than the buffer:
  * after one write to the last bytes of a view, V8 never again inlines that write.

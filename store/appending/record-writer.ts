@@ -5,7 +5,6 @@
  */
 import {
   copyUnescaped,
-  copyWithCrc,
   extendCrc,
   fullCrc,
   type Host,
@@ -262,7 +261,9 @@ function copyBody({ body, bodyStart, bodyEnd }: Append, into: Buffer, at: number
     copy(body, bodyStart, bodyEnd, into, at);
     return fullCrc(body, bodyStart, bodyEnd);
   }
-  return copyWithCrc(body, bodyStart, bodyEnd, into, at);
+  const view = bodyEnd - bodyStart === body.length ? body : body.subarray(bodyStart, bodyEnd);
+  into.set(view, at);
+  return fullCrc(view, 0, view.length);
 }
 
 // oxlint-disable-next-line eslint/max-params -- the shape of memcpy; an object would be allocated

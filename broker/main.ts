@@ -127,15 +127,14 @@ export async function startBroker(
   const { role, replication } = parts.group;
   watchStore(parts, () => schedule());
   const registration: Registration = createRegistration(parts);
-  const ordinary = handlersOf(parts, registration, configFile);
-  const handlers = addActingMaster(parts, registration, ordinary);
+  const served = addActingMaster(parts, registration, handlersOf(parts, registration, configFile));
   let server: RemotingServer;
   let groupPort: GroupPort | undefined;
   try {
     await loadTables(parts);
     const guard = guardOf(parts);
     await replication.elections.listen?.(furtherPorts(parts, guard));
-    server = await listen(parts, handlers, guard);
+    server = await listen(parts, served, guard);
     groupPort = await serveGroup(parts, server);
   } catch (error) {
     await abandon(parts);
@@ -158,7 +157,7 @@ export async function startBroker(
   return {
     address,
     registry,
-    requests: Object.keys(handlers),
+    requests: Object.keys(served),
     role,
     store: parts.store,
     replication,
@@ -174,8 +173,9 @@ async function loadTables(parts: BrokerParts): Promise<void> {
   // A master that stopped at a damaged record would undo all later changes with its snapshot.
   const { journalOffset, lacksJournalled } = tables.metadata;
   const first = lacksJournalled ? 0 : journalOffset;
-  if (group.role.isMaster && first !== undefined)
+  if (group.role.isMaster && first !== undefined) {
     await store.whenIntact(METADATA_JOURNAL_TOPIC, first);
+  }
   if (!journal.load()) group.replication.onTablesLost();
   if (group.role.isMaster) await delivery.transactions.load();
   await userSharing.catchUp('start');

@@ -143,13 +143,17 @@ function chooseRestarted(situation: Situation, candidates: Heartbeat[]): Heartbe
   if (missing.length > 0 && !isEnough) {
     return `The live brokers may lack messages: waiting for broker ${missing.join(' or ')}`;
   }
+  return preferLastMaster(situation, findLongest(best, candidates, alive));
+}
+
+function findLongest(best: Heartbeat, candidates: Heartbeat[], alive: readonly Heartbeat[]) {
   // Within one epoch, a longer log has everything that a shorter one has.
   const longer = alive.filter((it) => it.epoch === best.epoch && it.maxOffset > best.maxOffset);
   const ranked = chooseBest(longer) ?? best;
   // A log without epochs ranks last, but it may be the only one that is known to have lost nothing.
   const intact = chooseBest(candidates.filter(({ logState }) => logState === 'restarted'));
   const hasMore = intact !== undefined && intact.epoch < 0 && intact.maxOffset > ranked.maxOffset;
-  return preferLastMaster(situation, hasMore ? intact : ranked);
+  return hasMore ? intact : ranked;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The requests that a controller serves. Those about broker groups need the leader. */
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import * as bodies from '../protocol/bodies/mod.ts';
-import { controllerRequests, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
+import { type controllerRequests, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
 import { decodeMessage, RaftRefusal, requireMessage } from '../raft/mod.ts';
 import { type Handlers, NO_ANSWER, type Request } from '../remoting/mod.ts';
 import { NO_GROUP, UNKNOWN_GROUP } from './broker-groups.ts';

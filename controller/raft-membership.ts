@@ -39,10 +39,10 @@ export class RaftMembership {
     const warning = list === members || node.isBehind ? undefined : problem;
     if (warning && warning !== this.#warning) log.warn(warning, { members });
     this.#warning = warning;
-    const next = node.isLeader && !this.#done ? nextMembers(node, peersOf(config)) : undefined;
-    if (next === undefined) return;
-    node.changeMembers(next).then(
-      () => log.info('Other controllers belong to the group', { members: textOf(next) }),
+    const wanted = node.isLeader && !this.#done ? nextMembers(node, peersOf(config)) : undefined;
+    if (wanted === undefined) return;
+    node.changeMembers(wanted).then(
+      () => log.info('Other controllers belong to the group', { members: textOf(wanted) }),
       (error: unknown) => {
         // Another change is under way, or the leader has changed: the next call tries again.
         if (!(error instanceof RaftRefusal)) throw error;

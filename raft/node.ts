@@ -237,6 +237,7 @@ export class RaftNode {
       if (effects === undefined) break;
       for (const message of effects.messagesNow) this.#options.send(message);
       await this.#save(effects);
+      // oxlint-disable-next-line typescript/no-unnecessary-condition -- it can change during the save
       if (this.#isClosed) break;
       for (const message of effects.messages) this.#options.send(message);
       this.#apply(effects);

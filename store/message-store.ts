@@ -9,6 +9,7 @@
 import { assert, changeState, failedChange } from '../runtime/mod.ts';
 import type { Append, Appended } from './appending/append.ts';
 import { WriteBehind } from './checkpoint/write-behind.ts';
+import { DamagedTail } from './damaged-tail.ts';
 import { requireDiskError } from './files/store-error.ts';
 import { removeAbort } from './files/store-files.ts';
 import { type ConfirmPolicy, confirmAll } from './log/confirm-offset.ts';
@@ -20,7 +21,6 @@ import { alignQueues, findMisaligned, findUndecided } from './queues/alignment.t
 import type { ConsumeQueue } from './queues/consume-queue.ts';
 import { RawLog } from './raw-log.ts';
 import { clear, truncate } from './recovery/truncation.ts';
-import { DamagedTail } from './repair/damaged-tail.ts';
 import type { StoreDisks } from './retention/disk-guard.ts';
 import { Housekeeping } from './retention/housekeeping.ts';
 import type { Retention, RetentionHold } from './retention/retention.ts';

@@ -176,9 +176,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   const expiry = new ExpiryClock(runtime, folder, () => dispatch.lastTimestamp);
   const appender = new Appender({ ...derived, clock: expiry, log, writer }, lastTimestamp);
   derived.light.start(log, (name) => queues.remove(name));
-  if (queues.removeMisplaced() && checkpoint.point !== undefined) {
-    checkpoint.setPoint({ ...checkpoint.point, topics: queues.countFolders() });
-  }
+  removeMisplacedQueues(queues, found);
   const repair = createRepairs(runtime, options, { ...found, ...derived, log, recovered });
   queues.onDamage = (...damage) => repair.complete(...damage);
   for (const damage of damaged) repair.complete(...damage);
@@ -445,4 +443,12 @@ function openLog(
   if (mode === 'afterCrash' || isRebuilt || hasLeftovers || isCutAtDamage) log.repairEnd(start);
   if (leftoversEnd > end) log.clearUpTo(leftoversEnd);
   return log;
+}
+
+function removeMisplacedQueues(
+  queues: ReturnType<typeof openDerived>['queues'],
+  { checkpoint }: ReturnType<typeof openFiles>,
+): void {
+  if (!queues.removeMisplaced() || checkpoint.point === undefined) return;
+  checkpoint.setPoint({ ...checkpoint.point, topics: queues.countFolders() });
 }

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { brokerRequests, decodeRecords } from '../../protocol/mod.ts';
+import { assert } from '../../runtime/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
@@ -46,7 +47,7 @@ test.each([
     for (const host of hosts.slice(0, 2)) group.start(host);
     await group.simulation.run(8000);
     const areWhole = defects[0] === 'none' && defects[1] === 'none';
-    if (areWhole) expect(await group.send('other')).toBeDefined();
+    if (areWhole) assert((await group.send('other')) !== undefined, 'a whole majority to serve');
   }
   await group.heal();
   await group.simulation.run(1000);
@@ -111,7 +112,7 @@ async function killAndDamage(group: Group, hosts: Group['roles'], defects: Defec
     if (DAMAGES.some((damage) => damage === defect)) {
       const content = Buffer.alloc(LOG_FILE_BYTES);
       disk.open(path, 'existing').read(content, 0);
-      expect(content.includes(`${defect}-${place}`)).toBe(true);
+      assert(content.includes(`${defect}-${place}`), 'the record in the log');
       host.flipBit(path, content.indexOf(`${defect}-${place}`), 0);
     }
     host.kill();

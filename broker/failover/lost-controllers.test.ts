@@ -361,7 +361,7 @@ test.each([0, 2])(
 test('controllers of an earlier version, which do not count brokers, erase no group size', async () => {
   const group = await groupOf(3);
   const { response } = controllerRequests.CONTROLLER_GET_REPLICA_INFO;
-  const { decode } = response;
+  const decode = response.decode.bind(response);
   using earlier = vi.spyOn(response, 'decode');
   earlier.mockImplementation((fields) => ({ ...decode(fields), replicaCount: undefined }));
   await group.send('orders');

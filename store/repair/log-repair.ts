@@ -312,8 +312,9 @@ export class LogRepair {
     const isOther =
       isRecordAt(viewOf(head), 0, offset) &&
       head.some((byte, at) => byte !== 0 && byte !== copy[at]);
-    if (isOther || offset + sizeAt(viewOf(copy), 0) > (after[0]?.offset ?? writtenEnd))
+    if (isOther || offset + sizeAt(viewOf(copy), 0) > (after[0]?.offset ?? writtenEnd)) {
       return after;
+    }
     const fileBefore = Math.max(minOffset, segments.startFor(offset) - 1);
     const before = this.#damage.findBefore(offset) ?? this.#damage.findBefore(fileBefore);
     return [...after, ...witness(before)];

@@ -5,13 +5,13 @@
  *
  * Its records are not registered for dispatch. While it `isOpen`, nothing may be appended or confirmed.
  */
-import type { Timer } from '../../runtime/mod.ts';
-import { requireDiskError } from '../files/store-error.ts';
-import { LogScan, type ScannedRecord } from '../log/log-scan.ts';
-import { type LogOffset, logOffset } from '../log/offsets.ts';
-import type { StoreParts } from '../opening.ts';
-import { CUT_AT_DAMAGE, saveLeftovers } from '../recovery/log-end.ts';
-import { REPAIR_MS_MAX } from './log-repair.ts';
+import type { Timer } from '../runtime/mod.ts';
+import { requireDiskError } from './files/store-error.ts';
+import { LogScan, type ScannedRecord } from './log/log-scan.ts';
+import { type LogOffset, logOffset } from './log/offsets.ts';
+import type { StoreParts } from './opening.ts';
+import { CUT_AT_DAMAGE, saveLeftovers } from './recovery/log-end.ts';
+import { REPAIR_MS_MAX } from './repair/log-repair.ts';
 
 const CHECK_MS = 20;
 const WAITING = 'The end of the commit log is damaged: this broker takes no role before the repair';

@@ -20,7 +20,6 @@ const longClusters = [
   'broker/failover/{full-disks,mistakes,recovery}.test.ts',
   'controller/containment.test.ts',
   'dashboard/teams.test.ts',
-  'operator/brokerset/scaling/returning-groups.test.ts',
   'test/{closed-cluster,closed-teams,closed-retries,counted-requests,shared-users}.test.ts',
   'test/servers/*.test.ts',
 ];
@@ -45,7 +44,7 @@ const leftOut = byForm({
     'controller/relay.test.ts',
     'manifest/{kinds/every-field,objects/components}.test.ts',
     'operator/admin/replicated-access.test.ts',
-    'operator/brokerset/scaling/delivery-model.test.ts',
+    'operator/brokerset/scaling/{delivery-model,returning-groups}.test.ts',
     'operator/cluster/security-steps.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',

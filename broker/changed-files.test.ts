@@ -4,18 +4,22 @@ import { decodeRecords } from '../protocol/mod.ts';
 import { type Disk, replaceFile } from '../runtime/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
 import type { Host } from '../simulation/mod.ts';
-import { StoreError } from '../store/mod.ts';
+import { StoreError, verifyChecksum } from '../store/mod.ts';
 import { Group } from '../test/fakes/group-world.ts';
 import { byForm, firstSeed } from '../test/form.ts';
 
 const QUEUE = { consumerGroup: 'billing', topic: 'orders', queueId: 0 };
-const OFFSETS = `${STORE}/config/consumerOffset.json`;
+const CONFIG = `${STORE}/config`;
+const OFFSETS = `${CONFIG}/consumerOffset.json`;
 /** With another name or version in one of these, the store looks like a foreign one. */
 const MAY_REFUSE = /\/(brokerIdentity|gantry-owner\.json|gantry\.json),/;
+/** These have checksums in a form of their own, and their own tests of changed bytes. */
+const NO_JSON = /\/(timercheck(\.bak)?|gantry-topics-[01])$/;
 const SCAN = [`logScanBytesPerSecond=${2 ** 29}`];
 
-async function filledGroup(seed: number): Promise<Group> {
+async function filledGroup(seed: number, settings: readonly string[] = []): Promise<Group> {
   const group = new Group(seed);
+  group.settings.push(...settings);
   group.grow(3);
   await group.heal();
   for (let count = 0; count < 3; count++) await group.send('orders', 1, 'TAGS\u0001A\u0002');
@@ -23,6 +27,29 @@ async function filledGroup(seed: number): Promise<Group> {
   await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...QUEUE, commitOffset: 1 });
   await group.simulation.run(1000);
   return group;
+}
+
+/** Uses the features that keep something in `config/`. */
+async function groupWithAllTables(): Promise<Group> {
+  const group = await filledGroup(1, ['enableLmq=true', 'enableMultiDispatch=true']);
+  for (const property of ['DELAY=1', 'TIMER_DELAY_SEC=900', 'INNER_MULTI_DISPATCH=%LMQ%a']) {
+    await group.send('others', 1, `${property.replace('=', '\u0001')}\u0002`);
+  }
+  const user = { username: 'alice' };
+  await group.codeOf('AUTH_CREATE_USER', user, { ...user, password: 'simulated' });
+  const pop = { maxMsgNums: 1, invisibleTime: 900_000, pollTime: 0, initMode: 0, order: 'true' };
+  await group.codeOf('POP_MESSAGE', { ...QUEUE, ...pop, consumerGroup: 'in-order' });
+  for (const queueId of [0, 1]) {
+    await lock(group, 'owner', queueId);
+    await group.simulation.run(1500);
+  }
+  return group;
+}
+
+async function lock(group: Group, clientId: string, queueId: number): Promise<boolean> {
+  const mqSet = [{ topic: 'orders', brokerName: 'group', queueId }];
+  const body = { consumerGroup: 'billing', clientId, mqSet };
+  return String((await group.answerOf('LOCK_BATCH_MQ', {}, body))?.body).includes('orders');
 }
 
 /** What clients get from the master. */
@@ -111,4 +138,45 @@ test('the same change by an administrator reaches the whole group', async () => 
   });
   await group.handOverTo(group.roles[1]);
   expect(await observe(group)).toMatchObject({ offset: '3' });
+});
+
+const histories: Record<string, (text: string) => string> = {
+  'a copy': (text) => text,
+  'an upgrade': (text) => text.replace(/,"gantryChecksum":"[^"]+"/, ''),
+  'an edit': (text) => ` ${text}\n`,
+};
+
+test('a start protects every file in config/, also if times are whole seconds', async () => {
+  const group = await groupWithAllTables();
+  const before = await observe(group);
+  const tablesOn = (disk: Disk) => filesIn(disk, CONFIG).filter((path) => !NO_JSON.test(path));
+  const all = Object.entries(histories);
+  for (const [history, rewrite] of byForm({ quick: all.slice(0, 1), gate: all, long: all })) {
+    await whileStopped(group, (host, disk) => {
+      expect(tablesOn(disk).join()).toMatch(/OrderInfo.*locks.*users.*lmq.*timermetrics/);
+      for (const path of tablesOn(disk)) {
+        replaceFile(disk, path, rewrite(String(host.readFile(path))));
+      }
+    });
+    await whileStopped(group, (host, disk) => {
+      for (const path of tablesOn(disk)) {
+        const [bytes, timeMs] = [host.readFile(path), disk.modifiedMs(path)];
+        const verdict = verifyChecksum(bytes, timeMs - (timeMs % 1000));
+        expect(verdict, `${path} after ${history}`).toBe('protected');
+        if (!path.endsWith('.bak')) host.flipBit(path, group.simulation.prng.below(bytes.length));
+      }
+    });
+    expect(await observe(group), history).toEqual(before);
+  }
+});
+
+test('the journal adds the locks that the spare copy lacks', async () => {
+  const group = await groupWithAllTables();
+  const path = `${CONFIG}/gantry-locks.json`;
+  const older = group.master.readFile(`${path}.bak`);
+  await whileStopped(group, (host, disk) => {
+    replaceFile(disk, `${path}.bak`, older);
+    host.flipBit(path, 3);
+  });
+  expect([await lock(group, 'rival', 1), await lock(group, 'rival', 2)]).toEqual([false, true]);
 });

@@ -12,7 +12,12 @@ export type {
 } from './compaction/transfer.ts';
 export { orEnd, syncOrEnd } from './files/fatal-sync.ts';
 export { FileRemover } from './files/file-remover.ts';
-export { isChangedByDisk, JsonChecksum } from './files/json-checksum.ts';
+export {
+  checksumTimeMs,
+  JsonChecksum,
+  verifyChecksum,
+  withChecksum,
+} from './files/json-checksum.ts';
 export { hasSeveralLogFolders } from './files/log-folders.ts';
 export { ownerOf } from './files/owner.ts';
 export { requireDiskError, StoreError, type StoreErrorCode } from './files/store-error.ts';

@@ -9,7 +9,7 @@ import {
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { readBytes, sleep } from '../../runtime/mod.ts';
+import { readBytes, replaceFile, sleep } from '../../runtime/mod.ts';
 import {
   type BrokerWorld,
   brokerConfig,
@@ -98,6 +98,20 @@ test("a stop writes the offsets into RocketMQ's file", () =>
     const file = readBytes(runtime.disk, `${STORE}/config/lmqConsumerOffset.json`);
     expect([...lightOffsetsFile.decode(file).lmqOffsetTable]).toEqual([['%LMQ%a@%LMQ%reader', 1]]);
   }));
+
+test.each([0, 30, -1])('a start does not mind damage to byte %i of that file', (at) =>
+  withLight(async ({ ask, broker, restart, runtime: { disk }, send }) => {
+    await send('%LMQ%a', '1');
+    await ask('UPDATE_CONSUMER_OFFSET', { ...place, commitOffset: 1 });
+    await broker.close();
+    const path = `${STORE}/config/lmqConsumerOffset.json`;
+    const bytes = readBytes(disk, path);
+    bytes.subarray(at).write('"');
+    replaceFile(disk, path, bytes, disk.modifiedMs(path));
+    await restart();
+    expect((await ask('QUERY_CONSUMER_OFFSET', place)).fields['offset']).toBe('1');
+  }),
+);
 
 test('no topic can have the name of a light queue, because a stop gives them one folder', () =>
   withLight(async (world) => {

@@ -5,13 +5,21 @@
 import { type LightOffsetsFile, lightOffsetsFile } from '../../protocol/bodies/mod.ts';
 import { Failure, halvesOf, isLightName } from '../../protocol/mod.ts';
 import { DiskError, flatMap, type Runtime, readBytes, replaceFile } from '../../runtime/mod.ts';
-import { type MessageStore, StoreError } from '../../store/mod.ts';
+import {
+  checksumTimeMs,
+  type MessageStore,
+  StoreError,
+  verifyChecksum,
+  withChecksum,
+} from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import { type ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 
+const EXPORT_START = '{"isExported":true,';
+
 export interface OffsetsFileParts {
-  readonly runtime: Pick<Runtime, 'disk' | 'log'>;
+  readonly runtime: Pick<Runtime, 'clock' | 'disk' | 'log'>;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
   readonly offsets: ConsumerOffsets;
@@ -38,13 +46,22 @@ export async function openOffsetsFile(parts: OffsetsFileParts): Promise<void> {
     get queuesMax() {
       return config.lightQueuesExportedMax;
     },
-    writeOffsets: () => replaceFile(runtime.disk, path, encodeAll(parts)),
+    writeOffsets: () => {
+      const timeMs = checksumTimeMs(runtime.clock.wallMs());
+      replaceFile(runtime.disk, path, withChecksum(encodeAll(parts), timeMs), timeMs);
+    },
   };
 }
 
-function readFirst({ runtime }: OffsetsFileParts, versions: readonly string[]): LightOffsetsFile {
+/** Undefined for the file of our own stop, even if it is damaged: other files have all its offsets. */
+function readFirst(
+  { runtime }: OffsetsFileParts,
+  versions: readonly string[],
+): LightOffsetsFile | undefined {
   for (const path of versions) {
     const bytes = readBytes(runtime.disk, path);
+    if (bytes.toString('latin1', 0, EXPORT_START.length) === EXPORT_START) return undefined;
+    if (verifyChecksum(bytes, runtime.disk.modifiedMs(path)) === 'damaged') return undefined;
     try {
       if (bytes.length > 0) return lightOffsetsFile.decode(bytes);
     } catch (error) {

@@ -1,7 +1,7 @@
 /**
  * One JSON file in the store's `config` folder, in RocketMQ's format. Next to it is a copy with the
  * suffix `.bak`: the previous version, or after a clean stop the newest one. A file that fails its
- * checksum (`JsonChecksum`) counts as unreadable.
+ * checksum (`JsonChecksum`) counts as unreadable, and `load` gives one to a file that needs it.
  *
  * Invariant: a new version is renamed to its final name only after it is on disk. So a crash during
  * a save loses at most the change being saved and never leaves an unreadable file.
@@ -10,14 +10,21 @@ import { Failure } from '../../protocol/mod.ts';
 import {
   type Clock,
   type Disk,
-  type DiskError,
+  DiskError,
   endOfTurn,
   type Log,
   makeDurableFolder,
   type OpenFile,
+  readBytes,
   replaceFile,
 } from '../../runtime/mod.ts';
-import { isChangedByDisk, JsonChecksum, StoreError } from '../../store/mod.ts';
+import {
+  checksumTimeMs,
+  JsonChecksum,
+  StoreError,
+  verifyChecksum,
+  withChecksum,
+} from '../../store/mod.ts';
 import type { SavedFile } from './table-file.ts';
 
 /** Encodes and decodes a table; decoding throws `Failure`. */
@@ -32,8 +39,14 @@ export interface FileParts {
   readonly log: Log;
 }
 
+interface Version<T> {
+  readonly content: T;
+  readonly bytes: Buffer;
+  readonly isProtected: boolean;
+}
+
 /** The result of reading a file: its content, `missing`, or the reason why it cannot be read. */
-type Found<T> = { readonly content: T } | 'missing' | Failure;
+type Found<T> = Version<T> | 'missing' | Failure;
 
 export class MetadataFile<T> implements SavedFile<T> {
   readonly path: string;
@@ -45,6 +58,7 @@ export class MetadataFile<T> implements SavedFile<T> {
   #isAhead = false;
   /** Whether `load` found less than was saved last, or nothing. */
   isLost = false;
+  isProtected = false;
   /** The version that is being written. */
   #next: NextVersion | undefined;
 
@@ -65,6 +79,7 @@ export class MetadataFile<T> implements SavedFile<T> {
   load(): T | undefined {
     const newest = this.#read(this.path);
     this.#isWhole = isContent(newest);
+    this.isProtected = isContent(newest) && this.#protect(newest);
     if (isContent(newest)) return newest.content;
     const spare = this.#read(this.#sparePath);
     // Between the two renames of a save, the spare copy is the last version that was saved.
@@ -72,6 +87,7 @@ export class MetadataFile<T> implements SavedFile<T> {
     this.isLost = !(wasSaving && isContent(spare));
     const facts = { file: this.path, reason: newest === 'missing' ? newest : newest.message };
     if (isContent(spare)) {
+      this.isProtected = spare.isProtected;
       this.#parts.log.warn('A metadata file is missing or damaged: its copy is used', facts);
       return spare.content;
     }
@@ -118,21 +134,40 @@ export class MetadataFile<T> implements SavedFile<T> {
   }
 
   /**
-   * Called at a stop and after the first save: makes the spare copy equal to the newest version, so
-   * that damage to one of the files loses nothing.
+   * Makes the spare copy equal to the newest version, so that damage to one of the files loses
+   * nothing. Called at a stop, and after a save that leaves no protected copy.
    */
   copyToSpare(): void {
     if (!this.#isWhole || !this.#isAhead) return;
     const { disk } = this.#parts;
-    const file = disk.open(this.path, 'existing');
+    const [bytes, modifiedMs] = [readBytes(disk, this.path), disk.modifiedMs(this.path)];
+    if (verifyChecksum(bytes, modifiedMs) === 'damaged') return;
+    replaceFile(disk, this.#sparePath, bytes, modifiedMs);
+    this.#isAhead = false;
+  }
+
+  /**
+   * Gives both files a checksum, unless they have one; returns false if the disk refuses. The text is
+   * kept: that is faster than a save, and loses no member that only another program knows.
+   */
+  #protect({ bytes, isProtected }: Version<T>): boolean {
+    const { clock, disk, log } = this.#parts;
     try {
-      const bytes = Buffer.alloc(file.size());
-      file.read(bytes, 0);
-      if (isChangedByDisk(disk, this.path, bytes)) return;
-      replaceFile(disk, this.#sparePath, bytes, disk.modifiedMs(this.path));
-      this.#isAhead = false;
-    } finally {
-      file.close();
+      const spare = isProtected ? readBytes(disk, this.#sparePath) : Buffer.alloc(0);
+      const spareMs = spare.length > 0 ? disk.modifiedMs(this.#sparePath) : 0;
+      if (verifyChecksum(spare, spareMs) === 'protected') {
+        this.#isAhead = !spare.equals(bytes);
+        return true;
+      }
+      const timeMs = checksumTimeMs(clock.wallMs());
+      const checked = withChecksum(bytes, timeMs);
+      // In this order, a crash in between makes the next start copy an edit again.
+      for (const path of [this.#sparePath, this.path]) replaceFile(disk, path, checked, timeMs);
+      return true;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      log.warn('Cannot give a metadata file its checksum yet', { file: this.path, error });
+      return false;
     }
   }
 
@@ -150,7 +185,6 @@ export class MetadataFile<T> implements SavedFile<T> {
    */
   #takeName(): string {
     const { disk } = this.#parts;
-    const isFirst = !this.#isWhole && !disk.exists(this.#sparePath);
     // A damaged file must not replace the spare copy, which is then the only good one.
     if (this.#isWhole) disk.rename(this.path, this.#sparePath);
     this.#isWhole = false;
@@ -158,7 +192,8 @@ export class MetadataFile<T> implements SavedFile<T> {
     this.#isWhole = true;
     this.#isAhead = true;
     this.#next = undefined;
-    if (isFirst) this.copyToSpare();
+    if (!this.isProtected) this.copyToSpare();
+    this.isProtected = true;
     return this.#folder;
   }
 
@@ -184,11 +219,13 @@ export class MetadataFile<T> implements SavedFile<T> {
       if (/^\s*(?:\{\s*\})?\s*$/.test(content.toString('latin1', 0, 64))) {
         return new Failure('InvalidParameter', 'it is empty');
       }
-      if (isChangedByDisk(this.#parts.disk, path, content)) {
+      const verdict = verifyChecksum(content, this.#parts.disk.modifiedMs(path));
+      if (verdict === 'damaged') {
         const reason = 'its checksum is wrong (if you have edited the file, run touch on it)';
         return new Failure('InvalidParameter', reason);
       }
-      return { content: this.#codec.decode(content) };
+      const isProtected = verdict === 'protected';
+      return { content: this.#codec.decode(content), bytes: content, isProtected };
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       return error;
@@ -198,7 +235,7 @@ export class MetadataFile<T> implements SavedFile<T> {
   }
 }
 
-function isContent<T>(found: Found<T>): found is { readonly content: T } {
+function isContent<T>(found: Found<T>): found is Version<T> {
   return found !== 'missing' && !(found instanceof Failure);
 }
 

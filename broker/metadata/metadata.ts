@@ -109,6 +109,8 @@ export class Metadata {
   /** It exists only after the first change of users. */
   readonly #usersFile: TableFile<UserTable>;
   #hadUsers = false;
+  /** It exists only after the first lock. */
+  readonly #locksFile: TableFile<LockOwners> | undefined;
   #journalOffset: number | undefined;
   readonly #damage: DamageNote;
   readonly #schedule: () => void;
@@ -147,12 +149,13 @@ export class Metadata {
     const offsetsFile = open(OFFSETS_FILE, this.#offsetsCodec(), offsets);
     this.#offsetsFile = offsetsFile;
     this.#journalled = [...always, delaysFile, offsetsFile];
+    this.#locksFile = locks && open('gantry-locks.json', lockOwners, locks);
     this.#offsets = [
       delaysFile,
       offsetsFile,
       open('timermetrics', timerMetrics, timerCounts),
       open('consumerOrderInfo.json', ordersCodec, tables.orders),
-      ...(locks === undefined ? [] : [open('gantry-locks.json', lockOwners, locks)]),
+      ...(this.#locksFile === undefined ? [] : [this.#locksFile]),
     ];
   }
 
@@ -192,8 +195,12 @@ export class Metadata {
   get lacksJournalled(): boolean {
     if (!this.#hasOffsets || this.#damage.has(OFFSETS_FILE)) return true;
     const lacksUsers = this.#hadUsers && this.#usersFile.isLost;
+    const lacksLocks = this.#locksFile?.isOutdated === true;
     const isDamaged =
-      lacksUsers || this.#damage.has() || this.#journalled.some(({ isLost }) => isLost);
+      lacksUsers ||
+      lacksLocks ||
+      this.#damage.has() ||
+      this.#journalled.some(({ isLost }) => isLost);
     return this.#journalOffset !== undefined && isDamaged;
   }
 

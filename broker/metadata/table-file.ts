@@ -21,6 +21,8 @@ export interface SavedFile<T> {
   readonly isWhole: boolean;
   /** Whether `load` found less than was saved last, or nothing. */
   readonly isLost: boolean;
+  /** Whether the readable versions have a checksum that would show damage. */
+  readonly isProtected: boolean;
   load(): T | undefined;
   /** Resolves when the content survives a power failure; rejects with a `DiskError`. */
   save(content: T): Promise<void>;
@@ -34,6 +36,8 @@ export interface SavedFile<T> {
 }
 
 export class TableFile<T> {
+  /** Whether `load` found a version, but perhaps not the last one that was saved. */
+  isOutdated = false;
   readonly #table: Saved<T>;
   readonly #file: SavedFile<T>;
   readonly #log: Log;
@@ -64,7 +68,8 @@ export class TableFile<T> {
     const content = this.#file.load();
     if (content === undefined) return;
     this.#table.load(content);
-    if (!this.#file.isWhole) this.#table.isUnsaved = true;
+    this.isOutdated = this.isLost;
+    if (!this.#file.isWhole || !this.#file.isProtected) this.#table.isUnsaved = true;
   }
 
   /** False if the last saved version is missing or damaged. */

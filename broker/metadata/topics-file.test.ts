@@ -102,6 +102,32 @@ test('lines that do not continue the existing topics.json are ignored', async ()
   });
 });
 
+test('no changed byte in the lines changes the table, and lines without a checksum count', async () => {
+  await simulated(1, async (runtime) => {
+    const { topics, file } = await openLarge(runtime);
+    for (const name of ['t7', 't8']) {
+      topics.remove(name);
+      await file.save();
+    }
+    const lines = `${folder}/gantry-topics-0`;
+    const text = readText(runtime.disk, lines);
+    const openWith = (changed: string | Buffer): World => {
+      replaceFile(runtime.disk, lines, changed);
+      return open(runtime);
+    };
+    const namesOf = (table: Topics) => [...table.toBody().topicConfigTable.keys()].join();
+    for (let at = 0; at < text.length; at++) {
+      const changed = Buffer.from(text).fill(text.charCodeAt(at) ^ 2, at, at + 1);
+      expect(namesOf(openWith(changed).topics), `byte ${at}`).toBe(namesOf(topics));
+    }
+    const earlier = text.replaceAll(/,"gantryChecksum":"[^"]+"/g, '');
+    expect(namesOf(openWith(earlier).topics)).toBe(namesOf(topics));
+    // If both copies are damaged, the journal must repair the table.
+    const both = openWith(text.replaceAll('t7', 't5'));
+    expect([both.file.isLost, both.topics.find('t5') !== undefined]).toEqual([true, true]);
+  });
+});
+
 const names = ['t1', 't2', 'a', 'b'];
 const step = fc.record({
   name: fc.constantFrom(...names),

@@ -9,6 +9,9 @@
  * `topics.json` are used; if another broker has rewritten that file, none are. There are two files,
  * so that one can be emptied after `topics.json` has its changes, while the other receives new
  * ones.
+ *
+ * These files have no spare copy. Instead each line has a checksum and is written twice, with an empty
+ * line in between, so that no changed byte spoils both.
  */
 import {
   type DataVersion,
@@ -17,7 +20,8 @@ import {
   topicChange,
 } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import { type Clock, DiskError, type OpenFile, readText, type Timer } from '../../runtime/mod.ts';
+import { type Clock, DiskError, type OpenFile, readBytes, type Timer } from '../../runtime/mod.ts';
+import { verifyChecksum, withChecksum } from '../../store/mod.ts';
 import { type FileParts, type MetadataFile, settled } from './metadata-file.ts';
 import type { SavedFile } from './table-file.ts';
 
@@ -25,6 +29,8 @@ import type { SavedFile } from './table-file.ts';
 const SMALL_TABLE = 5000;
 /** Maximum time until `topics.json` has all changes. */
 const BEHIND_MS = 10_000;
+/** The time in the checksum of a line. That of the file changes with each line. */
+const NO_TIME = 0;
 
 export interface TopicsFileParts extends FileParts {
   readonly clock: Clock;
@@ -74,15 +80,18 @@ export class TopicsFile implements SavedFile<TopicConfigTable> {
     return this.#whole.isLost || !this.#isWhole;
   }
 
+  get isProtected(): boolean {
+    return this.#whole.isProtected;
+  }
+
   load(): TopicConfigTable | undefined {
     const content = this.#whole.load();
     if (content === undefined) return undefined;
-    const newest = follow(
-      content,
-      this.#lines.flatMap((file) => file.load()),
-    );
-    this.#isWhole = newest === content;
-    if (this.isWhole) this.#isOnDisk(content);
+    const lines = this.#lines.flatMap((file) => file.load());
+    const changes = lines.flatMap((line) => readLine(line) ?? []);
+    const newest = follow(content, changes);
+    this.#isWhole = newest === content && changes.length === lines.length;
+    if (this.isWhole && this.isProtected) this.#isOnDisk(content);
     return newest;
   }
 
@@ -197,18 +206,18 @@ class LineFile {
     return this.#bytes === 0;
   }
 
-  /** Reads the lines. A line truncated by a crash is ignored; its change was never confirmed. */
-  load(): TopicChange[] {
-    const text = readText(this.#parts.disk, this.#path);
-    this.#bytes = Buffer.byteLength(text);
-    return text.split('\n').flatMap((line) => readLine(line) ?? []);
+  load(): Buffer[] {
+    const text = readBytes(this.#parts.disk, this.#path).toString('latin1');
+    this.#bytes = text.length;
+    return text.split('\n').flatMap((line) => (line === '' ? [] : [Buffer.from(line, 'latin1')]));
   }
 
   async append(change: TopicChange): Promise<void> {
-    const line = Buffer.concat([topicChange.encode(change, 'standard'), Buffer.from('\n')]);
+    const line = withChecksum(topicChange.encode(change, 'standard'), NO_TIME);
+    const twice = Buffer.concat([line, Buffer.from('\n\n'), line, Buffer.from('\n')]);
     const file = (this.#file ??= this.#parts.disk.open(this.#path, 'create'));
-    file.write(line, this.#bytes);
-    this.#bytes += line.length;
+    file.write(twice, this.#bytes);
+    this.#bytes += twice.length;
     await settled((done) => file.sync(done));
     if (this.#isNamed) return;
     await settled((done) => this.#parts.disk.syncFolderLater(this.#folder, done));
@@ -223,9 +232,10 @@ class LineFile {
   }
 }
 
-function readLine(line: string): TopicChange | undefined {
+/** Undefined if it is damaged, or truncated by a crash. Lines of earlier versions have no checksum. */
+function readLine(line: Buffer): TopicChange | undefined {
   try {
-    return line === '' ? undefined : topicChange.decode(Buffer.from(line));
+    return verifyChecksum(line, NO_TIME) === 'damaged' ? undefined : topicChange.decode(line);
   } catch (error) {
     if (error instanceof Failure) return undefined;
     throw error;

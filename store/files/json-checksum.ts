@@ -7,12 +7,18 @@
  * time. A disk that changes a bit keeps size and time. Every other difference is an edit (ADR 51).
  */
 import { fullCrc, joinCrcs } from '../../protocol/mod.ts';
-import type { Disk, OpenFile } from '../../runtime/mod.ts';
+import type { OpenFile } from '../../runtime/mod.ts';
 
 const MEMBER = /,"gantryChecksum":"(\d+)-(\d+)-(\d+)"\}$/;
-const MEMBER_BYTES_MAX = 80;
-/** The clock of a file system lags by some milliseconds, and even an edit at once must be later. */
-const EARLIER_MS = 50;
+const EDITED_MEMBER = /,\s*"gantryChecksum"\s*:\s*"[\d-]*"$/;
+const MEMBER_BYTES_MAX = 100;
+const SEPARATORS = Buffer.from(', \t\n\v\f\r');
+const [OPEN, CLOSE] = Buffer.from('{}');
+/** The clock of a file system lags by some milliseconds. */
+const LAG_MS = 50;
+
+/** `unprotected`: edited, copied or written by another program, so damage would not be noticed. */
+type Verdict = 'protected' | 'damaged' | 'unprotected';
 
 export class JsonChecksum {
   size = 0;
@@ -26,21 +32,48 @@ export class JsonChecksum {
 
   /** `file` holds the parts that were added: an object that has members. Throws `DiskError`. */
   writeTo(file: OpenFile, nowMs: number): void {
-    // An odd time never matches where times are coarse, and so could hide an edit.
-    const timeMs = 2 * Math.floor(Math.max(0, nowMs - EARLIER_MS) / 2) + 1;
-    file.write(
-      Buffer.from(`,"gantryChecksum":"${this.size}-${this.crc}-${timeMs}"}`),
-      this.size - 1,
-    );
+    const timeMs = checksumTimeMs(nowMs);
+    file.write(encodeEnd(this, timeMs), this.size - 1);
     file.setModifiedMs(timeMs);
   }
 }
 
-/** Whether `bytes`, read from `path`, have changed although nobody has written the file. */
-export function isChangedByDisk(disk: Disk, path: string, bytes: Buffer): boolean {
-  const member = MEMBER.exec(bytes.subarray(-MEMBER_BYTES_MAX).toString('latin1'));
-  if (member === null) return false;
+/** A whole second, since some file systems keep no more. Even an edit at once gets a later one. */
+export function checksumTimeMs(nowMs: number): number {
+  return 1000 * Math.max(1, Math.floor((nowMs - LAG_MS) / 1000) - 1);
+}
+
+/** Adds or replaces the checksum of valid JSON, if it is an object that has members. */
+export function withChecksum(json: Buffer, timeMs: number): Buffer {
+  const object = trimEnd(json);
+  const members = trimEnd(object.subarray(0, -1));
+  if (object.at(-1) !== CLOSE || members.at(-1) === OPEN) return json;
+  const oldBytes = EDITED_MEMBER.exec(endOf(members))?.[0].length ?? 0;
+  const kept = members.subarray(0, members.length - oldBytes);
+  return Buffer.concat([kept, encodeEnd(checksumOf(kept), timeMs)]);
+}
+
+export function verifyChecksum(json: Buffer, modifiedMs: number): Verdict {
+  const member = MEMBER.exec(endOf(json));
+  if (member === null) return 'unprotected';
   const [size, crc, timeMs] = member.slice(1).map(Number);
-  const found = new JsonChecksum().add(bytes.subarray(0, -member[0].length)).add(Buffer.from('}'));
-  return found.crc !== crc && found.size === size && disk.modifiedMs(path) === timeMs;
+  const members = json.subarray(0, -member[0].length);
+  if (members.length + 1 !== size || modifiedMs !== timeMs) return 'unprotected';
+  return checksumOf(members).crc === crc ? 'protected' : 'damaged';
+}
+
+function encodeEnd({ crc, size }: JsonChecksum, timeMs: number): Buffer {
+  return Buffer.from(`,"gantryChecksum":"${size}-${crc}-${timeMs}"}`);
+}
+
+function trimEnd(json: Buffer): Buffer {
+  return json.subarray(0, json.findLastIndex((byte) => !SEPARATORS.includes(byte)) + 1);
+}
+
+function endOf(json: Buffer): string {
+  return json.subarray(-MEMBER_BYTES_MAX).toString('latin1');
+}
+
+function checksumOf(members: Buffer): JsonChecksum {
+  return new JsonChecksum().add(members).add(Buffer.from('}'));
 }

@@ -5,9 +5,9 @@
  * Without them RocketMQ would start, and silently lose the light queues. So meanwhile the store has a
  * guard: an empty folder of the wrong kind, which RocketMQ refuses. Its name says what to do.
  */
-import { topicConfigTable } from '../../protocol/bodies/mod.ts';
-import { Failure, isLightName, writeLong } from '../../protocol/mod.ts';
-import { type Disk, makeDurableFolder, readBytes, type Unsynced } from '../../runtime/mod.ts';
+import { isLightName, writeLong } from '../../protocol/mod.ts';
+import { type Disk, makeDurableFolder, type Unsynced } from '../../runtime/mod.ts';
+import { readConfiguredTopics } from '../files/configured-topics.ts';
 import { foldersIn } from '../files/store-files.ts';
 import { ENTRY_BYTES, FILLER_SIZE, SIZE_AT, TAGS_AT } from '../queues/queue-entries.ts';
 import type { LightQueue } from './light-queue.ts';
@@ -48,8 +48,9 @@ export class RocketmqFiles {
   /** The light queues that have a folder. Without `enableLmq`, a topic can have such a name too. */
   listQueues(): string[] {
     const names = foldersIn(this.#disk, `${this.#root}/consumequeue`).filter(isLightName);
-    const topics = names.length === 0 ? undefined : this.#readTopics();
-    return names.filter((name) => topics?.has(name) !== true);
+    if (names.length === 0) return names;
+    const topics = readConfiguredTopics(this.#disk, this.#root, '%LMQ%');
+    return names.filter((name) => !topics.has(name));
   }
 
   /** The next offset of a queue. Throws `DiskError`. */
@@ -126,17 +127,6 @@ export class RocketmqFiles {
 
   #folderOf(name: string): string {
     return `${this.#root}/consumequeue/${name}/0`;
-  }
-
-  #readTopics(): ReadonlyMap<string, unknown> | undefined {
-    const bytes = readBytes(this.#disk, `${this.#root}/config/topics.json`);
-    if (!bytes.includes('%LMQ%')) return undefined;
-    try {
-      return topicConfigTable.decode(bytes).topicConfigTable;
-    } catch (error) {
-      if (error instanceof Failure) return undefined;
-      throw error;
-    }
   }
 }
 

@@ -6,11 +6,9 @@
  *
  * RocketMQ does not start if a topic has a folder of the wrong kind.
  */
-import { topicConfigTable } from '../../protocol/bodies/mod.ts';
-import { Failure } from '../../protocol/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
-import { isChangedByDisk } from '../files/json-checksum.ts';
-import { foldersIn, readBytes } from '../files/store-files.ts';
+import { readConfiguredTopics } from '../files/configured-topics.ts';
+import { foldersIn } from '../files/store-files.ts';
 
 const BATCH = 'BatchCQ';
 
@@ -19,27 +17,8 @@ const BATCH = 'BatchCQ';
  * messages has no folder yet.
  */
 export function findBatchTopics(disk: Disk, root: string, folder: string): Set<string> {
-  const configured =
-    readBatchTopics(disk, `${root}/config/topics.json`) ??
-    readBatchTopics(disk, `${root}/config/topics.json.bak`) ??
-    [];
+  const configured = [...readConfiguredTopics(disk, root, BATCH)]
+    .filter(([, { attributes }]) => attributes.get('queue.type') === BATCH)
+    .map(([name]) => name);
   return new Set([...foldersIn(disk, folder), ...configured]);
-}
-
-/** Undefined if the file is missing or unreadable. */
-function readBatchTopics(disk: Disk, path: string): string[] | undefined {
-  if (!disk.exists(path)) return undefined;
-  const bytes = readBytes(disk, path);
-  if (bytes.length === 0 || isChangedByDisk(disk, path, bytes)) return undefined;
-  // The usual case. Do not decode the table here: it may be large, and the broker decodes it again.
-  if (!bytes.includes(BATCH)) return [];
-  try {
-    const { topicConfigTable: topics } = topicConfigTable.decode(bytes);
-    return [...topics]
-      .filter(([, { attributes }]) => attributes.get('queue.type') === BATCH)
-      .map(([name]) => name);
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    return undefined;
-  }
 }

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { topicConfigTable } from '../../protocol/bodies/mod.ts';
 import { type Runtime, readText, replaceFile, sleep } from '../../runtime/mod.ts';
 import { Simulation, simulated } from '../../simulation/mod.ts';
+import { byForm } from '../../test/form.ts';
 import type { StoredTopics } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { Topics } from '../topics/topics.ts';
@@ -116,7 +117,7 @@ test('no changed byte in the lines changes the table, and lines without a checks
       return open(runtime);
     };
     const namesOf = (table: Topics) => [...table.toBody().topicConfigTable.keys()].join();
-    for (let at = 0; at < text.length; at++) {
+    for (let at = 0; at < text.length; at += byForm({ quick: 7, gate: 1, long: 1 })) {
       const changed = Buffer.from(text).fill(text.charCodeAt(at) ^ 2, at, at + 1);
       expect(namesOf(openWith(changed).topics), `byte ${at}`).toBe(namesOf(topics));
     }

@@ -62,7 +62,7 @@ export function readText(disk: Disk, path: string): string {
   return readBytes(disk, path, TEXT_BYTES_MAX).toString('utf8');
 }
 
-export function readBytes(disk: Disk, path: string, bytesMax = Number.POSITIVE_INFINITY): Buffer {
+function readBytes(disk: Disk, path: string, bytesMax: number): Buffer {
   const file = disk.open(path, 'read');
   try {
     const bytes = Buffer.alloc(Math.min(file.size(), bytesMax));

@@ -303,7 +303,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     transactions,
     pop,
     backups: parts.backups && backupInfo(parts.backups),
-    group: parts.group.replication.elections.runtimeInfo,
+    group: parts.group.replication.runtimeInfo,
   });
 }
 

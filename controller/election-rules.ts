@@ -150,10 +150,10 @@ function findLongest(best: Heartbeat, candidates: Heartbeat[], alive: readonly H
   // Within one epoch, a longer log has everything that a shorter one has.
   const longer = alive.filter((it) => it.epoch === best.epoch && it.maxOffset > best.maxOffset);
   const ranked = chooseBest(longer) ?? best;
-  // A log without epochs ranks last, but it may be the only one that is known to have lost nothing.
-  const intact = chooseBest(candidates.filter(({ logState }) => logState === 'restarted'));
-  const hasMore = intact !== undefined && intact.epoch < 0 && intact.maxOffset > ranked.maxOffset;
-  return hasMore ? intact : ranked;
+  if (candidates.some((it) => it.logState === 'restarted' && it.epoch >= 0)) return ranked;
+  // Each candidate had all confirmed records. So a longer one has lost fewer, even without its epochs.
+  const unranked = candidates.filter((it) => it.epoch < 0 && it.maxOffset > ranked.maxOffset);
+  return chooseBest(unranked) ?? ranked;
 }
 
 /**

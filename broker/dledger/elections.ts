@@ -11,7 +11,7 @@ import { diskCounter } from '../failover/forced-cleaning.ts';
 import { recordSource } from '../failover/record-source.ts';
 import { listOf, type Peer, peersOf } from '../options/dledger.ts';
 import type { ElectionResult, Facts } from '../replication/core-events.ts';
-import type { CountDisks, Elections, OpenPort } from '../replication/elections.ts';
+import type { CountDisks, Elections, FindOthers, OpenPort } from '../replication/elections.ts';
 import { PLAIN_EPOCH } from '../replication/epochs.ts';
 import type { Replication } from '../replication/replication.ts';
 import { findDiskError } from '../replication/state/spare-file.ts';
@@ -32,6 +32,7 @@ const POLL_MS = 2;
 export class DledgerElections implements Elections {
   readonly quorum: Facts['quorum'];
   readonly countDisks: CountDisks;
+  readonly findOthers: FindOthers;
   readonly handlers: Elections['handlers'] = {
     CONTROLLER_GET_SYNC_STATE_DATA: () => ({ body: this.#describeMembers() }),
   };
@@ -74,10 +75,12 @@ export class DledgerElections implements Elections {
     const client = replication.createClient();
     const findOthers = () => {
       const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
-      const needsAll = store.damagedTail.isOpen && this.#raft.leader === undefined;
+      const needsAll =
+        replication.core.isFeeding || (store.damagedTail.isOpen && this.#raft.leader === undefined);
       if (needsAll && known.length < members.length - 1) return Promise.resolve(undefined);
       return Promise.resolve(known.map((one) => ({ address: formatAddress(one), isDead: false })));
     };
+    this.findOthers = findOthers;
     this.countDisks = diskCounter(replication, client, findOthers);
     // A slave may know no other broker than its master.
     store.rawLog.repairFrom(recordSource({ client, findOthers, replication }, 2));

@@ -70,7 +70,7 @@ export class ControllerElections implements Elections {
     this.#controllers = new Controllers(replication);
     const { client } = this.#controllers;
     const recallOthers: FindOthers = async () => {
-      await this.#findOthers().then((others) => (this.#others = others), requireExpected);
+      await this.findOthers().then((others) => (this.#others = others), requireExpected);
       return this.#others;
     };
     this.quorum = new SyncStateSet(replication, {
@@ -81,7 +81,7 @@ export class ControllerElections implements Elections {
     this.#registration = new ControllerRegistration(replication, this.#controllers, this.quorum);
     // After a power cut the log may end before epochs that it had reached.
     epochs.cutAt(store.writtenEnd + 1);
-    store.rawLog.repairFrom(recordSource({ client, findOthers: this.#findOthers, replication }));
+    store.rawLog.repairFrom(recordSource({ client, findOthers: this.findOthers, replication }));
     this.countDisks = diskCounter(replication, client, recallOthers);
   }
 
@@ -96,13 +96,13 @@ export class ControllerElections implements Elections {
   }
 
   start(): void {
-    const { config, every, role } = this.#replication;
+    const { config, every } = this.#replication;
     every(config.brokerHeartbeatInterval, () => this.#registration.sendHeartbeat());
     every(config.syncBrokerMetadataPeriod, () => this.#sync());
     every(LISTING_MS, () => void this.#findListed().catch(requireExpected));
     every(TICK_MS, () => {
       this.#replication.tick(TICK_MS);
-      if (role.isMaster) this.quorum.update();
+      if (this.#replication.isLeading) this.quorum.update();
       this.#registration.sendHeartbeat({ onlyNews: true });
     });
     this.#sync();
@@ -110,23 +110,23 @@ export class ControllerElections implements Elections {
 
   /** Takes the role that a controller has decided. Older decisions are ignored. */
   follow(state: GroupState): void {
-    const { core, follower, isStopped, role } = this.#replication;
+    const { core, follower, isLeading, isStopped } = this.#replication;
     if (isStopped() || !this.#registration.isRegistered || this.#isOutdated(state)) return;
     const isElected = this.#registration.isElected(state);
     const isNew = state.masterEpoch > core.epoch;
     follower.lossEpoch = state.lossEpoch;
     if (isElected && isNew) this.#win(state);
-    else if (isElected && role.isMaster) this.quorum.follow(state);
+    else if (isElected && isLeading) this.quorum.follow(state);
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
   }
 
   async elect(successor?: number): Promise<ElectionResult> {
-    const { role, runtime } = this.#replication;
+    const { runtime } = this.#replication;
     const untilMs = runtime.clock.monotonicMs() + REPORT_MS_MAX;
     for (; ; await sleep(runtime.clock, TICK_MS)) {
       const error = await this.#askForElection(successor).then(() => undefined, requireExpected);
-      if (error === undefined) return role.isMaster ? { failure: 'not elected' } : {};
+      if (error === undefined) return this.#replication.isLeading ? { failure: 'not elected' } : {};
       const failure = error.message;
       // The request has reached no leader.
       if (error instanceof NetworkError && error.code === 'Refused') return { failure };
@@ -235,7 +235,7 @@ export class ControllerElections implements Elections {
   }
 
   #onFailure(error: Error): void {
-    const { follower, hasRole, isStopped, role, runtime } = this.#replication;
+    const { follower, hasRole, isLeading, isStopped, runtime } = this.#replication;
     const isReached = error instanceof RemoteRefusal;
     if (isReached) this.contact = 'electors';
     else void this.#probe(follower.master);
@@ -248,7 +248,7 @@ export class ControllerElections implements Elections {
     if (hasRole && !this.#isDetached) {
       this.#isDetached = true;
       follower.distrustLog();
-      if (!role.isMaster) this.#replication.step({ kind: 'noMaster' });
+      if (!isLeading) this.#replication.step({ kind: 'noMaster' });
     }
     runtime.clock.after(REGISTER_RETRY_MS, () => this.#sync());
   }
@@ -273,7 +273,7 @@ export class ControllerElections implements Elections {
   }
 
   /** By address, because the controllers still list the former id of a replaced disk. */
-  readonly #findOthers: FindOthers = async () => {
+  readonly findOthers: FindOthers = async () => {
     const members = await this.#controllers.askForMembers();
     if (members === undefined) return undefined;
     const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
@@ -289,7 +289,7 @@ export class ControllerElections implements Elections {
     const { config, isListed, role } = this.#replication;
     const hasNameServers = config.namesrvAddr.length > 0 || config.fetchNamesrvAddrByAddressServer;
     const isUnlisted = role.isMaster && hasNameServers && !isListed();
-    const others = (isUnlisted ? await this.#findOthers() : undefined) ?? [];
+    const others = (isUnlisted ? await this.findOthers() : undefined) ?? [];
     const ids = others.map(async ({ address }) => {
       const facts = await askForFacts(this.#controllers.client, address).catch(requireExpected);
       return facts instanceof Error ? -1 : Number(facts.get(LISTED_ID));

@@ -92,6 +92,21 @@ test.for(files.flatMap((name) => pasts.map((past) => [name, past] as const)))(
   },
 );
 
+test('the newest logs lack metadata and snapshots, so a stale broker gets their messages', async () => {
+  const group = await Group.ofThree();
+  const [master, other, behind] = group.roles;
+  const check = await makeChanges(group);
+  await forgetSnapshots(group);
+  await group.stop(behind);
+  await group.simulation.run(3000);
+  await group.send('last');
+  for (const host of [master, other]) host.kill();
+  for (const host of [master, other]) replace(host, 'subscriptionGroup.json');
+  await group.heal();
+  await check();
+  expect([group.master.name, await group.send('last')]).toEqual([behind.name, 1]);
+});
+
 test.each(files)(
   'the only complete broker is elected although it has lost %s and its log has expired',
   async (name) => {

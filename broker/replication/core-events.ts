@@ -47,11 +47,20 @@ export type Event = Readonly<
   /** From a person, or from a stop. */
   | { kind: 'handOver'; wanted: number | undefined }
   /** The results of effects. */
-  | { kind: 'epochSaved'; epoch: number; start: number }
+  | ({ kind: 'epochSaved' } & SavedEpoch)
+  | { kind: 'noneIsWhole' }
   | { kind: 'epochRefused' }
   | { kind: 'woken' }
   | ({ kind: 'electionEnded' } & ElectionResult)
 >;
+
+export interface SavedEpoch {
+  readonly epoch: number;
+  readonly start: number;
+  /** Whether the store has its first files and its tables. */
+  readonly isWhole: boolean;
+  readonly acceptsLoss: boolean;
+}
 
 export interface ElectionResult {
   /** Why the successor is not the master. */
@@ -66,6 +75,7 @@ export type Effect = Readonly<
   | { kind: 'copyFrom'; master: Master | undefined }
   | { kind: 'saveEpoch'; epoch: number; mayUseSpare: boolean }
   | { kind: 'becomeMaster' }
+  | { kind: 'feedReplicas' }
   /** Senders that still wait are refused. */
   | { kind: 'becomeSlave' }
   /** Lead clients to the present master. `isFirst`: enter the routes. */

@@ -114,6 +114,23 @@ test.each([
   confirm          -> 300`,
   ],
   [
+    'a store that is not whole serves only when no other is',
+    [IN_SYNC, MAJORITY],
+    `notWhole
+  won 5            -> copyFrom, saveEpoch 5
+  epochSaved 5 100 -> feedReplicas, moveClients isFirst
+  noneIsWhole      -> admitSends 1, becomeMaster, moveClients`,
+  ],
+  [
+    'after a forced election it does not wait for brokers that are away',
+    [IN_SYNC],
+    `notWhole
+  forced
+  won 5            -> copyFrom, saveEpoch 5
+  epochSaved 5 100 -> feedReplicas, moveClients isFirst
+  tick 3000        -> admitSends 1, becomeMaster, moveClients`,
+  ],
+  [
     'a full master hands over',
     [IN_SYNC, MAJORITY],
     `${SERVING}
@@ -176,6 +193,7 @@ function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => stri
     isWritable: true,
   };
   let [nowMs, listedId, ends] = [0, 0, new Map<number, number>()];
+  const saved = { kind: 'epochSaved' as const, isWhole: true, acceptsLoss: false };
   let contact: Facts['contact'] = 'electors';
   const replicas = { ends: () => ends, endOf: (id: number) => ends.get(id) ?? 0 };
   const step = (event: Event): string => {
@@ -190,7 +208,10 @@ function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => stri
     won: (epoch) => step({ kind: 'won', epoch, mayUseSpare: false }),
     lost: (epoch) => step({ kind: 'lost', epoch, master: { address: { host: 'b', port: 1 } } }),
     noMaster: () => step({ kind: 'noMaster' }),
-    epochSaved: (epoch, start) => step({ kind: 'epochSaved', epoch, start }),
+    epochSaved: (epoch, start) => step({ ...saved, epoch, start }),
+    notWhole: () => void (saved.isWhole = false),
+    forced: () => void (saved.acceptsLoss = true),
+    noneIsWhole: () => step({ kind: 'noneIsWhole' }),
     epochRefused: () => step({ kind: 'epochRefused' }),
     handOver: (wanted) => step({ kind: 'handOver', wanted }),
     woken: () => step({ kind: 'woken' }),

@@ -20,10 +20,26 @@
  *
  * A hand-over is a failover that the master begins: it holds sends back, waits until its successor has
  * the whole log, and asks for its election.
+ *
+ * The newest log wins even if its store lacks its first files or its tables. That broker only feeds
+ * its replicas: it stays a slave, writes nothing, and hands over to the first that is in sync. Without
+ * a snapshot, only whole stores follow it. It becomes the master if there is none (`feeding.ts`).
+ *
+ * Replicas report what they have written, not synced, so a power cut may take confirmed records. The
+ * elections allow for that: `state/replica-state.ts` notices the cut, and `chooseRestarted` in
+ * `controller/election-rules.ts` and `#isWon` in `raft/stream-raft.ts` then wait for more brokers.
  */
 import { assert } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { Effect, ElectionResult, Event, Facts, Master, Peer } from './core-events.ts';
+import type {
+  Effect,
+  ElectionResult,
+  Event,
+  Facts,
+  Master,
+  Peer,
+  SavedEpoch,
+} from './core-events.ts';
 import { type Quorum, type Reports, reachedBy } from './quorum.ts';
 import { SyncStateSetPolicy, type WantedSet } from './sync-state-policy.ts';
 
@@ -35,6 +51,8 @@ const RETRY_MS = 10_000;
 const ALONE_MS_MAX = 15_000;
 /** Longer than a broker may take to register with a name server that has returned. */
 const UNLISTED_MS_MAX = 15_000;
+/** After an election that accepts a loss, a broker waits so long for a replica to feed. */
+const UNFED_MS_MAX = 3000;
 const UNFIT = 'it lacks metadata, its disk is full, or too few brokers could copy its log lately';
 
 type Settings = Pick<
@@ -45,6 +63,8 @@ type Settings = Pick<
 /** One epoch as the master. */
 interface Office {
   readonly start: number;
+  /** While it only feeds: from when on it stops waiting for replicas that are not connected. */
+  feedsUntilMs: number | undefined;
   readonly policy: SyncStateSetPolicy;
   caughtUp: WantedSet;
   /** The brokers that a hand-over may yet elect, and from when on the result is certain. */
@@ -91,7 +111,9 @@ export class ReplicaCore {
           { ...event, kind: 'saveEpoch' },
         ];
       case 'epochSaved':
-        return this.#lead(event.epoch, event.start, facts);
+        return this.#lead(event, facts);
+      case 'noneIsWhole':
+        return this.#serve();
       case 'epochRefused':
         return this.#follow(this.epoch, undefined, true);
       case 'noMaster':
@@ -126,6 +148,10 @@ export class ReplicaCore {
     return limit;
   }
 
+  get isFeeding(): boolean {
+    return this.#office?.feedsUntilMs !== undefined;
+  }
+
   /** On a master: who keeps up with the log, whatever the electors know. */
   get caughtUp(): WantedSet {
     return this.#office?.caughtUp ?? { members: [], joining: [] };
@@ -146,11 +172,13 @@ export class ReplicaCore {
 
   // Roles
 
-  #lead(epoch: number, start: number, { log, nowMs, ownId }: Facts): Effect[] {
+  #lead(saved: SavedEpoch, { log, nowMs, ownId }: Facts): Effect[] {
+    const { acceptsLoss, epoch, isWhole, start } = saved;
     assert(this.isElected, 'an election before an epoch');
     assert(start <= log.writtenEnd, 'an epoch that begins within the log');
     this.#office = {
       start,
+      feedsUntilMs: acceptsLoss ? nowMs + UNFED_MS_MAX : Infinity,
       policy: new SyncStateSetPolicy(),
       caughtUp: { members: [ownId], joining: [] },
       successors: [],
@@ -160,6 +188,12 @@ export class ReplicaCore {
       flushedEnd: 0,
       majorityEnd: -1,
     };
+    return isWhole ? this.#serve(epoch) : [{ kind: 'feedReplicas' }, this.#enter(epoch)];
+  }
+
+  #serve(epoch = this.epoch): Effect[] {
+    assert(this.#office !== undefined, 'an office to serve in');
+    this.#office.feedsUntilMs = undefined;
     return [{ kind: 'admitSends', inSync: 1 }, { kind: 'becomeMaster' }, this.#enter(epoch)];
   }
 
@@ -196,7 +230,9 @@ export class ReplicaCore {
   #checkOffice(elapsedMs: number, facts: Facts): Effect[] {
     const office = this.#office;
     if (office === undefined) return [];
-    const { log, promisedEnd, quorum } = facts;
+    const { log, nowMs, promisedEnd, quorum, replicas } = facts;
+    const hasWaited = nowMs >= (office.feedsUntilMs ?? Infinity);
+    if (hasWaited && [...replicas.ends().values()].every((end) => end < 0)) return this.#serve();
     assert(promisedEnd <= log.writtenEnd, 'a master with all that it has promised');
     const isMajority = quorum.electable === 'majority';
     const progress = isMajority ? { ...facts, promisedEnd: 0 } : facts;
@@ -273,6 +309,7 @@ export class ReplicaCore {
     const isStalled = isWaiting && log.flushedEnd === office.flushedEnd;
     office.flushedEnd = log.flushedEnd;
     troubleMs.stalled = isStalled ? troubleMs.stalled + elapsedMs : 0;
+    if (this.isFeeding) return 'this broker lacks its first log files or metadata';
     if (!log.isWritable) return 'the disk is full';
     if (isStalled && troubleMs.stalled >= syncFlushTimeout) return 'the disk is stalled';
     return troubleMs.unlisted < UNLISTED_MS_MAX ? undefined : 'this broker reaches no name server';
@@ -322,7 +359,7 @@ export class ReplicaCore {
     if (office !== this.#office) return fail('this broker is no longer the master');
     // Senders get their answers first, if they can: a former master refuses those that still wait.
     const limit = Math.max(log.confirmOffset, this.confirmLimit(quorum, ownId, replicas));
-    const isAnswered = limit >= log.appendedEnd && log.confirmOffset >= heldEnd;
+    const isAnswered = this.isFeeding || (limit >= log.appendedEnd && log.confirmOffset >= heldEnd);
     const isStalled = office.troubleMs.stalled >= this.#settings.syncFlushTimeout;
     const isInVain = isStalled || quorum.votes > quorum.voters.length || nowMs >= untilMs;
     const isCopied = replicas.endOf(successor) >= log.appendedEnd;

@@ -26,6 +26,7 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** The present term of Raft. */
   readonly term?: number;
   readonly countDisks?: CountDisks;
+  readonly findOthers?: FindOthers;
   /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;

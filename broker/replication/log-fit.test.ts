@@ -94,6 +94,11 @@ test('a log that lacks its start is never continued, and one without records is 
     expect(fitLog({ ...own, start: own.end }, whole).kind).toBe('copyAnew');
   }));
 
+test('no log is replaced by that of a broker that only feeds', () =>
+  forAll(({ master, own }) => {
+    expect(fitLog(own, { ...master, isFeeding: true }).kind).not.toBe('copyAnew');
+  }));
+
 test('after an accepted loss, messages that no cut can save are kept', () =>
   forAll(({ master, own, shared }) => {
     const later = { ...own, start: shared + RECORD, end: own.end + 2 * RECORD };

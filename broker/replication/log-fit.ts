@@ -62,6 +62,8 @@ const OLDER_MASTER =
   'The master lacks all messages that this broker took as master: make this one the master again, and the other its slave. To give these messages up, remove this store';
 const BEGINS_LATER =
   "The master's log begins after the end of this slave's: remove the store of the slave";
+const NO_OVERLAP =
+  'The elected broker lacks its first log files, and this log ends before the rest: put them back. To give the older messages up, remove this store';
 const DELETED_ALONE =
   'This broker has deleted a topic while it ran without controllers: remove its store';
 
@@ -87,12 +89,13 @@ function cutBack(own: OwnLog, at: number): Fit {
 }
 
 /** Why following cannot make this log complete. No record needs to be compared then. */
-export function findGap(own: OwnLog, { minOffset }: MasterLog): string | undefined {
+export function findGap(own: OwnLog, { isFeeding, minOffset }: MasterLog): string | undefined {
   if (minOffset === undefined || own.end === 0) return undefined;
   if (own.end < minOffset) return 'the master has deleted what it lacks';
   const mayLackStart =
     (own.rules.mayBeElected && own.saved.lack === 'tables') || own.start === own.end;
-  return mayLackStart && own.start > minOffset ? 'its first files are missing' : undefined;
+  const canCopyMore = own.start > minOffset && isFeeding !== true;
+  return mayLackStart && canCopyMore ? 'its first files are missing' : undefined;
 }
 
 /** The offset up to which the logs are equal; undefined if nothing shows that they are related. */
@@ -107,6 +110,7 @@ function findSharedEnd(own: OwnLog, master: MasterLog): number | undefined {
 /** A log is replaced only if it is from the past of the same group. */
 function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (own.start === own.end) return undefined;
+  if (master.isFeeding === true) return NO_OVERLAP;
   // Without epochs there is no proof.
   if (master.history === undefined) return own.hasExpired() ? undefined : BEGINS_LATER;
   if (shared !== undefined) return own.rules.findPromise(shared, own, master);

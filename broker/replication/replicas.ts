@@ -59,6 +59,7 @@ export class Replicas {
   }
 
   start(): void {
+    if (this.#timer !== undefined) return;
     if (!this.#isPortHeld) this.#listen();
     this.#timer = this.#parts.runtime.clock.every(PULSE_MS, () => {
       for (const sender of this.senders) {

@@ -16,7 +16,7 @@ interface Parts {
 }
 
 export function copyHandlers({ isFromBroker, light, replication }: Parts): GroupHandlers {
-  const { address, config, journal, role, store } = replication;
+  const { address, config, core, journal, store } = replication;
   const ofMaster = {
     masterAddress: formatAddress(address),
     masterHaAddress: formatAddress({ host: address.host, port: config.haListenPort }),
@@ -26,21 +26,23 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
     // Slaves ask without an address. A slave has no log to offer.
     EXCHANGE_BROKER_HA_INFO: ({ header }) => {
       requireOwnGroup(config, header.brokerName);
-      return { header: role.isMaster && header.masterHaAddress === undefined ? ofMaster : {} };
+      const offersLog = replication.isLeading && header.masterHaAddress === undefined;
+      return { header: offersLog ? ofMaster : {} };
     },
 
     PREPARE_REPLICA: async ({ command, connection, header: { needsSnapshot, ...options } }) => {
-      if (!role.isMaster) refuse('Cannot prepare a replica: this broker is a slave');
+      if (!replication.isLeading) refuse('Cannot prepare a replica: this broker is a slave');
       requireSameOptions(replication, options);
       connection.isReplica = true;
       store.rawLog.noteCopies();
-      const isWanted = needsSnapshot || !journal().isOn;
+      const isWanted = !core.isFeeding && (needsSnapshot || !journal().isOn);
       const [snapshot] = isWanted
         ? await Promise.all([journal().writeSnapshot(), light.prepareReplica()])
         : [];
       const { isSync, mayLackTail = false, startMs } = replication.elections;
       const log = {
         minOffset: store.minOffset,
+        isFeeding: core.isFeeding || undefined,
         hasCompacted: store.compaction.isUsed || undefined,
       };
       const offer = replication.replicas.offer(isFromBroker(command));

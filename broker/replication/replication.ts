@@ -15,6 +15,7 @@ import { ReplicaCore } from './core.ts';
 import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';
 import type { Epochs } from './epochs.ts';
+import { NEEDS_SNAPSHOT, whenNoneIsWhole } from './feeding.ts';
 import { Follower, type FollowerParts } from './follower.ts';
 import { Replicas } from './replicas.ts';
 import { ReplicaState } from './state/replica-state.ts';
@@ -128,6 +129,7 @@ export class Replication<Source extends Elections = Elections> {
   async stop(): Promise<void> {
     const { atStop = [] } = this;
     this.atStop = undefined;
+    if (this.core.isFeeding) this.replicas.stop();
     await Promise.all(atStop.map(async (end) => await end()));
   }
 
@@ -137,7 +139,17 @@ export class Replication<Source extends Elections = Elections> {
     const logEnd = store.writtenEnd;
     this.step({ kind: 'won', epoch, mayUseSpare });
     if (role.isMaster) runtime.log.info('This broker is the master', { ...logged, logEnd });
-    return role.isMaster;
+    return this.isLeading;
+  }
+
+  /** Whether replicas may copy this log. */
+  get isLeading(): boolean {
+    return this.role.isMaster || this.core.isFeeding;
+  }
+
+  get runtimeInfo(): Record<string, string> {
+    const needsSnapshot = this.hasElections && (this.follower.lacksTables || !this.journal().isOn);
+    return { ...this.elections.runtimeInfo, ...(needsSnapshot && { [NEEDS_SNAPSHOT]: 'true' }) };
   }
 
   step(event: Event): void {
@@ -215,7 +227,7 @@ export class Replication<Source extends Elections = Elections> {
   onTablesLost(): void {
     this.follower.noteLostTables();
     if (this.state.saved.lack !== 'tables') return;
-    this.runtime.log.warn('Metadata is missing: this broker is elected only if no other can be');
+    this.runtime.log.warn('Metadata is missing: this broker serves only if no other can');
   }
 
   get #storedEnd(): number {
@@ -240,9 +252,6 @@ export class Replication<Source extends Elections = Elections> {
     saveEpoch: ({ epoch, mayUseSpare }) => this.step(this.#saveEpoch(epoch, mayUseSpare)),
     becomeMaster: (_, { admission, journal, role, runtime, store, topics }) => {
       assert(this.follower.master === undefined, 'a master that follows no other');
-      // Its predecessor may have acknowledged the whole log.
-      this.acknowledgedEnd = store.writtenEnd;
-      this.#accepters.clear();
       this.state.noteComplete();
       this.follower.metadataCopy.onOtherMaster();
       admission.onElected();
@@ -252,9 +261,19 @@ export class Replication<Source extends Elections = Elections> {
       role.become(0);
       store.confirm();
     },
+    feedReplicas: (_, { role }) => {
+      const { epoch } = this.core;
+      const isFeeding = () => this.core.isFeeding && this.core.epoch === epoch && !this.isStopped();
+      role.become(this.ownId);
+      this.replicas.start();
+      void whenNoneIsWhole(this, isFeeding).then(() => {
+        if (isFeeding()) this.step({ kind: 'noneIsWhole' });
+      });
+    },
     becomeSlave: (_, { admission, role }) => {
       // A slave refuses messages for another reason.
       admission.inSync(1, 1);
+      if (!role.isMaster) this.replicas.stop();
       role.become(this.ownId);
     },
     moveClients: ({ isFirst }, { ports }) => ports.onMaster(isFirst),
@@ -311,7 +330,8 @@ export class Replication<Source extends Elections = Elections> {
     const { logKind, runtime, store } = this.#parts;
     const { epochs, follower, state } = this;
     assert(epoch >= (epochs.last?.epoch ?? 0), 'an epoch that is not older than the log');
-    const isLossAccepted = epochs.last !== undefined && (follower.lossEpoch ?? epoch) >= epoch;
+    const acceptsLoss = (follower.lossEpoch ?? epoch) >= epoch;
+    const isLossAccepted = epochs.last !== undefined && acceptsLoss;
     const error = findDiskError(() => {
       if (!isLossAccepted) this.journal().requireReadable();
       const start = logKind.beginEpoch(state, store, epoch, this.requiredCopies);
@@ -323,8 +343,13 @@ export class Replication<Source extends Elections = Elections> {
       return { kind: 'epochRefused' };
     }
     const loss = { logEnd: store.writtenEnd, wallMs: runtime.clock.wallMs(), isNew: true };
-    this.lastLoss = isLossAccepted || state.logState === 'mayLackTail' ? loss : undefined;
-    return { kind: 'epochSaved', epoch, start: epochs.last?.start ?? 0 };
+    const mayLackTail = state.logState === 'mayLackTail' || follower.answer.isFeeding === true;
+    this.lastLoss = isLossAccepted || mayLackTail ? loss : undefined;
+    // Its predecessor may have acknowledged the whole log.
+    this.acknowledgedEnd = store.writtenEnd;
+    this.#accepters.clear();
+    const isWhole = state.saved.lack !== 'tables';
+    return { kind: 'epochSaved', epoch, start: epochs.last?.start ?? 0, isWhole, acceptsLoss };
   }
 
   /** Most reports release no sender and no consumer, and then no end-of-turn work is needed. */

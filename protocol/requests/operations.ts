@@ -244,6 +244,8 @@ export const operationRequests = {
       snapshotEnd: optional(long),
       /** A power cut may have removed messages that it had acknowledged: the slave must keep them. */
       mayLackTail: optional(flag),
+      /** It lacks its first files or its tables: no replica may give up its log for this one. */
+      isFeeding: optional(flag),
       /** A configured master answers senders only when slaves have the message. */
       isSync: optional(flag),
       /** For the replication port: see `broker/replication/replica-gate.ts`. */

@@ -23,7 +23,8 @@ function machine(seed = 1) {
       host[after === 'crash' ? 'crash' : 'kill']();
       runtime = host.boot();
       const facts = (() => ({ wasCrash: after !== 'stop' })) as MessageStore['facts'];
-      const state = new ReplicaState(runtime, '/data', { facts, writtenEnd: end as LogOffset });
+      const log = { minOffset: 0 as LogOffset, writtenEnd: end as LogOffset };
+      const state = new ReplicaState(runtime, '/data', { facts, ...log });
       state.note({});
       return state;
     },

@@ -9,7 +9,7 @@ import { Epochs } from '../epochs.ts';
 import { findDiskError } from './spare-file.ts';
 import { LACKS, type Lack, loadState, type Rank, type Saved, saveState } from './state-file.ts';
 
-type Store = Pick<MessageStore, 'facts' | 'writtenEnd'>;
+type Store = Pick<MessageStore, 'facts' | 'minOffset' | 'writtenEnd'>;
 
 export class ReplicaState {
   /** Empty unless this store has been in a group with elections. */
@@ -59,13 +59,13 @@ export class ReplicaState {
     return isOutside ? exit.offset : Number.POSITIVE_INFINITY;
   }
 
-  /** Records from outside the group only decide between logs that are otherwise equal. */
+  /** Records from outside the group, missing tables and missing first files only decide ties. */
   get rank(): Rank {
-    const { writtenEnd } = this.#store;
-    return {
-      epoch: this.saved.lack === 'tables' ? -1 : (this.epochs.at(writtenEnd)?.epoch ?? -1),
-      end: Math.min(writtenEnd, this.exitOffset + 1),
-    };
+    const { minOffset, writtenEnd } = this.#store;
+    const losesTie = this.saved.lack === 'tables';
+    if (losesTie && minOffset === writtenEnd) return { epoch: -1, end: 0 };
+    const end = Math.min(writtenEnd, this.exitOffset + 1) - Number(losesTie);
+    return { epoch: this.epochs.at(writtenEnd)?.epoch ?? -1, end };
   }
 
   /**

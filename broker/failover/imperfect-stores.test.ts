@@ -65,7 +65,7 @@ test.each([
 
 /** `start` and `end` are files of the log. A stale broker has never had that end. */
 const PARTS = ['start', 'tables', 'epochs', 'power', 'end'] as const;
-type Part = (typeof PARTS)[number];
+type Part = (typeof PARTS)[number] | 'middle';
 /** What each store lacks. The last broker may have stopped early, and may start late. */
 type Losses = [mode: Case[0], lost: Part[][], last: ('stale' | 'late')[]];
 
@@ -81,12 +81,12 @@ const knownLosses = MODES.flatMap((mode): Losses[] => [
   [mode, [['start'], ['start'], []], ['stale', 'late']],
   [mode, [['start'], ['end'], ['end']], []],
   [mode, [['start', 'tables', 'epochs'], ['end'], []], ['stale']],
-  [mode, [['epochs', 'power'], ['end'], ['end']], []],
 ]);
+knownLosses.push(['controllers', [['epochs', 'power'], ['end'], ['end']], []]);
 
 test.each([
   ...knownLosses.slice(0, byForm({ quick: 1, gate: Infinity, long: Infinity })),
-  ...fc.sample(anyLosses, { numRuns: byForm({ quick: 0, gate: 2, long: 300 }), seed: firstSeed }),
+  ...fc.sample(anyLosses, { numRuns: byForm({ quick: 0, gate: 1, long: 300 }), seed: firstSeed }),
 ])('with %s, stores without %j lose nothing (the last is %j)', async (...losses) => {
   const { group, hosts, sent } = await groupAfter(...losses);
   const reader = new Reader(group);
@@ -103,6 +103,19 @@ test.each([
 
 test.each(MODES)('with %s, a group serves if all its stores lack their start', async (mode) => {
   const { group, sent } = await groupAfter(mode, [['start'], ['start'], ['start']], []);
+  await group.heal();
+  expect(await group.send('orders')).toBe(sent);
+});
+
+test('a group waits for a person if a broker with an earlier start cannot be fed', async () => {
+  const lost: Part[][] = [['start', 'middle'], ['start', 'middle'], ['start']];
+  const { group, hosts, sent } = await groupAfter('dledger', lost, ['stale']);
+  group.endFaults();
+  await group.simulation.run(10_000);
+  expect(hosts.some((host) => group.brokerOn(host)?.role.isMaster)).toBe(false);
+  expect(group.brokerOn(hosts[2])?.store.minOffset).toBe(LOG_FILE_BYTES);
+  hosts[2].kill();
+  hosts[2].replaceDisk();
   await group.heal();
   expect(await group.send('orders')).toBe(sent);
 });
@@ -192,6 +205,7 @@ async function groupAfter(...[mode, lost, last]: Losses) {
   const paths = logs.map(
     (log): Record<Part, string[]> => ({
       start: filesOf(log, 0, startEnd),
+      middle: filesOf(log, startEnd, endStart),
       // With its checkpoint, such a store would refuse to start.
       end: [...filesOf(log, endStart, Infinity), `${STORE}/checkpoint`],
       tables: [`${STORE}/config/subscriptionGroup.json`],

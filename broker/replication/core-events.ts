@@ -48,7 +48,7 @@ export type Event = Readonly<
   | { kind: 'handOver'; wanted: number | undefined }
   /** The results of effects. */
   | ({ kind: 'epochSaved' } & SavedEpoch)
-  | { kind: 'noneIsWhole' }
+  | { kind: 'noneHasMore' }
   | { kind: 'epochRefused' }
   | { kind: 'woken' }
   | ({ kind: 'electionEnded' } & ElectionResult)

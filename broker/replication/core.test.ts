@@ -114,12 +114,12 @@ test.each([
   confirm          -> 300`,
   ],
   [
-    'a store that is not whole serves only when no other is',
+    'a store that is not whole serves only when no other has more',
     [IN_SYNC, MAJORITY],
     `notWhole
   won 5            -> copyFrom, saveEpoch 5
   epochSaved 5 100 -> feedReplicas, moveClients isFirst
-  noneIsWhole      -> admitSends 1, becomeMaster, moveClients`,
+  noneHasMore      -> admitSends 1, becomeMaster, moveClients`,
   ],
   [
     'after a forced election it does not wait for brokers that are away',
@@ -211,7 +211,7 @@ function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => stri
     epochSaved: (epoch, start) => step({ ...saved, epoch, start }),
     notWhole: () => void (saved.isWhole = false),
     forced: () => void (saved.acceptsLoss = true),
-    noneIsWhole: () => step({ kind: 'noneIsWhole' }),
+    noneHasMore: () => step({ kind: 'noneHasMore' }),
     epochRefused: () => step({ kind: 'epochRefused' }),
     handOver: (wanted) => step({ kind: 'handOver', wanted }),
     woken: () => step({ kind: 'woken' }),

@@ -23,7 +23,7 @@
  *
  * The newest log wins even if its store lacks its first files or its tables. That broker only feeds
  * its replicas: it stays a slave, writes nothing, and hands over to the first that is in sync. Without
- * a snapshot, only whole stores follow it. It becomes the master if there is none (`feeding.ts`).
+ * a snapshot, only whole stores follow it. It becomes the master if none has more (`feeding.ts`).
  *
  * Replicas report what they have written, not synced, so a power cut may take confirmed records. The
  * elections allow for that: `state/replica-state.ts` notices the cut, and `chooseRestarted` in
@@ -112,7 +112,7 @@ export class ReplicaCore {
         ];
       case 'epochSaved':
         return this.#lead(event, facts);
-      case 'noneIsWhole':
+      case 'noneHasMore':
         return this.#serve();
       case 'epochRefused':
         return this.#follow(this.epoch, undefined, true);

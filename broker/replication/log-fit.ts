@@ -63,7 +63,7 @@ const OLDER_MASTER =
 const BEGINS_LATER =
   "The master's log begins after the end of this slave's: remove the store of the slave";
 const NO_OVERLAP =
-  'The elected broker lacks its first log files, and this log ends before the rest: put them back. To give the older messages up, remove this store';
+  'The elected broker lacks its first log files, and this log ends before the rest begins. To give the older messages up, remove this store';
 const DELETED_ALONE =
   'This broker has deleted a topic while it ran without controllers: remove its store';
 

@@ -88,7 +88,11 @@ export function roleHandlers(replication: Replication): GroupHandlers {
         startOffset: start,
         endOffset: all[index + 1]?.start ?? Number.MAX_SAFE_INTEGER,
       }));
-      const names = { brokerId: role.brokerId, brokerName, clusterName };
+      const names = {
+        brokerId: replication.isLeading ? 0 : role.brokerId,
+        brokerName,
+        clusterName,
+      };
       return { body: epochCache.encode({ ...names, epochList, maxOffset: store.writtenEnd }) };
     },
 

@@ -15,7 +15,7 @@ import { ReplicaCore } from './core.ts';
 import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';
 import type { Epochs } from './epochs.ts';
-import { NEEDS_SNAPSHOT, whenNoneIsWhole } from './feeding.ts';
+import { NEEDS_SNAPSHOT, whenNoneHasMore } from './feeding.ts';
 import { Follower, type FollowerParts } from './follower.ts';
 import { Replicas } from './replicas.ts';
 import { ReplicaState } from './state/replica-state.ts';
@@ -266,8 +266,8 @@ export class Replication<Source extends Elections = Elections> {
       const isFeeding = () => this.core.isFeeding && this.core.epoch === epoch && !this.isStopped();
       role.become(this.ownId);
       this.replicas.start();
-      void whenNoneIsWhole(this, isFeeding).then(() => {
-        if (isFeeding()) this.step({ kind: 'noneIsWhole' });
+      void whenNoneHasMore(this, isFeeding).then(() => {
+        if (isFeeding()) this.step({ kind: 'noneHasMore' });
       });
     },
     becomeSlave: (_, { admission, role }) => {

@@ -69,6 +69,9 @@ type Part = (typeof PARTS)[number] | 'middle';
 /** What each store lacks. The last broker may have stopped early, and may start late. */
 type Losses = [mode: Case[0], lost: Part[][], last: ('stale' | 'late')[]];
 
+/** Without its checkpoint, a store knows no confirmed snapshot that could repair its tables. */
+const isWhole = (lost: Part[]): boolean =>
+  !lost.includes('start') && !(lost.includes('tables') && lost.includes('end'));
 const anyLosses = fc
   .tuple(
     fc.constantFrom(...MODES),
@@ -76,7 +79,7 @@ const anyLosses = fc
     fc.subarray<Losses[2][number]>(['stale', 'late']),
   )
   .filter(([, lost]) => lost.slice(0, 2).some((parts) => !parts.includes('end')))
-  .filter(([, lost]) => lost.some((parts) => !parts.includes('start')));
+  .filter(([, lost]) => lost.some((parts) => isWhole(parts)));
 const knownLosses = MODES.flatMap((mode): Losses[] => [
   [mode, [['start'], ['start'], []], ['stale', 'late']],
   [mode, [['start'], ['end'], ['end']], []],

@@ -9,6 +9,7 @@ import { SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import { delayLevelsOf, dueTimeOf } from '../delays/delay-levels.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import type { DueWalk } from '../timers/due-walk.ts';
 import type { Timers } from '../timers/timers.ts';
@@ -24,7 +25,7 @@ const MESSAGES_AT_ONCE = 256;
 
 export interface EscapingParts {
   readonly clock: Clock;
-  readonly config: Pick<BrokerConfig, 'transactionTimeOut'>;
+  readonly config: Pick<BrokerConfig, 'messageDelayLevel' | 'transactionTimeOut'>;
   readonly store: MessageStore;
   readonly transactions: Pick<Transactions, 'findOpen'>;
   readonly delays: DelayProgress;
@@ -37,12 +38,14 @@ export interface EscapingParts {
 
 export class Escaping {
   readonly #parts: EscapingParts;
+  readonly #delaysMs: () => readonly number[];
   readonly #entry = new QueueEntries();
   readonly #halves = this.#findHalves();
   #walk: DueWalk | undefined;
 
   constructor(parts: EscapingParts) {
     this.#parts = parts;
+    this.#delaysMs = delayLevelsOf(parts.config);
     for (const logOffset of parts.escapes.held) parts.courier.add(logOffset);
   }
 
@@ -69,18 +72,26 @@ export class Escaping {
     let range = isContinued ? known : { from: first, end: first };
     const entry = this.#entry;
     for (let left = this.#room; left > 0 && range.end < queue.maxOffset; left--) {
+      if (!store.isIntact(queue, range.end)) return;
       queue.entries(range.end, 1, entry);
       if (entry.count === 0 || !entry.isMessage(0)) {
-        if (!store.isIntact(queue, range.end)) return;
         // This log has lost the message. The master may have it, so no range must include it.
         range = { from: range.end + 1, end: range.end + 1 };
         continue;
       }
-      if (Number(entry.tagsCode(0)) > nowMs) return;
-      this.#hold(entry.logOffset(0));
+      const logOffset = entry.logOffset(0);
+      if (this.#dueTimeOf(queue, range.end, Number(entry.tagsCode(0))) > nowMs) return;
+      this.#hold(logOffset);
       range.end++;
       escapes.delayed.set(level, range);
     }
+  }
+
+  #dueTimeOf(queue: ConsumeQueue, offset: number, entryMs: number): number {
+    const storeMs = this.#parts.store.storeTimeOf(queue, offset);
+    const delayMs = this.#delaysMs()[queue.queueId];
+    if (storeMs === undefined || delayMs === undefined) return entryMs;
+    return dueTimeOf(entryMs, storeMs, delayMs);
   }
 
   #findTimed(nowMs: number): void {

@@ -25,6 +25,18 @@ export function delayLevelsOf(config: {
   };
 }
 
+/**
+ * When a message is due. The time in its queue entry has no checksum. It counts only if another delay
+ * of the level explains it, and a changed byte does not.
+ */
+export function dueTimeOf(entryMs: number, storeMs: number, delayMs: number): number {
+  const recordMs = storeMs + delayMs;
+  let difference = Math.abs(entryMs - recordMs);
+  const isDelay = Number.isSafeInteger(entryMs) && entryMs >= storeMs && difference % 1000 === 0;
+  while (difference > 0 && difference % 256 === 0) difference /= 256;
+  return isDelay && difference > 255 ? entryMs : recordMs;
+}
+
 /** Parses text such as `1s 5s 10m`. */
 function parseDelayLevels(text: string): number[] {
   return text.split(' ').map((delay) => {

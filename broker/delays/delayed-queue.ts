@@ -6,7 +6,7 @@
  * the log loses a copy, the message is delivered again.
  */
 
-import { type PropertyList } from '../../protocol/mod.ts';
+import { type PropertyList, type RecordView, SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import {
   type Clock,
   continueSoon,
@@ -22,6 +22,7 @@ import { findRealQueue } from '../storing/real-queue.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
 import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
+import { dueTimeOf } from './delay-levels.ts';
 import type { DelayProgress } from './delay-progress.ts';
 import type { DelayTopic, Destination } from './delay-topic.ts';
 import { ElapsedDelay } from './elapsed-delay.ts';
@@ -60,6 +61,8 @@ export class DelayedQueue {
   #next: number;
   /** Number of copies that the log has not confirmed yet. */
   #open = 0;
+  /** The time of the running turn. */
+  #nowMs = 0;
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -100,7 +103,7 @@ export class DelayedQueue {
 
   #deliverDue(): void {
     const { clock, delayTopic, store } = this.#parts;
-    const nowMs = clock.wallMs();
+    this.#nowMs = clock.wallMs();
     const logEndMax = store.appendedEnd + COPIES_PER_TURN.bytes;
     const queue = delayTopic.queueOf(this.#level);
     // The oldest messages may have expired.
@@ -110,58 +113,56 @@ export class DelayedQueue {
       queue.entries(this.#next, COPIES_PER_TURN.messages, entry);
       // Otherwise the entry stands for a message that was lost with a part of the log.
       const isMessage = entry.count > 0 && entry.isMessage(0);
-      const waitMs = isMessage ? Number(entry.tagsCode(0)) - nowMs : 0;
-      if (waitMs > 0 && !this.#elapsed.hasPassed(this.#next, queue.maxOffset)) {
-        this.#sleep(waitMs);
-        return;
-      }
       if (count >= copiesOfTurn(this.#parts.intake) || store.appendedEnd >= logEndMax) {
         this.#timer?.cancel();
         this.#timer = continueSoon(clock, this.#onTime);
         return;
       }
-      const isDone = isMessage ? this.#deliver(this.#next, entry.logOffset(0)) : this.#skipLost();
-      if (!isDone) {
-        this.#sleep(RETRY_MS);
+      const waitMs = isMessage ? this.#deliver(this.#next, entry.logOffset(0)) : this.#skipLost();
+      if (waitMs > 0) {
+        this.#sleep(waitMs);
         return;
       }
     }
   }
 
-  /** Delivers the message at `logOffset`; returns false if it cannot be stored now. */
-  #deliver(offset: number, logOffset: number): boolean {
+  /** Delivers the message at `logOffset`; returns 0, or how long it must wait. */
+  #deliver(offset: number, logOffset: number): number {
     return (
       this.#attempt(offset, logOffset, this.#destinationOf) ??
       this.#attempt(offset, logOffset, this.#longestDelay) ??
-      false
+      RETRY_MS
     );
   }
 
   /** Undefined after a bug. The next master would meet it too, so it must not end this one. */
-  #attempt(offset: number, logOffset: number, route: Route): boolean | undefined {
+  #attempt(offset: number, logOffset: number, route: Route): number | undefined {
     try {
       return this.#copy(offset, logOffset, route);
     } catch (error) {
       this.#parts.internalErrors.contain('a delayed message', error, { logOffset });
       this.#next = Math.min(this.#next, offset);
-      return error instanceof DiskError ? false : undefined;
+      return error instanceof DiskError ? RETRY_MS : undefined;
     }
   }
 
-  #copy(offset: number, logOffset: number, route: Route): boolean {
+  #copy(offset: number, logOffset: number, route: Route): number {
     const { escaped, intake, log, sent } = this.#parts;
-    if (escaped.isAwaited) return false;
+    if (escaped.isAwaited) return RETRY_MS;
     if (escaped.hasDelayed(this.#level, offset, logOffset)) {
       this.#passOver();
-      return true;
+      return 0;
     }
-    const message = this.#reader.find(logOffset);
+    const entryMs = Number(this.#entry.tagsCode(0));
+    const message = this.#find(offset, logOffset);
+    const waitMs = message === undefined ? 0 : this.#waitMsOf(message, entryMs);
+    if (waitMs > 0) return waitMs;
     const destination = message && route(this.#reader.properties);
     if (message === undefined || destination === undefined) {
-      if (!this.#isIntact(offset)) return false;
+      if (!this.#isIntact(offset)) return RETRY_MS;
       log.warn('Skipped a delayed message that is missing or names no topic', { logOffset });
       this.#passOver();
-      return true;
+      return 0;
     }
     // Advance before storing: during the append, the log may report earlier messages as lost, which
     // sets `#next` back.
@@ -169,7 +170,7 @@ export class DelayedQueue {
     const copy = copyOf(message, destination);
     if (storeMessage(intake, copy) !== 'stored') {
       this.#next = Math.min(this.#next, offset);
-      return false;
+      return RETRY_MS;
     }
     this.#open++;
     const { logEnd } = intake.output;
@@ -177,7 +178,23 @@ export class DelayedQueue {
     intake.whenStored((result) =>
       this.#onResult(offset, result === 'lost' && !this.#isStillInLog(logEnd)),
     );
-    return true;
+    return 0;
+  }
+
+  /** Undefined also if a changed entry leads to another message. */
+  #find(offset: number, logOffset: number): RecordView | undefined {
+    const message = this.#reader.find(logOffset);
+    const isIts = message?.queueOffset === offset && message.queueId === this.#level - 1;
+    return isIts && message.hasTopic(SCHEDULE_TOPIC) ? message : undefined;
+  }
+
+  #waitMsOf({ queueOffset, storeTimestamp }: RecordView, entryMs: number): number {
+    const { delayTopic } = this.#parts;
+    const waitMs =
+      dueTimeOf(entryMs, storeTimestamp, delayTopic.delayMs(this.#level)) - this.#nowMs;
+    if (waitMs <= 0) return 0;
+    const { maxOffset } = delayTopic.queueOf(this.#level);
+    return this.#elapsed.hasPassed(queueOffset, maxOffset) ? 0 : waitMs;
   }
 
   /** Whether a former master still has this copy. If its log is cut later, the progress goes back. */
@@ -191,11 +208,11 @@ export class DelayedQueue {
     return store.isIntact(delayTopic.queueOf(this.#level), offset);
   }
 
-  /** Skips an entry without a message; returns false if the queue must be repaired first. */
-  #skipLost(): boolean {
+  /** Skips an entry without a message, unless the queue must be repaired first. */
+  #skipLost(): number {
     const isIntact = this.#isIntact(this.#next);
     if (isIntact) this.#passOver();
-    return isIntact;
+    return isIntact ? 0 : RETRY_MS;
   }
 
   #passOver(): void {

@@ -1,4 +1,5 @@
 /** Delay levels, as seen by producers and operators. */
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeRecords, encodeBatch, parseProperties } from '../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
@@ -10,7 +11,8 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
-import { delayLevelsOf } from './delay-levels.ts';
+import { byForm } from '../../test/form.ts';
+import { delayLevelsOf, dueTimeOf } from './delay-levels.ts';
 import { DelayProgress } from './delay-progress.ts';
 import { ElapsedDelay } from './elapsed-delay.ts';
 
@@ -94,6 +96,38 @@ test('after a restart delivery continues, also for levels that are no longer con
     await sleep(runtime.clock, 5000);
     expect(await records(world)).toHaveLength(3);
   });
+});
+
+test('a changed byte in the queue of a level makes no message early or late', async () => {
+  const anyPlace = fc.tuple(fc.nat(39), fc.nat(7));
+  const property = fc.asyncProperty(anyPlace, ([position, bit]) =>
+    withBroker(['messageDelayLevel=4s'], async (world) => {
+      const { ask, host, restart, runtime } = world;
+      for (const text of 'ab') await ask('SEND_MESSAGE', delayed('1'), Buffer.from(text));
+      await restart();
+      host.flipBit(`${STORE}/consumequeue/SCHEDULE_TOPIC_XXXX/0/${'0'.repeat(20)}`, position, bit);
+      await restart();
+      await sleep(runtime.clock, 3000);
+      expect(await records(world)).toEqual([]);
+      await sleep(runtime.clock, 1300);
+      expect((await records(world)).map((record) => String(record.body))).toEqual(['a', 'b']);
+    }),
+  );
+  const numRuns = byForm({ quick: 2, gate: 8, long: 150 });
+  await fc.assert(property, { numRuns, examples: [[[12, 7]], [[13, 0]]] });
+});
+
+test('a message keeps its time if the delay of its level changes, but not if a byte does', () => {
+  const storeMs = 1_700_000_000_000;
+  const dueMs = storeMs + 60_000;
+  expect(dueTimeOf(dueMs, storeMs, 5000)).toBe(dueMs);
+  const times = Array.from({ length: 8 * 256 }, (_, index) => {
+    const bytes = Buffer.alloc(8);
+    bytes.writeBigInt64BE(BigInt(dueMs));
+    bytes[index >> 8] = index & 255;
+    return dueTimeOf(Number(bytes.readBigInt64BE()), storeMs, 60_000);
+  });
+  expect(new Set(times)).toEqual(new Set([dueMs]));
 });
 
 test('messages of a deleted topic do not block others', async () => {

@@ -41,7 +41,7 @@ export interface LateMessagesParts {
   readonly mappings: QueueMappings;
   readonly otherBrokers: OtherBrokers;
   readonly offsets: Pick<ConsumerOffsets, 'commit' | 'find'>;
-  readonly store: Pick<MessageStore, 'findRecord'>;
+  readonly store: Pick<MessageStore, 'findRecord' | 'isIntact'>;
 }
 
 /** A group of the system: tools do not show it. */
@@ -134,6 +134,7 @@ export class LateMessages {
     for (let offset = Math.max(done, queue.minOffset); offset < queue.maxOffset; offset++) {
       // This broker may have become a replica meanwhile.
       if (this.#timer === undefined) return;
+      if (!this.#parts.store.isIntact(queue, offset)) return;
       queue.entries(offset, 1, entry);
       const isMessage = entry.count === 1 && entry.isMessage(0);
       const message = isMessage ? findMessage(this.#parts.store, entry.logOffset(0)) : undefined;

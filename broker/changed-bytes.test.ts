@@ -1,4 +1,5 @@
 /** Any byte of any kind of record changes, or becomes unreadable, on any one broker of a group. */
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   decodeRecord,
@@ -13,7 +14,9 @@ import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
 import { GroupClient } from '../simulation/life/group-client.ts';
 import type { Host, Simulation } from '../simulation/mod.ts';
 import { byForm, firstSeed } from '../test/form.ts';
+import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
 import type { Broker } from './mod.ts';
+import { ReplicaState } from './replication/state/replica-state.ts';
 
 interface Group {
   readonly simulation: Simulation;
@@ -229,4 +232,24 @@ test('a repeated batch is stored once, although DLedger has headers between its 
   const send = () => simulation.settle(client.attemptSend('orders', encodeBatch(items), fields));
   const first = { fields: { queueOffset: '0' } };
   expect([await send(), await send()]).toMatchObject([first, first]);
+});
+
+test('a killed broker that cuts a record does not count as complete, whatever it looks like', async () => {
+  const property = fc.asyncProperty(fc.nat(1), fc.nat(1600), async (record, byte) => {
+    const driven = new DrivenStore({ hasCopies: true });
+    const openState = async (): Promise<ReplicaState> =>
+      new ReplicaState(driven.runtime, FOLDER, await driven.open());
+    (await openState()).save({});
+    // An unfinished write has sectors of zeros too.
+    const message = { body: '\0'.repeat(1500) };
+    driven.put(message, message);
+    const [{ writtenEnd }, path] = [driven.store, driven.store.rawLog.pathOf(0)];
+    driven.kill();
+    expect((await openState()).logState).toBe('restarted');
+    driven.kill();
+    driven.host.flipBit(path, (record * writtenEnd) / 2 + byte, 0);
+    const { logState } = await openState();
+    expect(driven.store.writtenEnd === writtenEnd || logState === 'mayLackTail').toBe(true);
+  });
+  await fc.assert(property, { numRuns: 5 * length });
 });

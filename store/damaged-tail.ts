@@ -7,6 +7,7 @@
  */
 import type { Timer } from '../runtime/mod.ts';
 import { requireDiskError } from './files/store-error.ts';
+import { clearUnreadable } from './log/leftovers.ts';
 import { LogScan, type ScannedRecord } from './log/log-scan.ts';
 import { type LogOffset, logOffset } from './log/offsets.ts';
 import type { StoreParts } from './opening.ts';
@@ -38,6 +39,7 @@ export class DamagedTail {
         if (this.#from < log.writtenEnd) {
           if (!isSaved) saveLeftovers(runtime, { ...parts, segments: log.segments }, this.#from);
           isSaved = true;
+          clearUnreadable(log.segments, this.#from, this.#from);
           cutAt(logOffset(this.#from));
           runtime.log.warn(CUT_AT_DAMAGE, { from: this.#from });
         }

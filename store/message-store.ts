@@ -32,7 +32,7 @@ export const STAGED_BYTES_MAX = 8 * 1024 * 1024;
 /** The same for copied records. A replica that catches up would otherwise outgrow the tail of its log. */
 const COPIED_BYTES_MAX = 512 * 1024;
 
-export interface StoreFacts {
+export interface StoreFacts extends Pick<StoreParts['recovered'], 'hasCutRecords'> {
   readonly minOffset: LogOffset;
   readonly maxOffset: LogOffset;
   readonly confirmOffset: LogOffset;
@@ -367,6 +367,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       wasOwnCrash,
       wasOurs,
       lacksCheckpoint: this.parts.lacksCheckpoint,
+      hasCutRecords: this.parts.recovered.hasCutRecords,
       lacksStart: logStart.wasMissing,
       lacksLastFiles: this.parts.filesEnd.lacksFiles,
     };

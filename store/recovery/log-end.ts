@@ -40,6 +40,20 @@ export function findDamageEnd(segments: Segments, offset: number): number | unde
   return lacksSector(bytes, offset, from, size) ? undefined : offset + size;
 }
 
+/**
+ * Whether the write of the invalid record at `offset` has reached its seal or a later record. A write
+ * that ends with its process leaves only a beginning, and a failed one is marked with zeros.
+ */
+export function hasWrittenRecord(segments: Segments, offset: number): boolean {
+  if (isZeros(segments.salvage(offset, BLANK_BYTES))) return false;
+  const end = Math.min(segments.end, offset + SEARCHED_BYTES);
+  const bytes = segments.salvage(offset, end - offset);
+  const hasSeal = [offset, offset + ENTRY_HEADER_BYTES].some((at) =>
+    bytes.includes(sealStartOf(at)),
+  );
+  return hasSeal || new LogScan(segments).findNext(offset + 1, end) !== undefined;
+}
+
 export interface LeftoverParts {
   readonly segments: Segments;
   readonly truncationArchive: TruncationArchive;

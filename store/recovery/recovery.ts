@@ -25,7 +25,7 @@ import { type LogRange, LogScan, logDamage, type ScanOptions } from '../log/log-
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
-import { findDamageEnd } from './log-end.ts';
+import { findDamageEnd, hasWrittenRecord } from './log-end.ts';
 
 /** At most this much of the log's end, or its last two files if that is more, is written again. */
 const REWRITE_BYTES_MAX = 1024 * 1024 * 1024;
@@ -64,6 +64,8 @@ export interface Recovered {
   readonly hasLeftovers: boolean;
   /** Whether the log ends at a damaged record. It and those after it may have been acknowledged. */
   readonly isCutAtDamage: boolean;
+  /** Whether records are cut that only a power failure, or damage, can have left like that. */
+  readonly hasCutRecords: boolean;
   /** The damaged parts before `registeredEnd`. */
   readonly skipped: readonly LogRange[];
 }
@@ -345,6 +347,7 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
     isRebuilt: false,
     hasLeftovers: new LogScan(segments).find(end) !== undefined,
     isCutAtDamage: scan.error ? parts.startsAsReplica : findDamageEnd(segments, end) !== undefined,
+    hasCutRecords: segments.hasCopies && hasWrittenRecord(segments, end),
     skipped,
   };
 }
@@ -358,13 +361,12 @@ function isInTail({ extents, segments, startsAsReplica }: RecoveryParts, scan: S
 
 /**
  * Where the log goes on after changed or unreadable bytes; undefined if it ends there. Damage is kept
- * for the repair, except for unreadable bytes in the tail.
+ * for the repair, except for unreadable bytes that no record follows.
  */
 function skipDamage(parts: RecoveryParts, scan: Scan, at: number, error?: DiskError) {
   const { segments, startsAsReplica } = parts;
   if (scan.isEndKnown) return undefined;
   if (error === undefined) return findDamageEnd(segments, at);
-  if (isInTail(parts, scan, at)) return undefined;
   const next = new LogScan(segments).findNext(at + 1, segments.end);
   // Nothing shows where the log ends, and these may be the only copies of its last messages.
   if (next === undefined && !startsAsReplica) throw error;

@@ -104,11 +104,11 @@ test('a start after a crash cuts nothing that another broker can repair', async 
 });
 
 test('an unconfirmed end is cut at damage of which nobody has a copy', async () => {
-  const property = fc.asyncProperty(anyPlace, async (place) => {
+  const property = fc.asyncProperty(anyPlace, fc.boolean(), async (place, isUnreadable) => {
     const driven = await Damaged.filled({}, 'b', 1);
     driven.kill();
     driven.hasOthers = false;
-    const offset = driven.damage({ ...place, record: Math.max(1, place.record) });
+    const offset = driven.damage({ ...place, record: Math.max(1, place.record) }, isUnreadable);
     const store = await driven.open({ confirmBy: () => 0, startsAsReplica: true });
     await driven.pass(200);
     expect(store.facts()).toMatchObject({ lacksLastFiles: true, maxOffset: offset });
@@ -238,16 +238,20 @@ test.each([true, false])('a log can be cut where damage begins: unreadable %s', 
   expect(store.writtenEnd).toBe(offset);
 });
 
-test('a replica cuts the unconfirmed end of its log at an unreadable page', async () => {
+test('a replica cuts the unconfirmed end of its log at an unreadable page that nobody has', async () => {
   const property = fc.asyncProperty(fc.integer({ min: 1, max: 4 }), async (page) => {
     const driven = await Damaged.filled({}, 'b', 1);
     const [{ log }, served] = [driven, driven.served()];
     driven.kill();
     driven.host.failReads(pathOf(page * PAGE_BYTES), (page * PAGE_BYTES) % FILE_BYTES, PAGE_BYTES);
+    driven.hasOthers = false;
     await driven.open({ startsAsReplica: true, confirmBy: () => 0 });
     driven.crash();
+    await driven.open({ startsAsReplica: true, confirmBy: () => 0 });
+    await driven.pass(200);
+    expect(driven.store.facts().lacksLastFiles).toBe(true);
+    driven.crash();
     const store = await driven.open();
-    expect(store.facts().lacksLastFiles).toBe(true);
     for (const [at, copy] of driven.copies) {
       if (at < store.appendedEnd) continue;
       if (copy.length === BLANK_BYTES) store.appendBlank(viewOf(copy));
@@ -264,6 +268,7 @@ test('any other unreadable page is repaired, and what follows it stays', async (
     { checkpointAt: 1 },
     { checkpointAt: 1, startsAsReplica: true },
     { checkpointAt: 1, confirmBy: () => 0 },
+    { checkpointAt: 1, startsAsReplica: true, confirmBy: () => 0 },
     { checkpointAt: -1, startsAsReplica: true, confirmBy: () => 0 },
   );
   const property = fc.asyncProperty(fc.nat(3), anyStart, async (page, start) => {

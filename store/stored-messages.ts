@@ -22,6 +22,7 @@ import type { StoreParts } from './opening.ts';
 import type { ConsumeQueue } from './queues/consume-queue.ts';
 import type { StoredTopic } from './queues/stored-topic.ts';
 import { ColdReader } from './reading/cold-reader.ts';
+import { HashCheck } from './reading/hash-check.ts';
 import { KeySearch } from './reading/key-search.ts';
 import { PropertyReader } from './reading/property-reader.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
@@ -70,10 +71,11 @@ export class StoredMessages {
       queuesOf: (topic) => (this.topicNames.has(topic) ? this.queuesOf(topic) : []),
       logMin: () => log.minOffset,
     });
-    this.#reader = new QueueReader(options.readLimits);
+    const hashes = new HashCheck(this.properties, parts.repair.log);
+    this.#reader = new QueueReader(options.readLimits, hashes);
     this.#spans = new SpanReader(log, parts.repair.log);
     this.expiry = parts.expiry;
-    this.coldReader = new ColdReader(parts);
+    this.coldReader = new ColdReader(parts, hashes);
     this.compactedTransfer = new CompactedTransfer(parts);
     this.topicRetentions = new TopicRetentions({
       ...parts,

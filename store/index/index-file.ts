@@ -14,9 +14,10 @@ import {
   writeLong,
   writeViewLong,
 } from '../../protocol/mod.ts';
-import type { FileRange, OpenFile } from '../../runtime/mod.ts';
+import type { FileRange } from '../../runtime/mod.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
+import { clearingFile, type IndexBytes } from './clearing-file.ts';
 import {
   AT,
   ENTRY,
@@ -50,6 +51,7 @@ export class IndexFile {
   readonly path: string;
   readonly name: string;
   readonly #files: OpenFiles;
+  readonly #file: IndexBytes;
   readonly #size: IndexSize;
   /** The fields of the header. */
   #beginTime = 0;
@@ -67,13 +69,17 @@ export class IndexFile {
   #stagedView: DataView = NO_VIEW;
   /** Number of the first entry in `#staged`. */
   #stagedFirst = 1;
-  /** Whether a search has found an impossible value. */
+  /** Whether a search has found an impossible value, or a page was unreadable. */
   isDamaged = false;
   readonly #entry: Buffer = Buffer.alloc(ENTRY_BYTES);
   readonly #entryView: DataView = viewOf(this.#entry);
 
   constructor(files: OpenFiles, path: string, size: IndexSize) {
     this.#files = files;
+    this.#file = clearingFile(
+      () => files.open(path),
+      () => (this.isDamaged = true),
+    );
     this.path = path;
     this.name = path.slice(path.lastIndexOf('/') + 1);
     this.#size = size;
@@ -405,10 +411,6 @@ export class IndexFile {
         else this.slots.set(hash % this.#size.slots, number);
       }
     }
-  }
-
-  get #file(): OpenFile {
-    return this.#files.open(this.path);
   }
 
   #entryAt(number: number): number {

@@ -179,15 +179,21 @@ export class BatchQueue extends ConsumeQueue {
     let high = files.end;
     while (low < high) {
       const middle = low + Math.floor((high - low) / 2);
-      if (files.read(middle, unit) && isExpired(unit, logMin)) low = middle + 1;
+      if (files.read(middle, unit) && this.#isExpired(unit, logMin)) low = middle + 1;
       else high = middle;
     }
     const first = files.read(low, unit) ? unit.first : this.#max;
-    this.#min = Math.max(this.#min, Math.min(first, this.damagedFrom));
+    // The two are equal, unless one has changed.
+    const expiredEnd = low < files.end && files.read(low - 1, unit) ? unit.end : first;
+    this.#min = Math.max(this.#min, Math.min(first, expiredEnd, this.damagedFrom));
+  }
+
+  lowerMin(offset: number): void {
+    this.#min = Math.min(this.#min, offset);
   }
 
   removeExpired(logMin: number): void {
-    while (this.#files.removeFirst((unit) => isExpired(unit, logMin)));
+    while (this.#files.removeFirst((unit) => this.#isExpired(unit, logMin)));
     this.correctMin(logMin);
   }
 
@@ -319,9 +325,9 @@ export class BatchQueue extends ConsumeQueue {
     this.#found = low;
     return low;
   }
-}
 
-/** A damaged unit counts as present: reading it starts the repair. */
-function isExpired(unit: UnitView, logMin: number): boolean {
-  return unit.isWritten && unit.logOffset < logMin;
+  /** A damaged unit counts as present: reading it starts the repair. */
+  #isExpired({ first, isWritten, logOffset }: UnitView, logMin: number): boolean {
+    return isWritten && logOffset < logMin && (first < this.#min || !this.isOutOfOrder(first));
+  }
 }

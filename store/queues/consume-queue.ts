@@ -148,6 +148,9 @@ export abstract class ConsumeQueue {
   /** Moves `minOffset` past the messages that are no longer in the log. */
   abstract correctMin(logMin: number): void;
 
+  /** The log still has the message at `offset`, although its entry may say that it has expired. */
+  abstract lowerMin(offset: number): void;
+
   /**
    * Removes the oldest files whose messages are all gone from the log; the last file always stays.
    */
@@ -156,6 +159,27 @@ export abstract class ConsumeQueue {
   /** Queue offset of the first message in the record of the message at `offset`. */
   firstOfRecord(offset: number): number {
     return offset;
+  }
+
+  /** Whether the message has expired or is lost. A damaged entry counts as present. */
+  isGone(offset: number, logMin: number): boolean {
+    if (offset >= this.damagedFrom && offset < this.damagedEnd) return false;
+    const run = new QueueEntries();
+    this.entries(offset, 1, run);
+    return run.count === 1 && run.isGone(0, logMin) && !this.isOutOfOrder(offset);
+  }
+
+  /**
+   * Whether the entry before this message is damaged, or points to a later record. No record can
+   * confirm an entry that points to the expired part of the log, so only this shows a change.
+   */
+  isOutOfOrder(offset: number): boolean {
+    const [logOffset, before] = [this.logOffsetOf(offset), this.firstOfRecord(offset) - 1];
+    if (logOffset < 0 || before < this.firstEntry) return false;
+    const run = new QueueEntries();
+    this.entries(before, 1, run);
+    if (run.count === 0) return true;
+    return run.isMessage(0) ? run.logOffset(0) > logOffset : !run.isGone(0, 0);
   }
 
   /** Log offset of the message at `offset`; -1 if there is none. */

@@ -281,13 +281,17 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     this.checkFiles();
     let low = Math.max(this.#min, this.firstEntry);
     // Usually there is nothing to move.
-    let high = low < this.#max && this.#isGone(low, logMin) ? this.#max : low;
+    let high = low < this.#max && this.isGone(low, logMin) ? this.#max : low;
     while (low < high) {
       const middle = low + Math.floor((high - low) / 2);
-      if (this.#isGone(middle, logMin)) low = middle + 1;
+      if (this.isGone(middle, logMin)) low = middle + 1;
       else high = middle;
     }
     this.#min = Math.min(low, this.#max);
+  }
+
+  lowerMin(offset: number): void {
+    this.#min = Math.min(this.#min, offset);
   }
 
   removeExpired(logMin: number): void {
@@ -297,16 +301,12 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
       const last = this.firstEntry + this.#files.entriesPerFile - 1;
       this.entries(last, 1, run);
       if (last >= this.#written || run.count === 0 || run.logOffset(0) >= logMin) break;
+      // If that entry is damaged, the end of the next file decides.
+      const later = Math.min(last + this.#files.entriesPerFile, this.#max - 1);
+      if (!this.isGone(last, logMin) && !this.isGone(later, logMin)) break;
       this.#files.removeFirst();
     }
     this.correctMin(logMin);
-  }
-
-  /** A damaged entry counts as present: reading it starts the repair. */
-  #isGone(offset: number, logMin: number): boolean {
-    const run = new QueueEntries();
-    this.entries(offset, 1, run);
-    return run.count === 1 && run.isGone(0, logMin);
   }
 
   get firstEntry(): number {

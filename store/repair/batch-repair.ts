@@ -54,7 +54,7 @@ export class BatchRepair {
     const record = this.#scan.find(run.logOffset(0));
     if (record?.isSuspect && this.#parts.logRepair.request(record.logOffset)) return false;
     const isIts = record !== undefined && isOf(queue, record);
-    return isIts || run.isGone(0, this.#parts.log.minOffset);
+    return isIts || queue.isGone(offset, this.#parts.log.minOffset);
   }
 
   /** Starts the repair of the entries from `first` on. */

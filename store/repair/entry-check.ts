@@ -1,6 +1,6 @@
 /**
- * Compares the records that the scan of the log has read with their queue entries. No reader can
- * notice a changed tags code, because a filter skips the record without reading it.
+ * Compares the records that the scan of the log has read with their queue entries. Readers do not
+ * repair a changed tags code, and may take the oldest message of a queue for expired.
  *
  * Records are collected first, about `RECORDS_MAX` at most, so that one read of a queue serves many.
  */
@@ -112,18 +112,20 @@ export class EntryCheck {
   #compare(queue: ConsumeQueue, records: readonly Expected[]): void {
     // A running repair would forget a new request. The next pass looks again.
     if (queue.damagedFrom < queue.damagedEnd) return;
+    const logMin = this.#parts.log.minOffset;
     const { minOffset, maxOffset } = queue;
+    // One changed entry can hide the message before `minOffset`.
+    const hidden = minOffset > queue.firstEntry ? queue.firstOfRecord(minOffset - 1) : minOffset;
     const kept = records.filter(
       ({ logOffset, queueOffset }) =>
-        logOffset >= this.#parts.log.minOffset &&
-        queueOffset >= minOffset &&
-        queueOffset < maxOffset,
+        logOffset >= logMin && queueOffset >= hidden && queueOffset < maxOffset,
     );
-    const { changed, elsewhere } = findDifferences(queue, kept);
+    const { changed, elsewhere } = findDifferences(queue, kept, logMin);
     // After a topic was deleted and created again, its entries rightly point to other records.
     const last = elsewhere.at(-1);
     if (last !== undefined && !this.#repair.isIntact(queue, last)) changed.push(last);
     if (changed.length === 0) return;
+    queue.lowerMin(Math.min(...changed));
     this.#repair.request(queue, Math.min(...changed), Math.max(...changed) + 1);
   }
 }
@@ -139,7 +141,7 @@ function findQueue({ topic, queueId }: Collected): ConsumeQueue | undefined {
 }
 
 /** The offsets of the entries that describe their record wrongly, or do not point to it. */
-function findDifferences(queue: ConsumeQueue, records: readonly Expected[]) {
+function findDifferences(queue: ConsumeQueue, records: readonly Expected[], logMin: number) {
   const [changed, elsewhere]: [number[], number[]] = [[], []];
   const run = new QueueEntries();
   const entriesMax = queue.topic.hasBatches ? 1 : RECORDS_PER_STEP;
@@ -151,7 +153,7 @@ function findDifferences(queue: ConsumeQueue, records: readonly Expected[]) {
     }
     const index = queueOffset - first;
     if (run.count === 0 || run.logOffset(index) !== logOffset) {
-      elsewhere.push(queueOffset);
+      (looksExpired(run, index, logMin) ? changed : elsewhere).push(queueOffset);
       continue;
     }
     // The time of a delayed message comes from delay levels that may have changed since.
@@ -160,4 +162,8 @@ function findDifferences(queue: ConsumeQueue, records: readonly Expected[]) {
     if (hasOtherHash || run.size(index) !== size) changed.push(queueOffset);
   }
   return { changed, elsewhere };
+}
+
+function looksExpired(run: QueueEntries, index: number, logMin: number): boolean {
+  return run.count > 0 && run.isMessage(index) && run.logOffset(index) < logMin;
 }

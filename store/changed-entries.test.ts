@@ -1,0 +1,144 @@
+/** A byte of a queue or of the index changes, or becomes unreadable, in a store that has replicas. */
+import fc from 'fast-check';
+import { expect, test, vi } from 'vitest';
+import { decodeRecords, javaHash } from '../protocol/mod.ts';
+import { byForm } from '../test/form.ts';
+import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
+import { QueueQuery, QueueRead } from './mod.ts';
+
+const numRuns = byForm({ quick: 4, gate: 20, long: 1000 });
+const FILE_ENTRIES = 10;
+const MESSAGES = 32;
+/** The messages before it were in the first file of the log. */
+const OLDEST = 7;
+const KINDS = [
+  { folder: 'consumequeue', entryBytes: 20 },
+  { folder: 'batchconsumequeue', entryBytes: 46 },
+] as const;
+type Kind = (typeof KINDS)[number];
+
+const nameOf = (start: number): string => String(start).padStart(20, '0');
+const tagOf = (offset: number): string => (offset % 2 === 0 ? 'TagB' : 'TagC');
+const kept = Array.from({ length: MESSAGES - OLDEST }, (_, index) => OLDEST + index);
+
+async function filled({ folder }: Kind): Promise<DrivenStore> {
+  const batchQueueFileBytes = 46 * FILE_ENTRIES;
+  const driven = new DrivenStore({ hasCopies: true, scanBytesPerSecond: 0, batchQueueFileBytes });
+  await driven.open();
+  if (folder === 'batchconsumequeue') driven.store.useBatches('orders');
+  for (let offset = 0; offset < MESSAGES; offset++) {
+    driven.put({
+      body: 'b'.repeat(950),
+      properties: { TAGS: tagOf(offset), KEYS: `k${offset} all` },
+    });
+  }
+  await driven.close();
+  await driven.remove(`commitlog/${nameOf(0)}`);
+  return driven;
+}
+
+function change(driven: DrivenStore, kind: Kind, [entry, byte, mask]: [number, number, number]) {
+  const place = entry % FILE_ENTRIES;
+  const path = `${kind.folder}/orders/0/${nameOf((entry - place) * kind.entryBytes)}`;
+  const position = place * kind.entryBytes + byte;
+  const before = driven.host.readFile(`${FOLDER}/${path}`).readUInt8(position);
+  // Without a mask, the byte becomes zero.
+  driven.write(path, Buffer.of(mask && before ^ mask), position);
+}
+
+async function consume(driven: DrivenStore, tag: string): Promise<number[]> {
+  const { store } = driven;
+  const queue = store.topic('orders').queue(0);
+  const codes = new Set([javaHash(tag)]);
+  const matches = Object.assign((hash: number) => codes.has(hash), { codes });
+  const query = Object.assign(new QueueQuery(), { queue, matches, messagesMax: 3 });
+  const [read, offsets] = [new QueueRead(), [] as number[]];
+  for (let pulls = 0; pulls < 50 && query.offset < MESSAGES; pulls++) {
+    store.read(query, read);
+    const bytes = Buffer.alloc(read.bytes);
+    if (store.copy(read, bytes, 0)) {
+      for (const { queueOffset } of decodeRecords(bytes)) offsets.push(queueOffset);
+      query.offset = read.nextOffset;
+    } else store.repair(queue, query.offset, read.nextOffset);
+    await driven.pass(5);
+  }
+  return offsets.filter((offset) => tagOf(offset) === tag);
+}
+
+const changes = {
+  'any byte': (kind: Kind) => [fc.nat(kind.entryBytes - 1), fc.nat(255)] as const,
+  'the hash of a tag': () => [fc.constantFrom(16, 19), fc.constantFrom(1, 255)] as const,
+  'a log offset that looks expired': () => [fc.constant(6), fc.constant(0)] as const,
+  'the last field in use': (kind: Kind) =>
+    [fc.constant(Math.min(35, kind.entryBytes - 1)), fc.nat(15)] as const,
+};
+
+test.each(
+  KINDS.flatMap((kind) => Object.entries(changes).map(([name, any]) => ({ ...kind, name, any }))),
+)('without a scan, no consumer skips a message: $name in $folder', async ({ any, ...kind }) => {
+  const anyEntry = fc.oneof(fc.nat(MESSAGES - 1), fc.constantFrom(OLDEST, FILE_ENTRIES - 1));
+  const property = fc.asyncProperty(fc.tuple(anyEntry, ...any(kind)), async (place) => {
+    const [entry, byte, mask] = place;
+    // That is left to the scan.
+    fc.pre(entry !== OLDEST || byte !== 6 || mask === 0);
+    const driven = await filled(kind);
+    change(driven, kind, place);
+    const store = await driven.open();
+    store.rawLog.repairFrom(() => Promise.resolve(undefined));
+    store.topic('orders').queue(0).removeExpired(store.minOffset);
+    const tag = tagOf(entry);
+    expect(await consume(driven, tag)).toEqual(kept.filter((offset) => tagOf(offset) === tag));
+  });
+  await fc.assert(property, { numRuns });
+});
+
+test.each(KINDS)('the scan brings back the oldest message of $folder', async (kind) => {
+  const driven = await filled(kind);
+  // From 0x2000 to 0x1f00, which is after the last expired record.
+  change(driven, kind, [OLDEST, 6, 0x3f]);
+  const store = await driven.open({ scanBytesPerSecond: 2 ** 32 });
+  store.rawLog.repairFrom(() => Promise.resolve(undefined));
+  await driven.pass(500);
+  expect(driven.servedOf('orders', 0).map(({ queueOffset }) => queueOffset)).toEqual(kept);
+});
+
+test('an entry that points to the record before it does not replace its message', async () => {
+  const driven = await filled(KINDS[0]);
+  const path = `consumequeue/orders/0/${nameOf(200)}`;
+  driven.write(path, driven.host.readFile(`${FOLDER}/${path}`).subarray(0, 8), 20);
+  (await driven.open()).rawLog.repairFrom(() => Promise.resolve(undefined));
+  expect(await consume(driven, 'TagC')).toContain(11);
+});
+
+test('a filter reads no record whose tag has a very different hash', async () => {
+  const driven = await filled(KINDS[0]);
+  using find = vi.spyOn((await driven.open()).properties, 'findUnverified');
+  await consume(driven, 'refund');
+  expect(find).not.toHaveBeenCalled();
+});
+
+test('with a damaged index, a store starts, ends its searches and takes messages', async () => {
+  const anyDamage = fc.record({
+    file: fc.nat(1),
+    position: fc.oneof(fc.nat(79), fc.nat(879)),
+    bit: fc.option(fc.nat(7), { freq: 2 }),
+    end: fc.constantFrom('kill' as const, 'close' as const),
+  });
+  const property = fc.asyncProperty(anyDamage, async ({ file, position, bit, end }) => {
+    const driven = await filled(KINDS[0]);
+    await driven.open();
+    const path = `${FOLDER}/${[...driven.files('index').keys()][file]}`;
+    await driven[end]();
+    if (bit === null) driven.host.failReads(path, position, 1);
+    else driven.host.flipBit(path, position, bit);
+    const store = await driven.open();
+    for (const key of ['all', ...kept.map((offset) => `k${offset}`)]) {
+      for (const found of driven.byKey('orders', key)) store.findServedRecord(found);
+    }
+    driven.put({ properties: { KEYS: 'new' } });
+    const { logOffset } = driven.output;
+    await driven.pass(100);
+    expect([store.isWritable, driven.byKey('orders', 'new')]).toEqual([true, [logOffset]]);
+  });
+  await fc.assert(property, { numRuns });
+});

@@ -131,8 +131,9 @@ function findLack(before: Saved, store: Store, isNewBoot: boolean): Lack | undef
   const { stoppedAt } = before;
   // A backup has no state, and looks like a crash.
   const isUnknown = [before.bootId, stoppedAt, before.lack].every((one) => one === undefined);
-  if (lacksLastFiles || (wasCrash && (isUnknown || (hasCutRecords && !isNewBoot))))
+  if (lacksLastFiles || (wasCrash && (isUnknown || (hasCutRecords && !isNewBoot)))) {
     return 'restored';
+  }
   if (stoppedAt === undefined) return wasCrash && isNewBoot ? 'lost' : undefined;
   // After a stop the store may still need a recovery, and RocketMQ may have appended to it.
   const isKept = wasCrash ? store.writtenEnd === stoppedAt : store.writtenEnd >= stoppedAt;

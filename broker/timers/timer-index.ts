@@ -13,7 +13,8 @@ import { MessageReader } from '../storing/message-reader.ts';
 import { readOrPostpone, slotOf, type TimedMessage } from './timed-message.ts';
 import type { Delivered, SavedTimers } from './timer-check.ts';
 import type { TimerCounts } from './timer-counts.ts';
-import { FLAG, type TimerLog, UNIT_BYTES, type Unit } from './timer-log.ts';
+import { FLAG, type TimerLog, type Unit } from './timer-log.ts';
+import { UNIT_BYTES } from './timer-sums.ts';
 import type { TimerWheel } from './timer-wheel.ts';
 
 export interface TimerIndexParts {
@@ -79,6 +80,12 @@ export class TimerIndex {
     return this.#parts.store.topic(TIMER_TOPIC).queue(0);
   }
 
+  /** What a read has found to be damaged. Call `startAnew` then. */
+  get damage(): string | undefined {
+    if (this.#parts.wheel.isDamaged) return 'the timer wheel is damaged';
+    return this.#parts.timerLog.isDamaged ? 'the timer log is damaged' : undefined;
+  }
+
   /** Whether all messages before `logOffset` are on the wheel. */
   has(logOffset: number): boolean {
     const { queue } = this;
@@ -99,6 +106,7 @@ export class TimerIndex {
       }
       if (++parts === SEARCHED_AT_ONCE) return part.at(-1)?.[1].logOffset ?? 0;
     }
+    if (timerLog.isDamaged) return 0;
     const { next, queue } = this;
     return next < queue.maxOffset ? queue.logOffsetOf(next) : Number.POSITIVE_INFINITY;
   }
@@ -123,6 +131,7 @@ export class TimerIndex {
       return;
     }
     if (ours === undefined) {
+      timerLog.forgetSums();
       yield* this.#replay(Number.POSITIVE_INFINITY);
       this.#readNext(saved.queueOffset);
       return;

@@ -15,8 +15,8 @@
 import { readLong, writeLong } from '../../protocol/mod.ts';
 import type { Disk, Log, OpenFile } from '../../runtime/mod.ts';
 import { FileRemover } from '../../store/mod.ts';
+import { hasSum, TimerSums, UNIT_BYTES } from './timer-sums.ts';
 
-export const UNIT_BYTES = 52;
 const BLANK_BYTES = 16;
 const BLANK_MAGIC = 0xcbd4_3194 | 0;
 /** Units that are kept in memory. */
@@ -42,6 +42,9 @@ export interface Unit {
 }
 
 export class TimerLog {
+  /** Whether a read has found an invalid or changed unit since the last `clear`. */
+  isDamaged = false;
+  readonly #sums: TimerSums;
   readonly #disk: Disk;
   readonly #folder: string;
   readonly #remover: FileRemover;
@@ -52,6 +55,7 @@ export class TimerLog {
   readonly #staged = Buffer.alloc(STAGED_MAX * UNIT_BYTES);
   /** The last unit read from a file and those before it: slots are read from the newest unit on. */
   readonly #window = Buffer.alloc(WINDOW_UNITS * UNIT_BYTES);
+  #windowSums: Buffer = Buffer.alloc(0);
   #windowStart = 0;
   #windowEnd = 0;
   /** Where the staged units begin; they all belong to one file. */
@@ -64,6 +68,7 @@ export class TimerLog {
     this.#disk = runtime.disk;
     this.#folder = `${store}/timerlog`;
     this.#remover = new FileRemover(runtime, `${store}/gantry-removed`, this.#folder);
+    this.#sums = new TimerSums(runtime.disk, store, this.#remover);
     const names = this.#disk.list(this.#folder).filter(({ name }) => NAME.test(name));
     this.#starts = names.map(({ name }) => Number(name));
     this.#fileBytes = fileBytes;
@@ -116,9 +121,11 @@ export class TimerLog {
       const into = this.#window.subarray(0, end - start);
       // The window stays empty if the read fails.
       this.#windowStart = this.#windowEnd = start;
+      this.#windowSums = this.#sums.read(fileStart, start - fileStart, into.length);
       this.#windowEnd += this.#file(fileStart).read(into, start - fileStart);
     }
-    return end <= this.#windowEnd ? decode(this.#window, position - this.#windowStart) : undefined;
+    if (end > this.#windowEnd) return undefined;
+    return this.#check(position, this.#window, position - this.#windowStart, this.#windowSums);
   }
 
   /**
@@ -134,11 +141,12 @@ export class TimerLog {
     for (let position = first; position < limit; ) {
       const inFile = position % this.#fileBytes;
       const read = this.#file(this.#startOf(position)).read(bytes, inFile);
+      const sums = this.#sums.read(this.#startOf(position), inFile, read);
       const found: [number, Unit][] = [];
       let at = 0;
       let isInvalid = false;
       while (at + UNIT_BYTES <= read && position < limit && !this.#isLastOfFile(position)) {
-        const unit = decode(bytes, at);
+        const unit = this.#check(position, bytes, at, sums);
         isInvalid = unit === undefined;
         if (unit === undefined) break;
         found.push([position, unit]);
@@ -167,11 +175,13 @@ export class TimerLog {
     }
     for (const start of this.#starts.filter((start) => start > end)) this.#remove(start);
     this.#starts = this.#starts.filter((start) => start <= end);
+    this.#sums.keepOnly(this.#starts);
     const last = this.#starts.at(-1);
     if (last !== undefined) {
       const file = this.#file(last);
       file.resize(Math.min(end - last, this.#fileBytes));
       file.resize(this.#fileBytes);
+      this.#sums.cut(last, end - last);
       this.#unsynced.add(last);
     }
     this.#end = this.#writtenEnd = end;
@@ -183,6 +193,13 @@ export class TimerLog {
     for (const start of this.#starts) this.#remove(start);
     this.#starts = [];
     this.#end = this.#writtenEnd = 0;
+    this.forgetSums();
+    this.isDamaged = false;
+  }
+
+  /** For units that RocketMQ may have replaced. */
+  forgetSums(): void {
+    this.#sums.keepOnly([]);
   }
 
   /** Removes the first files if the messages of all their units are gone. */
@@ -192,6 +209,7 @@ export class TimerLog {
       const last = next === undefined ? undefined : this.read(this.before(next));
       if (last === undefined || last.logOffset >= minLogOffset) {
         this.#starts = this.#starts.slice(index);
+        if (index > 0) this.#sums.keepOnly(this.#starts);
         return;
       }
       this.#remove(start);
@@ -203,6 +221,7 @@ export class TimerLog {
     if (this.#end === this.#writtenEnd) return;
     const start = this.#startOf(this.#writtenEnd);
     const staged = this.#staged.subarray(0, this.#end - this.#writtenEnd);
+    this.#sums.write(staged, start, this.#writtenEnd % this.#fileBytes);
     this.#file(start).write(staged, this.#writtenEnd % this.#fileBytes);
     this.#unsynced.add(start);
     this.#writtenEnd = this.#end;
@@ -211,16 +230,24 @@ export class TimerLog {
   /** The files to sync, so that all that was flushed survives a power cut. */
   takeUnsynced(): OpenFile[] {
     const files = [...this.#unsynced].map((start) => this.#file(start));
+    const sums = this.#sums.prepareSync([...this.#unsynced]);
     this.#unsynced.clear();
     if (!this.#isFolderSynced) this.#disk.syncFolder(this.#folder);
     this.#isFolderSynced = true;
-    return files;
+    return [...files, ...sums];
   }
 
   async close(): Promise<void> {
     for (const file of this.#files.values()) file.close();
     this.#files.clear();
+    this.#sums.close();
     await this.#remover.settled();
+  }
+
+  #check(position: number, units: Buffer, at: number, sums: Buffer): Unit | undefined {
+    const unit = hasSum(units, at, sums) ? decode(units, at) : undefined;
+    if (unit === undefined && position < this.#writtenEnd) this.isDamaged = true;
+    return unit;
   }
 
   get #unitsPerFile(): number {

@@ -1,17 +1,21 @@
 /**
  * `gantry-timers`: the `timerPrecisionMs` that the timer files were made with. Slots and progress
  * mean something else with another one, so it may change only while no message waits.
+ *
+ * The file has the number twice, so that damage does not look like a change of the option.
  */
 import { type Disk, hasAny, readText, replaceFile } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import type { SavedTimers } from './timer-check.ts';
 import type { TimerLog } from './timer-log.ts';
 
+const CONTENT = /"precisionMs":(\d+)(?:,"again":\1)?\}\s*$/;
+
 export class TimerPrecision {
   readonly #disk: Disk;
   readonly #path: string;
   readonly #wantedMs: number;
-  /** Undefined if RocketMQ or Gantry 0.1 made the files. */
+  /** Undefined if RocketMQ or Gantry 0.1 made the files, or this one is damaged. */
   #savedMs: number | undefined;
   /** Whether the files must be made anew. */
   hasChanged = false;
@@ -20,7 +24,7 @@ export class TimerPrecision {
     this.#disk = disk;
     this.#path = `${folder}/gantry-timers`;
     this.#wantedMs = wantedMs;
-    const [, text] = /"precisionMs":(\d+)/.exec(readText(disk, this.#path)) ?? [];
+    const [, text] = CONTENT.exec(readText(disk, this.#path)) ?? [];
     this.#savedMs = text === undefined ? undefined : Number(text);
   }
 
@@ -51,7 +55,8 @@ export class TimerPrecision {
   /** Call it when the files fit the wanted precision. Throws `DiskError`. */
   save(): void {
     if (this.#savedMs === this.#wantedMs) return;
-    replaceFile(this.#disk, this.#path, `{"precisionMs":${this.#wantedMs}}\n`);
+    const content = { precisionMs: this.#wantedMs, again: this.#wantedMs };
+    replaceFile(this.#disk, this.#path, `${JSON.stringify(content)}\n`);
     this.#savedMs = this.#wantedMs;
   }
 }

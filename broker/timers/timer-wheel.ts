@@ -9,9 +9,11 @@
  * the state at the beginning of a round when the round ends.
  *
  * The file has no checksum of its own. `sum` is a checksum of all slots, saved with the progress.
+ * A start compares it, and keeps the sum of each page for the later reads.
  */
-import { readInt, readLong, writeLong } from '../../protocol/mod.ts';
+import { readLong, writeLong } from '../../protocol/mod.ts';
 import type { Disk, OpenFile } from '../../runtime/mod.ts';
+import { hashWords } from './timer-sums.ts';
 
 const SLOT_BYTES = 32;
 const SLOTS = 2 * 7 * 86_400;
@@ -24,6 +26,8 @@ const READ_BYTES = 256 * PAGE_BYTES;
 const PAGES_KEPT = 1024;
 const NO_PAGE = Buffer.alloc(PAGE_BYTES);
 const NONE = -1;
+/** No timer log has a unit here. */
+const NOWHERE = Number.MAX_SAFE_INTEGER;
 
 export class TimerWheel {
   readonly #disk: Disk;
@@ -35,6 +39,10 @@ export class TimerWheel {
   /** What the running round still has to write. Such a page is copied before it changes. */
   readonly #taken = new Map<number, Buffer>();
   #sum = 0;
+  /** Of the pages in the file; undefined until it is loaded or cleared. */
+  #pageSums: Int32Array | undefined;
+  /** Whether a read has found a changed page since the last `clear`. */
+  isDamaged = false;
   /** No message is in a slot after this one. */
   newestMs = 0;
 
@@ -54,9 +62,10 @@ export class TimerWheel {
     return this.#sum;
   }
 
-  /** The last unit of a slot; -1 if it has none. */
+  /** The last unit of a slot; -1 if it has none. No slot of a damaged wheel is empty or readable. */
   lastOf(slotMs: number): number {
     const at = this.#find(slotMs);
+    if (this.isDamaged) return NOWHERE;
     return at < 0 ? NONE : readLong(this.#page(slotMs), at + LAST_AT);
   }
 
@@ -112,6 +121,7 @@ export class TimerWheel {
   *load(): Generator<void> {
     this.#sum = 0;
     this.newestMs = 0;
+    const sums = new Int32Array(WHEEL_BYTES / PAGE_BYTES);
     const bytes = Buffer.alloc(READ_BYTES);
     const size = this.#file?.size() ?? 0;
     if (size !== WHEEL_BYTES) return;
@@ -119,13 +129,16 @@ export class TimerWheel {
       const read = this.#file?.read(bytes, from) ?? 0;
       for (let page = 0; page < read; page += PAGE_BYTES) {
         if (bytes.compare(NO_PAGE, 0, PAGE_BYTES, page, page + PAGE_BYTES) === 0) continue;
+        const sum = sumPage(bytes, page);
+        sums[(from + page) / PAGE_BYTES] = sum;
+        this.#sum = (this.#sum + sum) | 0;
         for (let at = page; at < page + PAGE_BYTES; at += SLOT_BYTES) {
-          this.#sum = (this.#sum + hash(bytes, at)) | 0;
           this.newestMs = Math.max(this.newestMs, readLong(bytes, at) * this.#precisionMs);
         }
       }
       yield;
     }
+    this.#pageSums = sums;
   }
 
   /** Makes all slots empty. */
@@ -137,6 +150,8 @@ export class TimerWheel {
     this.newestMs = 0;
     this.#file?.resize(0);
     this.#file?.resize(WHEEL_BYTES);
+    this.#pageSums = new Int32Array(WHEEL_BYTES / PAGE_BYTES);
+    this.isDamaged = false;
     this.#removeSnapshots();
   }
 
@@ -171,6 +186,7 @@ export class TimerWheel {
     for (const [page, bytes] of this.#taken) {
       if (written++ === pagesMax) return false;
       file.write(bytes, page * PAGE_BYTES);
+      if (this.#pageSums !== undefined) this.#pageSums[page] = sumPage(bytes, 0);
       this.#taken.delete(page);
     }
     if (this.#pages.size > PAGES_KEPT) {
@@ -220,6 +236,8 @@ export class TimerWheel {
     if (page === undefined) {
       page = Buffer.alloc(PAGE_BYTES);
       this.#file?.read(page, index * PAGE_BYTES);
+      const sum = this.#pageSums?.[index];
+      if (sum !== undefined && sum !== sumPage(page, 0)) this.isDamaged = true;
       this.#pages.set(index, page);
     }
     return page;
@@ -239,10 +257,11 @@ export class TimerWheel {
 
 /** 0 for a slot that was never used. */
 function hash(bytes: Buffer, at: number): number {
+  return hashWords(bytes, at, SLOT_BYTES);
+}
+
+function sumPage(bytes: Buffer, start: number): number {
   let sum = 0;
-  for (let word = at; word < at + SLOT_BYTES; word += 4) {
-    sum = Math.imul(sum ^ readInt(bytes, word), 0x9e37_79b1);
-    sum ^= sum >>> 15;
-  }
+  for (let at = start; at < start + PAGE_BYTES; at += SLOT_BYTES) sum = (sum + hash(bytes, at)) | 0;
   return sum;
 }

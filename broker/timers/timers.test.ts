@@ -15,7 +15,7 @@ import {
 import { startBroker } from '../main.ts';
 import { outOf, readTimed, slotOf } from './timed-message.ts';
 import { TimerCheck } from './timer-check.ts';
-import { UNIT_BYTES } from './timer-log.ts';
+import { UNIT_BYTES } from './timer-sums.ts';
 
 type Properties = Readonly<Record<string, string | number>>;
 

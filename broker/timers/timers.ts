@@ -103,7 +103,7 @@ export class Timers {
 
   constructor(parts: TimersParts) {
     const { config, runtime, store, timerCounts } = parts;
-    const { clock, disk, log } = runtime;
+    const { clock, disk, internalErrors, log } = runtime;
     const { mappedFileSizeTimerLog: fileBytes, storePathRootDir: folder } = config;
     const precisionMs = config.timerPrecisionMs;
     this.#parts = parts;
@@ -128,7 +128,7 @@ export class Timers {
     this.#progress = new TimerProgress(this.#saved ?? nothing);
     const [wheel, timerLog] = [this.#wheel, this.#timerLog];
     this.#index = new TimerIndex({
-      internalErrors: parts.runtime.internalErrors,
+      internalErrors,
       log,
       store,
       wheel,
@@ -163,7 +163,7 @@ export class Timers {
       timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: createDelivery(parts, precisionMs),
+      delivery: new Delivery({ ...parts, clock, internalErrors, log, precisionMs }),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;
@@ -213,8 +213,10 @@ export class Timers {
 
   /** Log offset of the oldest message that waits, on slaves too; or infinite. */
   neededFrom(): number {
-    if (this.#isOpen) return this.#index.neededFrom();
-    return this.#isUsed ? this.#parts.store.minOffset : Number.POSITIVE_INFINITY;
+    if (!this.#isOpen) return this.#isUsed ? this.#parts.store.minOffset : Number.POSITIVE_INFINITY;
+    const logOffset = this.#index.neededFrom();
+    this.#repairIfDamaged();
+    return logOffset;
   }
 
   /** A checkpoint for slaves: RocketMQ's numbers, and the log offset that they must reach first. */
@@ -253,6 +255,7 @@ export class Timers {
 
   /** Undefined while the wheel is being opened or repaired. Throws `DiskError`. */
   findWaiting(): WaitingMessages | undefined {
+    this.#repairIfDamaged();
     if (this.#isPreparing) return undefined;
     const { queueOffset, readMs } = this.#progress.settled;
     const timerLog = this.#timerLog;
@@ -264,6 +267,7 @@ export class Timers {
       *onWheel(topic) {
         const hash = javaHash(topic);
         for (const part of timerLog.parts(end)) {
+          if (timerLog.isDamaged) throw new DiskError('Other', 'The timer log is damaged');
           yield part
             .filter(([, { slotMs, topicHash }]) => topicHash === hash && slotMs >= readMs)
             .map(([, { logOffset }]) => logOffset);
@@ -403,9 +407,14 @@ export class Timers {
     this.#arm(0);
   }
 
+  #repairIfDamaged(): void {
+    if (!this.#isPreparing && this.#index.damage !== undefined) this.#prepare();
+  }
+
   *#preparations(): Generator<void> {
     if (!this.#isOpen) yield* this.#index.open(this.#saved);
     this.#isOpen = true;
+    this.#damage = this.#index.damage ?? this.#damage;
     if (this.#damage !== undefined) yield* this.#index.startAnew(this.#damage);
     this.#damage = undefined;
     this.#precision.save();
@@ -438,6 +447,7 @@ export class Timers {
       this.settleAdopted();
       return SETTLE_MS;
     }
+    this.#repairIfDamaged();
     if (this.#preparation !== undefined) {
       const { done } = this.#preparation.next();
       if (done === true) this.#preparation = undefined;
@@ -476,22 +486,4 @@ export class Timers {
     this.#cleanedMs = nowMs;
     this.#timerLog.removeExpired(this.#parts.store.minOffset);
   }
-}
-
-function createDelivery(
-  { runtime, store, topics, intake, timerCounts, escaped }: TimersParts,
-  precisionMs: number,
-): Delivery {
-  const { clock, internalErrors, log } = runtime;
-  return new Delivery({
-    clock,
-    internalErrors,
-    log,
-    store,
-    topics,
-    intake,
-    timerCounts,
-    precisionMs,
-    escaped,
-  });
 }

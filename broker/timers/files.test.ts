@@ -221,14 +221,14 @@ describe('timercheck', () => {
     const { disk } = onDisk();
     const path = `${STORE}/config/timercheck`;
     const ours = { next: 7, sum: -3 };
-    new TimerCheck(disk, STORE).write({ ...saved, ours });
+    new TimerCheck(disk, STORE).write({ ...saved, lateEnd: 7, ours });
     fc.assert(
-      fc.property(fc.nat({ max: 95 }), fc.integer({ min: 1, max: 255 }), (at, change) => {
+      fc.property(fc.nat({ max: 107 }), fc.integer({ min: 1, max: 255 }), (at, change) => {
         const file = disk.open(path, 'existing');
         const byte = Buffer.alloc(1);
         file.read(byte, at);
         file.write(Buffer.from([(byte[0] as number) ^ change]), at);
-        expect(new TimerCheck(disk, STORE).load()).toMatchObject(saved);
+        expect(new TimerCheck(disk, STORE).load()).toMatchObject({ ...saved, lateEnd: 7 });
         file.write(byte, at);
         file.close();
       }),

@@ -110,7 +110,10 @@ export class TimerCheck {
     const saved = decode(bytes as Buffer);
     const copy = decode(copyBytes as Buffer);
     if (saved === undefined) return copy;
-    if (saved.ours !== undefined || copy?.ours === undefined) return saved;
+    if (copy?.ours === undefined) return saved;
+    // A damaged `lateEnd` is read as 0.
+    if (saved.counter === copy.counter && saved.ours && saved.lateEnd < copy.lateEnd) return copy;
+    if (saved.ours !== undefined) return saved;
     // RocketMQ changes several numbers together, damage rarely more than one.
     const names = ['readMs', 'logEnd', 'queueOffset', 'savedMs', 'counter'] as const;
     return names.filter((name) => saved[name] !== copy[name]).length > 1 ? saved : copy;

@@ -8,7 +8,7 @@
 
 import { type DecodedRecord, javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
 import { type InternalErrors, type Log } from '../../runtime/mod.ts';
-import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
+import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { readOrPostpone, slotOf, type TimedMessage } from './timed-message.ts';
 import type { Delivered, SavedTimers } from './timer-check.ts';
@@ -55,7 +55,6 @@ const SEARCHED_AT_ONCE = 8;
 
 export class TimerIndex {
   readonly #parts: TimerIndexParts;
-  readonly #entry = new QueueEntries();
   readonly #reader: MessageReader;
   /** Messages that were beyond these ends are lost; their units are still there. */
   #lostFrom: Ends | undefined;
@@ -206,20 +205,13 @@ export class TimerIndex {
     const { queue } = this;
     this.next = Math.max(this.next, queue.minOffset);
     for (let left = count; left > 0 && this.next < queue.maxOffset; left--) {
-      const record = this.#readNextRecord(queue);
+      const record = this.#reader.at(queue, this.next);
       // Otherwise the entry stands for a message that was lost with a part of the log.
       if (record === undefined && !store.isIntact(queue, this.next)) return false;
       if (record !== undefined && !this.#follow(record, arrived)) return false;
       this.next++;
     }
     return true;
-  }
-
-  #readNextRecord(queue: ConsumeQueue): DecodedRecord | undefined {
-    const entry = this.#entry;
-    queue.entries(this.next, queue.maxOffset - this.next, entry);
-    if (entry.count === 0 || !entry.isMessage(0)) return undefined;
-    return this.#reader.find(entry.logOffset(0));
   }
 
   #follow(record: DecodedRecord, arrived: (message: Arrival) => void): boolean {

@@ -11,6 +11,7 @@ import type { HeldMemory } from './clients/held-memory.ts';
 import { MemberMemory } from './clients/member-memory.ts';
 import { Producers } from './clients/producers.ts';
 import { RebalanceNotices } from './clients/rebalance-notices.ts';
+import { repairCompacted } from './compacted-repair.ts';
 import type { BrokerConfig } from './config.ts';
 import { recordSource } from './failover/record-source.ts';
 import { MetadataJournal } from './journal/journal.ts';
@@ -118,7 +119,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
   });
   const nameServers = new NameServerList(runtime, config);
   const otherBrokers = new OtherBrokers(runtime, nameServers);
-  if (!replication.hasElections) repairFromRegistered(base, otherBrokers, group);
+  repairFromOthers(base, otherBrokers, group);
   return {
     tables,
     group,
@@ -135,22 +136,21 @@ export function createCore(base: Base, ports: CorePorts): Core {
 }
 
 /** With configured roles, only the name servers know the brokers that have copies of the log. */
-function repairFromRegistered(
+function repairFromOthers(
   { config, store }: Base,
   others: OtherBrokers,
   { replication }: Core['group'],
 ): void {
   const { brokerClusterName: clusterName, brokerId, brokerName } = config;
-  store.rawLog.repairFrom(
-    recordSource({
-      client: replication.follower.client,
-      replication,
-      // A master without a journal has never had a slave that could come back with a copy.
-      findOthers: async () =>
-        (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
-        (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined),
-    }),
-  );
+  // A master without a journal has never had a slave that could come back with a copy.
+  const findOthers = async () =>
+    (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
+    (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined);
+  const { client } = replication.follower;
+  if (!replication.hasElections) {
+    store.rawLog.repairFrom(recordSource({ client, replication, findOthers }));
+  }
+  repairCompacted(replication, replication.elections.findOthers ?? findOthers);
 }
 
 function createStoring(

@@ -114,7 +114,10 @@ export class StoredMessages {
     if (isCompacted) compaction.use(topic);
   }
 
-  get compaction(): Pick<Compaction, 'counts' | 'facts' | 'has' | 'isUsed' | 'onLack'> {
+  get compaction(): Pick<
+    Compaction,
+    'counts' | 'facts' | 'has' | 'isUsed' | 'onLack' | 'whileLacking'
+  > {
     return this.parts.compaction;
   }
 

@@ -41,6 +41,8 @@ type Fill = (write: WriteRecords) => Work<QueueState>;
 export class CompactedQueue {
   readonly queue: ConsumeQueue;
   job: Job | undefined;
+  /** Whether the other brokers were asked in vain for what it lacks. */
+  isLackAccepted = false;
   readonly #parts: QueueParts;
   readonly #path: string;
   readonly #folders: QueueFolders;
@@ -64,6 +66,11 @@ export class CompactedQueue {
   get state(): QueueState {
     if (this.#knowledge !== 'loaded') this.#load();
     return this.#state;
+  }
+
+  /** Whether readers of what has left the log must wait, because another broker may have more. */
+  get awaitsCopy(): boolean {
+    return this.state.lacksKeys && !this.isLackAccepted && this.#parts.log.segments.hasCopies;
   }
 
   get bytes(): number {
@@ -247,15 +254,15 @@ export class CompactedQueue {
   #load(): void {
     this.#folders.settle();
     const saved = this.#folders.readState();
-    let isDamaged = saved?.isDamaged ?? false;
+    let isDamaged = saved.isDamaged ?? false;
     try {
-      if (!isDamaged) this.#pairs.load(this.#knowledge === 'torn');
+      if (!isDamaged) this.#pairs.load(this.#knowledge === 'torn', (at) => at >= this.logStart);
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       isDamaged = true;
     }
     const { end } = this.#pairs;
-    const state = saved ?? { ...NEW_STATE, reliedEnd: end };
+    const state = { ...NEW_STATE, reliedEnd: end, ...saved };
     // Then the files were removed by hand: the last record is never compacted away.
     const isGone = !isDamaged && end === 0 && state.cleanEnd > 0;
     const copiedEnd = Math.max(state.copiedEnd, end);
@@ -291,6 +298,7 @@ export class CompactedQueue {
   }
 
   #noteLack(reason: string, changes: Partial<QueueState>): void {
+    this.isLackAccepted = false;
     this.#save({ ...changes, lacksKeys: true });
     this.#parts.logger.error('A compacted queue lacks old messages', { ...this.#facts, reason });
     this.#parts.onLack();

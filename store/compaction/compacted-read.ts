@@ -44,7 +44,7 @@ export function readCompacted(
   const messagesMax = Math.max(1, Math.min(query.messagesMax, limits.messagesOnDisk));
   const bytesMax = Math.min(query.bytesMax, limits.bytesOnDisk);
   const isFiltered = query.matches !== undefined || query.accepts !== undefined;
-  const found = compacted.read(query.offset, isFiltered ? undefined : messagesMax);
+  const found = readWhole(compacted, query.offset, isFiltered ? undefined : messagesMax);
   const examined = found?.filter((record) => offsetOf(record) < end);
   const taken: Buffer[] = [];
   let next = examined?.length === 0 ? end : query.offset;
@@ -73,7 +73,7 @@ export function findCompacted(
   offset: number,
 ): Buffer | 'damaged' | undefined {
   if (offset >= filesEndOf(compacted)) return undefined;
-  const found = compacted.read(offset, 1);
+  const found = readWhole(compacted, offset, 1);
   if (found === undefined) return 'damaged';
   const [record] = found;
   return record && offsetOf(record) === offset ? withLogOffset(compacted, record) : undefined;
@@ -84,6 +84,12 @@ export function placeOf(logOffset: number): { queueId: number; offset: number } 
   if (logOffset < BEYOND_LOG || logOffset >= NOWHERE) return undefined;
   const place = logOffset - BEYOND_LOG;
   return { queueId: Math.floor(place / OFFSETS_PER_QUEUE), offset: place % OFFSETS_PER_QUEUE };
+}
+
+/** Undefined while a hole may be a message that a repair brings back. */
+function readWhole(compacted: CompactedQueue, from: number, recordsMax?: number) {
+  const mustWait = compacted.awaitsCopy && from < compacted.logStart;
+  return mustWait ? undefined : compacted.read(from, recordsMax);
 }
 
 function beyondLog(queueId: number, offset: number): number {

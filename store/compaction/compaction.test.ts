@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
 import { assert, readBytes, sleep } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { byForm } from '../../test/form.ts';
+import { byForm, firstSeed } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { logOffset } from '../log/offsets.ts';
 import { QueueQuery, QueueRead } from '../reading/queue-reader.ts';
@@ -47,11 +47,11 @@ class Keys {
   }
 
   /** The offset of the last message of each key, as a consumer finds it. */
-  async read(): Promise<Map<string, number>> {
+  async read(messagesMax = 32): Promise<Map<string, number>> {
     const { store } = this.driven;
     const [found, read] = [new Map<string, number>(), new QueueRead()];
     const queue = store.topic('orders').queue(0);
-    const query = Object.assign(new QueueQuery(), { queue });
+    const query = Object.assign(new QueueQuery(), { queue, messagesMax });
     for (let waits = 0; query.offset < queue.maxOffset && waits < 10; ) {
       store.read(query, read);
       const bytes = Buffer.alloc(read.bytes);
@@ -155,6 +155,36 @@ test.each<[string, (driven: DrivenStore) => Promise<void> | void]>([
   expect(await keys.read()).toEqual(keys.newest);
   expect(keys.driven.store.topic('orders').queue(0).nextOffset).toBe(60);
   expect(keys.incompleteQueues).toBe(0);
+});
+
+const STATE = 'compaction/gantry/orders/0/state.json';
+/** The last bytes of a unit's position, size, queue offset and number of messages. */
+const UNIT_FIELDS = [7, 11, 35, 37];
+
+test.each(['stop', 'kill'])('no key is lost by a changed unit or state after a %s', async (end) => {
+  const keys = await withExpiredKeys(firstSeed);
+  const { host, simulation } = keys.driven;
+  if (end === 'stop') await keys.driven.close();
+  else keys.driven.kill();
+  const units = host.filesIn(`${FOLDER}/${UNITS}`).flatMap((path) => {
+    const bytes = host.readFile(path);
+    const starts = [...bytes.keys()].filter((at) => at % 46 === 0 && bytes[at + 37] === 1);
+    return starts.flatMap((at) => UNIT_FIELDS.map((field) => [path, at + field] as const));
+  });
+  const digits = String(host.readFile(`${FOLDER}/${STATE}`)).matchAll(/(?<=End":)\d/g);
+  const numbers = Array.from(digits, ({ index }) => [`${FOLDER}/${STATE}`, index] as const);
+  const places = [...units, ...numbers].slice(-byForm({ quick: 4, gate: 15, long: 999 }));
+  for (const [path, at] of places) {
+    const next = new Keys();
+    next.driven.host.replaceDisk(host.snapshot());
+    const bit = byForm({ quick: 0, gate: 0, long: simulation.prng.below(8) });
+    next.driven.host.flipBit(path, at, bit);
+    await next.open();
+    const what = `${path}, byte ${at}, bit ${bit}`;
+    expect(await next.read(1), what).toEqual(keys.newest);
+    expect(next.driven.store.topic('orders').queue(0).nextOffset, what).toBe(60);
+    expect(next.incompleteQueues, what).toBe(0);
+  }
 });
 
 test('a damaged record is the only one that is lost, and the queue says so', async () => {

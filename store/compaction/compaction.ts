@@ -75,6 +75,8 @@ export class Compaction {
   readonly counts = { compactions: 0, failures: 0 };
   /** Called when a queue turns out to lack old messages. */
   onLack: () => void = () => undefined;
+  /** Called every second for each queue that lacks some, if the store has replicas. */
+  whileLacking: (areReadersWaiting: boolean) => void = () => undefined;
   readonly lending: RetentionHold = {
     name: 'a copy of compacted topics',
     neededFrom: () => (this.#isLent ? 0 : Number.POSITIVE_INFINITY),
@@ -235,14 +237,19 @@ export class Compaction {
     if (isTime) this.#dueMs = nowMs + this.#intervalMs;
     for (const compacted of this.all) {
       try {
-        const { copiedEnd, isDamaged } = compacted.state;
-        if (isDamaged || isTime) this.#rewriting.waiting.add(compacted);
-        if (copiedEnd < compacted.queue.maxOffset) this.#copying.waiting.add(compacted);
+        this.#planFor(compacted, isTime);
       } catch (error) {
         this.#noteFailure(error);
       }
     }
     this.#startNext();
+  }
+
+  #planFor(compacted: CompactedQueue, isTime: boolean): void {
+    const { copiedEnd, isDamaged, lacksKeys } = compacted.state;
+    if (isDamaged || isTime) this.#rewriting.waiting.add(compacted);
+    if (copiedEnd < compacted.queue.maxOffset) this.#copying.waiting.add(compacted);
+    if (lacksKeys && this.#parts.log.segments.hasCopies) this.whileLacking(compacted.awaitsCopy);
   }
 
   #startNext(): void {

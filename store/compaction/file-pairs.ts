@@ -5,9 +5,17 @@
  *
  * Invariants: queue offsets ascend, with holes; no pair is empty; a unit is written only after its
  * record is on disk (`pair-writer.ts`). Whatever breaks them is a `StoreError`, and `salvage.ts` then
- * rebuilds the files from the records.
+ * rebuilds the files from the records. Units have no checksum, so each one that decides something is
+ * compared with its record.
  */
-import { MAGIC_BLANK, viewOf } from '../../protocol/mod.ts';
+import {
+  MAGIC_BLANK,
+  RECORD,
+  RECORD_BYTES_MIN,
+  readLong,
+  SYS_FLAG,
+  viewOf,
+} from '../../protocol/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { FileRemover } from '../files/file-remover.ts';
@@ -64,8 +72,11 @@ export class FilePairs {
     return `${this.folders[kind]}/${String(start).padStart(20, '0')}`;
   }
 
-  /** `mayBeTorn`: a write was interrupted, so the last pair may have an incomplete end. */
-  load(mayBeTorn: boolean): void {
+  /**
+   * `mayBeTorn`: a write was interrupted, so the last pair may have an incomplete end. That is dropped
+   * if its first queue offset `isInLog`.
+   */
+  load(mayBeTorn: boolean, isInLog: (offset: number) => boolean): void {
     this.all.length = 0;
     const records = this.#listNames();
     for (const name of records) {
@@ -75,7 +86,10 @@ export class FilePairs {
       this.all.push(pair);
     }
     const last = this.all.at(-1);
-    if (last !== undefined && (mayBeTorn || last.count === 0)) this.#trimLast(last.count);
+    if (last === undefined || !(mayBeTorn || last.count === 0)) return;
+    const next = this.#findHead(last, last.start + last.usedBytes);
+    if (next !== undefined && !isInLog(next.offset)) throw this.#damaged(`offset ${next.offset}`);
+    this.#trimLast(last.count);
   }
 
   #listNames(): string[] {
@@ -166,11 +180,10 @@ export class FilePairs {
   }
 
   #setCount(pair: Pair, count: number): void {
-    const last = count === 0 ? undefined : this.#unitsOf(pair, count - 1, 1);
+    const last = count === 0 ? undefined : this.#requireUnit(pair, count - 1);
     pair.count = count;
     pair.usedBytes = last === undefined ? 0 : last.logOffset + last.size - pair.start;
     pair.end = last?.end ?? 0;
-    if (pair.usedBytes < 0) throw this.#damaged(`the end of file ${pair.start}`);
   }
 
   /** Leaves `count` records in the last pair, and zeros after them. */
@@ -199,10 +212,32 @@ export class FilePairs {
   }
 
   #indexIn(pair: Pair, offset: number): number {
-    return this.#search(pair, pair.count, (unit) => {
+    const index = this.#search(pair, pair.count, (unit) => {
       if (!unit.isWritten) throw this.#damaged(`a unit of file ${pair.start}`);
       return unit.first < offset;
     });
+    // A wrong unit that has misled the search is one of these two.
+    if (index > 0) this.#requireUnit(pair, index - 1);
+    if (index < pair.count) this.#requireUnit(pair, index);
+    return index;
+  }
+
+  #requireUnit(pair: Pair, index: number): UnitView {
+    const unit = this.#unitsOf(pair, index, 1);
+    const head = this.#findHead(pair, unit.logOffset);
+    const isSame = head !== undefined && head.offset === unit.first && head.size === unit.size;
+    if (isSame && (unit.messages === 1 || head.isBatch)) return unit;
+    throw this.#damaged(`a unit of file ${pair.start}`);
+  }
+
+  /** Undefined if no record begins at `position`. */
+  #findHead({ recordsBytes, start }: Pair, position: number) {
+    if (!(position >= start && position < start + recordsBytes)) return undefined;
+    const bytes = this.#read(this.pathOf('records', start), position - start, RECORD_BYTES_MIN);
+    const size = bytes.readInt32BE(0);
+    if (size <= 0 || readLong(bytes, RECORD.logOffset) !== position) return undefined;
+    const isBatch = (bytes.readInt32BE(RECORD.sysFlag) & SYS_FLAG.innerBatch) !== 0;
+    return { size, isBatch, offset: readLong(bytes, RECORD.queueOffset) };
   }
 
   /** The index of the first of `count` units for which `isBefore` is false. */

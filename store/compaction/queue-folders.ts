@@ -9,6 +9,7 @@
  *
  * The rename of `new` to `ready` decides. A start removes `new`, and moves what is left in `ready`.
  */
+import { crc32 } from '../../protocol/mod.ts';
 import { type Disk, makeDurableFolder, readText, replaceFile } from '../../runtime/mod.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import { foldersIn } from '../files/store-files.ts';
@@ -78,19 +79,22 @@ export class QueueFolders {
     this.next = { records: `${this.#own}/new/records`, units: `${this.#own}/new/units` };
   }
 
-  /** Undefined for the files of RocketMQ, and if it is damaged. */
-  readState(): QueueState | undefined {
+  /** Empty for the files of RocketMQ. Without the numbers if it is damaged. */
+  readState(): Partial<QueueState> {
     try {
       const text = readText(this.#parts.files.disk, `${this.#own}/state.json`);
-      return { ...NEW_STATE, ...(JSON.parse(text) as Partial<QueueState>) };
+      const { crc, ...state } = { ...NEW_STATE, ...(JSON.parse(text) as { crc?: number }) };
+      if (crc === undefined || crc === crcOf(state)) return state;
+      // An earlier version saves its changes with the checksum that it has read.
+      return { lacksKeys: state.lacksKeys, isDamaged: state.isDamaged };
     } catch (error) {
-      if (error instanceof SyntaxError) return undefined;
+      if (error instanceof SyntaxError) return {};
       throw error;
     }
   }
 
   saveState(state: QueueState): void {
-    replaceFile(this.#parts.files.disk, `${this.#own}/state.json`, JSON.stringify(state));
+    replaceFile(this.#parts.files.disk, `${this.#own}/state.json`, encode(state));
   }
 
   /** Makes the folders `next`, empty. */
@@ -103,7 +107,7 @@ export class QueueFolders {
   /** The files in `next`, which must be on disk, replace those in `live`. */
   useNext(state: QueueState): void {
     const { files } = this.#parts;
-    replaceFile(files.disk, `${this.#own}/new/state.json`, JSON.stringify(state));
+    replaceFile(files.disk, `${this.#own}/new/state.json`, encode(state));
     this.#move(`${this.#own}/new`, `${this.#own}/ready`);
     this.settle();
   }
@@ -132,6 +136,15 @@ export class QueueFolders {
       syncOrEnd(() => files.disk.syncFolder(folder));
     }
   }
+}
+
+function encode(state: QueueState): string {
+  return JSON.stringify({ ...state, crc: crcOf(state) });
+}
+
+function crcOf({ cleanEnd, copiedEnd, reliedEnd }: QueueState): number {
+  const bytes = Buffer.from(`${copiedEnd} ${cleanEnd} ${reliedEnd}`);
+  return crc32(bytes, 0, bytes.length);
 }
 
 function discard({ files, remover }: PairsParts, path: string): void {

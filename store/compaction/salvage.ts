@@ -28,6 +28,7 @@ export function* salvage(
   const waiting = scans.filter(({ head }) => head !== undefined).sort(byOffset);
   const isUnreadable = ({ hasSkipped, head }: FileScan): boolean => hasSkipped && !head;
   let lostFrom = scans.slice(0, -1).some(isUnreadable) ? 0 : Infinity;
+  const lacksEnd = scans.slice(-1).some(isUnreadable);
   let open: FileScan[] = [];
   let run: Buffer[] = [];
   let [end, runBytes] = [0, 0];
@@ -49,7 +50,7 @@ export function* salvage(
     [run, runBytes] = [[], 0];
   }
   yield* write(run);
-  return lostFrom;
+  return lacksEnd ? Math.min(lostFrom, end) : lostFrom;
 }
 
 function firstOffsetOf([scan]: readonly FileScan[]): number {

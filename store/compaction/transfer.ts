@@ -96,6 +96,11 @@ export class CompactedTransfer {
     return this.#lacking.some((queue) => !this.#unfilled.has(queue));
   }
 
+  /** The queues whose readers wait for an offer. */
+  get awaited(): CompactedQueue[] {
+    return this.#lacking.filter(({ awaitsCopy }) => awaitsCopy);
+  }
+
   get #lacking(): CompactedQueue[] {
     return this.#parts.compaction.all.filter(({ state }) => state.lacksKeys);
   }

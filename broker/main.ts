@@ -170,14 +170,17 @@ export async function startBroker(
 
 async function loadTables(parts: BrokerParts): Promise<void> {
   const { delivery, group, journal, store, tables, userSharing } = parts;
-  // A master that stopped at a damaged record would undo all later changes with its snapshot.
+  // A configured master waits for a repair here, an elected one in `prepareToLead`.
   const { journalOffset, lacksJournalled } = tables.metadata;
   const first = lacksJournalled ? 0 : journalOffset;
   if (group.role.isMaster && first !== undefined) {
     await store.whenIntact(METADATA_JOURNAL_TOPIC, first);
   }
   if (!journal.load()) group.replication.onTablesLost();
-  if (group.role.isMaster) await delivery.transactions.load();
+  if (group.role.isMaster) {
+    journal.skipDamage();
+    await delivery.transactions.load();
+  }
   await userSharing.catchUp('start');
 }
 

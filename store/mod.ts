@@ -45,7 +45,7 @@ export type { PropertyReader } from './reading/property-reader.ts';
 export { QueueQuery, QueueRead, type ReadLimits, type ReadStatus } from './reading/queue-reader.ts';
 export type { Boundary } from './reading/time-search.ts';
 export { findUnsupportedParts, hasRocketmqCrashed } from './recovery/unsupported-parts.ts';
-export type { RecordSource, WantedRecord } from './repair/log-repair.ts';
+export { REPAIR_MS_MAX, type RecordSource, type WantedRecord } from './repair/log-repair.ts';
 export type { StoreDisk, StoreDisks } from './retention/disk-guard.ts';
 export { type DiskLevels } from './retention/disk-guard.ts';
 export type { RemovalProposal, RetentionHold } from './retention/retention.ts';

@@ -178,6 +178,11 @@ export class StoredMessages {
     return isIntact;
   }
 
+  /** Whether a queue may still lack its last message, which was damaged at the start. */
+  get holdsAppends(): boolean {
+    return this.parts.repair.skipped.holdsAppends;
+  }
+
   /** Waits, for a limited time, until the topic's messages from `first` on are intact or lost. */
   async whenIntact(topic: string, first: number): Promise<void> {
     const [{ clock }, { skipped }] = [this.parts.runtime, this.parts.repair];

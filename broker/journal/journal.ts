@@ -11,6 +11,7 @@
  */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { assert, DiskError, hasAny, runAtOnce, type Timer } from '../../runtime/mod.ts';
+import { REPAIR_MS_MAX } from '../../store/mod.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { type Answers, type LogTable, mayBeUndone, type Written } from './log-tables.ts';
@@ -52,6 +53,7 @@ export class MetadataJournal implements LogTable {
   #tick: Timer | undefined;
   #batch: Timer | undefined;
   #isRunning = false;
+  #election = { epoch: -1, atMs: 0 };
 
   constructor(parts: JournalParts) {
     this.#parts = parts;
@@ -92,7 +94,9 @@ export class MetadataJournal implements LogTable {
     if (isDamaged && this.hasRecords) {
       log.warn('A metadata file is damaged: applying the whole metadata journal');
       this.#moveBackTo(journalQueue(store).minOffset);
-      return this.#replay.repair(() => this.#applyConfirmed());
+      this.#replay.includeSpare();
+      this.#applyConfirmed();
+      return this.#replay.hasReadSnapshot;
     }
     if (metadata.journalOffset === undefined) return true;
     const { wasCrash, wasOurs, wasOwnCrash } = store.facts();
@@ -201,10 +205,24 @@ export class MetadataJournal implements LogTable {
     this.forgetSnapshot();
   }
 
-  /** Throws `DiskError` while a record waits for its repair: a new master would skip all after it. */
-  requireReadable(): void {
-    if (this.#isMaster || !this.isOn || this.#reader.readAll()) return;
-    throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
+  /** Throws `DiskError` while a record waits for its repair; if a loss is accepted, not for ever. */
+  prepareToLead(epoch: number, isLossAccepted: boolean): void {
+    const { clock, store } = this.#parts;
+    if (this.#isMaster || !this.isOn || (this.#readAll() && !store.holdsAppends)) return;
+    if (this.#election.epoch !== epoch) this.#election = { epoch, atMs: clock.monotonicMs() };
+    if (!isLossAccepted || clock.monotonicMs() < this.#election.atMs + REPAIR_MS_MAX) {
+      throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
+    }
+  }
+
+  /** A master that stopped at a damaged record would undo all later changes with its snapshot. */
+  skipDamage(): void {
+    while (this.isOn && !this.#readAll()) {
+      const text = 'The metadata journal is damaged: the changes of one record are lost';
+      this.#parts.log.error(text, { journalOffset: this.position });
+      this.#moveTo(this.position + 1);
+      this.forgetSnapshot();
+    }
   }
 
   // On a master
@@ -315,8 +333,20 @@ export class MetadataJournal implements LogTable {
     }
   }
 
+  /** Returns false if it stops at a record that is damaged or unreadable. */
+  #readAll(): boolean {
+    const { store } = this.#parts;
+    try {
+      return this.#reader.readAll();
+    } catch (error) {
+      const isUnreadable = error instanceof DiskError && !this.#reader.isCurrent;
+      if (isUnreadable && !store.isIntact(journalQueue(store), this.position)) return false;
+      throw error;
+    }
+  }
+
   #applyConfirmed(): void {
-    this.#reader.readAll();
+    this.#readAll();
     while (this.#queueChanges.run());
   }
 
@@ -331,9 +361,8 @@ export class MetadataJournal implements LogTable {
 
   /** The log of a new master is the log of its group, confirmed or not. */
   #applyWholeLog(): void {
-    const { log, store } = this.#parts;
-    const isDamaged = !this.#reader.readAll();
-    if (isDamaged) log.error('The metadata journal is damaged: its last changes may be missing');
+    const { store } = this.#parts;
+    this.skipDamage();
     const hasMore = this.#end > journalQueue(store).maxOffset;
     for (const logOffset of hasMore ? store.rawLog.pendingRecords(METADATA_JOURNAL_TOPIC) : []) {
       const message = findMessage(store, logOffset);
@@ -341,8 +370,8 @@ export class MetadataJournal implements LogTable {
       const rest = this.#replay.apply(message, this.#snapshotEnd);
       if (typeof rest !== 'number') runAtOnce(rest);
     }
-    // Records were skipped, or the last snapshot has no end.
-    if (isDamaged || this.#replay.snapshot !== undefined) this.forgetSnapshot();
+    // The last snapshot has no end.
+    if (this.#replay.snapshot !== undefined) this.forgetSnapshot();
     this.#moveTo(this.#end);
   }
 

@@ -21,6 +21,7 @@ export class Replay {
   /** True while the tables are changed by a record, and not by this broker. */
   isApplying = false;
   snapshot: OpenSnapshot | undefined;
+  hasReadSnapshot = false;
   readonly #parts: JournalParts;
   readonly #rows: readonly Row[];
   readonly #queueChanges: QueueChanges;
@@ -28,7 +29,6 @@ export class Replay {
   #last = -1;
   /** The journal offsets of the spare snapshot that a repair applies. */
   #spare: { readonly first: number; readonly last: number } | undefined;
-  #hasReadSnapshot = false;
 
   constructor(parts: JournalParts, rows: readonly Row[], queueChanges: QueueChanges) {
     this.#parts = parts;
@@ -36,8 +36,8 @@ export class Replay {
     this.#queueChanges = queueChanges;
   }
 
-  /** Lets `read` apply the last whole spare snapshot too. Returns false if no snapshot was whole. */
-  repair(read: () => void): boolean {
+  /** For a repair: the last whole spare snapshot is applied too, when the reader gets there. */
+  includeSpare(): void {
     let last: number | undefined;
     for (const { offset, record } of readBack(this.#parts.store)) {
       if (record.endsSpare === true) last ??= offset;
@@ -45,9 +45,6 @@ export class Replay {
       this.#spare = { first: offset, last };
       break;
     }
-    read();
-    this.#spare = undefined;
-    return this.#hasReadSnapshot;
   }
 
   /** See `ReadTable`. The tables follow from the snapshot before the log offset `snapshotEnd`. */
@@ -72,6 +69,7 @@ export class Replay {
   #needs({ flag, logOffset, queueOffset }: DecodedRecord, snapshotEnd: number): boolean {
     if (flag === AUDIENCE.newcomer) return logOffset < snapshotEnd;
     const { first = 0, last = -1 } = this.#spare ?? {};
+    if (queueOffset >= last) this.#spare = undefined;
     return flag !== AUDIENCE.repair || (queueOffset >= first && queueOffset <= last);
   }
 
@@ -106,7 +104,7 @@ export class Replay {
     yield* visitInSlices(end.endsSnapshot === true ? this.#parts.store.topicNames : [], (topic) => {
       if (!snapshot.storedTopics.has(topic)) this.#queueChanges.add({ ...removal, topic });
     });
-    this.#hasReadSnapshot = true;
+    this.hasReadSnapshot = true;
     this.snapshot = undefined;
   }
 

@@ -333,7 +333,7 @@ export class Replication<Source extends Elections = Elections> {
     const acceptsLoss = (follower.lossEpoch ?? epoch) >= epoch;
     const isLossAccepted = epochs.last !== undefined && acceptsLoss;
     const error = findDiskError(() => {
-      if (!isLossAccepted) this.journal().requireReadable();
+      this.journal().prepareToLead(epoch, isLossAccepted);
       const start = logKind.beginEpoch(state, store, epoch, this.requiredCopies);
       epochs.begin(epoch, start, mayUseSpare);
       epochs.shorten(store.minOffset);

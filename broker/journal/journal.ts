@@ -182,11 +182,6 @@ export class MetadataJournal implements LogTable {
     await this.#parts.metadata.saveOffsets();
   }
 
-  /** The log was cut to fit the master, whose snapshot is still to come. */
-  keepExpecting(snapshotEnd: number | undefined): void {
-    this.#snapshotEnd ??= snapshotEnd;
-  }
-
   /** A snapshot that is not confirmed yet may not be in the log of the next master. */
   onOtherMaster(): void {
     if ((this.#snapshotEnd ?? 0) > this.#parts.store.confirmOffset) this.forgetSnapshot();

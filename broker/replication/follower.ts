@@ -70,7 +70,6 @@ export class Follower {
   #rounds = 0;
   /** Of the last election. */
   #role = { epoch: -1, ownId: 0 };
-  #compared: MasterLog = {};
   /** The end of the master's log when this broker last connected; infinite before that. */
   #masterEnd: number = Number.POSITIVE_INFINITY;
   /** The log before this offset has the snapshot for missing tables. The next master may cut it. */
@@ -259,9 +258,9 @@ export class Follower {
     if (prepared === undefined) journal().switchOff();
     this.metadataCopy.follow(prepared === undefined ? master : undefined);
     const found = await this.#compare(master);
-    if (!isWanted()) return false;
-    this.#compared = found;
-    if (!found.awaitsEpochs && this.#fit({ ...prepared, ...found }) === 'refuse') return false;
+    if (!isWanted() || this.#isOtherTerm(found)) return false;
+    // A cut or a new copy may make a snapshot necessary, so they come first.
+    if (this.#fit({ ...prepared, ...found }) === 'refuse') return false;
     if (prepared !== undefined) await this.#catchUp(master, prepared, isWanted);
     return true;
   }
@@ -274,14 +273,17 @@ export class Follower {
     return logKind.protocol.hasEpochs ? { history: await askForHistory(readers, master) } : {};
   }
 
+  #isOtherTerm({ history }: MasterLog): boolean {
+    if (!this.#parts.logKind.areTerms || history === undefined) return false;
+    return history.epochs.at(-1)?.epoch !== this.#role.epoch;
+  }
+
+  /** The log may come from another process than the one that was compared. */
   #onHandshake(history: LogHistory): void {
-    const { epoch } = this.#role;
-    const isOtherTerm = this.#parts.logKind.areTerms && history.epochs.at(-1)?.epoch !== epoch;
-    if (isOtherTerm) refuse(`it is not the master of term ${epoch}`);
+    if (this.#isOtherTerm({ history })) refuse(`it is not the master of term ${this.#role.epoch}`);
     // A log without epochs was compared by its records.
-    const fit = this.#state.epochs.last && this.#fit({ ...this.#compared, history });
+    const fit = this.#state.epochs.last && this.#fit({ history });
     if (fit === 'refuse') refuse('it lacks messages of this broker');
-    if (fit === 'cut') this.#parts.journal().keepExpecting(this.answer.snapshotEnd);
     if (fit === 'copyAnew') this.reconnect();
     else this.#masterEnd = history.end;
   }
@@ -355,7 +357,6 @@ export class Follower {
     const journal = this.#parts.journal();
     if (snapshotOffset !== undefined && snapshotEnd !== undefined) {
       this.#minOffsetAtSnapshot = minOffset;
-      this.answer = { ...this.answer, snapshotEnd };
       await journal.expect({ snapshotOffset, snapshotEnd });
     } else if (!journal.isOn || (journal.needsSnapshot && this.lacksTables)) {
       throw new NetworkError('Refused', 'The master cannot write a snapshot now');

@@ -25,13 +25,10 @@ export async function askForFacts(client: RemotingClient, broker: Address | stri
 export async function askForHistory({ client }: Readers, master: Address): Promise<LogHistory> {
   const { GET_BROKER_EPOCH_CACHE: row } = brokerRequests;
   const { body } = await client.request(master, row, { header: {} });
-  const { epochList, maxOffset: end } = epochCache.decode(body);
+  const { brokerId, epochList, maxOffset: end } = epochCache.decode(body);
+  // After a restart its log may be shorter, and no reason for a cut.
+  if (brokerId !== 0) throw new NetworkError('Refused', 'it is not the master');
   return { epochs: epochList.map(({ epoch, startOffset: start }) => ({ epoch, start })), end };
-}
-
-export async function hasAnyEpoch(parts: Readers, master: Address, epochs: readonly number[]) {
-  if (epochs.length === 0) return false;
-  return (await askForHistory(parts, master)).epochs.some(({ epoch }) => epochs.includes(epoch));
 }
 
 /** The end of the last record that both have; undefined if there is none. */

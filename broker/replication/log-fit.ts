@@ -47,8 +47,6 @@ export interface MasterLog extends Prepared {
   readonly sharedEnd?: number | undefined;
   /** Whether the logs begin with different records. */
   readonly hasOtherStart?: boolean;
-  /** The comparison leaves the decision to the `history` of the handshake. */
-  readonly awaitsEpochs?: boolean;
 }
 
 export type Fit =

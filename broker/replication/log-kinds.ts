@@ -5,7 +5,7 @@
 import { type Address, DiskError } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { type Epoch, PLAIN_EPOCH } from './epochs.ts';
-import { findCommonEnd, hasAnyEpoch, hasOtherStart, type Readers } from './log-comparison.ts';
+import { askForHistory, findCommonEnd, hasOtherStart, type Readers } from './log-comparison.ts';
 import { type FitRules, findAcknowledged, findConfirmed, type MasterLog } from './log-fit.ts';
 import { Protocol } from './protocols.ts';
 import type { ReplicaState } from './state/replica-state.ts';
@@ -53,12 +53,14 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     protocol: new Protocol({ hasEpochs: true }),
     mayBeElected: true,
     async compare(readers, master, epochs) {
-      const isOther = epochs.length > 0 && (await hasOtherStart(readers, master));
-      if (isOther) return { awaitsEpochs: true, hasOtherStart: true };
-      if (await hasAnyEpoch(readers, master, epochs)) return { awaitsEpochs: true };
+      if (epochs.length === 0) return { sharedEnd: await findCommonEnd(readers, master) };
+      const isOther = await hasOtherStart(readers, master);
+      const history = await askForHistory(readers, master);
+      const hasCommon = history.epochs.some(({ epoch }) => epochs.includes(epoch));
+      if (isOther || hasCommon) return { history, hasOtherStart: isOther };
       // Two brokers that were a configured pair may both have led, and have only records in common.
       const sharedEnd = await findCommonEnd(readers, master);
-      return { sharedEnd, awaitsEpochs: epochs.length > 0 && sharedEnd === undefined };
+      return sharedEnd === undefined ? { history } : { sharedEnd };
     },
     noteFitted(state, store, { history }) {
       state.epochs.cutAt(history === undefined ? 0 : store.writtenEnd);
@@ -82,9 +84,11 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     mayBeElected: true,
     async compare(readers, master, epochs) {
       const terms = epochs.filter((epoch) => epoch !== PLAIN_EPOCH);
+      const history = await askForHistory(readers, master);
+      const hasCommon = history.epochs.some(({ epoch }) => terms.includes(epoch));
       // Terms say all about a log without plain records.
-      const isClear = terms.length === epochs.length || (await hasAnyEpoch(readers, master, terms));
-      return isClear ? { awaitsEpochs: true } : { sharedEnd: await findCommonEnd(readers, master) };
+      if (hasCommon || terms.length === epochs.length) return { history };
+      return { sharedEnd: await findCommonEnd(readers, master) };
     },
     noteFitted(state, store, { history }) {
       // The cut may have removed plain records that hid the terms before them.

@@ -13,24 +13,19 @@ export interface Quorum {
 }
 
 /** How much of the log each replica has reported. */
-export interface Reports {
-  endOf(replicaId: number): number;
+export interface Reports<Id = number> {
+  endOf(replica: Id): number;
 }
 
 /** The log offset that `count` of the brokers `ids` have reached. The master has everything. */
-export function reachedBy(
+export function reachedBy<Id>(
   count: number,
-  ids: readonly number[],
-  masterId: number,
-  reports: Reports,
+  ids: readonly Id[],
+  masterId: Id | undefined,
+  reports: Reports<Id>,
 ): number {
-  let reached = Number.POSITIVE_INFINITY;
-  if (count === 0) return reached;
-  if (count === ids.length) {
-    for (const id of ids) if (id !== masterId) reached = Math.min(reached, reports.endOf(id));
-    return Math.max(0, reached);
-  }
-  reached = 0;
+  if (count <= 0) return Number.POSITIVE_INFINITY;
+  let reached = 0;
   for (const id of ids) {
     const end = id === masterId ? Number.POSITIVE_INFINITY : reports.endOf(id);
     if (end <= reached) continue;

@@ -3,11 +3,13 @@ import type { Connection, ConnectionEvents, Listener, Timer } from '../../runtim
 import { formatAddress, NetworkError, SampledWarning } from '../../runtime/mod.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
 import { LogSender, type SenderOwner } from './log-sender.ts';
+import { reachedBy } from './quorum.ts';
 import { NO_TICKET, ReplicaGate } from './replica-gate.ts';
 
 /** Connections that do not follow the log yet. One more replaces the oldest. */
 const NEWCOMERS_MAX = 32;
 const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
+const BY_SENDER = { endOf: ({ replicaEnd }: LogSender) => replicaEnd };
 const CLOSED = 'Closed the connection of a replica';
 const NO_PORT = 'Cannot listen for replicas: this broker has none until `haListenPort` is free';
 
@@ -88,14 +90,7 @@ export class Replicas {
 
   /** The log offset that at least `copies` replicas have reached; 0 if fewer are connected. */
   heldBy(copies: number): number {
-    if (copies <= 0) return Number.POSITIVE_INFINITY;
-    let reached = 0;
-    for (const { replicaEnd } of this.senders) {
-      let holders = 0;
-      for (const other of this.senders) if (other.replicaEnd >= replicaEnd) holders++;
-      if (holders >= copies) reached = Math.max(reached, replicaEnd);
-    }
-    return reached;
+    return reachedBy(copies, this.senders, undefined, BY_SENDER);
   }
 
   countInSync(): number {

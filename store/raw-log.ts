@@ -3,12 +3,13 @@
 import { EntryHeaders } from './appending/entry-headers.ts';
 import { requireDiskError } from './files/store-error.ts';
 import { BLANK_BYTES, ENTRY_HEADER_BYTES, type EntryPosition } from './log/entry-layout.ts';
-import { LogScan } from './log/log-scan.ts';
+import { LogScan, type ScannedRecord } from './log/log-scan.ts';
 import { type LogOffset, logOffset } from './log/offsets.ts';
 import { RecordReader } from './log/record-reader.ts';
 import { findTerms, type Term } from './log/terms.ts';
 import { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
+import type { ConsumeQueue } from './queues/consume-queue.ts';
 import type { RecordSource } from './repair/log-repair.ts';
 
 export type DamageCounts = Readonly<
@@ -147,20 +148,31 @@ export class RawLog {
     return starts;
   }
 
-  /** Where the written records of `topic` begin that are not in their queues yet. */
-  pendingRecords(topic: string): number[] {
-    const { dispatch, log } = this.#parts;
-    const name = Buffer.from(topic);
-    const starts: number[] = [];
-    if (dispatch.end >= log.writtenEnd) return starts;
-    new LogScan(log.segments).run(
-      Math.max(dispatch.end, log.minOffset),
-      ({ buffer, logOffset: start, topicStart, topicEnd }) => {
-        if (name.compare(buffer, topicStart, topicEnd) === 0) starts.push(start);
-      },
-      { until: log.writtenEnd, validEnd: log.writtenEnd },
-    );
-    return starts;
+  /** The log offsets of the messages that are not in their queue yet, and whether to wait for more. */
+  pendingRecords(queue: ConsumeQueue): { starts: number[]; awaitsRepair: boolean } {
+    const { dispatch, log, recovered, repair } = this.#parts;
+    const [name, count] = [Buffer.from(queue.topic.name), queue.nextOffset - queue.maxOffset];
+    const found = { starts: [] as number[], awaitsRepair: false };
+    const add = (record: ScannedRecord): void => {
+      const isOfTopic = name.compare(record.buffer, record.topicStart, record.topicEnd) === 0;
+      const isIts = isOfTopic && record.queueId === queue.queueId;
+      if (isIts && record.queueOffset >= queue.maxOffset) found.starts.push(record.logOffset);
+    };
+    const request = (offset: number): boolean => {
+      const isAwaited = repair.log.request(offset);
+      found.awaitsRepair ||= isAwaited;
+      return isAwaited;
+    };
+    const end = log.writtenEnd;
+    const options = { until: end, validEnd: end, rejectsChanged: request, onDamage: request };
+    // The dispatch has passed the records that were damaged at the start.
+    for (const from of [dispatch.end, Math.min(dispatch.end, recovered.skipped[0]?.from ?? end)]) {
+      if (found.starts.length >= count) break;
+      found.starts = [];
+      new LogScan(log.segments).run(Math.max(from, log.minOffset), add, options);
+    }
+    found.awaitsRepair &&= found.starts.length < count;
+    return found;
   }
 
   /** The end of the record that begins at `offset`. */

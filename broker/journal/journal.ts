@@ -53,7 +53,8 @@ export class MetadataJournal implements LogTable {
   #tick: Timer | undefined;
   #batch: Timer | undefined;
   #isRunning = false;
-  #election = { epoch: -1, atMs: 0 };
+  /** Since when damage keeps this broker from leading, over any number of elections. */
+  #blocked = { position: -1, sinceMs: 0 };
 
   constructor(parts: JournalParts) {
     this.#parts = parts;
@@ -201,13 +202,15 @@ export class MetadataJournal implements LogTable {
   }
 
   /** Throws `DiskError` while a record waits for its repair; if a loss is accepted, not for ever. */
-  prepareToLead(epoch: number, isLossAccepted: boolean): void {
+  prepareToLead(isLossAccepted: boolean): void {
     const { clock, store } = this.#parts;
-    if (this.#isMaster || !this.isOn || (this.#readAll() && !store.holdsAppends)) return;
-    if (this.#election.epoch !== epoch) this.#election = { epoch, atMs: clock.monotonicMs() };
-    if (!isLossAccepted || clock.monotonicMs() < this.#election.atMs + REPAIR_MS_MAX) {
-      throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
-    }
+    if (this.#isMaster || !this.isOn) return;
+    const { awaitsRepair } = store.rawLog.pendingRecords(journalQueue(store));
+    if (this.#readAll() && !awaitsRepair && !store.holdsAppends) return;
+    const [{ position }, nowMs] = [this, clock.monotonicMs()];
+    if (this.#blocked.position !== position) this.#blocked = { position, sinceMs: nowMs };
+    if (isLossAccepted && nowMs - this.#blocked.sinceMs >= REPAIR_MS_MAX) return;
+    throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
   }
 
   /** A master that stopped at a damaged record would undo all later changes with its snapshot. */
@@ -358,8 +361,7 @@ export class MetadataJournal implements LogTable {
   #applyWholeLog(): void {
     const { store } = this.#parts;
     this.skipDamage();
-    const hasMore = this.#end > journalQueue(store).maxOffset;
-    for (const logOffset of hasMore ? store.rawLog.pendingRecords(METADATA_JOURNAL_TOPIC) : []) {
+    for (const logOffset of store.rawLog.pendingRecords(journalQueue(store)).starts) {
       const message = findMessage(store, logOffset);
       if (message === undefined || message.queueOffset < this.position) continue;
       const rest = this.#replay.apply(message, this.#snapshotEnd);

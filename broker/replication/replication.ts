@@ -333,7 +333,7 @@ export class Replication<Source extends Elections = Elections> {
     const acceptsLoss = (follower.lossEpoch ?? epoch) >= epoch;
     const isLossAccepted = epochs.last !== undefined && acceptsLoss;
     const error = findDiskError(() => {
-      this.journal().prepareToLead(epoch, isLossAccepted);
+      this.journal().prepareToLead(isLossAccepted);
       const start = logKind.beginEpoch(state, store, epoch, this.requiredCopies);
       epochs.begin(epoch, start, mayUseSpare);
       epochs.shorten(store.minOffset);

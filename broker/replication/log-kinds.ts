@@ -86,8 +86,8 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
       const terms = epochs.filter((epoch) => epoch !== PLAIN_EPOCH);
       const history = await askForHistory(readers, master);
       const hasCommon = history.epochs.some(({ epoch }) => terms.includes(epoch));
-      // Terms say all about a log without plain records.
-      if (hasCommon || terms.length === epochs.length) return { history };
+      // Terms say all about a log that has only terms.
+      if (hasCommon || (terms.length > 0 && terms.length === epochs.length)) return { history };
       return { sharedEnd: await findCommonEnd(readers, master) };
     },
     noteFitted(state, store, { history }) {

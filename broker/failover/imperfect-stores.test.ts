@@ -85,7 +85,10 @@ const knownLosses = MODES.flatMap((mode): Losses[] => [
   [mode, [['start'], ['end'], ['end']], []],
   [mode, [['start', 'tables', 'epochs'], ['end'], []], ['stale']],
 ]);
-knownLosses.push(['controllers', [['epochs', 'power'], ['end'], ['end']], []]);
+knownLosses.push(
+  ['controllers', [['epochs', 'power'], ['end'], ['end']], []],
+  ['controllers', [['start'], ['end'], ['epochs']], []],
+);
 
 test.each([
   ...knownLosses.slice(0, byForm({ quick: 1, gate: Infinity, long: Infinity })),

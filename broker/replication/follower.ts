@@ -270,7 +270,11 @@ export class Follower {
     const readers = { client: this.client, store };
     const epochs = this.#state.epochs.all.map(({ epoch }) => epoch);
     if (!findGap(this.#ownLog, this.answer)) return logKind.compare(readers, master, epochs);
-    return logKind.protocol.hasEpochs ? { history: await askForHistory(readers, master) } : {};
+    if (!logKind.protocol.hasEpochs) return {};
+    // If the master has lost its epochs, only records show that it has this log.
+    const overlaps = store.writtenEnd > Math.max(store.minOffset, this.answer.minOffset ?? 0);
+    const found: MasterLog = overlaps ? await logKind.compare(readers, master, epochs) : {};
+    return { ...found, history: found.history ?? (await askForHistory(readers, master)) };
   }
 
   #isOtherTerm({ history }: MasterLog): boolean {

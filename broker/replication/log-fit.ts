@@ -42,8 +42,8 @@ export type Prepared = ResponseHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
 export interface MasterLog extends Prepared {
   /** The last epoch that may lack confirmed records, if controllers say it. */
   readonly lossEpoch?: number | undefined;
-  /** Without it, records were compared, and `sharedEnd` is the end of the last one that both have. */
   readonly history?: LogHistory | undefined;
+  /** If records were compared: the end of the last one that both have. */
   readonly sharedEnd?: number | undefined;
   /** Whether the logs begin with different records. */
   readonly hasOtherStart?: boolean;
@@ -86,7 +86,7 @@ function cutBack(own: OwnLog, at: number): Fit {
     : { kind: 'copyAnew', reason: 'it has no message to keep, and no record of the master' };
 }
 
-/** Why following cannot make this log complete. No record needs to be compared then. */
+/** Why following cannot make this log complete. */
 export function findGap(own: OwnLog, { isFeeding, minOffset }: MasterLog): string | undefined {
   if (minOffset === undefined || own.end === 0) return undefined;
   if (own.end < minOffset) return 'the master has deleted what it lacks';
@@ -98,7 +98,7 @@ export function findGap(own: OwnLog, { isFeeding, minOffset }: MasterLog): strin
 
 /** The offset up to which the logs are equal; undefined if nothing shows that they are related. */
 function findSharedEnd(own: OwnLog, master: MasterLog): number | undefined {
-  if (master.history === undefined) return master.sharedEnd;
+  if (master.history === undefined || master.sharedEnd !== undefined) return master.sharedEnd;
   const ours = { epochs: own.epochs, end: Math.min(own.end, own.exitOffset) };
   const end = commonEnd(ours, master.history, own.rules.areTerms);
   // Controllers without a history give an empty broker the first epoch again, for other records.

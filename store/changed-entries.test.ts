@@ -110,6 +110,26 @@ test('an entry that points to the record before it does not replace its message'
   expect(await consume(driven, 'TagC')).toContain(11);
 });
 
+test.each(['copy', 'lend'])('%s serves no record of another topic for an entry', async (how) => {
+  const driven = new DrivenStore({ hasCopies: true, scanBytesPerSecond: 0 });
+  await driven.open();
+  driven.put({ topic: 'orders' }, { topic: 'others' }, { topic: 'orders' });
+  await driven.close();
+  const other = driven.host.readFile(`${FOLDER}/consumequeue/others/0/${nameOf(0)}`);
+  driven.write(`consumequeue/orders/0/${nameOf(0)}`, other.subarray(0, 8), 0);
+  const store = await driven.open();
+  store.rawLog.repairFrom(() => Promise.resolve(undefined));
+  const [queue, read] = [store.topic('orders').queue(0), new QueueRead()];
+  store.read(Object.assign(new QueueQuery(), { queue }), read);
+  expect(read.messages).toBe(2);
+  expect(
+    how === 'copy' ? store.copy(read, Buffer.alloc(read.bytes), 0) : store.lend(read),
+  ).toBeFalsy();
+  store.repair(queue, 0, read.nextOffset);
+  await driven.pass(50);
+  expect(driven.servedOf('orders', 0).map(({ topic }) => topic)).toEqual(['orders', 'orders']);
+});
+
 test('a filter reads no record whose tag has a very different hash', async () => {
   const driven = await filled(KINDS[0]);
   using find = vi.spyOn((await driven.open()).properties, 'findUnverified');

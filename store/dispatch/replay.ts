@@ -4,7 +4,7 @@
  * `appender.ts`.
  */
 
-import { hasBytesAt, PropertyScan } from '../../protocol/mod.ts';
+import { PropertyScan } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import type { LightQueues } from '../light/light-queues.ts';
 import type { ScannedRecord } from '../log/log-scan.ts';
@@ -97,11 +97,7 @@ export class Replay {
     const { buffer, sysFlag, topicStart, topicEnd } = record;
     const { queues } = this.#parts;
     const last = this.#topic;
-    const isLast =
-      last !== undefined &&
-      !last.isRemoved &&
-      last.nameBytes.length === topicEnd - topicStart &&
-      hasBytesAt(last.nameBytes, buffer, topicStart);
+    const isLast = last !== undefined && !last.isRemoved && record.hasTopic(last.nameBytes);
     if (isLast && (last.hasBatches || !isBatch(sysFlag))) return last;
     const name = buffer.toString('utf8', topicStart, topicEnd);
     // A replica gets a new topic's messages before its settings.

@@ -7,6 +7,7 @@
  */
 import {
   crc32,
+  hasBytesAt,
   MAGIC_V1,
   MAGIC_V2,
   RECORD,
@@ -106,6 +107,11 @@ export class ScannedRecord {
   /** RocketMQ leaves the entries that it cuts in the file. Only their older term shows that. */
   isAfterEnd(termBefore: number, mayBeTorn: boolean): boolean {
     return (this.headerBytes > 0 && this.term < termBefore) || (mayBeTorn && this.#isTorn);
+  }
+
+  hasTopic(name: Buffer): boolean {
+    const { buffer, topicEnd, topicStart } = this;
+    return name.length === topicEnd - topicStart && hasBytesAt(name, buffer, topicStart);
   }
 
   /** Whether another broker may have a better copy. */

@@ -27,6 +27,7 @@ export interface TopicCleanup {
 /** What a queue knows about its topic. */
 export interface QueueTopic {
   readonly name: string;
+  readonly nameBytes: Buffer;
   /** Whether a record may hold several messages, each with its queue offset. */
   readonly hasBatches: boolean;
   /** In RocketMQ's delay topic the tags code of a message is the time of its delivery. */

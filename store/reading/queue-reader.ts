@@ -71,6 +71,7 @@ interface MessageFilter {
  */
 export class QueueRead {
   status: ReadStatus = 'NO_MESSAGE_IN_QUEUE';
+  topic: Buffer | undefined = undefined;
   queueId = 0;
   /** The queue offset at which the read began. */
   firstOffset = 0;
@@ -196,6 +197,7 @@ export class QueueReader {
     );
     const end = Math.min(queue.maxOffset, query.offset + Math.min(examinedMax, query.entriesMax));
     const run = this.#run;
+    result.topic = queue.topic.nameBytes;
     result.queueId = queue.queueId;
     result.firstOffset = queue.firstOfRecord(query.offset);
     this.#begin(query, bounds);

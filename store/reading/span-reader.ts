@@ -17,7 +17,7 @@ import type { QueueRead } from './queue-reader.ts';
 /** Finds damaged records and has them repaired: `repair/log-repair.ts`. */
 export interface RecordCheck {
   shouldVerifyPull(offset: number): boolean;
-  verify(records: Buffer, offset: number): boolean;
+  verify(records: Buffer, offset: number, topic?: Buffer): boolean;
   findRecord(offset: number, memory?: Buffer): Buffer | undefined;
   check(offset: number, bytes?: number): boolean;
 }
@@ -52,7 +52,8 @@ export class SpanReader {
       const isFromFiles = this.#log.copyRun(start, end - at, into, at);
       if (isFromFiles && !areRecords(read, this.#views.of(into), at, end, start)) return false;
       const mustVerify = this.#repair.shouldVerifyPull(start);
-      if (mustVerify && !this.#repair.verify(into.subarray(at, end), start)) return false;
+      if (mustVerify && !this.#repair.verify(into.subarray(at, end), start, read.topic))
+        return false;
       at = end;
     }
     return true;
@@ -97,7 +98,7 @@ function isIntact(read: QueueRead, { buffers }: ZeroCopyBytes, repair: RecordChe
       const buffer = buffers[index++];
       if (buffer === undefined) return false;
       if (!areRecords(read, viewOf(buffer), 0, buffer.length, from)) return false;
-      if (repair.shouldVerifyPull(from) && !repair.verify(buffer, from)) return false;
+      if (repair.shouldVerifyPull(from) && !repair.verify(buffer, from, read.topic)) return false;
       from += buffer.length;
     }
   }

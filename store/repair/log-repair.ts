@@ -169,13 +169,19 @@ export class LogRepair {
       ? this.#parts.dispatch.lastTimestamp
       : this.#reader.storeTimeOf(offset);
 
-  /** Whether the `records`, which were read at `offset`, may be used. If not, see `request`. */
-  verify(records: Buffer, offset: number): boolean {
+  /**
+   * Whether the `records`, which were read at `offset`, may be used. If not, see `request`. An intact
+   * record that is not of `topic` shows that its queue entry has changed.
+   */
+  verify(records: Buffer, offset: number, topic?: Buffer): boolean {
     const view = viewOf(records);
     const record = this.#record;
     for (let at = 0; at < records.length; at += record.size) {
       const isWhole = record.read(records, view, at, records.length) > 0;
-      if (isWhole && !record.isSuspect) continue;
+      if (isWhole && !record.isSuspect) {
+        if (topic === undefined || record.hasTopic(topic)) continue;
+        return false;
+      }
       if (this.request(offset + at)) return false;
       const isLost = this.#findFailureEnd(offset + at) !== undefined;
       // The file is right, so a cached block may be wrong.

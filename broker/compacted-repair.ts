@@ -3,30 +3,27 @@
  * Readers of these messages wait, as they do for a damaged record of the log. A slave copies from its
  * master instead (`replication/compacted-copy.ts`).
  */
-import { compactedOffer } from '../protocol/bodies/mod.ts';
-import { brokerRequests } from '../protocol/mod.ts';
-import { DiskError, NetworkError } from '../runtime/mod.ts';
-import { type OfferSource, StoreError } from '../store/mod.ts';
-import { requireExpected } from './failover/controllers.ts';
+import { DiskError } from '../runtime/mod.ts';
+import { StoreError } from '../store/mod.ts';
+import { askForRecord } from './failover/record-source.ts';
+import { askForOffer } from './replication/compacted-copy.ts';
+import { requireExpected } from './replication/members.ts';
 import type { Replication } from './replication/replication.ts';
 
 /** Readers wait for about this many seconds for a broker that does not answer. */
 const ATTEMPTS_MAX = 60;
 /** Between the attempts after that. */
 const PAUSE_MS = 60_000;
-const TIMEOUT_MS = 10_000;
 const NO_COPY =
   'No other broker has given the messages that a compacted queue lacks: consumers skip them. Start a broker that has them, or send the keys again';
 
-type Others = () => Promise<readonly { readonly address: string }[] | undefined>;
-
-export function repairCompacted(replication: Replication, findOthers: Others): void {
+export function repairCompacted(replication: Replication): void {
   const { isStopped, role, runtime, store } = replication;
   const transfer = store.compactedTransfer;
   let [isAsking, attempts, nextMs] = [false, 0, 0];
   const attempt = async (): Promise<void> => {
     const awaited = transfer.awaited;
-    const haveAllAnswered = await askAll(replication, findOthers);
+    const haveAllAnswered = await askAll(replication);
     isAsking = false;
     if (isStopped() || !role.isMaster) return;
     nextMs = runtime.clock.monotonicMs() + PAUSE_MS;
@@ -51,9 +48,9 @@ export function repairCompacted(replication: Replication, findOthers: Others): v
 }
 
 /** Resolves with whether every broker has given what it has. */
-async function askAll(replication: Replication, findOthers: Others): Promise<boolean> {
-  const others = await findOthers().catch(requireExpected);
-  if (others === undefined || others instanceof Error) return false;
+async function askAll(replication: Replication): Promise<boolean> {
+  const others = await replication.findOthers();
+  if (others === undefined) return false;
   let haveAllAnswered = others.length + 1 >= replication.requiredCopies;
   for (const { address } of others) {
     if (replication.isStopped() || !replication.store.compactedTransfer.isLacking) break;
@@ -69,23 +66,11 @@ async function askAll(replication: Replication, findOthers: Others): Promise<boo
 
 async function copyFrom(replication: Replication, address: string): Promise<void> {
   const { follower, isStopped, role, store } = replication;
-  const { COPY_COMPACTED, COPY_LOG_RECORD } = brokerRequests;
-  const ask = async (header: { topic?: string; queueId?: number; offset?: number }) => {
-    const request = { header, timeoutMs: TIMEOUT_MS };
-    return (await follower.client.request(address, COPY_COMPACTED, request)).body;
-  };
-  const source: OfferSource = {
-    fetch: ({ topic, queueId }, offset) => ask({ topic, queueId, offset }),
-    requireWanted: () => {
-      if (isStopped() || !role.isMaster) throw new NetworkError('Refused', 'This is no master');
-    },
-  };
-  const offer = compactedOffer.decode(await ask({}));
+  const isFollowed = (): boolean => !isStopped() && role.isMaster;
+  const { offer, source } = await askForOffer({ client: follower.client, address, isFollowed });
   // A broker with another history has other messages at the same queue offsets.
   const offset = Math.max(offer.logOffset, store.minOffset);
-  const { epoch = -1, start: epochStart = -1 } = replication.epochAt(offset) ?? {};
-  const header = { offset, epoch, epochStart };
-  const { body } = await follower.client.request(address, COPY_LOG_RECORD, { header });
+  const body = await askForRecord(replication, address, offset);
   source.requireWanted();
   if (store.rawLog.copyForRepair(offset)?.equals(body) !== true) return;
   // It may have removed values because of messages that an election has given up.

@@ -143,14 +143,12 @@ function repairFromOthers(
 ): void {
   const { brokerClusterName: clusterName, brokerId, brokerName } = config;
   // A master without a journal has never had a slave that could come back with a copy.
-  const findOthers = async () =>
+  const findRegistered = async () =>
     (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
     (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined);
-  const { client } = replication.follower;
-  if (!replication.hasElections) {
-    store.rawLog.repairFrom(recordSource({ client, replication, findOthers }));
-  }
-  repairCompacted(replication, replication.elections.findOthers ?? findOthers);
+  if (!replication.hasElections) replication.findOthers = findRegistered;
+  store.rawLog.repairFrom(recordSource(replication));
+  repairCompacted(replication);
 }
 
 function createStoring(

@@ -9,8 +9,8 @@
 import type { RemovalsEntry } from '../protocol/bodies/mod.ts';
 import type { Clock } from '../runtime/mod.ts';
 import type { MessageStore, RemovalProposal } from '../store/mod.ts';
-import { requireExpected } from './failover/controllers.ts';
 import { Changes } from './metadata/recent-changes.ts';
+import { requireExpected } from './replication/members.ts';
 import type { ReplicaGroup } from './replication-mode.ts';
 
 const KEY = 'log';

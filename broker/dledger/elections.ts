@@ -8,10 +8,9 @@ import { Failure } from '../../protocol/mod.ts';
 import { type LogPosition, type StreamMessage, StreamRaft, type Vote } from '../../raft/mod.ts';
 import { formatAddress, SampledWarning, sleep } from '../../runtime/mod.ts';
 import { diskCounter } from '../failover/forced-cleaning.ts';
-import { recordSource } from '../failover/record-source.ts';
 import { listOf, type Peer, peersOf } from '../options/dledger.ts';
 import type { ElectionResult, Facts } from '../replication/core-events.ts';
-import type { CountDisks, Elections, FindOthers, OpenPort } from '../replication/elections.ts';
+import type { Elections, OpenPort } from '../replication/elections.ts';
 import { PLAIN_EPOCH } from '../replication/epochs.ts';
 import type { Replication } from '../replication/replication.ts';
 import { findDiskError } from '../replication/state/spare-file.ts';
@@ -31,8 +30,7 @@ const POLL_MS = 2;
 
 export class DledgerElections implements Elections {
   readonly quorum: Facts['quorum'];
-  readonly countDisks: CountDisks;
-  readonly findOthers: FindOthers;
+  readonly countDisks: ReturnType<typeof diskCounter>;
   readonly handlers: Elections['handlers'] = {
     CONTROLLER_GET_SYNC_STATE_DATA: () => ({ body: this.#describeMembers() }),
   };
@@ -72,18 +70,14 @@ export class DledgerElections implements Elections {
     this.#noMaster = new SampledWarning(runtime, 'The DLedger group has no master');
     this.#raft = this.#createRaft(this.#openLog());
     const { heard } = (this.#port = new RaftPort(replication));
-    const client = replication.createClient();
-    const findOthers = () => {
+    replication.findOthers = () => {
       const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
       const needsAll =
         replication.core.isFeeding || (store.damagedTail.isOpen && this.#raft.leader === undefined);
       if (needsAll && known.length < members.length - 1) return Promise.resolve(undefined);
-      return Promise.resolve(known.map((one) => ({ address: formatAddress(one), isDead: false })));
+      return Promise.resolve(known.map((one) => ({ address: formatAddress(one) })));
     };
-    this.findOthers = findOthers;
-    this.countDisks = diskCounter(replication, client, findOthers);
-    // A slave may know no other broker than its master.
-    store.rawLog.repairFrom(recordSource({ client, findOthers, replication }, 2));
+    this.countDisks = diskCounter(replication);
   }
 
   get term(): number {

@@ -12,8 +12,9 @@ import { syncStateSet } from '../../protocol/bodies/mod.ts';
 import { type ResponseHeader, controllerRequests as rows } from '../../protocol/mod.ts';
 import { formatAddress, readText, replaceFile } from '../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../config.ts';
+import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
-import { type Controllers, isRefusal, requireExpected } from './controllers.ts';
+import { type Controllers, isRefusal } from './controllers.ts';
 
 /** If its id is in use for this many heartbeat timeouts, the user is no earlier process of its own. */
 const CONFLICT_TIMEOUTS = 3;

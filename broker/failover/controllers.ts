@@ -12,6 +12,7 @@ import {
   type TypedRow,
 } from '../../remoting/mod.ts';
 import { formatAddress, NetworkError } from '../../runtime/mod.ts';
+import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
 
 const ASK_MS = 1000;
@@ -25,7 +26,7 @@ interface Route {
 }
 
 export class Controllers {
-  readonly client: RemotingClient;
+  readonly #client: RemotingClient;
   readonly #steady: RemotingClient;
   readonly #config: Replication['config'];
   #route: Route | undefined;
@@ -36,8 +37,8 @@ export class Controllers {
    * `client` closes a connection whose answer is late, and controllers take a broker without
    * connections for dead. So heartbeats also go through `steady`, which asks nothing.
    */
-  constructor(replication: Pick<Replication, 'config' | 'createClient'>) {
-    this.client = replication.createClient();
+  constructor(replication: Pick<Replication, 'client' | 'config' | 'createClient'>) {
+    this.#client = replication.client;
     this.#steady = replication.createClient();
     this.#config = replication.config;
   }
@@ -48,13 +49,13 @@ export class Controllers {
     if (remark !== undefined) this.#returnToLeader(address).catch(requireExpected);
     try {
       const options = { timeoutMs: ASK_MS, remark, ...request };
-      const reply = await this.client.request(address, row, options);
+      const reply = await this.#client.request(address, row, options);
       if (remark === undefined) this.#failed.clear();
       return reply;
     } catch (error) {
       const isOther = isRefusal(error, 'CONTROLLER_NOT_LEADER');
       // An old DNS record may have led to another controller.
-      if (isOther) this.client.disconnect(address);
+      if (isOther) this.#client.disconnect(address);
       if (error instanceof NetworkError) this.#failed.add(address);
       if (isOther || error instanceof NetworkError) this.#route = undefined;
       throw error;
@@ -76,7 +77,7 @@ export class Controllers {
     if (this.#route !== undefined) addresses.add(this.#route.address);
     const remark = this.#failed.size > 0 ? FOR_LEADER : this.#route?.remark;
     for (const address of addresses) {
-      for (const client of [this.client, this.#steady]) {
+      for (const client of [this.#client, this.#steady]) {
         client.notify(address, { code: row.code, fields, remark }).catch(() => undefined);
       }
     }
@@ -106,14 +107,8 @@ export class Controllers {
 
   async #askWho(address: string) {
     const { CONTROLLER_GET_METADATA_INFO: row } = controllerRequests;
-    return (await this.client.request(address, row, { header: {}, timeoutMs: ASK_MS })).header;
+    return (await this.#client.request(address, row, { header: {}, timeoutMs: ASK_MS })).header;
   }
-}
-
-/** Returns `error` if it is a refusal or a network error; otherwise throws it. */
-export function requireExpected(error: unknown): Error {
-  if (error instanceof RemoteRefusal || error instanceof NetworkError) return error;
-  throw error;
 }
 
 export function isRefusal(error: unknown, ...names: (keyof typeof responseCodes)[]): boolean {

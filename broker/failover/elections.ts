@@ -13,13 +13,18 @@ import {
   sleep,
 } from '../../runtime/mod.ts';
 import type { ElectionResult, Facts } from '../replication/core-events.ts';
-import type { CountDisks, Elections, FindOthers, OtherBroker } from '../replication/elections.ts';
-import { askForFacts } from '../replication/log-comparison.ts';
+import type { Elections } from '../replication/elections.ts';
+import {
+  askForFacts,
+  LISTED_ID,
+  type Others,
+  requireExpected,
+  withoutAnswer,
+} from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
 import { ControllerRegistration, type GroupState, stateOf } from './controller-registration.ts';
-import { Controllers, isRefusal, requireExpected, UNSURE_MS } from './controllers.ts';
+import { Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
 import { diskCounter } from './forced-cleaning.ts';
-import { recordSource } from './record-source.ts';
 import { SyncStateSet } from './sync-state-set.ts';
 
 const TICK_MS = 25;
@@ -30,13 +35,11 @@ const PROBE_MS = 500;
 const REPORT_MS_MAX = 500;
 /** A new master registers with the name servers within this time. */
 const LISTING_MS = 3000;
-/** In the runtime info of a broker: its id, while a name server knows it. */
-const LISTED_ID = 'listedBrokerId';
 
 export class ControllerElections implements Elections {
   contact: Facts['contact'] = 'electors';
   readonly quorum: SyncStateSet;
-  readonly countDisks: CountDisks;
+  readonly countDisks: ReturnType<typeof diskCounter>;
   readonly handlers: Elections['handlers'] = {
     NOTIFY_BROKER_ROLE_CHANGED: (request) => {
       const state = stateOf(request);
@@ -50,7 +53,7 @@ export class ControllerElections implements Elections {
   /** The last epoch for which this broker was elected while too few brokers had room. */
   #fullEpoch: number | undefined;
   /** As they were last known since this broker was elected: the controllers may be away later. */
-  #others: readonly OtherBroker[] | undefined;
+  #others: Others;
   #ignoredEpoch = -1;
   /** It had a role when the controllers stopped knowing it, and has no new one yet. */
   #isDetached = false;
@@ -68,11 +71,8 @@ export class ControllerElections implements Elections {
       epochs.forgetFirstStart();
     }
     this.#controllers = new Controllers(replication);
-    const { client } = this.#controllers;
-    const recallOthers: FindOthers = async () => {
-      await this.findOthers().then((others) => (this.#others = others), requireExpected);
-      return this.#others;
-    };
+    replication.findOthers = () => this.#findOthers();
+    const recallOthers = async () => (this.#others = (await this.#findOthers()) ?? this.#others);
     this.quorum = new SyncStateSet(replication, {
       controllers: this.#controllers,
       onRefused: () => this.#sync(),
@@ -81,8 +81,7 @@ export class ControllerElections implements Elections {
     this.#registration = new ControllerRegistration(replication, this.#controllers, this.quorum);
     // After a power cut the log may end before epochs that it had reached.
     epochs.cutAt(store.writtenEnd + 1);
-    store.rawLog.repairFrom(recordSource({ client, findOthers: this.findOthers, replication }));
-    this.countDisks = diskCounter(replication, client, recallOthers);
+    this.countDisks = diskCounter(replication, recallOthers);
   }
 
   get peers(): Facts['peers'] {
@@ -91,15 +90,11 @@ export class ControllerElections implements Elections {
       .map((id) => ({ id, isListed: this.#listed.includes(id), isPreferred: false }));
   }
 
-  get runtimeInfo(): Record<string, string> {
-    return this.#replication.isListed() ? { [LISTED_ID]: String(this.#replication.ownId) } : {};
-  }
-
   start(): void {
     const { config, every } = this.#replication;
     every(config.brokerHeartbeatInterval, () => this.#registration.sendHeartbeat());
     every(config.syncBrokerMetadataPeriod, () => this.#sync());
-    every(LISTING_MS, () => void this.#findListed().catch(requireExpected));
+    every(LISTING_MS, () => void this.#findListed());
     every(TICK_MS, () => {
       this.#replication.tick(TICK_MS);
       if (this.#replication.isLeading) this.quorum.update();
@@ -196,7 +191,7 @@ export class ControllerElections implements Elections {
     for (; isWanted(); await sleep(runtime.clock, PORT_RETRY_MS)) {
       const answer = await this.#greet(master);
       // An old DNS record may have led to a broker of another group.
-      if (answer instanceof RemoteRefusal) this.#controllers.client.disconnect(master);
+      if (answer instanceof RemoteRefusal) this.#replication.client.disconnect(master);
       if (answer instanceof Error || !isWanted()) continue;
       const log = parseAddress(answer.header.masterHaAddress ?? '');
       follower.followLog(log);
@@ -206,10 +201,9 @@ export class ControllerElections implements Elections {
 
   #greet(master: Address, limit?: { readonly timeoutMs: number }) {
     const { EXCHANGE_BROKER_HA_INFO: row } = brokerRequests;
-    const header = { brokerName: this.#replication.config.brokerName };
-    return this.#controllers.client
-      .request(master, row, { header, ...limit })
-      .catch(requireExpected);
+    const { client, config } = this.#replication;
+    const header = { brokerName: config.brokerName };
+    return client.request(master, row, { header, ...limit }).catch(requireExpected);
   }
 
   #sync(): void {
@@ -273,8 +267,8 @@ export class ControllerElections implements Elections {
   }
 
   /** By address, because the controllers still list the former id of a replaced disk. */
-  readonly findOthers: FindOthers = async () => {
-    const members = await this.#controllers.askForMembers();
+  async #findOthers(): Promise<Others> {
+    const members = await this.#controllers.askForMembers().catch(withoutAnswer);
     if (members === undefined) return undefined;
     const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
     const byAddress = Map.groupBy(all, ({ brokerAddress }) => brokerAddress);
@@ -283,17 +277,14 @@ export class ControllerElections implements Elections {
     return [...byAddress]
       .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== this.#replication.ownId))
       .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
-  };
+  }
 
   async #findListed(): Promise<void> {
-    const { config, isListed, role } = this.#replication;
+    const { client, config, isListed, role } = this.#replication;
     const hasNameServers = config.namesrvAddr.length > 0 || config.fetchNamesrvAddrByAddressServer;
     const isUnlisted = role.isMaster && hasNameServers && !isListed();
-    const others = (isUnlisted ? await this.findOthers() : undefined) ?? [];
-    const ids = others.map(async ({ address }) => {
-      const facts = await askForFacts(this.#controllers.client, address).catch(requireExpected);
-      return facts instanceof Error ? -1 : Number(facts.get(LISTED_ID));
-    });
-    this.#listed = await Promise.all(ids);
+    const others = (isUnlisted ? await this.#findOthers() : undefined) ?? [];
+    const answers = await Promise.all(others.map(({ address }) => askForFacts(client, address)));
+    this.#listed = answers.map((facts) => Number(facts?.get(LISTED_ID)));
   }
 }

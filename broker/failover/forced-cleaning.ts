@@ -2,11 +2,8 @@
  * Tells an elected master whether it may remove files early. One full disk must remove nothing, so it
  * may only if the other disks are filling up too. Otherwise it hands over when it is full.
  */
-import type { RemotingClient } from '../../remoting/mod.ts';
-import type { CountDisks, FindOthers, OtherBroker } from '../replication/elections.ts';
-import { askForFacts } from '../replication/log-comparison.ts';
+import { askForFacts } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
-import { requireExpected } from './controllers.ts';
 
 /** Equal disks do not reach a level at the same time. One this close to it counts as filling up. */
 const MARGIN_RATIO = 0.05;
@@ -16,7 +13,7 @@ const AWAY_WAIT_MS = 60_000;
 const AWAY_FORGET_MS = 3_600_000;
 
 /** A group is full if the disks of all brokers that answer are filling up, and enough answer for a send. */
-export function diskCounter(replication: Replication, client: RemotingClient, find: FindOthers) {
+export function diskCounter(replication: Replication, find = replication.findOthers) {
   let before = { away: '', sinceMs: 0, seenMs: 0 };
   const hasWaitedFor = (away: string): boolean => {
     const nowMs = replication.runtime.clock.monotonicMs();
@@ -24,10 +21,13 @@ export function diskCounter(replication: Replication, client: RemotingClient, fi
     before = { away, sinceMs: isSame ? before.sinceMs : nowMs, seenMs: nowMs };
     return away === '' || nowMs - before.sinceMs >= AWAY_WAIT_MS;
   };
-  return async (): ReturnType<CountDisks> => {
+  return async () => {
     const others = await find();
     if (others === undefined) return undefined;
-    const disks = await Promise.all(others.map((other) => diskOf(replication, client, other)));
+    const answers = others.map(async (it) =>
+      it.isDead ? 'away' : diskOf(replication, it.address),
+    );
+    const disks = await Promise.all(answers);
     const away = others.filter((_, at) => disks[at] === 'away').map(({ address }) => address);
     const hasWaited = hasWaitedFor(away.toSorted().join());
     const areEnough = 1 + others.length - away.length >= replication.requiredCopies;
@@ -40,10 +40,9 @@ export function diskCounter(replication: Replication, client: RemotingClient, fi
 }
 
 /** The part of this log that the other broker has removed, or not copied yet, counts as used. */
-async function diskOf({ store }: Replication, client: RemotingClient, other: OtherBroker) {
-  if (other.isDead) return 'away';
-  const facts = await askForFacts(client, other.address).catch(requireExpected);
-  if (facts instanceof Error) return 'away';
+async function diskOf({ client, store }: Replication, address: string) {
+  const facts = await askForFacts(client, address);
+  if (facts === undefined) return 'away';
   const start = Math.max(Number(facts.get('commitLogMinOffset')), store.minOffset);
   const sharedBytes = Math.max(0, Number(facts.get('commitLogMaxOffset')) - start);
   const missingRatio = (store.writtenEnd - store.minOffset - sharedBytes) / totalBytesOf(facts);

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { RECORD } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { ClosedCluster, ENFORCED_TLS } from '../../test/fakes/closed-cluster.ts';
@@ -25,10 +24,12 @@ test('a broker that stops does not give up a record that it has asked for', asyn
   const runtime = simulation.host('broker').boot();
   const state = { isStopped: false, isGivenUp: false };
   const source = recordSource({
-    client: new RemotingClient(runtime),
+    runtime,
+    elections: {},
+    requiredCopies: 2,
     findOthers: () => Promise.resolve(undefined),
-    replication: { runtime, requiredCopies: 2, isStopped: () => state.isStopped } as never,
-  });
+    isStopped: () => state.isStopped,
+  } as never);
   const checks = { isValid: () => true, resembles: () => true, findWitnesses: () => [] };
   void source({ offset: 0, ...checks }).then(() => (state.isGivenUp = true));
   state.isStopped = true;

@@ -1,29 +1,24 @@
 /** Fetches records from the other brokers of the group, for a store whose log is damaged. */
 import { brokerRequests } from '../../protocol/mod.ts';
-import type { RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
 import type { RecordSource, WantedRecord } from '../../store/mod.ts';
+import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
-import { requireExpected } from './controllers.ts';
 
 /** Consumers wait about this many seconds for a broker that does not answer. */
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 1000;
 
-interface Group {
-  readonly client: RemotingClient;
-  readonly findOthers: () => Promise<readonly { readonly address: string }[] | undefined>;
-  readonly replication: Replication;
-}
-
-export function recordSource(parts: Group, answersMax = Number.POSITIVE_INFINITY): RecordSource {
-  const { isStopped, runtime } = parts.replication;
+export function recordSource(replication: Replication): RecordSource {
+  const { elections, isStopped, runtime } = replication;
+  // With Raft, a slave may know no other broker than its master.
+  const answersMax = elections.term === undefined ? Number.POSITIVE_INFINITY : 2;
   return async (wanted) => {
     for (let attempts = 0; !isStopped(); await sleep(runtime.clock, RETRY_MS)) {
-      const result = await askAll(parts, wanted);
+      const result = await askAll(replication, wanted);
       if (Buffer.isBuffer(result)) return result;
       // A group that cannot take messages waits without a limit.
-      if (result.answered < Math.min(answersMax, parts.replication.requiredCopies)) continue;
+      if (result.answered < Math.min(answersMax, replication.requiredCopies)) continue;
       if (result.away === 0 || ++attempts === ATTEMPTS_MAX) return undefined;
     }
     // Without a copy the record would count as lost, and the readers that still run would skip it.
@@ -32,31 +27,33 @@ export function recordSource(parts: Group, answersMax = Number.POSITIVE_INFINITY
 }
 
 /** Resolves with the first valid copy, or with how many brokers lack it (this one too) and are away. */
-async function askAll(parts: Group, wanted: WantedRecord) {
-  const others = await parts.findOthers().catch(requireExpected);
-  if (others === undefined || others instanceof Error) return { answered: 0, away: 1 };
+async function askAll(replication: Replication, wanted: WantedRecord) {
+  const others = await replication.findOthers();
+  if (others === undefined) return { answered: 0, away: 1 };
   const misses = { answered: 1, away: 0 };
   const { promise: copy, resolve } = Promise.withResolvers<Buffer>();
   const answers = others.map(async ({ address }) => {
-    const answer = await askOne(parts, address, wanted).catch(requireExpected);
+    const answer = await askOne(replication, address, wanted).catch(requireExpected);
     if (Buffer.isBuffer(answer)) resolve(answer);
     else misses[answer instanceof NetworkError ? 'away' : 'answered']++;
   });
   return Promise.race([copy, Promise.all(answers).then(() => misses)]);
 }
 
-async function askOne({ client, replication }: Group, address: string, wanted: WantedRecord) {
-  const ask = async (offset: number): Promise<Buffer> => {
-    const { epoch = -1, start: epochStart = -1 } = replication.epochAt(offset) ?? {};
-    const header = { offset, epoch, epochStart };
-    return (await client.request(address, brokerRequests.COPY_LOG_RECORD, { header })).body;
-  };
-  const copy = await ask(wanted.offset);
+async function askOne(replication: Replication, address: string, wanted: WantedRecord) {
+  const copy = await askForRecord(replication, address, wanted.offset);
   if (!wanted.isValid(copy)) return undefined;
   // Without an epoch, a former master may have another record at this offset.
   if (replication.epochAt(wanted.offset) !== undefined || wanted.resembles(copy)) return copy;
   for (const { bytes, offset } of wanted.findWitnesses(copy)) {
-    if (bytes.equals(await ask(offset))) return copy;
+    if (bytes.equals(await askForRecord(replication, address, offset))) return copy;
   }
   return undefined;
+}
+
+/** Empty unless that broker has the same epoch at `offset`. */
+export async function askForRecord({ client, epochAt }: Replication, from: string, offset: number) {
+  const { epoch = -1, start: epochStart = -1 } = epochAt(offset) ?? {};
+  const header = { offset, epoch, epochStart };
+  return (await client.request(from, brokerRequests.COPY_LOG_RECORD, { header })).body;
 }

@@ -10,10 +10,11 @@
 import { syncStateSet as setBody } from '../../protocol/bodies/mod.ts';
 import { controllerRequests } from '../../protocol/mod.ts';
 import { assert, NetworkError } from '../../runtime/mod.ts';
+import { requireExpected } from '../replication/members.ts';
 import { type Quorum, reachedBy } from '../replication/quorum.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { GroupState } from './controller-registration.ts';
-import { type Controllers, isRefusal, requireExpected, UNSURE_MS } from './controllers.ts';
+import { type Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
 
 const RETRY_MS = 100;
 const ALTER = controllerRequests.CONTROLLER_ALTER_SYNC_STATE_SET;

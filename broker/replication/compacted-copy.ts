@@ -4,7 +4,7 @@
  */
 import { compactedOffer } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { type Log, NetworkError } from '../../runtime/mod.ts';
+import { type Address, type Log, NetworkError } from '../../runtime/mod.ts';
 import type { MessageStore, OfferSource } from '../../store/mod.ts';
 import { reasonOf } from './link.ts';
 import { type PolledMaster, requireFollowed } from './master-tables.ts';
@@ -12,27 +12,33 @@ import { type PolledMaster, requireFollowed } from './master-tables.ts';
 const TIMEOUT_MS = 10_000;
 const { COPY_COMPACTED: row } = brokerRequests;
 
+type Source = Pick<PolledMaster, 'client' | 'isFollowed'> & { readonly address: Address | string };
+
 /** Rejects with a `NetworkError` if an empty replica must try again. Others follow in any case. */
-export async function copyCompacted(master: PolledMaster, store: MessageStore, log: Log) {
+export async function copyCompacted(master: Source, store: MessageStore, log: Log) {
   const transfer = store.compactedTransfer;
   const isEmpty = store.appendedEnd === 0;
   if (!isEmpty && !transfer.isLacking) return;
-  const ask = async (header: { topic?: string; queueId?: number; offset?: number }) => {
-    const request = { header, timeoutMs: TIMEOUT_MS };
-    const { body } = await master.client.request(master.address, row, request);
-    source.requireWanted();
-    return body;
-  };
-  const source: OfferSource = {
-    fetch: ({ topic, queueId }, offset) => ask({ topic, queueId, offset }),
-    requireWanted: () => requireFollowed(master),
-  };
   try {
-    const offer = compactedOffer.decode(await ask({}));
+    const { offer, source } = await askForOffer(master);
     await (isEmpty ? transfer.takeAll(offer, source) : transfer.complete(offer, source));
     log.info('Copied the compacted topics of the master', { queues: offer.queues.length });
   } catch (error) {
     log.warn('Cannot copy the compacted topics of the master', { reason: reasonOf(error) });
     if (isEmpty) throw new NetworkError('Refused', 'The compacted topics are not copied');
   }
+}
+
+export async function askForOffer(from: Source) {
+  const ask = async (header: { topic?: string; queueId?: number; offset?: number }) => {
+    const request = { header, timeoutMs: TIMEOUT_MS };
+    const { body } = await from.client.request(from.address, row, request);
+    source.requireWanted();
+    return body;
+  };
+  const source: OfferSource = {
+    fetch: ({ topic, queueId }, offset) => ask({ topic, queueId, offset }),
+    requireWanted: () => requireFollowed(from),
+  };
+  return { offer: compactedOffer.decode(await ask({})), source };
 }

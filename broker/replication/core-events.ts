@@ -46,21 +46,13 @@ export type Event = Readonly<
   | { kind: 'upToDate'; asOfMs: number }
   /** From a person, or from a stop. */
   | { kind: 'handOver'; wanted: number | undefined }
-  /** The results of effects. */
-  | ({ kind: 'epochSaved' } & SavedEpoch)
+  /** The results of effects. `isWhole`: the store has its first files and its tables. */
+  | { kind: 'epochSaved'; epoch: number; start: number; isWhole: boolean; acceptsLoss: boolean }
   | { kind: 'noneHasMore' }
   | { kind: 'epochRefused' }
   | { kind: 'woken' }
   | ({ kind: 'electionEnded' } & ElectionResult)
 >;
-
-export interface SavedEpoch {
-  readonly epoch: number;
-  readonly start: number;
-  /** Whether the store has its first files and its tables. */
-  readonly isWhole: boolean;
-  readonly acceptsLoss: boolean;
-}
 
 export interface ElectionResult {
   /** Why the successor is not the master. */

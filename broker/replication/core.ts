@@ -23,7 +23,7 @@
  *
  * The newest log wins even if its store lacks its first files or its tables. That broker only feeds
  * its replicas: it stays a slave, writes nothing, and hands over to the first that is in sync. Without
- * a snapshot, only whole stores follow it. It becomes the master if none has more (`feeding.ts`).
+ * a snapshot, only whole stores follow it. It becomes the master if none has more (`members.ts`).
  *
  * Replicas report what they have written, not synced, so a power cut may take confirmed records. The
  * elections allow for that: `state/replica-state.ts` notices the cut, and `chooseRestarted` in
@@ -31,15 +31,7 @@
  */
 import { assert } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type {
-  Effect,
-  ElectionResult,
-  Event,
-  Facts,
-  Master,
-  Peer,
-  SavedEpoch,
-} from './core-events.ts';
+import type { Effect, ElectionResult, Event, Facts, Master, Peer } from './core-events.ts';
 import { type Quorum, type Reports, reachedBy } from './quorum.ts';
 import { SyncStateSetPolicy, type WantedSet } from './sync-state-policy.ts';
 
@@ -172,7 +164,7 @@ export class ReplicaCore {
 
   // Roles
 
-  #lead(saved: SavedEpoch, { log, nowMs, ownId }: Facts): Effect[] {
+  #lead(saved: Extract<Event, { kind: 'epochSaved' }>, { log, nowMs, ownId }: Facts): Effect[] {
     const { acceptsLoss, epoch, isWhole, start } = saved;
     assert(this.isElected, 'an election before an epoch');
     assert(start <= log.writtenEnd, 'an epoch that begins within the log');

@@ -14,6 +14,8 @@ export type OpenPort = (
 
 export type GroupHandlers = Partial<Handlers<typeof brokerRequests>>;
 
+type Disks = Readonly<{ isGroupFull: boolean; isAnyFull: boolean; notFull: number }>;
+
 export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** The requests that it answers in place of `replication-handlers.ts`. */
   readonly handlers: GroupHandlers;
@@ -21,12 +23,10 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   readonly isSync?: boolean;
   readonly mayLackTail?: boolean;
   readonly startMs?: number;
-  /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`, for the other brokers of the group. */
-  readonly runtimeInfo?: Readonly<Record<string, string>>;
   /** The present term of Raft. */
   readonly term?: number;
-  readonly countDisks?: CountDisks;
-  readonly findOthers?: FindOthers;
+  /** What a master knows about the disks of the other brokers. */
+  readonly countDisks?: () => Promise<Disks | undefined>;
   /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;
@@ -35,17 +35,3 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** Whether this broker should take the backups of its group. */
   isChosenForBackups(): Promise<boolean> | boolean;
 }
-
-export interface OtherBroker {
-  /** Where it serves clients. */
-  readonly address: string;
-  readonly isDead: boolean;
-}
-
-/** The other brokers of the group, if they are known. May reject like a request to a server. */
-export type FindOthers = () => Promise<readonly OtherBroker[] | undefined>;
-
-/** What a master knows about the disks of the other brokers. */
-export type CountDisks = () => Promise<
-  { isGroupFull: boolean; isAnyFull: boolean; notFull: number } | undefined
->;

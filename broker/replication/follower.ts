@@ -22,10 +22,11 @@ import { copyCompacted } from './compacted-copy.ts';
 import type { Master } from './core-events.ts';
 import type { LogHistory } from './epochs.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
-import { askForFacts, askForHistory } from './log-comparison.ts';
+import { askForHistory } from './log-comparison.ts';
 import { findGap, fitLog, type MasterLog, type OwnLog, type Prepared } from './log-fit.ts';
 import { MasterLink } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
+import { askForFacts } from './members.ts';
 import { MetadataCopy } from './metadata-copy.ts';
 import { refuse } from './protocols.ts';
 import { replicaDialer } from './replica-gate.ts';
@@ -182,9 +183,9 @@ export class Follower {
     if (this.master !== undefined) await this.client.request(this.master, row, { header: {} });
   }
 
-  async askForLogStart(): Promise<number> {
+  async askForLogStart(): Promise<number | undefined> {
     const facts = this.master && (await askForFacts(this.client, this.master));
-    return Number(facts?.get('commitLogMinOffset') ?? 0);
+    return facts && Number(facts.get('commitLogMinOffset') ?? 0);
   }
 
   /** Whether the log has more than metadata from `offset` on. */
@@ -349,8 +350,7 @@ export class Follower {
       if (prepared.minOffset !== this.#minOffsetAtSnapshot) journal().forgetSnapshot();
     }
     if (prepared.hasCompacted === true) {
-      const source = { clock: runtime.clock, client: this.client, address: master, isFollowed };
-      await copyCompacted(source, store, runtime.log);
+      await copyCompacted({ client: this.client, address: master, isFollowed }, store, runtime.log);
     }
     const mustAsk = journal().needsSnapshot && prepared.snapshotEnd === undefined;
     const answer = mustAsk ? await this.#askMaster(master, true) : prepared;

@@ -4,7 +4,7 @@
  *
  * A master shows the records of its journals only on a connection that has sent PREPARE_REPLICA.
  */
-import { epochCache, kvTable } from '../../protocol/bodies/mod.ts';
+import { epochCache } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, RECORD, responseCodes, WITHHELD_RECORD } from '../../protocol/mod.ts';
 import { INTERNAL_ERROR, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, NetworkError } from '../../runtime/mod.ts';
@@ -14,12 +14,6 @@ import type { LogHistory } from './epochs.ts';
 export interface Readers {
   readonly client: Pick<RemotingClient, 'request'>;
   readonly store: Pick<MessageStore, 'rawLog' | 'writtenEnd'>;
-}
-
-/** What another broker says about its log and disks. RocketMQ and all versions of Gantry answer. */
-export async function askForFacts(client: RemotingClient, broker: Address | string) {
-  const { GET_BROKER_RUNTIME_INFO: row } = brokerRequests;
-  return kvTable.decode((await client.request(broker, row, { header: {} })).body).table;
 }
 
 export async function askForHistory({ client }: Readers, master: Address): Promise<LogHistory> {

@@ -66,7 +66,7 @@ export async function runFor<T>(master: PolledMaster, slices: Generator<'pause',
 }
 
 /** Throws a `NetworkError` if this broker has become a master, or has another one. */
-export function requireFollowed(master: PolledMaster): void {
+export function requireFollowed(master: Pick<PolledMaster, 'isFollowed'>): void {
   if (master.isFollowed()) return;
   throw new NetworkError('Reset', 'Cannot use the answer: it is from a former master');
 }

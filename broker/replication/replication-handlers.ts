@@ -88,11 +88,8 @@ export function roleHandlers(replication: Replication): GroupHandlers {
         startOffset: start,
         endOffset: all[index + 1]?.start ?? Number.MAX_SAFE_INTEGER,
       }));
-      const names = {
-        brokerId: replication.isLeading ? 0 : role.brokerId,
-        brokerName,
-        clusterName,
-      };
+      const brokerId = replication.isLeading ? 0 : role.brokerId;
+      const names = { brokerId, brokerName, clusterName };
       return { body: epochCache.encode({ ...names, epochList, maxOffset: store.writtenEnd }) };
     },
 

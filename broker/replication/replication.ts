@@ -15,8 +15,8 @@ import { ReplicaCore } from './core.ts';
 import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';
 import type { Epochs } from './epochs.ts';
-import { NEEDS_SNAPSHOT, whenNoneHasMore } from './feeding.ts';
 import { Follower, type FollowerParts } from './follower.ts';
+import { LISTED_ID, NEEDS_SNAPSHOT, type Others, whenNoneHasMore } from './members.ts';
 import { Replicas } from './replicas.ts';
 import { ReplicaState } from './state/replica-state.ts';
 import { findDiskError } from './state/spare-file.ts';
@@ -70,6 +70,10 @@ export class Replication<Source extends Elections = Elections> {
   /** These two run while this broker is the master, and while it is a slave. */
   readonly replicas: Replicas;
   readonly follower: Follower;
+  /** For short requests to the controllers and the other brokers. */
+  readonly client: RemotingClient;
+  /** Set by the part that knows them: the elections, or the client of the name servers. */
+  findOthers = (): Promise<Others> => Promise.resolve(undefined);
   /** The id of this broker as an elected master's slave; 0 until it has one. */
   ownId = 0;
   /** The highest log offset that this master has acknowledged, whichever slaves were in sync then. */
@@ -108,6 +112,7 @@ export class Replication<Source extends Elections = Elections> {
     });
     const hasNoRecord = store.minOffset > 0 && store.minOffset === store.writtenEnd;
     if (store.facts().lacksStart || hasNoRecord) this.follower.noteLostTables();
+    this.client = this.createClient();
     this.elections = new Kind(this);
     // Not earlier: the new boot id would hide a power cut that the elections have yet to note.
     this.state.note({});
@@ -149,7 +154,8 @@ export class Replication<Source extends Elections = Elections> {
 
   get runtimeInfo(): Record<string, string> {
     const needsSnapshot = this.hasElections && (this.follower.lacksTables || !this.journal().isOn);
-    return { ...this.elections.runtimeInfo, ...(needsSnapshot && { [NEEDS_SNAPSHOT]: 'true' }) };
+    const listed = this.hasElections && this.isListed() && { [LISTED_ID]: String(this.ownId) };
+    return { ...listed, ...(needsSnapshot && { [NEEDS_SNAPSHOT]: 'true' }) };
   }
 
   step(event: Event): void {

@@ -1,5 +1,6 @@
 /** One disk of three changes a bit in the files of timers, light queues or compacted topics. */
-import { beforeAll, expect, test } from 'vitest';
+import process from 'node:process';
+import { assert, beforeAll, expect, test } from 'vitest';
 import { decodeRecords, PROPERTY, parseProperties } from '../protocol/mod.ts';
 import { FatalError } from '../runtime/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
@@ -9,6 +10,8 @@ import { Group } from '../test/fakes/group-world.ts';
 import { byForm, firstSeed } from '../test/form.ts';
 
 const COUNT = 6;
+const BODIES = Array.from({ length: COUNT }, (_, index) => 'x'.repeat(index + 1));
+const ALL = { keys: BODIES.map((x) => `${x}k${x.length}`), light: BODIES, timed: BODIES };
 const DELAY_MS = 600_000;
 const FIRST = '0'.repeat(20);
 const MOMENTS = ['running', 'stopped', 'killed'] as const;
@@ -59,7 +62,7 @@ class World extends Group {
     const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false };
     const kind = { topicFilterType: 'SINGLE_TAG', attributes: '+cleanup.policy=COMPACTION' };
     const topic = { topic: 'prices', defaultTopic: 'TBW102', ...queues, ...kind };
-    expect(await this.codeOf('UPDATE_AND_CREATE_TOPIC', topic)).toBe(0);
+    assert.equal(await this.codeOf('UPDATE_AND_CREATE_TOPIC', topic), 0);
     for (let n = 1; n <= COUNT; n++) await this.send('prices', n, `KEYS\u0001k${n}\u0002`);
     await this.forget();
     this.firstDueMs = this.clock.wallMs() + DELAY_MS;
@@ -96,11 +99,7 @@ class World extends Group {
     for (let [queueOffset, waits] = [0, 0]; found.size < COUNT && waits < 20; ) {
       if (this.brokerOn(host)?.role.isMaster !== true) await this.lead(host);
       const answer = await this.answerOf('PULL_MESSAGE', { ...pull, queueOffset }, undefined, host);
-      for (const record of decodeRecords(answer?.body ?? Buffer.alloc(0))) {
-        const properties = parseProperties(record.properties);
-        const isEarly = record.storeTimestamp < Number(properties.get(PROPERTY.TIMER_DELIVER_MS));
-        found.add(`${record.body}${properties.get('KEYS') ?? ''}${isEarly ? ' early' : ''}`);
-      }
+      for (const text of describeAll(answer?.body)) found.add(text);
       queueOffset = Number(answer?.fields['nextBeginOffset'] ?? queueOffset);
       if (answer?.code !== 0 && ++waits > 0) await this.simulation.run(500);
     }
@@ -108,20 +107,30 @@ class World extends Group {
   }
 }
 
-async function check(seed: number, moment: Moment, choose: (host: Host, world: World) => Place) {
+function describeAll(records: Buffer = Buffer.alloc(0)): string[] {
+  return decodeRecords(records).map((record) => {
+    const properties = parseProperties(record.properties);
+    const isEarly = record.storeTimestamp < Number(properties.get(PROPERTY.TIMER_DELIVER_MS));
+    return `${record.body.toString()}${properties.get('KEYS') ?? ''}${isEarly ? ' early' : ''}`;
+  });
+}
+
+async function readAfter(
+  seed: number,
+  moment: Moment,
+  choose: (host: Host, world: World) => Place,
+) {
   const world = new World(seed, undefined, []);
   world.enter(
     modeNames[Math.floor(seed / (FILES.length * MOMENTS.length)) % modeNames.length] as ModeName,
   );
   await world.fill();
   const host = world.master;
-  const what = `${moment}: ${await world.change(host, moment, () => choose(host, world))}`;
-  const bodies = Array.from({ length: COUNT }, (_, index) => 'x'.repeat(index + 1));
-  expect(await world.read(host, 'prices'), what).toEqual(bodies.map((x) => `${x}k${x.length}`));
-  expect(await world.read(host, '%LMQ%a'), what).toEqual(bodies);
+  const place = await world.change(host, moment, () => choose(host, world));
+  const [keys, light] = [await world.read(host, 'prices'), await world.read(host, '%LMQ%a')];
   const jumpMs = world.firstDueMs - 1000 - world.clock.wallMs();
   for (const broker of world.brokers) broker.jumpClock(jumpMs);
-  expect(await world.read(host, 'timed'), what).toEqual(bodies);
+  return { place, keys, light, timed: await world.read(host, 'timed') };
 }
 
 /** The bytes of all words of 8 bytes that are not zero. */
@@ -141,13 +150,14 @@ const length = byForm({ quick: 1, gate: 3, long: 900 });
 /** With this step, a few seeds have other files and modes, and 81 have all combinations. */
 const seeds = Array.from({ length }, (_, index) => firstSeed + 32 * index);
 
-test.each(seeds)('all messages come, intact and not early: %i', (seed) => {
+test.each(seeds)('all messages come, intact and not early: %i', async (seed) => {
   const moment = MOMENTS[(seed + Math.floor(seed / FILES.length)) % MOMENTS.length] as Moment;
-  return check(seed, moment, (host, { simulation: { prng } }) => {
+  const found = await readAfter(seed, moment, (host, { simulation: { prng } }) => {
     const prefix = `${STORE}/${FILES[seed % FILES.length]}`;
     const path = prng.pick(host.filesIn(STORE).filter((one) => one.startsWith(prefix)));
     return [path, prng.pick(findUsedBytes(host.readFile(path))), prng.below(8)];
   });
+  expect(found, `${moment}: ${found.place.join()}`).toMatchObject(ALL);
 });
 
 /** The number is an index into the used bytes. */
@@ -160,11 +170,13 @@ const known: [string, Moment, string, number][] = [
 
 test.each(known.slice(0, byForm({ quick: 1, gate: known.length, long: known.length })))(
   'a change of %s is repaired',
-  (_, moment, name, index) =>
-    check(1, moment, (host) => {
+  async (_, moment, name, index) => {
+    const found = await readAfter(1, moment, (host) => {
       const path = `${STORE}/${name}`;
       return [path, findUsedBytes(host.readFile(path))[index] as number, 0];
-    }),
+    });
+    expect(found).toMatchObject(ALL);
+  },
 );
 
 test.each(byForm({ quick: [], gate: [1], long: [1, 2, 3] }))(

@@ -185,9 +185,9 @@ export class Host {
   }
 
   /** For a test: no fault affects it, and no process notices it. */
-  readFile(path: string): Buffer {
+  readFile(path: string, bytesMax = Number.POSITIVE_INFINITY): Buffer {
     const file = this.#disk.requireFile(path);
-    const bytes = Buffer.alloc(file.bytes);
+    const bytes = Buffer.alloc(Math.min(file.bytes, bytesMax));
     file.read(bytes, 0);
     return bytes;
   }

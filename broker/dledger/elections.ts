@@ -231,7 +231,7 @@ export class DledgerElections implements Elections {
       this.#replication.step({ kind: 'lost', epoch: term, master: this.#port.heard.get(leader) });
     } else if (!isLeader) {
       if (role.isMaster) runtime.log.info('This broker is no longer the master', { term });
-      this.#replication.step({ kind: 'noMaster' });
+      this.#replication.step({ kind: 'lost' });
     } else if (!this.#replication.lead(term, mayUseSpare, { term })) {
       this.#raft.stepDown();
       this.#termOfRole = undefined;

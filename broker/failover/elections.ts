@@ -242,7 +242,7 @@ export class ControllerElections implements Elections {
     if (hasRole && !this.#isDetached) {
       this.#isDetached = true;
       follower.distrustLog();
-      if (!isLeading) this.#replication.step({ kind: 'noMaster' });
+      if (!isLeading) this.#replication.step({ kind: 'lost' });
     }
     runtime.clock.after(REGISTER_RETRY_MS, () => this.#sync());
   }

@@ -38,8 +38,8 @@ export interface Facts {
 export type Event = Readonly<
   /** From the elections. `mayUseSpare`: lead even with a full disk. */
   | { kind: 'won'; epoch: number; mayUseSpare: boolean }
-  | { kind: 'lost'; epoch: number; master: Master | undefined }
-  | { kind: 'noMaster' }
+  /** Without `epoch`, the present one has lost its master. */
+  | { kind: 'lost'; epoch?: number; master?: Master | undefined }
   | { kind: 'quorumChanged' }
   | { kind: 'tick'; elapsedMs: number }
   /** All elections before `asOfMs` have been told. */

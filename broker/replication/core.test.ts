@@ -207,7 +207,7 @@ function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => stri
   return {
     won: (epoch) => step({ kind: 'won', epoch, mayUseSpare: false }),
     lost: (epoch) => step({ kind: 'lost', epoch, master: { address: { host: 'b', port: 1 } } }),
-    noMaster: () => step({ kind: 'noMaster' }),
+    noMaster: () => step({ kind: 'lost' }),
     epochSaved: (epoch, start) => step({ ...saved, epoch, start }),
     notWhole: () => void (saved.isWhole = false),
     forced: () => void (saved.acceptsLoss = true),

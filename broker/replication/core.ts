@@ -108,8 +108,6 @@ export class ReplicaCore {
         return this.#serve();
       case 'epochRefused':
         return this.#follow(this.epoch, undefined, true);
-      case 'noMaster':
-        return this.#follow(this.epoch, undefined);
       case 'lost':
         return this.#follow(event.epoch, event.master);
       case 'quorumChanged':
@@ -189,7 +187,7 @@ export class ReplicaCore {
     return [{ kind: 'admitSends', inSync: 1 }, { kind: 'becomeMaster' }, this.#enter(epoch)];
   }
 
-  #follow(epoch: number, master: Master | undefined, isElected = false): Effect[] {
+  #follow(epoch = this.epoch, master?: Master, isElected = false): Effect[] {
     this.isElected = isElected;
     this.#office = undefined;
     return [{ kind: 'becomeSlave' }, { kind: 'copyFrom', master }, this.#enter(epoch)];

@@ -52,8 +52,9 @@ export class SpanReader {
       const isFromFiles = this.#log.copyRun(start, end - at, into, at);
       if (isFromFiles && !areRecords(read, this.#views.of(into), at, end, start)) return false;
       const mustVerify = this.#repair.shouldVerifyPull(start);
-      if (mustVerify && !this.#repair.verify(into.subarray(at, end), start, read.topic))
+      if (mustVerify && !this.#repair.verify(into.subarray(at, end), start, read.topic)) {
         return false;
+      }
       at = end;
     }
     return true;

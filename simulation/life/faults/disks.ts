@@ -1,14 +1,15 @@
 /** Disks that are lost, copied, full or damaged. */
 import { STORE } from '../../clusters/servers.ts';
 import type { Host } from '../../host.ts';
-import { type Cluster, quorumOf } from '../cluster.ts';
+import { type Cluster, LOG_FILE_BYTES, quorumOf } from '../cluster.ts';
 import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
-import { CONTROLLERS, type Faults, FOR_GOOD_MS, roles, takeOver, wait } from './fault.ts';
+import { CONTROLLERS, ELECTED, type Faults, FOR_GOOD_MS, roles, takeOver, wait } from './fault.ts';
 import { changed } from './overlaps.ts';
 
 /** The value of this property says where a waiting message goes. */
 const DESTINATION = 'REAL_TOPIC\u0001';
+const OTHER_FOLDERS = ['config', 'consumequeue', 'batchconsumequeue', 'timerlog', 'compaction'];
 
 export const diskFaults = {
   'disk replaced': {
@@ -173,7 +174,45 @@ export const diskFaults = {
       await damage(world, (host, path, at) => host.failReads(path, at, 1));
     },
   },
+
+  'bits flipped in the other files of one store': {
+    elections: 2,
+    invites: ['compacted', 'timed'],
+    async run({ cluster }) {
+      const { prng } = cluster.simulation;
+      const host = prng.pick(cluster.brokers);
+      await cluster.stop(host);
+      for (const paths of OTHER_FOLDERS.map((name) => host.filesIn(`${STORE}/${name}`))) {
+        if (paths.length === 0) continue;
+        const path = prng.pick(paths);
+        const end = host.readFile(path, LOG_FILE_BYTES).findLastIndex((byte) => byte !== 0);
+        if (end > 0) host.flipBit(path, prng.below(end), prng.below(8));
+      }
+      await takeOver(cluster, host);
+    },
+  },
+
+  'the newest log loses its first file while all brokers are down': {
+    only: ELECTED,
+    elections: 2,
+    async run({ cluster, fill }) {
+      await fill(2);
+      const [master, ...replicas] = roles(cluster);
+      for (const host of replicas) host.pause(FOR_GOOD_MS);
+      await wait(cluster, 20, 200);
+      for (const host of cluster.brokers) host.kill();
+      const [first = ''] = logFilesOf(master);
+      await cluster.simulation.settle(master.boot().disk.remove(first));
+      master.kill();
+    },
+  },
 } as const satisfies Faults;
+
+function logFilesOf(host: Host): string[] {
+  return host
+    .filesIn(STORE)
+    .filter((path) => /store\/(commitlog|dledger-.*\/data)\/\d+$/.test(path));
+}
 
 function loseControllers({ controllers }: Cluster): void {
   for (const host of controllers) {
@@ -191,11 +230,8 @@ async function damage(
   const host = prng.pick(cluster.brokers);
   if (prng.chance(1, 2)) await fill(1);
   await cluster.stop(host);
-  const paths = host
-    .filesIn(STORE)
-    .filter((path) => /store\/(commitlog|dledger-.*\/data)\/\d+$/.test(path));
   const isAimed = prng.chance(1, 2);
-  for (const path of paths.slice(-4)) {
+  for (const path of logFilesOf(host).slice(-4)) {
     const bytes = host.readFile(path);
     const end = bytes.findLastIndex((byte) => byte !== 0);
     const aim = isAimed ? bytes.lastIndexOf(DESTINATION) : -1;

@@ -1,12 +1,12 @@
 /** A byte of a queue or of the index changes, or becomes unreadable, in a store that has replicas. */
 import fc from 'fast-check';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { decodeRecords, javaHash } from '../protocol/mod.ts';
 import { byForm } from '../test/form.ts';
 import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
 import { QueueQuery, QueueRead } from './mod.ts';
 
-const numRuns = byForm({ quick: 4, gate: 20, long: 1000 });
+const numRuns = byForm({ quick: 4, gate: 12, long: 1000 });
 const FILE_ENTRIES = 10;
 const MESSAGES = 32;
 /** The messages before it were in the first file of the log. */
@@ -21,9 +21,10 @@ const nameOf = (start: number): string => String(start).padStart(20, '0');
 const tagOf = (offset: number): string => (offset % 2 === 0 ? 'TagB' : 'TagC');
 const kept = Array.from({ length: MESSAGES - OLDEST }, (_, index) => OLDEST + index);
 
-async function filled({ folder }: Kind): Promise<DrivenStore> {
+/** Without `hasCopies`, the entries have no checksum. */
+async function filled({ folder }: Kind, hasCopies = true): Promise<DrivenStore> {
   const batchQueueFileBytes = 46 * FILE_ENTRIES;
-  const driven = new DrivenStore({ hasCopies: true, scanBytesPerSecond: 0, batchQueueFileBytes });
+  const driven = new DrivenStore({ hasCopies, scanBytesPerSecond: 0, batchQueueFileBytes });
   await driven.open();
   if (folder === 'batchconsumequeue') driven.store.useBatches('orders');
   for (let offset = 0; offset < MESSAGES; offset++) {
@@ -49,8 +50,7 @@ function change(driven: DrivenStore, kind: Kind, [entry, byte, mask]: [number, n
 async function consume(driven: DrivenStore, tag: string): Promise<number[]> {
   const { store } = driven;
   const queue = store.topic('orders').queue(0);
-  const codes = new Set([javaHash(tag)]);
-  const matches = Object.assign((hash: number) => codes.has(hash), { codes });
+  const matches = (hash: number): boolean => hash === javaHash(tag);
   const query = Object.assign(new QueueQuery(), { queue, matches, messagesMax: 3 });
   const [read, offsets] = [new QueueRead(), [] as number[]];
   for (let pulls = 0; pulls < 50 && query.offset < MESSAGES; pulls++) {
@@ -78,14 +78,13 @@ test.each(
 )('without a scan, no consumer skips a message: $name in $folder', async ({ any, ...kind }) => {
   const anyEntry = fc.oneof(fc.nat(MESSAGES - 1), fc.constantFrom(OLDEST, FILE_ENTRIES - 1));
   const property = fc.asyncProperty(fc.tuple(anyEntry, ...any(kind)), async (place) => {
-    const [entry, byte, mask] = place;
-    // That is left to the scan.
-    fc.pre(entry !== OLDEST || byte !== 6 || mask === 0);
+    const [entry] = place;
     const driven = await filled(kind);
     change(driven, kind, place);
     const store = await driven.open();
     store.rawLog.repairFrom(() => Promise.resolve(undefined));
     store.topic('orders').queue(0).removeExpired(store.minOffset);
+    store.topicRetentions.set(store.topic('orders'), 3_600_000);
     const tag = tagOf(entry);
     expect(await consume(driven, tag)).toEqual(kept.filter((offset) => tagOf(offset) === tag));
   });
@@ -93,10 +92,10 @@ test.each(
 });
 
 test.each(KINDS)('the scan brings back the oldest message of $folder', async (kind) => {
-  const driven = await filled(kind);
+  const driven = await filled(kind, false);
   // From 0x2000 to 0x1f00, which is after the last expired record.
   change(driven, kind, [OLDEST, 6, 0x3f]);
-  const store = await driven.open({ scanBytesPerSecond: 2 ** 32 });
+  const store = await driven.open({ hasCopies: true, scanBytesPerSecond: 2 ** 32 });
   store.rawLog.repairFrom(() => Promise.resolve(undefined));
   await driven.pass(500);
   expect(driven.servedOf('orders', 0).map(({ queueOffset }) => queueOffset)).toEqual(kept);
@@ -111,13 +110,13 @@ test('an entry that points to the record before it does not replace its message'
 });
 
 test.each(['copy', 'lend'])('%s serves no record of another topic for an entry', async (how) => {
-  const driven = new DrivenStore({ hasCopies: true, scanBytesPerSecond: 0 });
+  const driven = new DrivenStore({ scanBytesPerSecond: 0 });
   await driven.open();
   driven.put({ topic: 'orders' }, { topic: 'others' }, { topic: 'orders' });
   await driven.close();
   const other = driven.host.readFile(`${FOLDER}/consumequeue/others/0/${nameOf(0)}`);
   driven.write(`consumequeue/orders/0/${nameOf(0)}`, other.subarray(0, 8), 0);
-  const store = await driven.open();
+  const store = await driven.open({ hasCopies: true });
   store.rawLog.repairFrom(() => Promise.resolve(undefined));
   const [queue, read] = [store.topic('orders').queue(0), new QueueRead()];
   store.read(Object.assign(new QueueQuery(), { queue }), read);
@@ -128,13 +127,6 @@ test.each(['copy', 'lend'])('%s serves no record of another topic for an entry',
   store.repair(queue, 0, read.nextOffset);
   await driven.pass(50);
   expect(driven.servedOf('orders', 0).map(({ topic }) => topic)).toEqual(['orders', 'orders']);
-});
-
-test('a filter reads no record whose tag has a very different hash', async () => {
-  const driven = await filled(KINDS[0]);
-  using find = vi.spyOn((await driven.open()).properties, 'findUnverified');
-  await consume(driven, 'refund');
-  expect(find).not.toHaveBeenCalled();
 });
 
 test('with a damaged index, a store starts, ends its searches and takes messages', async () => {

@@ -367,7 +367,8 @@ function openDerived(
   const onFailure = (error: DiskError): void => guard.onFailure(error);
   const cold = new ColdFiles(runtime.clock, background);
   const writer = new QueueWriter({ clock: runtime.clock, background });
-  const memory = new QueueMemory(options.queueMemoryBytes, { cold, writer, onFailure });
+  const log = found.segments;
+  const memory = new QueueMemory(options.queueMemoryBytes, { cold, log, writer, onFailure });
   const index = openIndex(options, folders.index, { ...deps, ...runtime, background, onFailure });
   const observers = new Observers();
   const dispatch = new Dispatch(options.pendingMax, index, extents, (queue) =>

@@ -22,7 +22,6 @@ import type { StoreParts } from './opening.ts';
 import type { ConsumeQueue } from './queues/consume-queue.ts';
 import type { StoredTopic } from './queues/stored-topic.ts';
 import { ColdReader } from './reading/cold-reader.ts';
-import { HashCheck } from './reading/hash-check.ts';
 import { KeySearch } from './reading/key-search.ts';
 import { PropertyReader } from './reading/property-reader.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
@@ -71,11 +70,10 @@ export class StoredMessages {
       queuesOf: (topic) => (this.topicNames.has(topic) ? this.queuesOf(topic) : []),
       logMin: () => log.minOffset,
     });
-    const hashes = new HashCheck(this.properties, parts.repair.log);
-    this.#reader = new QueueReader(options.readLimits, hashes);
+    this.#reader = new QueueReader(options.readLimits);
     this.#spans = new SpanReader(log, parts.repair.log);
     this.expiry = parts.expiry;
-    this.coldReader = new ColdReader(parts, hashes);
+    this.coldReader = new ColdReader(parts);
     this.compactedTransfer = new CompactedTransfer(parts);
     this.topicRetentions = new TopicRetentions({
       ...parts,

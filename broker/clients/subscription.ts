@@ -6,7 +6,6 @@
  */
 import type { SubscriptionData } from '../../protocol/bodies/mod.ts';
 import { type Int64, javaHash, parseTagExpression } from '../../protocol/mod.ts';
-import type { QueueQuery } from '../../store/mod.ts';
 
 export interface Subscription {
   readonly topic: string;
@@ -49,11 +48,8 @@ export function propertySubscription(
 }
 
 /** Returns a filter by tag hash; undefined if all messages match. */
-export function filterOf({ codes }: Subscription): QueueQuery['matches'] {
-  if (codes.size === 0) return undefined;
-  const matches = (tagsHash: number): boolean => codes.has(tagsHash);
-  matches.codes = codes;
-  return matches;
+export function filterOf({ codes }: Subscription): ((tagsHash: number) => boolean) | undefined {
+  return codes.size === 0 ? undefined : (tagsHash) => codes.has(tagsHash);
 }
 
 /** The subscription in the format for tools. */

@@ -17,7 +17,7 @@ import {
   type Slices,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { ConsumeQueue } from '../../store/mod.ts';
+import { type ConsumeQueue, firstFrom } from '../../store/mod.ts';
 import type { Topics } from '../topics/topics.ts';
 import { type ConsumerOffsets } from './consumer-offsets.ts';
 
@@ -207,15 +207,10 @@ function keyOf(place: GroupQueue): string {
 
 /** The next offset of the queue when the log ended at `logEnd`; infinite if it cannot be read. */
 function endAt(queue: ConsumeQueue, logEnd: number): number {
-  let [low, high]: [number, number] = [queue.minOffset, queue.maxOffset];
+  const [low, high] = [queue.minOffset, queue.maxOffset];
   try {
     if (low === high || queue.lastRecord < logEnd) return queue.nextOffset;
-    while (low < high) {
-      const middle = low + Math.floor((high - low) / 2);
-      if (queue.logOffsetOf(middle) < logEnd) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstFrom(queue, low, logEnd);
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
     return Number.POSITIVE_INFINITY;

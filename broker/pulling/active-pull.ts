@@ -219,9 +219,9 @@ export class ActivePull extends HeldPull {
     return this.#parts.store.coldReader.loadsEntries(query, () => this.#resume(false));
   }
 
-  /** The same for the messages that a filter examines. */
+  /** The same for the messages that a filter by properties examines. */
   #waitsForExamined(): boolean {
-    if (this.filter === 'none') return false;
+    if (this.#accepts === undefined) return false;
     this.#fillQuery();
     const isWaiting = this.#parts.store.coldReader.loadsExamined(query, () => this.#resume(true));
     this.#entriesMax = query.entriesMax;

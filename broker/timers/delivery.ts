@@ -9,7 +9,7 @@ import {
   type PropertyList,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { type Clock, DiskError, type InternalErrors, type Log } from '../../runtime/mod.ts';
+import { DiskError, type Runtime } from '../../runtime/mod.ts';
 import type { AppendStatus, MessageStore } from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../storing/intake.ts';
@@ -25,9 +25,7 @@ import { POSTPONED_MS, readOrPostpone, readTimed, type TimedMessage } from './ti
 import type { TimerCounts } from './timer-counts.ts';
 
 export interface DeliveryParts {
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly internalErrors: InternalErrors;
+  readonly runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>;
   readonly store: Pick<MessageStore, 'awaitsRepair' | 'findRecord'>;
   readonly topics: Topics;
   readonly intake: Intake;
@@ -78,7 +76,7 @@ export class Delivery {
   }
 
   #postponeAfter(error: unknown, logOffset: number): Outcome {
-    const { internalErrors } = this.#parts;
+    const { internalErrors } = this.#parts.runtime;
     internalErrors.contain('a timed message', error, { logOffset });
     if (error instanceof DiskError) return 'later';
     const outcome = internalErrors.attempt('a timed message', () => {
@@ -89,12 +87,12 @@ export class Delivery {
   }
 
   #deliverAt(logOffset: number, slot: Slot): Outcome {
-    const { escaped, log, precisionMs } = this.#parts;
+    const { escaped, precisionMs, runtime } = this.#parts;
     if (escaped.isAwaited) return 'later';
     const record = this.#reader.find(logOffset);
     if (record === undefined) {
       if (this.#parts.store.awaitsRepair(logOffset)) return 'later';
-      log.warn('Lost a timed message: the log was cleaned before its time', { logOffset });
+      runtime.log.warn('Lost a timed message: the log was cleaned before its time', { logOffset });
       return 'lost';
     }
     const properties = this.#reader.properties;
@@ -112,20 +110,22 @@ export class Delivery {
   }
 
   #deliver(record: DecodedRecord, properties: PropertyList, timed: TimedMessage): Outcome {
-    const { clock, escaped, log, precisionMs, topics } = this.#parts;
+    const { escaped, precisionMs, runtime, topics } = this.#parts;
     if (escaped.hasTimed(timed.dueMs, record.logOffset) && mayEscape(timed, precisionMs)) {
       return 'delivered';
     }
     const real = findRealQueue(properties);
     if (real === undefined) {
-      log.warn('Skipped a timed message that names no queue', { logOffset: record.logOffset });
+      runtime.log.warn('Skipped a timed message that names no queue', {
+        logOffset: record.logOffset,
+      });
       return 'lost';
     }
     const { name, queueId } = real;
     const topic = topics.forDelivery(name);
     if (topic.unsupported !== undefined) return this.#postpone(record, properties);
     properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(timed.storedMs));
-    properties.set(PROPERTY.TIMER_DEQUEUE_MS, String(clock.wallMs()));
+    properties.set(PROPERTY.TIMER_DEQUEUE_MS, String(runtime.clock.wallMs()));
     return this.#store(record, { topic, queueId, properties: properties.bytes() }, 'delivered');
   }
 
@@ -144,7 +144,7 @@ export class Delivery {
   }
 
   #store(record: DecodedRecord, destination: Destination, done: Outcome): Outcome {
-    const { intake, log } = this.#parts;
+    const { intake, runtime } = this.#parts;
     const copy = copyOf(record, destination);
     let status = storeMessage(intake, copy);
     if (status !== 'stored' && !TEMPORARY.includes(status)) {
@@ -153,7 +153,7 @@ export class Delivery {
     }
     if (status === 'stored') return done;
     if (TEMPORARY.includes(status)) return 'later';
-    log.error('Cannot deliver a timed message', { logOffset: record.logOffset, status });
+    runtime.log.error('Cannot deliver a timed message', { logOffset: record.logOffset, status });
     return 'lost';
   }
 }

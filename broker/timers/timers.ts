@@ -163,7 +163,7 @@ export class Timers {
       timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: new Delivery({ ...parts, clock, internalErrors, log, precisionMs }),
+      delivery: createDelivery(parts, precisionMs),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;
@@ -486,4 +486,9 @@ export class Timers {
     this.#cleanedMs = nowMs;
     this.#timerLog.removeExpired(this.#parts.store.minOffset);
   }
+}
+
+function createDelivery(parts: TimersParts, precisionMs: number): Delivery {
+  const { escaped, intake, runtime, store, timerCounts, topics } = parts;
+  return new Delivery({ runtime, store, topics, intake, timerCounts, precisionMs, escaped });
 }

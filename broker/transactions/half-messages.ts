@@ -17,7 +17,7 @@ import {
   TRANSACTION_EXPIRED_TOPIC,
   viewOf,
 } from '../../protocol/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import { firstFrom, type MessageStore } from '../../store/mod.ts';
 import type { LogTables } from '../journal/log-tables.ts';
 import type { ReadTable, TableReader } from '../journal/table-reader.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
@@ -262,14 +262,10 @@ export class HalfMessages {
   #firstNeededOperation(): number {
     const firstHalf = this.neededFrom();
     const queue = this.#store.topic(OPERATION_HALF_TOPIC).queue(QUEUE);
-    let low: number = queue.minOffset;
-    let high = this.#saved(OPERATION_HALF_TOPIC);
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if (queue.logOffsetOf(middle) < firstHalf) low = middle + 1;
-      else high = middle;
-    }
-    return high;
+    return Math.min(
+      firstFrom(queue, queue.minOffset, firstHalf),
+      this.#saved(OPERATION_HALF_TOPIC),
+    );
   }
 
   /** The log may have lost messages after the progress was saved. */

@@ -273,9 +273,9 @@ export class Segments {
 
   /**
    * Like `read`, for files that can be rebuilt. It overwrites unreadable pages with zeros, so that
-   * they are ordinary damage, and the repair can write parts of them.
+   * they are ordinary damage, and the repair can write parts of them. No half entry stays before one.
    */
-  readOrClear(into: Buffer, position: number): number {
+  readOrClear(into: Buffer, position: number, entryBytes = 1): number {
     try {
       return this.read(into, position);
     } catch (error) {
@@ -286,7 +286,11 @@ export class Segments {
       const page = Buffer.alloc(this.rangeAt(at, PAGE_BYTES).bytes);
       // A file that cannot be opened is not damaged: this throws.
       const file = this.fileAt(at);
-      if (!this.tryRead(page, at)) file.write(page.fill(0), at % this.fileBytes);
+      if (!this.tryRead(page, at)) {
+        const [inFile, half] = [at % this.fileBytes, at % entryBytes];
+        file.write(page.fill(0), inFile);
+        if (half > 0) file.write(Buffer.alloc(half), inFile - half);
+      }
       at += page.length;
     }
     return this.read(into, position);

@@ -9,6 +9,7 @@ import { viewOf } from '../../protocol/mod.ts';
 import { DiskError } from '../../runtime/mod.ts';
 import type { LoadMode, Segments } from '../files/segments.ts';
 import { UNIT_BYTES, type Unit, UnitView } from './batch-unit.ts';
+import { addChecksums, takeChecksums } from './entry-checksum.ts';
 import type { QueueMemory } from './queue-memory.ts';
 
 const MEMORY_UNITS_MIN = 8;
@@ -94,6 +95,7 @@ export class BatchFiles {
       const count = Math.min(PAGE_UNITS, this.#memoryFirst - first);
       const part = page.buffer.subarray(0, count * UNIT_BYTES);
       page.count = Math.floor(this.#segments.readOrClear(part, first * UNIT_BYTES) / UNIT_BYTES);
+      takeChecksums(part, UNIT_BYTES, first);
       page.first = first;
       page.owner = this;
     }
@@ -111,7 +113,9 @@ export class BatchFiles {
         fileBytes - (position % fileBytes),
       );
       const from = (this.#written - this.#memoryFirst) * UNIT_BYTES;
-      this.#segments.write(this.#buffer.subarray(from, from + bytes), position);
+      const units = Buffer.from(this.#buffer.subarray(from, from + bytes));
+      if (this.#memory.log.hasCopies) addChecksums(units, UNIT_BYTES, this.#written);
+      this.#segments.write(units, position);
       this.#noteWritten(position);
       this.#written += bytes / UNIT_BYTES;
     }

@@ -202,12 +202,32 @@ export abstract class ConsumeQueue {
 
 /** The first queue offset from `low` on whose message is not before `logOffset`. */
 export function firstFrom(queue: ConsumeQueue, low: number, logOffset: number): number {
-  let [first, high] = [low, Math.max(low, queue.maxOffset)];
+  const high = Math.max(low, queue.maxOffset);
   if (queue.lastRecord < logOffset) return high;
-  while (first < high) {
-    const middle = first + Math.floor((high - first) / 2);
-    if (queue.logOffsetOf(middle) < logOffset) first = middle + 1;
+  return searchQueue(low, high, (offset) => {
+    const found = queue.logOffsetOf(offset);
+    return found >= 0 || queue.isGone(offset, 0) ? found < logOffset : undefined;
+  });
+}
+
+/**
+ * The first offset for which `isBefore` is false. It is undefined for a damaged entry: then a later
+ * one decides. In doubt the result is too low, so that damage hides no message.
+ */
+export function searchQueue(
+  from: number,
+  end: number,
+  isBefore: (offset: number) => boolean | undefined,
+): number {
+  let [low, high] = [from, end];
+  while (low < high) {
+    const middle = low + Math.floor((high - low) / 2);
+    let answer = isBefore(middle);
+    for (let step = 1; answer === undefined && middle + step < high; step *= 2) {
+      answer = isBefore(middle + step);
+    }
+    if (answer === true) low = middle + 1;
     else high = middle;
   }
-  return first;
+  return low;
 }

@@ -7,6 +7,7 @@ import type { FileRange, FileWrite } from '../../runtime/mod.ts';
 import { folderRange } from '../files/cold-files.ts';
 import type { LoadMode, Segments } from '../files/segments.ts';
 import { PAGE_ENTRIES } from './entry-cache.ts';
+import { addChecksums, takeChecksums } from './entry-checksum.ts';
 import { ENTRY_BYTES, FILLER_SIZE, type QueueEntries, SIZE_AT } from './queue-entries.ts';
 import type { QueueMemory } from './queue-memory.ts';
 
@@ -90,9 +91,10 @@ export class QueueFiles {
     return this.#segments.has(offset * ENTRY_BYTES);
   }
 
-  /** Like `write`, for the background. Call `noteWrites` afterwards. */
+  /** Like `write`, for the background. It may change `entries`. Call `noteWrites` afterwards. */
   planWrite(entries: Buffer, offset: number): FileWrite {
     const { path, position } = this.#segments.rangeAt(offset * ENTRY_BYTES, entries.length);
+    if (this.#memory.log.hasCopies) addChecksums(entries, ENTRY_BYTES, offset);
     return { path, fileBytes: this.#segments.fileBytes, position, bytes: entries };
   }
 
@@ -124,7 +126,9 @@ export class QueueFiles {
   read(offset: number, into: Buffer): number {
     const count = this.fitting(offset, into.length / ENTRY_BYTES);
     const part = into.subarray(0, count * ENTRY_BYTES);
-    return Math.floor(this.#segments.readOrClear(part, offset * ENTRY_BYTES) / ENTRY_BYTES);
+    const bytes = this.#segments.readOrClear(part, offset * ENTRY_BYTES, ENTRY_BYTES);
+    takeChecksums(part, ENTRY_BYTES, offset);
+    return Math.floor(bytes / ENTRY_BYTES);
   }
 
   /** How many of `entries` entries from `offset` on fit into the file of `offset`. */
@@ -135,7 +139,9 @@ export class QueueFiles {
   /** Writes entries from `offset` on. They must fit into one file. */
   write(entries: Buffer, offset: number): void {
     if (this.#segments.isEmpty) this.begin(offset);
-    this.#segments.write(entries, offset * ENTRY_BYTES);
+    const { hasCopies } = this.#memory.log;
+    const stored = hasCopies ? addChecksums(Buffer.from(entries), ENTRY_BYTES, offset) : entries;
+    this.#segments.write(stored, offset * ENTRY_BYTES);
     this.#noteWritten(offset);
   }
 

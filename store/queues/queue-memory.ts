@@ -26,6 +26,8 @@ const EXTRA_BYTES_BUSY = 32 * 1024 * 1024;
 const EXTRA_BYTES_MAX = 2 * EXTRA_BYTES_BUSY;
 
 export interface QueueMemoryParts {
+  /** Entries get checksums if other brokers copy the log. */
+  readonly log: { readonly hasCopies: boolean };
   readonly writer: QueueWriter;
   readonly cold: ColdFiles;
   readonly onFailure: (error: DiskError) => void;
@@ -55,6 +57,7 @@ export class QueueMemory {
   readonly unsynced = new Set<string>();
   readonly writer: QueueWriter;
   readonly cold: ColdFiles;
+  readonly log: QueueMemoryParts['log'];
   readonly #bytesMax: number;
   readonly #onFailure: (error: DiskError) => void;
   readonly #smallRings: Ring[] = [];
@@ -62,7 +65,8 @@ export class QueueMemory {
   #extraBytes = 0;
   #queues = 0;
 
-  constructor(bytesMax: number, { cold, onFailure, writer }: QueueMemoryParts) {
+  constructor(bytesMax: number, { cold, log, onFailure, writer }: QueueMemoryParts) {
+    this.log = log;
     this.writer = writer;
     this.cold = cold;
     this.#bytesMax = bytesMax;

@@ -25,7 +25,12 @@ class Bench {
     const onFailure = (error: DiskError): void => void this.failures.push(error);
     const writer = new QueueWriter({ clock, background });
     const cold = new ColdFiles(clock, background);
-    this.memory = new QueueMemory(memoryBytes, { cold, writer, onFailure });
+    this.memory = new QueueMemory(memoryBytes, {
+      cold,
+      log: { hasCopies: false },
+      writer,
+      onFailure,
+    });
   }
 
   /** Opens the queue as after a stop, or, with `trustedEnd`, as after a crash. */

@@ -11,7 +11,6 @@ import type { OpenFiles } from '../files/open-files.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
-import type { HashCheck } from './hash-check.ts';
 import { type QueueQuery, QueueRead, type ReadLimits } from './queue-reader.ts';
 import { PART_BYTES, ReadAhead } from './read-ahead.ts';
 import { SharedScan } from './shared-scan.ts';
@@ -32,17 +31,15 @@ export interface ColdReaderParts {
 export class ColdReader {
   readonly #parts: ColdReaderParts;
   readonly #readAhead: ReadAhead;
-  readonly #hashes: HashCheck;
   readonly #scan: SharedScan;
   readonly #run = new QueueEntries();
   readonly #examined = new QueueRead();
   /** The end of the log when it was opened. */
   readonly #openedEnd: number;
 
-  constructor(parts: ColdReaderParts, hashes: HashCheck) {
+  constructor(parts: ColdReaderParts) {
     const { cold, files, log, options, runtime } = parts;
     this.#parts = parts;
-    this.#hashes = hashes;
     this.#openedEnd = log.writtenEnd;
     this.#readAhead = new ReadAhead(log.segments, files, () => options.readsAhead, cold);
     this.#scan = new SharedScan(runtime.clock, log.prefetcher);
@@ -59,15 +56,14 @@ export class ColdReader {
     return this.#parts.cold.delays(() => this.#readEntries(queue, offset, entries), done);
   }
 
-  /** For the messages that a filter reads. Lowers `query.entriesMax` to what is loaded. */
+  /** For a filter that reads messages. Lowers `query.entriesMax` to what is loaded. */
   loadsExamined(query: QueueQuery, done: () => void): boolean {
     const { queue, offset } = query;
     if (queue === undefined || queue.topic.hasBatches || offset < queue.minOffset) return false;
-    if (query.accepts === undefined && !this.#parts.log.segments.hasCopies) return false;
     const examined = this.#examined;
     examined.clear();
     const end = Math.min(queue.maxOffset, offset + this.#filteredEntries);
-    const reached = this.#listCold(queue, query, end);
+    const reached = this.#listCold(queue, offset, end);
     if (examined.spans === 0) return false;
     if (reached < end) query.entriesMax = reached - offset;
     examined.isFarBehind = (examined.starts[0] as number) < this.#cachedStart;
@@ -116,8 +112,8 @@ export class ColdReader {
     }
   }
 
-  /** Lists the cold messages that the filter reads in `#examined`; returns the offset after the last. */
-  #listCold(queue: ConsumeQueue, query: QueueQuery, end: number): number {
+  /** Lists the cold messages from `offset` on in `#examined`; returns the offset after the last. */
+  #listCold(queue: ConsumeQueue, offset: number, end: number): number {
     const run = this.#run;
     const coldEnd = Math.min(
       this.#parts.log.tailStart,
@@ -125,25 +121,19 @@ export class ColdReader {
     );
     let partEnd = 0;
     let parts = 0;
-    for (let next = query.offset; next < end; next += run.count) {
+    for (let next = offset; next < end; next += run.count) {
       queue.entries(next, end - next, run);
       if (run.count === 0) break;
       for (let index = 0; index < run.count; index++) {
         const start = run.logOffset(index);
         // A damaged entry may name any size.
         if (!run.isMessage(index) || start + run.size(index) > coldEnd) return end;
-        if (!this.#isExamined(query, index)) continue;
         if (start >= partEnd && ++parts > FILTERED_PARTS_MAX) return next + index;
         partEnd = start - (start % PART_BYTES) + PART_BYTES;
         this.#examined.add(start, run.size(index));
       }
     }
     return end;
-  }
-
-  #isExamined({ accepts, matches }: QueueQuery, index: number): boolean {
-    if (accepts !== undefined || matches === undefined) return true;
-    return this.#hashes.doubts(this.#run, index, matches);
   }
 
   #loadsSpans(read: QueueRead, done: () => void): boolean {

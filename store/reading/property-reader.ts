@@ -41,12 +41,6 @@ export class PropertyReader {
   find(offset: number, size: number): PropertyLookup | undefined {
     if (size < RECORD_BYTES_MIN) return this.#shown;
     if (this.#repair.shouldVerifyPull(offset)) return this.#findVerified(offset, size);
-    return this.findUnverified(offset, size);
-  }
-
-  /** Like `find`, but never reads the body. */
-  findUnverified(offset: number, size: number): PropertyLookup | undefined {
-    if (size < RECORD_BYTES_MIN) return undefined;
     const memory = this.#log.findInMemory(offset, size);
     if (memory === undefined) return this.#findInFiles(offset, size);
     const { buffer, view } = memory;

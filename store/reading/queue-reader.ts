@@ -1,7 +1,7 @@
 /**
  * Selects a consumer's messages from a queue: reads the queue's entries from an offset on, filters
  * them, and returns the ranges of the log to send. It does not read the messages themselves, except
- * for filters by properties and for `HashDoubts`.
+ * for filters by properties.
  *
  * The limits are RocketMQ's: an answer is smaller if the messages are no longer in memory, a
  * filtered read examines a bounded number of entries, and one message is always returned, however
@@ -43,20 +43,9 @@ export class QueueQuery {
   /** The read examines at most this many entries, even if the store's limit is higher. */
   entriesMax = 0x3fff_ffff;
   /** Filter by the lower 32 bits of the tags code; undefined if all messages match. */
-  matches: TagFilter | undefined = undefined;
+  matches: ((tagsHash: number) => boolean) | undefined = undefined;
   /** Filter that reads the messages themselves; undefined if none is needed. */
   accepts: MessageFilter | undefined = undefined;
-}
-
-export interface TagFilter {
-  (tagsHash: number): boolean;
-  /** All hashes that match. With them, `HashDoubts` reads fewer records. */
-  readonly codes?: ReadonlySet<number>;
-}
-
-/** Gives the hash by which a filter must judge an entry: `hash-check.ts`. */
-export interface HashDoubts {
-  findHash(run: QueueEntries, index: number, matches: TagFilter): number;
 }
 
 interface MessageFilter {
@@ -130,7 +119,6 @@ export interface LogBounds {
 
 export class QueueReader {
   limits: ReadLimits;
-  readonly #hashes: HashDoubts | undefined;
   readonly #run = new QueueEntries();
   #next = 0;
   #isCut = false;
@@ -141,8 +129,7 @@ export class QueueReader {
   readonly #inMemory = { messages: 0, bytes: 0 };
   readonly #onDisk = { messages: 0, bytes: 0 };
 
-  constructor(limits: ReadLimits, hashes?: HashDoubts) {
-    this.#hashes = hashes;
+  constructor(limits: ReadLimits) {
     this.limits = limits;
   }
 
@@ -209,11 +196,6 @@ export class QueueReader {
         ? this.#takeBatches(query, bounds, result)
         : this.#takeRun(query, bounds, result);
     }
-    // Each later entry was compared with the one before it.
-    if (this.#isCut && queue.isOutOfOrder(query.offset)) {
-      result.clear();
-      this.#next = query.offset;
-    }
     result.nextOffset = queueOffset(this.#next);
     if (result.messages > 0) result.status = 'FOUND';
     else if (this.#next === query.offset) result.status = 'OFFSET_FOUND_NULL';
@@ -237,7 +219,7 @@ export class QueueReader {
       this.#next++;
       this.#lastLogOffset = start;
       if (!isMessage) this.#isCut = true;
-      else if (this.#isWanted(index, query, false)) result.add(start, size);
+      else if (isWanted(run, index, query)) result.add(start, size);
     }
     return false;
   }
@@ -257,15 +239,13 @@ export class QueueReader {
       this.#next += messages;
       this.#lastLogOffset = start;
       if (!isMessage) this.#isCut = true;
-      else if (this.#isWanted(index, query, true)) result.addBatch(start, size, messages);
+      else if (isWantedBatch(run, index, query)) result.addBatch(start, size, messages);
     }
     return false;
   }
 
   #endsBefore(start: number, { accepts, offset }: QueueQuery): boolean {
     if (start < this.#lastLogOffset) return true;
-    // Only the entry of a lost message shares its log offset with another.
-    if (start === this.#lastLogOffset && this.#next > offset && !this.#isCut) return true;
     return accepts !== undefined && this.#next > offset && accepts.endsRead?.() === true;
   }
 
@@ -273,24 +253,20 @@ export class QueueReader {
     const room = start >= this.#memoryFrom ? this.#inMemory : this.#onDisk;
     return messages >= room.messages || bytes + size > room.bytes;
   }
-
-  /**
-   * Messages without a known hash of tags are sent too, because consumers filter again.
-   *
-   * Producers seldom give tags to a batch, only to its messages. So a batch without tags is sent
-   * whatever tags are wanted; RocketMQ does not send it, and its consumers miss these messages.
-   */
-  #isWanted(index: number, { matches, accepts }: QueueQuery, isBatch: boolean): boolean {
-    const run = this.#run;
-    const isOther =
-      matches !== undefined &&
-      !passes(run.tagsHash(index), matches, isBatch) &&
-      run.hasTagsHash(index) &&
-      !(this.#hashes && passes(this.#hashes.findHash(run, index, matches), matches, isBatch));
-    return !isOther && (accepts === undefined || accepts(run.logOffset(index), run.size(index)));
-  }
 }
 
-function passes(hash: number, matches: TagFilter, isBatch: boolean): boolean {
-  return matches(hash) || (isBatch && hash === 0);
+/** Messages without a known hash of tags are sent too, because consumers filter again. */
+function isWanted(run: QueueEntries, index: number, { matches, accepts }: QueueQuery): boolean {
+  const isOther = matches !== undefined && !matches(run.tagsHash(index));
+  if (isOther && run.hasTagsHash(index)) return false;
+  return accepts === undefined || accepts(run.logOffset(index), run.size(index));
+}
+
+/**
+ * Producers seldom give tags to a batch, only to its messages. So a record without tags is sent
+ * whatever tags are wanted; RocketMQ does not send it, and its consumers miss these messages.
+ */
+function isWantedBatch(run: QueueEntries, index: number, query: QueueQuery): boolean {
+  if (run.tagsHash(index) !== 0) return isWanted(run, index, query);
+  return query.accepts === undefined || query.accepts(run.logOffset(index), run.size(index));
 }

@@ -10,7 +10,7 @@ import { javaHash, PROPERTY } from '../../protocol/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
 import type { KeyQuery } from '../index/message-index.ts';
-import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import { type ConsumeQueue, firstFrom } from '../queues/consume-queue.ts';
 import { QueueEntries } from '../queues/queue-entries.ts';
 import type { PropertyReader } from './property-reader.ts';
 import { offsetByTime, type StoreTimeOf } from './time-search.ts';
@@ -103,13 +103,9 @@ export class TagSearch {
     if (queue.isRemoved) return { first: 0, end: 0 };
     const at = (timeMs: number): number => offsetByTime(queue, timeMs, 'LOWER', storeTimeOf);
     const first = beginMs > 0 ? at(beginMs) : queue.minOffset;
-    let end: number = endMs < clock.wallMs() ? at(endMs + 1) : queue.maxOffset;
-    for (let low = first; before !== undefined && low < end; ) {
-      const middle = low + Math.floor((end - low) / 2);
-      if (queue.logOffsetOf(middle) < before) low = middle + 1;
-      else end = middle;
-    }
-    return { first, end };
+    const end = endMs < clock.wallMs() ? at(endMs + 1) : queue.maxOffset;
+    if (before === undefined) return { first, end };
+    return { first, end: Math.min(end, firstFrom(queue, first, before)) };
   }
 
   /** The walk after its next entries. Changes nothing, because `ColdFiles` may call it again. */

@@ -5,7 +5,7 @@
 
 import { RecordView } from '../../protocol/mod.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
-import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import { type ConsumeQueue, searchQueue } from '../queues/consume-queue.ts';
 import { QueueEntries } from '../queues/queue-entries.ts';
 
 /**
@@ -28,12 +28,9 @@ export function offsetByTime(
   storeTimeOf: StoreTimeOf,
 ): QueueOffset {
   // Search for the first message later than `timeMs`; for LOWER, also one at that time.
-  const isBefore = (offset: number): boolean => {
-    const time = timeAt(queue, offset, storeTimeOf);
-    return boundary === 'LOWER' ? time < timeMs : time <= timeMs;
-  };
+  const isBefore = storedBefore(queue, boundary === 'LOWER' ? timeMs : timeMs + 1, storeTimeOf);
   const { maxOffset, servedFrom } = queue;
-  const first = search(servedFrom, maxOffset, isBefore);
+  const first = searchQueue(servedFrom, maxOffset, isBefore);
   if (boundary === 'UPPER') return queueOffset(Math.max(servedFrom, first - 1));
   const kept = findKept(queue, first);
   return queueOffset(kept === undefined ? first : kept.queueOffset);
@@ -47,13 +44,13 @@ export function firstStoredAt(
   likely = -1,
 ): number {
   const { maxOffset, minOffset } = queue;
-  const isBefore = (offset: number): boolean => timeAt(queue, offset, storeTimeOf) < timeMs;
+  const isBefore = storedBefore(queue, timeMs, storeTimeOf);
   const isRight =
     likely >= minOffset &&
     likely <= maxOffset &&
-    (likely === minOffset || isBefore(likely - 1)) &&
-    (likely === maxOffset || !isBefore(likely));
-  return isRight ? likely : search(minOffset, maxOffset, isBefore);
+    (likely === minOffset || isBefore(likely - 1) === true) &&
+    (likely === maxOffset || isBefore(likely) === false);
+  return isRight ? likely : searchQueue(minOffset, maxOffset, isBefore);
 }
 
 /**
@@ -70,18 +67,14 @@ export function timeAt(queue: ConsumeQueue, offset: number, storeTimeOf: StoreTi
   );
 }
 
+function storedBefore(queue: ConsumeQueue, timeMs: number, storeTimeOf: StoreTimeOf) {
+  return (offset: number): boolean | undefined => {
+    const storedMs = timeAt(queue, offset, storeTimeOf);
+    return storedMs === 0 && offset >= queue.minOffset ? undefined : storedMs < timeMs;
+  };
+}
+
 function findKept(queue: ConsumeQueue, offset: number): RecordView | undefined {
   const [found] = queue.topic.cleanup?.readKept?.(queue, offset, 1) ?? [];
   return found && new RecordView().read(found);
-}
-
-/** The first offset for which `isBefore` is false. */
-function search(from: number, end: number, isBefore: (offset: number) => boolean): number {
-  let [low, high] = [from, end];
-  while (low < high) {
-    const middle = low + Math.floor((high - low) / 2);
-    if (isBefore(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

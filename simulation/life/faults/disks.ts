@@ -2,6 +2,7 @@
 import { STORE } from '../../clusters/servers.ts';
 import type { Host } from '../../host.ts';
 import { type Cluster, LOG_FILE_BYTES, quorumOf } from '../cluster.ts';
+import type { MessageModel } from '../models/message-model.ts';
 import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { CONTROLLERS, ELECTED, type Faults, FOR_GOOD_MS, roles, takeOver, wait } from './fault.ts';
@@ -178,7 +179,10 @@ export const diskFaults = {
   'bits flipped in the other files of one store': {
     elections: 2,
     invites: ['compacted', 'timed'],
-    async run({ cluster }) {
+    async run({ cluster, models }) {
+      // Timers that are rebuilt may deliver their present slot again.
+      const timed = models.get('timed') as MessageModel | undefined;
+      if (timed !== undefined) timed.mayRepeat = true;
       const { prng } = cluster.simulation;
       const host = prng.pick(cluster.brokers);
       await cluster.stop(host);

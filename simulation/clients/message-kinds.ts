@@ -99,6 +99,8 @@ export class MessageKinds {
   readonly #unfiltered: string[] = [];
   /** Acknowledged messages, by their bodies. */
   readonly #acknowledged = new Map<string, Message>();
+  /** Bodies of the messages whose senders have not seen a result yet. */
+  readonly #underWay = new Set<string>();
   /** Bodies of the messages whose send-back the broker has acknowledged. */
   readonly #returned = new Set<string>();
 
@@ -198,6 +200,7 @@ export class MessageKinds {
       const message = draw((below) => random.below(below));
       if (message.kind in specialTopics && !this.#hasTopics) continue;
       const body = `${message.kind} ${this.#count++}`;
+      this.#underWay.add(body);
       try {
         const place = await sendOne(client, load.broker, {
           ...message,
@@ -219,12 +222,15 @@ export class MessageKinds {
         // The send failed: the message may or may not be stored.
         await sleep(clock, 5 + random.below(20 + load.pauseMs));
       }
+      this.#underWay.delete(body);
     }
   }
 
   #answer(client: RemotingClient, broker: string, { code, fields }: Command): void {
     if (code !== CHECK) return;
     this.#asked++;
+    // A check can come in one read with the acknowledgement, and is then handled first.
+    if (this.#underWay.has(fields['msgId'] ?? '')) return;
     // What was not acknowledged is rolled back.
     const kind = this.#kindOf(fields['msgId'] ?? '') ?? 'rolled back';
     this.#end(client, broker, {

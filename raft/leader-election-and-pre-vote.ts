@@ -33,6 +33,10 @@ export class Election {
     if (mayLackEntries) this.#doubtful.add(from);
   }
 
+  hasAnswerOf(id: string): boolean {
+    return this.#votes.has(id);
+  }
+
   hasVoteOf(id: string): boolean {
     return this.#votes.get(id) === true;
   }

@@ -129,6 +129,17 @@ test('a leader without a majority has stepped down when the others elect', () =>
   expect(group.leaders).not.toContain(leader);
 });
 
+test.each(['vote', 'vote-answer'])('a hand-over survives the loss of each first %s', (lost) => {
+  const group = new Group({ a: {}, b: {}, c: {} });
+  const [leader = ''] = group.run(6 * TIMEOUT);
+  const successor = IDS.find((id) => id !== leader);
+  group.reaches = ({ kind }) => kind !== lost;
+  group.nodes.get(leader)?.stepDown(successor);
+  group.deliver();
+  group.reaches = () => true;
+  expect(group.run(TIMEOUT / 4)).toEqual([successor]);
+});
+
 test('a new leader waits for followers that save its term, and knows that it may be deposed', () => {
   const group = new Group({ a: {}, b: short });
   expect(group.run(TIMEOUT)).toEqual(['a']);

@@ -154,6 +154,8 @@ export class StreamRaft {
   tick(): void {
     const voter = this.#voter;
     voter.elapsedTicks++;
+    // Followers do not talk to each other, so an answer may have gone into a dead connection.
+    if (voter.elapsedTicks === this.#options.heartbeatTicks) voter.askAgain();
     this.#patientTicks = Math.max(0, this.#patientTicks - 1);
     this.#leaderlessTicks = this.leader === undefined ? this.#leaderlessTicks + 1 : 0;
     if (this.#followers !== undefined) this.#tickLeader(this.#followers);

@@ -114,18 +114,28 @@ export class Voter {
   campaign(kind: ElectionKind): void {
     this.follow(undefined);
     const election = (this.#election = new Election(kind));
+    const { id } = this.#options;
+    const term = this.#rules.nextTerm();
+    if (!election.isPreVote) this.vote = { term, votedFor: id };
+    election.add(id, true);
+    this.#ask(election, term);
+    this.#countVotes(election);
+  }
+
+  /** A lost answer in a real election would leave the group without a leader for a whole timeout. */
+  askAgain(): void {
+    if (this.#election?.isPreVote === false) this.#ask(this.#election, this.vote.term);
+  }
+
+  #ask(election: Election, term: number): void {
     const { id: from } = this.#options;
-    const { members, nextTerm, position, send } = this.#rules;
+    const { members, position, send } = this.#rules;
     const { isPreVote, isTransfer } = election;
-    const term = nextTerm();
-    if (!isPreVote) this.vote = { term, votedFor: from };
-    election.add(from, true);
     const { lastIndex, lastTerm } = position();
     for (const to of votersOf(members())) {
-      if (to === from) continue;
+      if (election.hasAnswerOf(to)) continue;
       send({ kind: 'vote', from, to, term, isPreVote, isTransfer, lastIndex, lastTerm });
     }
-    this.#countVotes(election);
   }
 
   #answer({ from: to, isPreVote }: VoteRequest, isGranted: boolean, term: number): void {

@@ -108,7 +108,7 @@ class World extends Group {
 }
 
 function describeAll(records: Buffer = Buffer.alloc(0)): string[] {
-  return decodeRecords(records).map((record) => {
+  return Array.from(decodeRecords(records), (record) => {
     const properties = parseProperties(record.properties);
     const isEarly = record.storeTimestamp < Number(properties.get(PROPERTY.TIMER_DELIVER_MS));
     return `${record.body.toString()}${properties.get('KEYS') ?? ''}${isEarly ? ' early' : ''}`;

@@ -84,7 +84,7 @@ test.each(
     const store = await driven.open();
     store.rawLog.repairFrom(() => Promise.resolve(undefined));
     store.topic('orders').queue(0).removeExpired(store.minOffset);
-    store.topicRetentions.set(store.topic('orders'), 3_600_000);
+    store.setCleanup('orders', { isCompacted: false, keptMs: 3_600_000 });
     const tag = tagOf(entry);
     expect(await consume(driven, tag)).toEqual(kept.filter((offset) => tagOf(offset) === tag));
   });

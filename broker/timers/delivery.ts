@@ -48,10 +48,15 @@ type Slot = Pick<OpenSlot, 'startMs' | 'isRecalled'>;
 
 export class Delivery {
   readonly #parts: DeliveryParts;
+  readonly #reading: Parameters<typeof readOrPostpone>[0];
   readonly #reader: MessageReader;
 
   constructor(parts: DeliveryParts) {
     this.#parts = parts;
+    this.#reading = {
+      internalErrors: parts.runtime.internalErrors,
+      precisionMs: parts.precisionMs,
+    };
     this.#reader = new MessageReader(parts.store);
   }
 
@@ -63,7 +68,7 @@ export class Delivery {
   readonly recalledBy = (logOffset: number): string | undefined | false => {
     const record = this.#reader.find(logOffset);
     if (record === undefined && this.#parts.store.awaitsRepair(logOffset)) return false;
-    return record && readOrPostpone(this.#parts, record, this.#reader.properties)?.recalls;
+    return record && readOrPostpone(this.#reading, record, this.#reader.properties)?.recalls;
   };
 
   /** The next master would meet a bug too, so it only postpones the message. */

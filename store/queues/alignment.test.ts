@@ -47,3 +47,24 @@ test('a queue that restarts during its repair serves its new messages at once', 
   await driven.pass(100);
   expect(bodies()).toEqual(['new']);
 });
+
+test.each([1, 2, 3, 4])(
+  'a deletion spares the %i messages of the next topic, however much is confirmed',
+  async (count) => {
+    const [master, replica] = [new DrivenStore(), new DrivenStore()];
+    await master.open();
+    master.put({}, {}, {}, { topic: 'other' });
+    const at = master.output.logOffset;
+    master.store.removeTopic('orders');
+    for (let sent = 0; sent < count; sent++) master.put();
+    const log = Buffer.concat(master.store.rawLog.lend(0, master.store.writtenEnd).buffers);
+    let confirmed = 0;
+    const store = await replica.open({ confirmBy: () => confirmed });
+    store.appendRecords(log, 0, log.length);
+    for (; confirmed < log.length; confirmed += log.readInt32BE(confirmed)) {
+      store.commit();
+      store.confirm();
+      expect(store.misalignedQueues('orders', NO_QUEUES, at)).toHaveLength(0);
+    }
+  },
+);

@@ -75,9 +75,9 @@ function findDifferent({ queues }: AlignmentParts, { name, ends }: QueueEnds): C
 function mayHaveLater(parts: AlignmentParts, queue: ConsumeQueue, at: number): boolean {
   const { dispatch } = parts;
   const { maxOffset, minOffset, nextOffset } = queue;
-  if (nextOffset > maxOffset) {
-    return dispatch.end > at || dispatch.pending.hasAfter(queue.reference, at);
-  }
+  // The offsets do not show pending messages if the queue restarts among them.
+  if (dispatch.pending.hasAfter(queue.reference, at)) return true;
+  if (nextOffset > maxOffset) return dispatch.end > at;
   if (minOffset === maxOffset) return false;
   return queue.lastRecord > at || isUndecided(parts, queue, at);
 }

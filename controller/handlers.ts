@@ -43,9 +43,11 @@ function throwNotLeader(cause: unknown): never {
 
 /** What brokers send. Only these requests are passed on to the leader. */
 const ofBrokers = {
-  BROKER_HEARTBEAT({ command, connection, header }, { clock, elections, relay }) {
+  BROKER_HEARTBEAT({ command, connection, header }, { client, clock, elections, relay }) {
     const broker = heartbeatOf(header);
     const election = elections.of(broker.brokerName);
+    // After a power cut, the connection to its earlier process looks open, and would lose a notice.
+    if (election.live.find(broker) === undefined) client.disconnect(broker.address);
     election.live.onHeartbeat(broker, connection, clock.monotonicMs());
     if (relay.isAsked(command) && !elections.hasJustWoken) {
       relay.passHeartbeat(command, connection);

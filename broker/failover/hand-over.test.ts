@@ -153,3 +153,16 @@ test('a message that arrives during a hand-over is stored if that fails', async 
   await group.simulation.run(100);
   expect([await group.send('orders'), await group.simulation.settle(answer)]).toEqual([1, false]);
 });
+
+test('a broker that has lost power hears of its election at once', async () => {
+  const group = await asyncGroup();
+  const [, first, second] = group.roles;
+  await group.handOverTo(first);
+  await group.heal();
+  second.crash();
+  await group.heal();
+  await group.simulation.run(200);
+  expect(await group.simulation.settle(askToHandOver(group, second))).toBe(true);
+  await group.simulation.run(10);
+  expect(group.brokerOn(second)?.role.isMaster).toBe(true);
+});

@@ -161,7 +161,7 @@ test.each([
   node.onSaved({ term: 6, votedFor: 'a' }, tookTicks);
   node.takeMessages();
   let ticks = 0;
-  for (; node.takeMessages().length === 0; ticks++) node.tick();
+  for (; node.takeMessages().every(({ term }) => term === 6); ticks++) node.tick();
   expect(ticks).toBeGreaterThanOrEqual(Math.max(waitTicks, TIMEOUT));
   expect(ticks).toBeLessThanOrEqual(Math.max(waitTicks, 2 * TIMEOUT));
 });

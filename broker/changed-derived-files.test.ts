@@ -1,7 +1,7 @@
 /** One disk of three changes a bit in the files of timers, light queues or compacted topics. */
 import process from 'node:process';
 import { assert, beforeAll, expect, test } from 'vitest';
-import { decodeRecords, PROPERTY, parseProperties } from '../protocol/mod.ts';
+import { decodeRecords, PROPERTY, parseProperties, TIMER_TOPIC } from '../protocol/mod.ts';
 import { FatalError } from '../runtime/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
 import { type ModeName, modeNames } from '../simulation/life/modes.ts';
@@ -196,3 +196,19 @@ test.each(byForm({ quick: [], gate: [1], long: [1, 2, 3] }))(
     expect(await world.read(master, 'prices')).toHaveLength(COUNT);
   },
 );
+
+test('a changed entry of the newest timer takes no earlier timer from a replica', async () => {
+  const world = new World(1);
+  await world.fill();
+  const [master, replica] = world.roles;
+  await world.send('later', 1, `${PROPERTY.TIMER_DELIVER_MS}\u0001${world.firstDueMs}\u0002`);
+  await world.simulation.run(30);
+  // The replica gets no progress that includes this timer.
+  master.pause(600);
+  await world.simulation.run(500);
+  await world.stop(replica);
+  replica.flipBit(`${STORE}/consumequeue/${TIMER_TOPIC}/0/${FIRST}`, 20 * COUNT + 19);
+  await world.lead(replica);
+  for (const broker of world.brokers) broker.jumpClock(world.firstDueMs - world.clock.wallMs());
+  expect(await world.read(replica, 'timed')).toEqual(BODIES);
+});

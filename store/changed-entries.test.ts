@@ -1,10 +1,11 @@
 /** A byte of a queue or of the index changes, or becomes unreadable, in a store that has replicas. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeRecords, javaHash } from '../protocol/mod.ts';
+import { type DecodedRecord, decodeRecords, javaHash } from '../protocol/mod.ts';
 import { byForm } from '../test/form.ts';
 import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
-import { QueueQuery, QueueRead } from './mod.ts';
+import { firstFrom, QueueQuery, QueueRead } from './mod.ts';
+import type { TopicRetentions } from './reading/topic-retention.ts';
 
 const numRuns = byForm({ quick: 4, gate: 12, long: 1000 });
 const FILE_ENTRIES = 10;
@@ -127,6 +128,35 @@ test.each(['copy', 'lend'])('%s serves no record of another topic for an entry',
   store.repair(queue, 0, read.nextOffset);
   await driven.pass(50);
   expect(driven.servedOf('orders', 0).map(({ topic }) => topic)).toEqual(['orders', 'orders']);
+});
+
+test.each([OLDEST, 19, MESSAGES - 1])('a changed entry %i misleads no look-up', async (entry) => {
+  const driven = await filled(KINDS[0]);
+  await driven.open();
+  const record = driven.servedOf('orders', 0)[entry - OLDEST] as DecodedRecord;
+  await driven.close();
+  change(driven, KINDS[0], [entry, 19, 1]);
+  const store = await driven.open();
+  store.rawLog.repairFrom(() => Promise.resolve(undefined));
+  expect(firstFrom(store.topic('orders').queue(0), OLDEST, record.logOffset)).toBe(entry);
+  // The first question begins the repair.
+  store.isMessage(record);
+  await driven.pass(50);
+  expect(store.isMessage(record)).toBe(true);
+});
+
+test.each([0, MESSAGES - 1])('a changed entry %i does not hold the log', async (entry) => {
+  const driven = await filled(KINDS[0]);
+  change(driven, KINDS[0], [entry, 19, 1]);
+  const store = await driven.open();
+  store.rawLog.repairFrom(() => Promise.resolve(undefined));
+  store.setCleanup('orders', { isCompacted: false, keptMs: 1 });
+  const { neededFrom } = Reflect.get(store, 'topicRetentions') as TopicRetentions;
+  for (let round = 0; round < 2; round++) {
+    neededFrom();
+    await driven.pass(1100);
+  }
+  expect(neededFrom()).toBe(Number.POSITIVE_INFINITY);
 });
 
 test('with a damaged index, a store starts, ends its searches and takes messages', async () => {

@@ -256,7 +256,15 @@ export class StoredMessages {
     const queue =
       this.topic(topic).openQueues().find(isNamed) ?? this.queuesOf(topic).find(isNamed);
     if (queue === undefined || queueOffset >= queue.maxOffset) return false;
-    return queueOffset >= queue.minOffset && queue.logOffsetOf(queueOffset) === logOffset;
+    if (queueOffset < queue.minOffset || this.awaitsEntry(queue, queueOffset)) return false;
+    return queue.logOffsetOf(queueOffset) === logOffset;
+  }
+
+  /** Whether this entry is damaged. Its repair has then begun: ask again later. */
+  awaitsEntry(queue: ConsumeQueue, offset: number): boolean {
+    const isDamaged = queue.isDamaged(offset);
+    if (isDamaged) this.repair(queue, offset, offset + 1);
+    return isDamaged;
   }
 
   /** Whether a record that was not found may come from another broker. If so, ask again later. */

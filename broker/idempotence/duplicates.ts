@@ -119,10 +119,7 @@ export class Duplicates {
     let at = start;
     for (const message of messages.slice(0, readsMax)) {
       const record = findMessage(this.#parts.store, at);
-      if (record === undefined && this.#parts.store.awaitsRepair(at)) {
-        const reason = 'an earlier message with its key is being repaired';
-        throw new Failure('SystemBusy', `Cannot store the message only once: ${reason}`);
-      }
+      if (record === undefined && this.#parts.store.awaitsRepair(at)) refuseDuringRepair();
       const isThere = record?.topic === storedIn.name && this.#isInQueue(storedIn, record);
       if (!isThere || !isSame(record, message, topic)) break;
       found.push(record);
@@ -135,8 +132,15 @@ export class Duplicates {
   /** Messages of a deleted topic are still in the log. */
   #isInQueue({ stored }: Topic, { logOffset, queueId, queueOffset }: DecodedRecord): boolean {
     if (logOffset >= this.#parts.store.confirmOffset) return true;
-    return stored.queue(queueId).logOffsetOf(queueOffset) === logOffset;
+    const queue = stored.queue(queueId);
+    if (this.#parts.store.awaitsEntry(queue, queueOffset)) refuseDuringRepair();
+    return queue.logOffsetOf(queueOffset) === logOffset;
   }
+}
+
+function refuseDuringRepair(): never {
+  const reason = 'an earlier message with its key is being repaired';
+  throw new Failure('SystemBusy', `Cannot store the message only once: ${reason}`);
 }
 
 /**

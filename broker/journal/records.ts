@@ -28,7 +28,7 @@ export function recordOf({ body, bornHost }: DecodedRecord): JournalRecord | und
 export function* readBack(store: MessageStore, logOffset = Number.NEGATIVE_INFINITY) {
   const queue = journalQueue(store);
   for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
-    if (queue.logOffsetOf(offset) < logOffset) return;
+    if (queue.logOffsetOf(offset) < logOffset && !queue.isDamaged(offset)) return;
     const message = findMessage(store, queue.logOffsetOf(offset));
     const record = message && recordOf(message);
     if (record !== undefined) yield { offset, record };

@@ -193,7 +193,8 @@ export class Follower {
     const { store } = this.#parts;
     const topics = [...store.topicNames].filter((name) => name !== METADATA_JOURNAL_TOPIC);
     const isLater = (queue: ConsumeQueue): boolean =>
-      queue.nextOffset > 0 && (offset === 0 || queue.logOffsetOf(queue.maxOffset - 1) >= offset);
+      queue.nextOffset > 0 &&
+      (offset === 0 || queue.lastRecord >= offset || store.awaitsEntry(queue, queue.maxOffset - 1));
     return topics.some((name) => store.queuesOf(name).some(isLater));
   }
 

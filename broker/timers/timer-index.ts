@@ -72,7 +72,8 @@ export class TimerIndex {
     // units must stay, because `follow` does not read them again.
     const { queue } = this;
     const last = queue.maxOffset > queue.minOffset ? queue.logOffsetOf(queue.maxOffset - 1) : -1;
-    this.noteLoss(Math.max(parts.store.confirmOffset, last + 1));
+    const end = queue.isDamaged(queue.maxOffset - 1) ? parts.store.writtenEnd : last + 1;
+    this.noteLoss(Math.max(parts.store.confirmOffset, end));
   }
 
   get queue(): ConsumeQueue {
@@ -169,8 +170,10 @@ export class TimerIndex {
     const { queue } = this;
     const first = Math.max(queueOffset, queue.minOffset);
     if (first >= this.next) return;
-    this.next = first;
-    yield* this.#removeFrom(queue.logOffsetOf(first));
+    const logOffset = queue.logOffsetOf(first);
+    // Without a log offset all units go, so all messages must be read again.
+    this.next = logOffset < 0 ? 0 : first;
+    yield* this.#removeFrom(logOffset);
   }
 
   /** Removes the units of messages from `logOffset` on, the newest first. */

@@ -218,11 +218,13 @@ export class Transactions implements LogTable {
     const { queueOffset, logOffset } = half;
     const halves = this.#halves;
     // A new master may not have confirmed the half message yet, and would take it for ended.
-    const { maxOffset, nextOffset } = this.#parts.store.topic(HALF_TOPIC).queue(0);
+    const { store } = this.#parts;
+    const queue = store.topic(HALF_TOPIC).queue(0);
+    const { maxOffset, nextOffset } = queue;
     if (queueOffset >= maxOffset) return false;
     const known = halves.copiesAt(queueOffset, logOffset);
     // A body that looks like a half message decides nothing.
-    if (known === undefined && !this.#parts.store.isMessage(half)) return true;
+    if (known === undefined && !store.isMessage(half)) return !queue.isDamaged(queueOffset);
     const copies = known ?? halves.copiesOf(keyOf(properties, logOffset));
     // Another group may decide it, and must be able to ask the producer.
     const { escaped } = this.#parts;

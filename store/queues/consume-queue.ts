@@ -170,6 +170,12 @@ export abstract class ConsumeQueue {
     return run.count === 1 && run.isGone(0, logMin) && !this.isOutOfOrder(offset);
   }
 
+  /** Whether the entry cannot be read until it is repaired. Its message may be anywhere in the log. */
+  isDamaged(offset: number): boolean {
+    const isInside = offset >= this.minOffset && offset < this.maxOffset;
+    return isInside && this.logOffsetOf(offset) < 0 && !this.isGone(offset, 0);
+  }
+
   /**
    * Whether the entry before this message is damaged, or points to a later record. No record can
    * confirm an entry that points to the expired part of the log, so only this shows a change.
@@ -183,7 +189,7 @@ export abstract class ConsumeQueue {
     return run.isMessage(0) ? run.logOffset(0) > logOffset : !run.isGone(0, 0);
   }
 
-  /** Log offset of the message at `offset`; -1 if there is none. */
+  /** Log offset of the message at `offset`; -1 if there is none, or if its entry `isDamaged`. */
   logOffsetOf(offset: number): number {
     const run = new QueueEntries();
     this.entries(offset, 1, run);
@@ -203,10 +209,10 @@ export abstract class ConsumeQueue {
 /** The first queue offset from `low` on whose message is not before `logOffset`. */
 export function firstFrom(queue: ConsumeQueue, low: number, logOffset: number): number {
   const high = Math.max(low, queue.maxOffset);
-  if (queue.lastRecord < logOffset) return high;
+  if (queue.lastRecord < logOffset && !queue.isDamaged(high - 1)) return high;
   return searchQueue(low, high, (offset) => {
     const found = queue.logOffsetOf(offset);
-    return found >= 0 || queue.isGone(offset, 0) ? found < logOffset : undefined;
+    return found < 0 && queue.isDamaged(offset) ? undefined : found < logOffset;
   });
 }
 

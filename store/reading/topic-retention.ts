@@ -21,6 +21,7 @@ export interface TopicRetentionParts {
   readonly expiry: ExpiryClock;
   readonly queues: Queues;
   readonly storeTimeOf: StoreTimeOf;
+  readonly repair: { request(queue: ConsumeQueue, first: number): void };
 }
 
 export class TopicRetentions {
@@ -60,12 +61,20 @@ export class TopicRetentions {
     for (const topic of this.#topics) {
       if (topic.isRemoved) this.#topics.delete(topic);
       for (const queue of topic.isRemoved ? [] : this.#parts.queues.queuesOf(topic.name)) {
-        const { maxOffset, servedFrom } = queue;
-        if (servedFrom < maxOffset) first = Math.min(first, queue.logOffsetOf(servedFrom));
+        first = Math.min(first, this.#neededBy(queue));
       }
     }
     return first;
   };
+
+  /** A damaged entry holds the whole log until it is repaired. Lost messages hold nothing. */
+  #neededBy(queue: ConsumeQueue): number {
+    const { logMin } = this.#parts.queues;
+    let offset: number = queue.servedFrom;
+    while (offset < queue.maxOffset && queue.isGone(offset, logMin)) offset++;
+    if (queue.isDamaged(offset)) this.#parts.repair.request(queue, offset);
+    return offset < queue.maxOffset ? queue.logOffsetOf(offset) : Number.POSITIVE_INFINITY;
+  }
 }
 
 class TopicRetention implements TopicCleanup {

@@ -188,9 +188,13 @@ export const diskFaults = {
       await cluster.stop(host);
       for (const paths of OTHER_FOLDERS.map((name) => host.filesIn(`${STORE}/${name}`))) {
         if (paths.length === 0) continue;
-        const path = prng.pick(paths);
-        const end = host.readFile(path, LOG_FILE_BYTES).findLastIndex((byte) => byte !== 0);
-        if (end > 0) host.flipBit(path, prng.below(end), prng.below(8));
+        const isQueues = paths[0]?.includes('consumequeue') === true;
+        for (const path of isQueues ? paths : [prng.pick(paths)]) {
+          const end = host.readFile(path, LOG_FILE_BYTES).findLastIndex((byte) => byte !== 0);
+          // Many decisions rest on the last entry of a queue.
+          const back = prng.below(Math.max(1, prng.pick([end, Math.min(end, 16)])));
+          if (end > 0) host.flipBit(path, end - back, prng.below(8));
+        }
       }
       await takeOver(cluster, host);
     },

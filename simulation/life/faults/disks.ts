@@ -3,6 +3,7 @@ import { STORE } from '../../clusters/servers.ts';
 import type { Host } from '../../host.ts';
 import { type Cluster, LOG_FILE_BYTES, quorumOf } from '../cluster.ts';
 import type { MessageModel } from '../models/message-model.ts';
+import type { PriorityModel } from '../models/priority-model.ts';
 import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { CONTROLLERS, ELECTED, type Faults, FOR_GOOD_MS, roles, takeOver, wait } from './fault.ts';
@@ -183,8 +184,11 @@ export const diskFaults = {
       // Timers that are rebuilt may deliver their present slot again.
       const timed = models.get('timed') as MessageModel | undefined;
       if (timed !== undefined) timed.mayRepeat = true;
+      const priorities = models.get('priorities') as PriorityModel | undefined;
+      if (priorities !== undefined) priorities.isStrict = false;
       const { prng } = cluster.simulation;
-      const host = prng.pick(cluster.brokers);
+      // A failover by hand sets consumers back to before a damaged last entry.
+      const host = cluster.modeName === 'configured' ? cluster.master : prng.pick(cluster.brokers);
       await cluster.stop(host);
       for (const paths of OTHER_FOLDERS.map((name) => host.filesIn(`${STORE}/${name}`))) {
         if (paths.length === 0) continue;

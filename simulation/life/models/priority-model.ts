@@ -30,6 +30,8 @@ export class PriorityModel implements Model {
   resumed = 0;
   /** Times that a message was taken while one of a lower priority waited. */
   overtaking = 0;
+  /** False if a queue may have waited for its repair, while pops took from the others. */
+  isStrict = true;
   readonly #complain: Complain;
   readonly #deliveries: Delivery[] = [];
   /** A suspended message can have been retried only from this time on. */
@@ -67,7 +69,7 @@ export class PriorityModel implements Model {
       for (const early of this.#deliveries) {
         if (early.answeredMs >= late.askedMs || sentMs >= early.askedMs) continue;
         if (early.queueId > late.queueId) this.overtaking++;
-        else if (early.queueId < late.queueId || early.offset > late.offset) {
+        else if (early.queueId < late.queueId ? this.isStrict : early.offset > late.offset) {
           this.#complain(`${early.text} came before ${late.text}`);
         }
       }

@@ -202,7 +202,7 @@ test('a changed entry of the newest timer takes no earlier timer from a replica'
   await world.fill();
   const [master, replica] = world.roles;
   await world.send('later', 1, `${PROPERTY.TIMER_DELIVER_MS}\u0001${world.firstDueMs}\u0002`);
-  await world.simulation.run(30);
+  await world.simulation.run(60);
   // The replica gets no progress that includes this timer.
   master.pause(600);
   await world.simulation.run(500);

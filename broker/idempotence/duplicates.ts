@@ -26,6 +26,7 @@ export interface DuplicatesParts {
   readonly config: Pick<BrokerConfig, 'idempotenceWindow'>;
   readonly store: Pick<
     MessageStore,
+    | 'awaitsEntry'
     | 'awaitsRepair'
     | 'confirmOffset'
     | 'findRecord'

@@ -62,6 +62,7 @@ const leftOut = byForm({
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
     // `make test-java` runs these.
     'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
+    'test/java/{delays,verdicts}.test.ts',
     'test/grpc-clients/{gateways,slow-consumer}.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,ledger}.test.ts',

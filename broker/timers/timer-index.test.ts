@@ -4,7 +4,7 @@ import { TimerIndex, type TimerIndexParts } from './timer-index.ts';
 test('a start keeps the messages of its queue on the wheel, also beyond the confirm offset', () => {
   // The wheel has the messages at 100 and 200. Only the first is in the queue.
   const units = [100, 200].map((logOffset) => ({ logOffset, slotMs: logOffset, flags: 0 }));
-  const queue = { minOffset: 0, maxOffset: 1, logOffsetOf: () => 100 };
+  const queue = { minOffset: 0, maxOffset: 1, logOffsetOf: () => 100, isDamaged: () => false };
   const removed: number[] = [];
   const index = new TimerIndex({
     store: { confirmOffset: 0, topic: () => ({ queue: () => queue }) },

@@ -95,17 +95,7 @@ export class RawLog {
 
   /** Store time of the oldest record. */
   findFirstStoreTime(): number | undefined {
-    return this.#unlessUnreadable(this.#parts.log.minOffset, this.#records.storeTimeOf);
-  }
-
-  #unlessUnreadable<T>(offset: number, read: (offset: number) => T): T | undefined {
-    try {
-      return read(offset);
-    } catch (error) {
-      if (!this.#parts.log.segments.hasCopies) throw error;
-      requireDiskError(error);
-      return undefined;
-    }
+    return this.#records.storeTimeOf(this.#parts.log.minOffset);
   }
 
   /** Like `findRecord` of the store, but it also finds padding. For comparing two logs. */
@@ -124,7 +114,7 @@ export class RawLog {
 
   /** The offset of the record, if the header of an entry begins at `offset`; otherwise `offset`. */
   skipHeader(offset: number): number {
-    return this.#unlessUnreadable(offset, (at) => this.#records.skipHeader(at)) ?? offset;
+    return this.#records.skipHeader(offset);
   }
 
   /** Where the files of the log begin, in ascending order. */
@@ -177,13 +167,18 @@ export class RawLog {
 
   /** The end of the record that begins at `offset`. */
   recordEnd(offset: number): LogOffset {
-    const record = this.#unlessUnreadable(offset, (at) => this.#records.find(at));
-    return logOffset(offset + (record?.length ?? 0));
+    try {
+      return logOffset(offset + (this.#records.find(offset)?.length ?? 0));
+    } catch (error) {
+      if (!this.#parts.log.segments.hasCopies) throw error;
+      requireDiskError(error);
+      return logOffset(offset);
+    }
   }
 
   /** `offset` if a record or damage begins or the log ends there, so that the log can be cut. */
   boundaryAt(offset: number): LogOffset | undefined {
-    const isIntact = this.#unlessUnreadable(offset, (at) => this.#records.isBoundary(at));
+    const isIntact = this.#records.isBoundary(offset);
     return isIntact || this.#parts.repair.log.beginsDamage(offset) ? logOffset(offset) : undefined;
   }
 
@@ -203,7 +198,7 @@ export class RawLog {
     if (end === offset) return false;
     const fileEnd = segments.startFor(end) + segments.fileBytes;
     if (fileEnd !== writtenEnd) return end === writtenEnd;
-    return this.#unlessUnreadable(end, (at) => this.#records.isBlank(at)) === true;
+    return this.#records.isBlank(end);
   }
 
   /** Index and term of the newest record, written or not; undefined if it has no header. */
@@ -212,7 +207,7 @@ export class RawLog {
     const { newestStart = -1 } = dispatch.pending;
     const record = newestStart >= log.writtenEnd ? newestStart : this.lastRecord();
     if (record === undefined) return undefined;
-    return this.#unlessUnreadable(record - ENTRY_HEADER_BYTES, (at) => this.#records.findEntry(at));
+    return this.#records.findEntry(record - ENTRY_HEADER_BYTES);
   }
 
   /** Whether the last file that has records begins with an entry of a DLedger log. */

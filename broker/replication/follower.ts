@@ -337,7 +337,7 @@ export class Follower {
       hasExpired: () => {
         const newestMs = findMessage(store, store.rawLog.lastRecord() ?? -1)?.storeTimestamp ?? 0;
         const isOld = newestMs + config.fileReservedTime * HOUR_MS <= runtime.clock.wallMs();
-        return journal().hasRecords && isOld;
+        return (saved.origin !== undefined || journal().hasRecords) && isOld;
       },
     };
   }

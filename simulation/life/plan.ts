@@ -48,7 +48,8 @@ export function drawSteps(seed: number, first: ModeName, hasEarlier: boolean): S
     steps.push({ fault, overlap: prng.chance(1, OVERLAP_ONE_IN) ? overlap : undefined });
     mode = faults[fault].convertsTo ?? mode;
   }
-  return hasEarlier && prng.chance(1, ROLLBACK_ONE_IN) ? [...steps, { fault: ROLLBACK }] : steps;
+  const canRollBack = hasEarlier && !steps.some(({ fault }) => faults[fault].leavesDamage);
+  return canRollBack && prng.chance(1, ROLLBACK_ONE_IN) ? [...steps, { fault: ROLLBACK }] : steps;
 }
 
 export function drawFeatures(seed: number, mode: ModeName, steps: readonly Step[]): FeatureName[] {

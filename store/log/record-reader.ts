@@ -1,5 +1,6 @@
 /** Reads single records by log offset, for all uses except reading a queue. */
 import { RECORD, RECORD_BYTES_MIN, readLong, viewOf } from '../../protocol/mod.ts';
+import { requireDiskError } from '../files/store-error.ts';
 import type { CommitLog } from './commit-log.ts';
 import {
   BLANK_BYTES,
@@ -23,7 +24,7 @@ export class RecordReader {
     this.#log = log;
   }
 
-  /** A copy of the record at `offset`, in `into` if it fits; undefined if there is none. */
+  /** A copy of the record at `offset`, in `into` if it fits. Throws `DiskError`. */
   find(offset: number, into?: Buffer): Buffer | undefined {
     if (!this.#mayBegin(offset)) return undefined;
     const memory = this.#log.findInMemory(offset, HEAD_BYTES);
@@ -78,12 +79,24 @@ export class RecordReader {
   #readFirst(offset: number, bytes: number): boolean {
     const log = this.#log;
     const isInside = offset >= log.minOffset && offset < log.writtenEnd;
-    return isInside && log.copy(this.#head.subarray(0, bytes), offset) === bytes;
+    return isInside && this.#fillHead(offset, bytes);
+  }
+
+  /** With copies, unreadable bytes count as damage, and the log has asked for their repair. */
+  #fillHead(offset: number, bytes: number): boolean {
+    try {
+      return this.#log.copy(this.#head.subarray(0, bytes), offset) === bytes;
+    } catch (error) {
+      if (!this.#log.segments.hasCopies) throw error;
+      requireDiskError(error);
+      return false;
+    }
   }
 
   /** Whether a record begins at `offset`, judged by its first fields. */
   #readHead(offset: number): boolean {
-    return this.#mayBegin(offset) && this.#readSize(offset) > 0;
+    const isRead = this.#mayBegin(offset) && this.#fillHead(offset, HEAD_BYTES);
+    return isRead && this.#sizeIn(this.#headView, 0, offset) > 0;
   }
 
   #mayBegin(offset: number): boolean {

@@ -164,10 +164,12 @@ export class LogRepair {
   }
 
   /** A record that waits for its repair counts as the newest, so that nothing expires by its time. */
-  readonly storeTimeOf = (offset: number): number | undefined =>
-    this.shouldVerifyPull(offset) && this.request(offset)
-      ? this.#parts.dispatch.lastTimestamp
-      : this.#reader.storeTimeOf(offset);
+  readonly storeTimeOf = (offset: number): number | undefined => {
+    const timeMs = this.#reader.storeTimeOf(offset);
+    const isSuspect =
+      timeMs === undefined ? this.shouldVerify(offset) : this.shouldVerifyPull(offset);
+    return isSuspect && this.request(offset) ? this.#parts.dispatch.lastTimestamp : timeMs;
+  };
 
   /**
    * Whether the `records`, which were read at `offset`, may be used. If not, see `request`. An intact

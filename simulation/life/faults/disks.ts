@@ -163,6 +163,7 @@ export const diskFaults = {
 
   'bits flipped in one log': {
     elections: 2,
+    leavesDamage: true,
     invites: ['delayed', 'timed'],
     async run(world) {
       const { prng } = world.cluster.simulation;
@@ -172,20 +173,22 @@ export const diskFaults = {
 
   'read errors in one log': {
     elections: 2,
+    leavesDamage: true,
     async run(world) {
-      await damage(world, (host, path, at) => host.failReads(path, at, 1));
+      const bytes = world.cluster.simulation.prng.pick([1, 512, 4096]);
+      await damage(world, (host, path, at) => host.failReads(path, at - (at % bytes), bytes));
     },
   },
 
   'bits flipped in the other files of one store': {
     elections: 2,
+    leavesDamage: true,
     invites: ['compacted', 'timed'],
     async run({ cluster, models }) {
       // Timers that are rebuilt may deliver their present slot again.
       const timed = models.get('timed') as MessageModel | undefined;
       if (timed !== undefined) timed.mayRepeat = true;
-      const priorities = models.get('priorities') as PriorityModel | undefined;
-      if (priorities !== undefined) priorities.isStrict = false;
+      allowLowerPriorities(models);
       const { prng } = cluster.simulation;
       // A failover by hand sets consumers back to before a damaged last entry.
       const host = cluster.modeName === 'configured' ? cluster.master : prng.pick(cluster.brokers);
@@ -235,11 +238,12 @@ function loseControllers({ controllers }: Cluster): void {
 
 /** Strikes the last files of one log. Its broker restarts, so that it has none of them in memory. */
 async function damage(
-  { cluster, fill }: World,
+  { cluster, fill, models }: World,
   strike: (host: Host, path: string, position: number) => void,
 ): Promise<void> {
   const { prng } = cluster.simulation;
   const host = prng.pick(cluster.brokers);
+  allowLowerPriorities(models);
   if (prng.chance(1, 2)) await fill(1);
   await cluster.stop(host);
   const isAimed = prng.chance(1, 2);
@@ -250,4 +254,10 @@ async function damage(
     if (end > 0) strike(host, path, aim < 0 ? prng.below(end) : aim + DESTINATION.length);
   }
   await takeOver(cluster, host);
+}
+
+/** They come first while a message of a higher priority is repaired. */
+function allowLowerPriorities(models: World['models']): void {
+  const priorities = models.get('priorities') as PriorityModel | undefined;
+  if (priorities !== undefined) priorities.isStrict = false;
 }

@@ -16,6 +16,8 @@ export interface Fault {
   readonly elections: number;
   /** Features that it endangers most. Its lives have them more often. */
   readonly invites?: readonly FeatureName[];
+  /** No rollback follows, because the earlier version fails on what the scan has not found yet. */
+  readonly leavesDamage?: true;
   readonly convertsTo?: ModeName;
   readonly run: (world: World) => Promise<void>;
 }

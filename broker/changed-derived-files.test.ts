@@ -197,6 +197,26 @@ test.each(byForm({ quick: [], gate: [1], long: [1, 2, 3] }))(
   },
 );
 
+test.each(modeNames.slice(0, byForm({ quick: 1, gate: 3, long: 3 })))(
+  'a key that nobody reads outlives damage on one disk after the other: %s',
+  async (mode) => {
+    const world = new World(1, undefined, []);
+    world.enter(mode);
+    world.settings.push(`logScanBytesPerSecond=${2 ** 31}`);
+    await world.fill();
+    // A compaction would find the damage too.
+    await world.simulation.run(3000);
+    const path = `${STORE}/${KEYS}`;
+    for (const host of world.roles) {
+      const intact = Buffer.from(host.readFile(path));
+      host.flipBit(path, 7);
+      await world.simulation.run(7000);
+      expect(host.readFile(path).equals(intact)).toBe(true);
+    }
+    expect(await world.read(world.master, 'prices')).toEqual(ALL.keys);
+  },
+);
+
 test('a changed entry of the newest timer takes no earlier timer from a replica', async () => {
   const world = new World(1);
   await world.fill();

@@ -197,6 +197,51 @@ test('a damaged record is the only one that is lost, and the queue says so', asy
   expect(keys.incompleteQueues).toBe(1);
 });
 
+/** Nothing but the scan reads the files. The last file of records is damaged. */
+async function withUnreadDamage(scanBytesPerSecond: number, hasCopies = true): Promise<Keys> {
+  const keys = await withExpiredKeys();
+  const { driven } = keys;
+  await driven.close();
+  const rarely = { ...compaction, intervalMs: 10 ** 8 };
+  await driven.open({ compaction: rarely, hasCopies, scanBytesPerSecond });
+  driven.host.flipBit(driven.host.filesIn(`${FOLDER}/${RECORDS}`).sort().at(-1) as string, 90);
+  return keys;
+}
+
+test.each([
+  [2 ** 26, true, 1],
+  [2 ** 26, false, 0],
+  [0, true, 0],
+])('a scan of %i bytes a second, with copies: %s, finds %i', async (rate, hasCopies, found) => {
+  const keys = await withUnreadDamage(rate, hasCopies);
+  await keys.driven.pass(4500);
+  expect(keys.incompleteQueues).toBe(0);
+  await keys.driven.pass(2000);
+  expect(keys.incompleteQueues).toBe(found);
+});
+
+test('a slow scan reads one file after the other', async () => {
+  const keys = await withUnreadDamage(2 ** 16);
+  await keys.driven.pass(4_097_500);
+  expect(keys.incompleteQueues).toBe(0);
+  await keys.driven.pass(5000);
+  expect(keys.incompleteQueues).toBe(1);
+});
+
+test('after a read error, the scan rests and then tries again', async () => {
+  const keys = await withUnreadDamage(2 ** 29);
+  const { driven } = keys;
+  const path = `${FOLDER}/${RECORDS}/${FIRST}`;
+  const intact = Buffer.from(driven.host.readFile(path));
+  driven.host.failReads(path, 90, 1);
+  await driven.pass(2000);
+  driven.write(`${RECORDS}/${FIRST}`, intact);
+  await driven.pass(6000);
+  expect(keys.incompleteQueues).toBe(0);
+  await driven.pass(3000);
+  expect(keys.incompleteQueues).toBe(1);
+});
+
 test.each([
   ['copied', 1500, true, 0],
   ['compacted', 7000, false, 0],

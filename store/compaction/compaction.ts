@@ -23,6 +23,7 @@ import type { Queues } from '../queues/queues.ts';
 import { topicFolder } from '../queues/topic-folder.ts';
 import type { Repairs } from '../repair/repairs.ts';
 import type { RetentionHold } from '../retention/retention.ts';
+import { CompactedPatrol } from './compacted-patrol.ts';
 import type { CompactedQueue, QueueParts } from './compacted-queue.ts';
 import { CompactedTopic } from './compacted-topic.ts';
 import { LogSource } from './log-source.ts';
@@ -38,6 +39,7 @@ type StoreRuntime = Pick<Runtime, 'clock' | 'disk' | 'log'>;
 
 export interface CompactionOptions {
   readonly folder: string;
+  readonly scanBytesPerSecond: number;
   readonly compaction: PairSizes & { readonly intervalMs: number; readonly tableBytesMax: number };
 }
 
@@ -86,6 +88,7 @@ export class Compaction {
   readonly #queues: Queues;
   readonly #parts: QueueParts & JobParts;
   readonly #failures: SampledWarning;
+  readonly #patrol: CompactedPatrol;
   readonly #topics = new Map<string, CompactedTopic>();
   readonly #copying: Lane = { waiting: new Set(), workOf: (compacted) => compacted.copy() };
   readonly #rewriting: Lane = { waiting: new Set(), workOf: (one) => this.#rewrite(one) };
@@ -112,6 +115,7 @@ export class Compaction {
       tableBytesMax: options.compaction.tableBytesMax,
       onLack: () => this.onLack(),
     };
+    this.#patrol = new CompactedPatrol(this.#parts, options.scanBytesPerSecond);
     for (const [name, ids] of listCompacted(runtime.disk, root)) {
       // RocketMQ leaves the files of a deleted topic.
       if (!parts.wasOurs && !parts.queues.names.has(name) && !hasOwnState(runtime, root, name)) {
@@ -218,6 +222,7 @@ export class Compaction {
   stop(): void {
     this.#isClosed = true;
     this.#tick?.cancel();
+    this.#patrol.stop();
     for (const { job } of this.all) job?.cancel();
   }
 
@@ -235,7 +240,8 @@ export class Compaction {
     const nowMs = this.#runtime.clock.monotonicMs();
     const isTime = nowMs >= this.#dueMs && !this.#isLent;
     if (isTime) this.#dueMs = nowMs + this.#intervalMs;
-    for (const compacted of this.all) {
+    const { all } = this;
+    for (const compacted of all) {
       try {
         this.#planFor(compacted, isTime);
       } catch (error) {
@@ -243,6 +249,7 @@ export class Compaction {
       }
     }
     this.#startNext();
+    this.#patrol.tick(all);
   }
 
   #planFor(compacted: CompactedQueue, isTime: boolean): void {

@@ -22,8 +22,8 @@ const BLOCK_BYTES = MIB / 2;
 /** Larger records are read by the repair, because their size may be the damage. */
 const BLOCK_BYTES_MAX = 8 * MIB;
 /** A pause is as long as reading this much. So a small log is not read all the time. */
-const PAUSE_BYTES = { atStart: 256 * MIB, afterPass: 4096 * MIB, afterQueue: MIB / 128 };
-const PAUSE_MS_MAX = 24 * 3_600_000;
+export const PAUSE_BYTES = { atStart: 256 * MIB, afterPass: 4096 * MIB, afterQueue: MIB / 128 };
+export const PAUSE_MS_MAX = 24 * 3_600_000;
 const REPAIR_MS = 200;
 
 export interface LogPatrolParts {

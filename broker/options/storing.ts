@@ -68,7 +68,7 @@ export const storing = {
     fallback: 4 * MiB,
     min: 0,
     max: 16 * GiB,
-    doc: 'How fast a broker of a replicated group reads its log in the background, to find and repair damage. 0 switches that off.',
+    doc: 'How fast a broker of a replicated group reads its log in the background, and also its compacted files, to find and repair damage. 0 switches that off.',
   }),
   flushIntervalCommitLog: integer({
     fallback: 10,

@@ -334,10 +334,10 @@ export class Follower {
       hasMessagesFrom: (offset) => this.hasMessagesFrom(offset),
       hasDeletionFrom: (offset) => journal().hasDeletionSince(offset),
       isBoundary: (offset) => store.rawLog.boundaryAt(offset) !== undefined,
+      hasJournal: () => journal().hasRecords,
       hasExpired: () => {
         const newestMs = findMessage(store, store.rawLog.lastRecord() ?? -1)?.storeTimestamp ?? 0;
-        const isOld = newestMs + config.fileReservedTime * HOUR_MS <= runtime.clock.wallMs();
-        return (saved.origin !== undefined || journal().hasRecords) && isOld;
+        return newestMs + config.fileReservedTime * HOUR_MS <= runtime.clock.wallMs();
       },
     };
   }

@@ -42,6 +42,7 @@ const pairs = fc
       hasMessagesFrom: (offset) => offset < Math.min(messagesEnd, history.end),
       hasDeletionFrom: () => false,
       isBoundary: (offset) => offset % RECORD === 0,
+      hasJournal: () => false,
       hasExpired: () => false,
     };
     const master: MasterLog = {
@@ -114,4 +115,12 @@ test('the messages of an unrelated log are kept, even if none counts as confirme
     const stranger = { history: master.history, hasOtherStart: true };
     const { kind } = fitLog({ ...own, confirmOffset: 0 }, stranger);
     expect(kind === 'refuse').toBe(own.hasMessagesFrom(0));
+  }));
+
+test('an expired log without epochs is replaced only if its journal or its state shows a group', () =>
+  forAll(({ own }) => {
+    const signs = [{}, { hasJournal: () => true }, { saved: { origin: 'sync' } }] as const;
+    const expired = { ...own, rules: LOG_KINDS.configured, hasExpired: () => true };
+    const fits = signs.map((sign) => fitLog({ ...expired, ...sign }, { minOffset: own.end + 1 }));
+    expect(fits.map(({ kind }) => kind)).toEqual(['refuse', 'copyAnew', 'copyAnew']);
   }));

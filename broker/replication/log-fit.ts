@@ -28,11 +28,12 @@ export interface OwnLog extends LogHistory {
   /** See `ReplicaState`. */
   readonly exitOffset: number;
   readonly confirmOffset: number;
-  /** These four may have to read the disk, so they are asked only when they decide. */
+  /** These may have to read the disk, so they are asked only when they decide. */
   readonly hasMessagesFrom: (offset: number) => boolean;
   readonly hasDeletionFrom: (offset: number) => boolean;
   readonly isBoundary: (offset: number) => boolean;
-  /** Whether it has been in a group, and its own retention would remove all its messages. */
+  readonly hasJournal: () => boolean;
+  /** Whether its own retention would remove all its messages. */
   readonly hasExpired: () => boolean;
 }
 
@@ -110,7 +111,8 @@ function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | u
   if (own.start === own.end) return undefined;
   if (master.isFeeding === true) return NO_OVERLAP;
   // Without epochs there is no proof.
-  if (master.history === undefined) return own.hasExpired() ? undefined : BEGINS_LATER;
+  const wasInGroup = own.saved.origin !== undefined || own.hasJournal();
+  if (!master.history) return wasInGroup && own.hasExpired() ? undefined : BEGINS_LATER;
   if (shared !== undefined) return own.rules.findPromise(shared, own, master);
   // A master that began with an empty store knows no earlier epochs.
   const isOlder = (own.epochs.at(-1)?.epoch ?? -1) < (master.history.epochs[0]?.epoch ?? -1);

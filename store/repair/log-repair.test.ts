@@ -399,3 +399,19 @@ test('a write that a full disk has cut leaves nothing after the log', async () =
   driven.put({ body: 'refused' });
   expect(driven.host.readFile(pathOf(0)).some(Boolean)).toBe(false);
 });
+
+test('a store with a compacted topic opens, whichever record is unreadable', async () => {
+  const cleanup = { isCompacted: true, keptMs: undefined };
+  const property = fc.asyncProperty(fc.integer({ min: -20, max: -1 }), async (record) => {
+    const driven = await Damaged.filled();
+    driven.store.setCleanup('orders', cleanup);
+    await driven.pass(5000);
+    await driven.close();
+    const start = driven.damage({ record, byte: 4, bit: 0 }, true);
+    (await driven.open()).setCleanup('orders', cleanup);
+    driven.store.rawLog.check(start, 1);
+    await driven.pass(1000);
+    expect(driven.store.rawLog.copyForRepair(start)).toEqual(driven.copies.get(start));
+  });
+  await fc.assert(property, { numRuns });
+});

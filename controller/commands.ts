@@ -71,11 +71,9 @@ export type Command<Kind extends keyof Fields = keyof Fields> = {
 }[Kind];
 
 interface Fields {
-  'alter-sync-state-set': {
+  'alter-sync-state-set': Pick<BrokerGroup, 'syncStateSet' | 'syncStateSetEpoch'> & {
     readonly masterId: number;
     readonly masterEpoch: number;
-    readonly syncStateSet: readonly number[];
-    readonly syncStateSetEpoch: number;
     readonly alive: readonly number[];
     /** Absent if the master is RocketMQ's. */
     readonly requiredCopies?: number | undefined;
@@ -99,17 +97,11 @@ interface Fields {
     readonly hasRestarted?: boolean;
     readonly safety?: Safety;
   };
-  'apply-broker-id': {
+  'apply-broker-id': Pick<Replica, 'checkCode' | 'earlierLog'> & {
     readonly clusterName: string;
     readonly brokerId: number;
-    readonly checkCode: string;
-    readonly earlierLog?: EarlierLog | undefined;
   };
-  'register-broker': {
-    readonly brokerId: number;
-    readonly address: string;
-    readonly startId?: string | undefined;
-  };
+  'register-broker': Pick<Replica, 'address' | 'startId'> & { readonly brokerId: number };
   'clean-brokers': {
     /** If absent, all brokers of the group. */
     readonly brokerIds?: readonly number[] | undefined;

@@ -20,7 +20,7 @@ import {
   tlsOptions,
 } from '../config/mod.ts';
 import type { Member } from '../raft/mod.ts';
-import { type Address, type Disk, parseAddress } from '../runtime/mod.ts';
+import { type Disk, parseAddress } from '../runtime/mod.ts';
 
 export const STATE_FILE = 'controller.state';
 const HOUR_MS = 3_600_000;
@@ -130,10 +130,8 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
   ],
   // Only checked at the start: a running controller may be removed from the peers.
   checkAtStart: (config) => {
-    const { controllerDLegerSelfId } = config;
-    const isKnown = peersOf(config).some(({ id }) => id === controllerDLegerSelfId);
-    const wrong = `controllerDLegerSelfId is "${controllerDLegerSelfId}", which is not in controllerDLegerPeers; expected one of its ids`;
-    return [findJraftMistake(config) ?? [], isKnown ? [] : wrong].flat();
+    const wrong = `controllerDLegerSelfId is "${config.controllerDLegerSelfId}", which is not in controllerDLegerPeers; expected one of its ids`;
+    return [findJraftMistake(config) ?? [], findOwnPeer(config) ? [] : wrong].flat();
   },
 };
 
@@ -142,10 +140,8 @@ export function peersOf(config: ControllerConfig): Member[] {
   return Array.from(peers, ([, id = '', address = '']) => ({ id, address }));
 }
 
-/** Where this controller listens. */
-export function ownAddress(config: ControllerConfig): Address {
-  const own = peersOf(config).find(({ id }) => id === config.controllerDLegerSelfId);
-  return { host: config.bindAddress, port: parseAddress(own?.address ?? '')?.port ?? 0 };
+export function findOwnPeer(config: ControllerConfig): Member | undefined {
+  return peersOf(config).find(({ id }) => id === config.controllerDLegerSelfId);
 }
 
 /**

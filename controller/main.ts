@@ -16,8 +16,8 @@ import {
   serverTlsOf,
   timeRequests,
 } from '../remoting/mod.ts';
-import { formatAddress, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
-import { type ControllerConfig, defaultStateFolder, ownAddress } from './config.ts';
+import { formatAddress, makeDurableFolder, parseAddress, type Runtime } from '../runtime/mod.ts';
+import { type ControllerConfig, defaultStateFolder, findOwnPeer } from './config.ts';
 import { Elections } from './elections.ts';
 import { controllerHandlers } from './handlers.ts';
 import { meterOf } from './metrics.ts';
@@ -68,8 +68,9 @@ export async function startController(
   const metrics = registry.add(meterOf(parts));
   showInternalErrors(parts, metrics);
   const handlers = controllerHandlers(parts);
+  const port = parseAddress(findOwnPeer(config)?.address ?? '')?.port ?? 0;
   const options = {
-    address: ownAddress(config),
+    address: { host: config.bindAddress, port },
     bufferBytesMax: BUFFER_BYTES_MIN,
     idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
     tls: serverTlsOf(parts, config),

@@ -9,7 +9,7 @@
  * had a newer list, and this controller does not undo it.
  */
 import { type Member, type RaftNode, RaftRefusal } from '../raft/mod.ts';
-import { peersOf } from './config.ts';
+import { findOwnPeer, peersOf } from './config.ts';
 import type { ControllerParts } from './parts.ts';
 
 const OUTDATED = 'The controllers have changed: update controllerDLegerPeers of this one';
@@ -57,8 +57,7 @@ export class RaftMembership {
     if (this.#done) return OUTDATED;
     const isLong = clock.monotonicMs() - this.#ledMs > LEADERLESS_TIMEOUTS * config.electionMs;
     // No leader talks to a controller that was removed.
-    const isListed = peersOf(config).some(({ id }) => id === config.controllerDLegerSelfId);
-    return isLong && isListed ? NO_LEADER : undefined;
+    return isLong && findOwnPeer(config) ? NO_LEADER : undefined;
   }
 }
 

@@ -16,6 +16,7 @@ import type { ElectionResult, Facts } from '../replication/core-events.ts';
 import type { Elections } from '../replication/elections.ts';
 import {
   askForFacts,
+  diskCounter,
   LISTED_ID,
   type Others,
   requireExpected,
@@ -24,7 +25,6 @@ import {
 import type { Replication } from '../replication/replication.ts';
 import { ControllerRegistration, type GroupState, stateOf } from './controller-registration.ts';
 import { Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
-import { diskCounter } from './forced-cleaning.ts';
 import { SyncStateSet } from './sync-state-set.ts';
 
 const TICK_MS = 25;

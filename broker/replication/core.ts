@@ -148,9 +148,8 @@ export class ReplicaCore {
   }
 
   /** A master that has lost its replicas knows that before the electors do. */
-  countInSync({ electable }: Quorum): number {
-    const count = this.caughtUp.members.length;
-    return electable === 'majority' ? count : Math.min(count, electable.length);
+  countInSync(quorum: Quorum): number {
+    return Math.min(this.caughtUp.members.length, this.#inSync(quorum).length);
   }
 
   /** Whether the group may have another master, of which this one cannot learn. */
@@ -229,15 +228,11 @@ export class ReplicaCore {
     const lagMsMax = this.#settings.haMaxTimeSlaveNotCatchup;
     office.caughtUp = office.policy.decide(this.#inSync(quorum), progress, office.start, lagMsMax);
     const effects = isMajority ? this.#checkMajority(office, elapsedMs, facts) : [];
-    if (office.troubleMs.alone < ALONE_MS_MAX) {
-      return [
-        ...effects,
-        ...this.#admitSends(facts),
-        ...this.#handOverIfDue(office, elapsedMs, facts),
-      ];
+    if (office.troubleMs.alone >= ALONE_MS_MAX) {
+      // With records that nobody could copy, it would be the only broker that every voter accepts.
+      return [{ kind: 'resign', cutAt: promisedEnd <= office.start ? office.start : undefined }];
     }
-    // With records that nobody could copy, it would be the only broker that every voter accepts.
-    return [{ kind: 'resign', cutAt: promisedEnd <= office.start ? office.start : undefined }];
+    return effects.concat(this.#admitSends(facts), this.#handOverIfDue(office, elapsedMs, facts));
   }
 
   #admitSends({ ownId, quorum, replicas }: Facts): Effect[] {

@@ -5,6 +5,7 @@
 import type { brokerRequests } from '../../protocol/mod.ts';
 import type { Handlers, RemotingServer, ServerParts } from '../../remoting/mod.ts';
 import type { ElectionResult, Facts } from './core-events.ts';
+import type { diskCounter } from './members.ts';
 
 /** Opens a further server, with the TLS and the access check of the broker. */
 export type OpenPort = (
@@ -13,8 +14,6 @@ export type OpenPort = (
 ) => Promise<RemotingServer>;
 
 export type GroupHandlers = Partial<Handlers<typeof brokerRequests>>;
-
-type Disks = Readonly<{ isGroupFull: boolean; isAnyFull: boolean; notFull: number }>;
 
 export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** The requests that it answers in place of `replication-handlers.ts`. */
@@ -26,7 +25,7 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** The present term of Raft. */
   readonly term?: number;
   /** What a master knows about the disks of the other brokers. */
-  readonly countDisks?: () => Promise<Disks | undefined>;
+  readonly countDisks?: ReturnType<typeof diskCounter>;
   /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;

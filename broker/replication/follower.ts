@@ -16,7 +16,6 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
-import type { MetadataJournal } from '../journal/journal.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { copyCompacted } from './compacted-copy.ts';
 import type { Master } from './core-events.ts';
@@ -41,11 +40,6 @@ const RETRY_MS_MAX = 1000;
 const REFUSED_RETRY_MS = 10_000;
 const HOUR_MS = 3_600_000;
 
-export interface FollowerParts extends LinkParts {
-  /** A function, because the journal needs the intake, which is created after replication. */
-  readonly journal: () => MetadataJournal;
-}
-
 export class Follower {
   link: MasterLink | undefined;
   readonly client: RemotingClient;
@@ -60,7 +54,7 @@ export class Follower {
   confirmedByMaster = 0;
   /** See `MasterLog`. */
   lossEpoch: number | undefined;
-  readonly #parts: FollowerParts;
+  readonly #parts: LinkParts;
   readonly #state: ReplicaState;
   readonly #dial: ReturnType<typeof replicaDialer>;
   readonly #refusals: SampledWarning;
@@ -78,7 +72,7 @@ export class Follower {
   /** Where the master's log began when it wrote the snapshot that this replica expects. */
   #minOffsetAtSnapshot = 0;
 
-  constructor(parts: FollowerParts, state: ReplicaState) {
+  constructor(parts: LinkParts, state: ReplicaState) {
     const { config, runtime, store } = parts;
     const { clock, log } = runtime;
     this.#parts = parts;
@@ -121,14 +115,14 @@ export class Follower {
   /** Whether this broker must not follow a master without a snapshot. */
   get lacksTables(): boolean {
     const { logKind, store } = this.#parts;
-    if (!logKind.mayBeElected) return store.writtenEnd === 0;
+    if (!logKind.protocol.hasEpochs) return store.writtenEnd === 0;
     return this.#state.saved.lack === 'tables' || store.confirmOffset < this.#tablesEnd;
   }
 
   /** Until it has caught up again, this broker is elected only if no other can be. */
   noteLostTables(): void {
     this.distrustLog();
-    if (this.#parts.logKind.mayBeElected) this.#state.noteLack('tables');
+    if (this.#parts.logKind.protocol.hasEpochs) this.#state.noteLack('tables');
   }
 
   /** The log may have missed confirmed records. */

@@ -4,6 +4,7 @@ import { RemoteRefusal } from '../../remoting/mod.ts';
 import { DiskError, NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { type MessageStore, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { MetadataJournal } from '../journal/journal.ts';
 import type { LogKind } from './log-kinds.ts';
 
 export const PULSE_MS = 1000;
@@ -13,6 +14,10 @@ export interface LinkParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
+  /** A function, because the journal needs the intake, which is created after replication. */
+  readonly journal: () => MetadataJournal;
+  /** Port to the server: requests the end-of-turn work, which answers senders. */
+  readonly schedule: () => void;
 }
 
 /** An idle connection gets a heartbeat, and a silent one is ended. */

@@ -86,7 +86,7 @@ test('a log that lacks its start is never continued, and one without records is 
       {
         ...own,
         start: RECORD,
-        rules: { ...own.rules, mayBeElected: true },
+        rules: { ...own.rules, protocol: LOG_KINDS.controllers.protocol },
         saved: { lack: 'tables' },
       },
       whole,

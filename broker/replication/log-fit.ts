@@ -7,11 +7,12 @@
  */
 import type { brokerRequests, ResponseHeader } from '../../protocol/mod.ts';
 import { commonEnd, type LogHistory } from './epochs.ts';
+import type { Protocol } from './protocols.ts';
 import type { Saved } from './state/state-file.ts';
 
 export interface FitRules {
-  /** Such a replica must know whether it lacks its tables and first files. */
-  readonly mayBeElected: boolean;
+  /** With epochs, a replica may be elected. It must know whether it lacks its tables and first files. */
+  readonly protocol: Protocol;
   /** Whether the epochs are terms of Raft: each had one leader, and no loss is ever accepted. */
   readonly areTerms: boolean;
   /** Why the log from `offset` on must not be given up, if it must not. */
@@ -92,7 +93,7 @@ export function findGap(own: OwnLog, { isFeeding, minOffset }: MasterLog): strin
   if (minOffset === undefined || own.end === 0) return undefined;
   if (own.end < minOffset) return 'the master has deleted what it lacks';
   const mayLackStart =
-    (own.rules.mayBeElected && own.saved.lack === 'tables') || own.start === own.end;
+    (own.rules.protocol.hasEpochs && own.saved.lack === 'tables') || own.start === own.end;
   const canCopyMore = own.start > minOffset && isFeeding !== true;
   return mayLackStart && canCopyMore ? 'its first files are missing' : undefined;
 }

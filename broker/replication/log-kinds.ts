@@ -11,7 +11,6 @@ import { Protocol } from './protocols.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 
 export interface LogKind extends FitRules {
-  readonly protocol: Protocol;
   compare(readers: Readers, master: Address, ownEpochs: readonly number[]): Promise<MasterLog>;
   /** The master has all of this log now. */
   noteFitted(state: ReplicaState, store: MessageStore, master: MasterLog): void;
@@ -34,7 +33,6 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     nothingShared:
       'This slave has other messages than its master: make it the master if the master has a new disk, or else remove the wrong store',
     protocol: new Protocol({ hasEpochs: false }),
-    mayBeElected: false,
     compare: async (readers, master) => ({ sharedEnd: await findCommonEnd(readers, master) }),
     noteFitted(state, _, { isSync }) {
       const origin = isSync === true ? 'sync' : 'async';
@@ -51,7 +49,6 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     nothingShared:
       "The master's log and ours have nothing in common: to keep ours, use `gantry admin broker force-election --to` this broker; otherwise remove its store",
     protocol: new Protocol({ hasEpochs: true }),
-    mayBeElected: true,
     async compare(readers, master, epochs) {
       if (epochs.length === 0) return { sharedEnd: await findCommonEnd(readers, master) };
       const isOther = await hasOtherStart(readers, master);
@@ -81,7 +78,6 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     lacksPromised: RAFT_CONFLICT,
     nothingShared: RAFT_CONFLICT,
     protocol: new Protocol({ hasEpochs: true }),
-    mayBeElected: true,
     async compare(readers, master, epochs) {
       const terms = epochs.filter((epoch) => epoch !== PLAIN_EPOCH);
       const history = await askForHistory(readers, master);

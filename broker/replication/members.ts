@@ -10,6 +10,12 @@ export const NEEDS_SNAPSHOT = 'needsSnapshot';
 /** Also there: the id of a broker, while a name server knows it. */
 export const LISTED_ID = 'listedBrokerId';
 const ASK_MS = 200;
+/** Equal disks do not reach a level at the same time. One this close to it counts as filling up. */
+const MARGIN_RATIO = 0.05;
+/** How long a master waits for a broker that is away: it may be restarting, and have room. */
+const AWAY_WAIT_MS = 60_000;
+/** After this time without a check, the wait begins again: the broker may have been back. */
+const AWAY_FORGET_MS = 3_600_000;
 const WAITING =
   'This broker lacks its first log files or metadata, and waits for another to take over: start these brokers. To give up what only they have, give them empty stores';
 
@@ -18,6 +24,7 @@ export type Others = readonly { readonly address: string; readonly isDead?: bool
 
 interface Group extends Pick<LinkParts, 'runtime' | 'store'> {
   readonly client: RemotingClient;
+  readonly requiredCopies: number;
   readonly findOthers: () => Promise<Others>;
 }
 
@@ -46,6 +53,58 @@ function hasMore(facts: ReadonlyMap<string, string>, ownStart: number): boolean 
   const start = Number(facts.get('commitLogMinOffset'));
   const hasRecords = Number(facts.get('commitLogMaxOffset')) > Math.max(0, start);
   return hasRecords && (start < ownStart || !facts.has(NEEDS_SNAPSHOT));
+}
+
+/**
+ * Tells an elected master whether it may remove files early. One full disk must remove nothing, so it
+ * may only if the other disks are filling up too. Otherwise it hands over when it is full.
+ * A group is full if the disks of all brokers that answer are filling up, and enough answer for a send.
+ */
+export function diskCounter(group: Group, find = group.findOthers) {
+  let before = { away: '', sinceMs: 0, seenMs: 0 };
+  const hasWaitedFor = (away: string): boolean => {
+    const nowMs = group.runtime.clock.monotonicMs();
+    const isSame = away === before.away && nowMs - before.seenMs < AWAY_FORGET_MS;
+    before = { away, sinceMs: isSame ? before.sinceMs : nowMs, seenMs: nowMs };
+    return away === '' || nowMs - before.sinceMs >= AWAY_WAIT_MS;
+  };
+  return async () => {
+    const others = await find();
+    if (others === undefined) return undefined;
+    const answers = others.map(async (it) => (it.isDead ? 'away' : diskOf(group, it.address)));
+    const disks = await Promise.all(answers);
+    const away = others.filter((_, at) => disks[at] === 'away').map(({ address }) => address);
+    const hasWaited = hasWaitedFor(away.toSorted().join());
+    const areEnough = 1 + others.length - away.length >= group.requiredCopies;
+    return {
+      isGroupFull: hasWaited && !disks.includes('hasRoom') && areEnough,
+      isAnyFull: disks.includes('isFull'),
+      notFull: disks.filter((disk) => disk !== 'isFull').length,
+    };
+  };
+}
+
+/** The part of this log that the other broker has removed, or not copied yet, counts as used. */
+async function diskOf({ client, store }: Group, address: string) {
+  const facts = await askForFacts(client, address);
+  if (facts === undefined) return 'away';
+  const start = Math.max(Number(facts.get('commitLogMinOffset')), store.minOffset);
+  const sharedBytes = Math.max(0, Number(facts.get('commitLogMaxOffset')) - start);
+  const missingRatio = (store.writtenEnd - store.minOffset - sharedBytes) / totalBytesOf(facts);
+  const usedRatio = Math.max(
+    Number(facts.get('commitLogDiskRatio')) + missingRatio,
+    Number(facts.get('consumeQueueDiskRatio')),
+  );
+  if (usedRatio > store.refuseRatio) return 'isFull';
+  return usedRatio > store.forcedCleaningRatio - MARGIN_RATIO ? 'fillsUp' : 'hasRoom';
+}
+
+/** From a text such as `Total : 9.8 GiB, Free : 1.2 GiB.`; infinite if there is none. */
+function totalBytesOf(facts: ReadonlyMap<string, string>): number {
+  const [, count, unit] =
+    /([\d.]+) ([BKMGTPE])/.exec(facts.get('commitLogDirCapacity') ?? '') ?? [];
+  if (unit === undefined) return Number.POSITIVE_INFINITY;
+  return Number(count) * 1024 ** 'BKMGTPE'.indexOf(unit);
 }
 
 /** Returns `error` if it is a refusal or a network error; otherwise throws it. */

@@ -25,7 +25,7 @@ export class Replicas {
   #isPortTaken = false;
   #timer: Timer | undefined;
 
-  constructor(parts: LinkParts & { schedule: () => void }, owner: Omit<SenderOwner, 'onEnd'>) {
+  constructor(parts: LinkParts, owner: Omit<SenderOwner, 'onEnd'>) {
     this.#parts = parts;
     this.#gate = new ReplicaGate(parts);
     this.#noPort = new SampledWarning(parts.runtime, NO_PORT);

@@ -15,7 +15,8 @@ import { ReplicaCore } from './core.ts';
 import type { Effect, Event } from './core-events.ts';
 import type { Elections } from './elections.ts';
 import type { Epochs } from './epochs.ts';
-import { Follower, type FollowerParts } from './follower.ts';
+import { Follower } from './follower.ts';
+import type { LinkParts } from './link.ts';
 import { LISTED_ID, NEEDS_SNAPSHOT, type Others, whenNoneHasMore } from './members.ts';
 import { Replicas } from './replicas.ts';
 import { ReplicaState } from './state/replica-state.ts';
@@ -38,14 +39,12 @@ export interface MembershipPorts {
   readonly isListed: () => boolean;
 }
 
-export interface ReplicationParts extends FollowerParts {
+export interface ReplicationParts extends LinkParts {
   readonly address: Address;
   readonly role: BrokerRole;
   readonly admission: Admission;
   readonly topics: Topics;
   readonly ports: MembershipPorts;
-  /** Port to the server: requests the end-of-turn work, which answers senders. */
-  readonly schedule: () => void;
 }
 
 type Performers = {
@@ -98,7 +97,7 @@ export class Replication<Source extends Elections = Elections> {
     this.journal = parts.journal;
     this.schedule = parts.schedule;
     this.isListed = parts.ports.isListed;
-    this.hasElections = parts.logKind.mayBeElected;
+    this.hasElections = parts.logKind.protocol.hasEpochs;
     this.core = new ReplicaCore(config);
     this.state = new ReplicaState(runtime, config.storePathRootDir, store);
     this.epochs = this.state.epochs;

@@ -210,6 +210,7 @@ test.each(modeNames.slice(0, byForm({ quick: 1, gate: 3, long: 3 })))(
     for (const host of world.roles) {
       const intact = Buffer.from(host.readFile(path));
       host.flipBit(path, 7);
+      if (host !== world.roles[1]) host.failReads(path, 0, 1);
       await world.simulation.run(7000);
       expect(host.readFile(path).equals(intact)).toBe(true);
     }

@@ -7,7 +7,6 @@
  */
 import { assert, DiskError, type Log } from '../../runtime/mod.ts';
 import { StoreError } from '../files/store-error.ts';
-import type { CommitLog } from '../log/commit-log.ts';
 import { RecordReader } from '../log/record-reader.ts';
 import { type ConsumeQueue, firstFrom } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
@@ -26,7 +25,6 @@ const FREE_RATIO_MIN = 0.02;
 export interface QueueParts extends PairsParts {
   readonly root: string;
   readonly logger: Log;
-  readonly log: CommitLog;
   readonly extents: Extents;
   readonly source: LogSource;
   readonly sizes: PairSizes;
@@ -185,7 +183,7 @@ export class CompactedQueue {
 
   /** Rebuilds damaged files. From `logStart` on, the messages are copied from the log again. */
   *repair(logStart: number = this.logStart): Work {
-    const { files, logger } = this.#parts;
+    const parts = this.#parts;
     const { queue, state } = this;
     const { records: folder } = this.#folders.live;
     const knownEnd = this.#pairs.end;
@@ -193,7 +191,7 @@ export class CompactedQueue {
     const isExpired = (record: Buffer): boolean => offsetOf(record) < logStart;
     yield* this.#replace(function* (write) {
       let foundEnd = 0;
-      const lostFrom = yield* salvage(files, folder, (records) => {
+      const lostFrom = yield* salvage(parts, folder, (records) => {
         if (records.length > 0) foundEnd = endOf(records);
         return write(records.filter(isExpired));
       });
@@ -203,7 +201,7 @@ export class CompactedQueue {
       const reliedEnd = Math.min(Math.max(state.reliedEnd, foundEnd), queue.nextOffset);
       return { ...NEW_STATE, copiedEnd, lacksKeys, reliedEnd };
     });
-    logger.info('Rebuilt the files of a compacted queue', this.#facts);
+    parts.logger.info('Rebuilt the files of a compacted queue', this.#facts);
     if (isLoss) this.#noteLack('their records are damaged', {});
   }
 

@@ -20,7 +20,8 @@ import type { ColdFiles } from '../files/cold-files.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { FileRemover } from '../files/file-remover.ts';
 import type { OpenFiles } from '../files/open-files.ts';
-import { StoreError } from '../files/store-error.ts';
+import { requireDiskError, StoreError } from '../files/store-error.ts';
+import type { CommitLog } from '../log/commit-log.ts';
 import { UNIT_BYTES, UnitView } from '../queues/batch-unit.ts';
 import { KeptRecord } from './kept-record.ts';
 
@@ -39,6 +40,7 @@ export interface PairsParts {
   readonly files: OpenFiles;
   readonly cold: ColdFiles;
   readonly remover: FileRemover;
+  readonly log: CommitLog;
 }
 
 export interface Pair {
@@ -258,9 +260,8 @@ export class FilePairs {
     return unit;
   }
 
-  /** Zeros after the end of the file. */
   #read(path: string, position: number, bytes: number): Buffer {
-    const { cold, files } = this.#parts;
+    const { cold } = this.#parts;
     if (cold.isTrying) {
       const first = Math.floor(position / BLOCK_BYTES);
       const length = Math.ceil((position + bytes) / BLOCK_BYTES) - first;
@@ -270,10 +271,27 @@ export class FilePairs {
       cold.require(Array.from({ length }, (_, index) => blockAt(index)));
     }
     const into = Buffer.allocUnsafe(bytes);
-    return into.fill(0, files.open(path).read(into, position));
+    if (tryRead(this.#parts, path, into, position)) return into;
+    throw this.#damaged(`unreadable bytes of ${path}`);
   }
 
   #damaged(place: string): StoreError {
     return new StoreError('Unreadable', `Cannot read ${this.folders.records}: damage at ${place}`);
+  }
+}
+
+/**
+ * Reads zeros after the end of the file. Returns false for unreadable bytes, which are damage. Without
+ * replicas it throws instead, because the error may pass, and nobody else has these records.
+ */
+export function tryRead(parts: PairsParts, path: string, into: Buffer, position: number): boolean {
+  const file = parts.files.open(path);
+  try {
+    into.fill(0, file.read(into, position));
+    return true;
+  } catch (error) {
+    if (!parts.log.segments.hasCopies) throw error;
+    requireDiskError(error);
+    return false;
   }
 }

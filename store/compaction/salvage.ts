@@ -8,7 +8,8 @@
  */
 import { MAGIC_BLANK, MAGIC_V1, MAGIC_V2, RECORD_BYTES_MIN } from '../../protocol/mod.ts';
 import type { OpenFiles } from '../files/open-files.ts';
-import { RUN } from './file-pairs.ts';
+import { PAGE_BYTES } from '../files/segments.ts';
+import { type PairsParts, RUN, tryRead } from './file-pairs.ts';
 import { KeptRecord } from './kept-record.ts';
 import { offsetOf } from './rewrite.ts';
 import type { Work } from './work.ts';
@@ -19,11 +20,11 @@ const ZEROS = Buffer.alloc(RUN.bytes);
 
 /** Returns the first queue offset at which records may be lost; infinite if there is none. */
 export function* salvage(
-  files: OpenFiles,
+  parts: PairsParts,
   folder: string,
   write: (records: readonly Buffer[]) => Work,
 ): Work<number> {
-  const scans = listFiles(files, folder).map((path) => new FileScan(files, path));
+  const scans = listFiles(parts.files, folder).map((path) => new FileScan(parts, path));
   for (const scan of scans) yield* scan.begin();
   const waiting = scans.filter(({ head }) => head !== undefined).sort(byOffset);
   const isUnreadable = ({ hasSkipped, head }: FileScan): boolean => hasSkipped && !head;
@@ -77,7 +78,7 @@ class FileScan {
   head: Buffer | undefined;
   /** Whether the last step has passed bytes that may have been records. */
   hasSkipped = false;
-  readonly #files: OpenFiles;
+  readonly #parts: PairsParts;
   readonly #path: string;
   readonly #start: number;
   readonly #bytes: number;
@@ -86,11 +87,11 @@ class FileScan {
   /** The file from `#position` on. */
   #ahead: Buffer = NO_BYTES;
 
-  constructor(files: OpenFiles, path: string) {
-    this.#files = files;
+  constructor(parts: PairsParts, path: string) {
+    this.#parts = parts;
     this.#path = path;
     this.#start = Number.parseInt(path.slice(path.lastIndexOf('/') + 1), 10);
-    this.#bytes = files.open(path).size();
+    this.#bytes = parts.files.open(path).size();
   }
 
   get offset(): number {
@@ -149,7 +150,13 @@ class FileScan {
     const bytes = Math.min(wanted, this.#bytes - position);
     yield { loads: [{ path, position, bytes }] };
     this.#ahead = Buffer.alloc(bytes);
-    this.#files.open(path).read(this.#ahead, position);
+    if (tryRead(this.#parts, path, this.#ahead, position)) return;
+    for (let at = 0; at < bytes; ) {
+      const page = this.#ahead.subarray(at, at + PAGE_BYTES - ((position + at) % PAGE_BYTES));
+      // Zeros would look like unused space.
+      if (!tryRead(this.#parts, path, page, position + at)) page.fill(0xff);
+      at += page.length;
+    }
   }
 }
 

@@ -1,7 +1,7 @@
 /** Delivers delayed messages while it runs. */
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
-import { logOffsetFrom } from '../storing/message-reader.ts';
+import { firstWaiting } from './delay-topic.ts';
 import { DelayedQueue, type DelayedQueueParts } from './delayed-queue.ts';
 
 export interface DelayServiceParts extends DelayedQueueParts {
@@ -41,9 +41,11 @@ export class DelayService {
   /** Log offset of the oldest message that is not delivered yet, on slaves too; or infinite. */
   neededFrom(): number {
     const { progress, store } = this.#parts;
-    const waiting = store
-      .queuesOf(SCHEDULE_TOPIC)
-      .map((queue) => logOffsetFrom(queue, progress.next(queue.queueId + 1)));
+    const waiting = store.queuesOf(SCHEDULE_TOPIC).map((queue) => {
+      const first = firstWaiting(store, queue, progress.next(queue.queueId + 1));
+      if (first >= queue.maxOffset) return Number.POSITIVE_INFINITY;
+      return store.isIntact(queue, first) ? queue.logOffsetOf(first) : 0;
+    });
     return Math.min(Number.POSITIVE_INFINITY, ...waiting);
   }
 

@@ -4,7 +4,7 @@
  * topic and queue; everything else is unchanged.
  */
 import { Failure, PROPERTY, type PropertyList, SCHEDULE_TOPIC } from '../../protocol/mod.ts';
-import { type ConsumeQueue, TOPIC_BYTES_MAX } from '../../store/mod.ts';
+import { type ConsumeQueue, type MessageStore, TOPIC_BYTES_MAX } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -21,6 +21,19 @@ export interface Destination {
   readonly topic: Topic;
   readonly queueId: number;
   readonly properties: Buffer;
+}
+
+/** The first offset from `from` on whose message may be in the log. Ask `isIntact` before passing it. */
+export function firstWaiting(
+  store: Pick<MessageStore, 'minOffset'>,
+  queue: ConsumeQueue,
+  from: number,
+): number {
+  // One changed entry can hide the message before `minOffset`.
+  const hidden = queue.minOffset - 1;
+  const isWanted = hidden >= from && hidden >= queue.firstEntry;
+  if (isWanted && !queue.isSurelyGone(hidden, store.minOffset)) queue.lowerMin(hidden);
+  return Math.max(from, queue.minOffset);
 }
 
 export class DelayTopic {

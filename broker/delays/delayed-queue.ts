@@ -24,14 +24,17 @@ import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/
 import type { Topics } from '../topics/topics.ts';
 import { dueTimeOf } from './delay-levels.ts';
 import type { DelayProgress } from './delay-progress.ts';
-import type { DelayTopic, Destination } from './delay-topic.ts';
+import { type DelayTopic, type Destination, firstWaiting } from './delay-topic.ts';
 import { ElapsedDelay } from './elapsed-delay.ts';
 
 export interface DelayedQueueParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly internalErrors: InternalErrors;
-  readonly store: Pick<MessageStore, 'appendedEnd' | 'findRecord' | 'isIntact' | 'writtenEnd'>;
+  readonly store: Pick<
+    MessageStore,
+    'appendedEnd' | 'findRecord' | 'isIntact' | 'minOffset' | 'writtenEnd'
+  >;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly sent: SendCounts;
@@ -107,7 +110,7 @@ export class DelayedQueue {
     const logEndMax = store.appendedEnd + COPIES_PER_TURN.bytes;
     const queue = delayTopic.queueOf(this.#level);
     // The oldest messages may have expired.
-    this.#next = Math.max(this.#next, queue.minOffset);
+    this.#next = firstWaiting(store, queue, this.#next);
     for (let count = 0; this.#next < queue.maxOffset; count++) {
       const entry = this.#entry;
       queue.entries(this.#next, COPIES_PER_TURN.messages, entry);
@@ -118,7 +121,7 @@ export class DelayedQueue {
         this.#timer = continueSoon(clock, this.#onTime);
         return;
       }
-      const waitMs = isMessage ? this.#deliver(this.#next, entry.logOffset(0)) : this.#skipLost();
+      const waitMs = isMessage ? this.#deliver(this.#next, entry.logOffset(0)) : this.#skip();
       if (waitMs > 0) {
         this.#sleep(waitMs);
         return;
@@ -149,10 +152,7 @@ export class DelayedQueue {
   #copy(offset: number, logOffset: number, route: Route): number {
     const { escaped, intake, log, sent } = this.#parts;
     if (escaped.isAwaited) return RETRY_MS;
-    if (escaped.hasDelayed(this.#level, offset, logOffset)) {
-      this.#passOver();
-      return 0;
-    }
+    if (escaped.hasDelayed(this.#level, offset, logOffset)) return this.#skip();
     const entryMs = Number(this.#entry.tagsCode(0));
     const message = this.#find(offset, logOffset);
     const waitMs = message === undefined ? 0 : this.#waitMsOf(message, entryMs);
@@ -208,8 +208,8 @@ export class DelayedQueue {
     return store.isIntact(delayTopic.queueOf(this.#level), offset);
   }
 
-  /** Skips an entry without a message, unless the queue must be repaired first. */
-  #skipLost(): number {
+  /** Skips an entry with nothing to deliver, unless the queue must be repaired first. */
+  #skip(): number {
     const isIntact = this.#isIntact(this.#next);
     if (isIntact) this.#passOver();
     return isIntact ? 0 : RETRY_MS;

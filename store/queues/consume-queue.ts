@@ -170,6 +170,14 @@ export abstract class ConsumeQueue {
     return run.count === 1 && run.isGone(0, logMin) && !this.isOutOfOrder(offset);
   }
 
+  /**
+   * Like `isGone`. But the files of a delay level have no checksums, so an entry there may only look
+   * expired. A repair decides that: it finds the record, or writes a filler.
+   */
+  isSurelyGone(offset: number, logMin: number): boolean {
+    return this.isGone(offset, this.topic.isDelayTopic && !this.isInMemory(offset) ? 0 : logMin);
+  }
+
   /** Whether the entry cannot be read until it is repaired. Its message may be anywhere in the log. */
   isDamaged(offset: number): boolean {
     const isInside = offset >= this.minOffset && offset < this.maxOffset;

@@ -364,6 +364,10 @@ export class Queues implements Unchecked {
       this.trustedEnd === undefined
         ? queue.load(this.logMin, extent)
         : queue.recover(this.logMin, this.trustedEnd, extent);
+    // Without a checksum, a later entry may look older than the checkpoint. The scan adds it again.
+    if (queue.topic.isDelayTopic && extent !== undefined && extents.log?.end === this.trustedEnd) {
+      queue.cutTo(extent.end);
+    }
     if (this.isRecovered && extent !== undefined && queue.maxOffset < extent.end) {
       this.leaveHole(queue, extent.end);
     }

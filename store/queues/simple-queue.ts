@@ -301,9 +301,9 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
       const last = this.firstEntry + this.#files.entriesPerFile - 1;
       this.entries(last, 1, run);
       if (last >= this.#written || run.count === 0 || run.logOffset(0) >= logMin) break;
-      // If that entry is damaged, the end of the next file decides.
+      // If that entry may be damaged, the end of the next file decides.
       const later = Math.min(last + this.#files.entriesPerFile, this.#max - 1);
-      if (!this.isGone(last, logMin) && !this.isGone(later, logMin)) break;
+      if (!this.isSurelyGone(last, logMin) && !this.isGone(later, logMin)) break;
       this.#files.removeFirst();
     }
     this.correctMin(logMin);

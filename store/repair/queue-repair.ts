@@ -54,7 +54,7 @@ export class QueueRepair {
   /** Whether the entry matches the message in the log, or its message is gone. */
   isIntact(queue: SimpleQueue, offset: number): boolean {
     if (offset >= queue.damagedFrom && offset < queue.damagedEnd) return false;
-    const isGone = queue.isGone(offset, this.#parts.log.minOffset);
+    const isGone = queue.isSurelyGone(offset, this.#parts.log.minOffset);
     return isGone || this.#findRecord(queue, offset) !== undefined;
   }
 

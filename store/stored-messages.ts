@@ -262,6 +262,9 @@ export class StoredMessages {
 
   /** Whether this entry is damaged. Its repair has then begun: ask again later. */
   awaitsEntry(queue: ConsumeQueue, offset: number): boolean {
+    // Without a checksum, only the record shows a change.
+    const isInside = offset >= queue.minOffset && offset < queue.maxOffset;
+    if (queue.topic.isDelayTopic && isInside) return !this.isIntact(queue, offset);
     const isDamaged = queue.isDamaged(offset);
     if (isDamaged) this.repair(queue, offset, offset + 1);
     return isDamaged;

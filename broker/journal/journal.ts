@@ -154,10 +154,10 @@ export class MetadataJournal implements LogTable {
     return this.#end > 0;
   }
 
-  /** Whether a record from `logOffset` on has deleted a topic. */
+  /** Whether a record from `logOffset` on has deleted a topic, or may have. */
   hasDeletionSince(logOffset: number): boolean {
     const records = readBack(this.#parts.store, logOffset);
-    return hasAny(records, ({ record }) => (record.deletedTopics?.length ?? 0) > 0);
+    return hasAny(records, ({ record }) => !record || (record.deletedTopics?.length ?? 0) > 0);
   }
 
   /** Whether this broker must ask its master for a snapshot. */

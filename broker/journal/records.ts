@@ -24,13 +24,13 @@ export function recordOf({ body, bornHost }: DecodedRecord): JournalRecord | und
   return bornHost.port === NO_CLIENT.port ? decodeOwn(journalRecord, body) : undefined;
 }
 
-/** The confirmed records with their journal offsets, from the newest back to `logOffset`. */
+/** The confirmed records from the newest back to `logOffset`; undefined for a damaged entry. */
 export function* readBack(store: MessageStore, logOffset = Number.NEGATIVE_INFINITY) {
   const queue = journalQueue(store);
   for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
-    if (queue.logOffsetOf(offset) < logOffset && !queue.isDamaged(offset)) return;
+    if (queue.logOffsetOf(offset) < logOffset && !store.awaitsEntry(queue, offset)) return;
     const message = findMessage(store, queue.logOffsetOf(offset));
     const record = message && recordOf(message);
-    if (record !== undefined) yield { offset, record };
+    if (record !== undefined || queue.isDamaged(offset)) yield { offset, record };
   }
 }

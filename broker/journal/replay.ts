@@ -40,8 +40,8 @@ export class Replay {
   includeSpare(): void {
     let last: number | undefined;
     for (const { offset, record } of readBack(this.#parts.store)) {
-      if (record.endsSpare === true) last ??= offset;
-      if (record.beginsSpare !== true || last === undefined) continue;
+      if (record?.endsSpare === true) last ??= offset;
+      if (record?.beginsSpare !== true || last === undefined) continue;
       this.#spare = { first: offset, last };
       break;
     }

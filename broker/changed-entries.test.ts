@@ -80,7 +80,7 @@ test.each([
   await changeEntry(group, HALF_TOPIC);
   expect(await commit()).toBe(firstCode);
   await group.simulation.run(100);
-  if (firstCode !== SUCCESS) expect(await commit()).toBe(SUCCESS);
+  expect(firstCode === SUCCESS ? firstCode : await commit()).toBe(SUCCESS);
   expect(masterOf(group).store.topic('orders').queue(0).nextOffset).toBe(1);
 });
 

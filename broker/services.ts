@@ -122,6 +122,7 @@ function table<Name extends string>(services: Services<Name>): Services<Name> {
 async function waitForAnswers(parts: BrokerParts): Promise<void> {
   const { runtime, tables, storing, delivery, journal } = parts;
   const { clock } = runtime;
+  parts.store.flusher.hurry();
   parts.light.lite.wakeAll();
   const isBusy = (): boolean =>
     !delivery.pop.finish() ||

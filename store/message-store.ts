@@ -64,7 +64,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   /** The log itself, as replicas see it. */
   readonly rawLog: RawLog;
   readonly damagedTail: DamagedTail;
-  readonly #flusher: Flusher;
+  readonly flusher: Flusher;
   readonly #writeBehind: WriteBehind;
   readonly #housekeeping: Housekeeping;
   #confirmPolicy: ConfirmPolicy;
@@ -90,7 +90,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.damagedTail = new DamagedTail(parts, (offset) => this.truncate(offset));
     this.#confirmPolicy = options.confirmBy ?? confirmAll[options.flushMode];
     this.#confirmOffset = parts.confirmOffset;
-    this.#flusher = new Flusher(clock, log, options, () => this.#onMoved());
+    this.flusher = new Flusher(clock, log, options, () => this.#onMoved());
     this.#writeBehind = new WriteBehind(
       { ...parts, clock, onFailure: (error) => this.#housekeeping.onFailure(error) },
       options.checkpointIntervalMs,
@@ -422,7 +422,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.#housekeeping.stop();
     this.damagedTail.stop();
     this.stopReading();
-    this.#flusher.stop();
+    this.flusher.stop();
     this.#writeBehind.stop();
     const { checkpoint, removers, files, lock, log, options, runtime } = this.parts;
     log.stop();
@@ -491,7 +491,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
         observers.lost(from);
         return;
       }
-      this.#flusher.onWritten();
+      this.flusher.onWritten();
     } catch (error) {
       throw failedChange(error);
     }

@@ -88,8 +88,8 @@ async function check({ bit, entry, expired, isLogLonger, moment, waiting }: Case
     await world.stop();
     await world.start();
     world.expire();
-    expect(world.broker.store.minOffset).toBe(65_536);
   }
+  expect(world.broker.store.minOffset).toBe(expired === null ? 0 : 65_536);
   const bodies = ['a', 'b', 'c', 'd'].slice(0, waiting);
   const dueMs = runtime.clock.wallMs() + DELAY_MS;
   await world.delay('orders', bodies);
@@ -132,7 +132,7 @@ test.each<[string, Partial<Case>]>([
   ['looks expired at the end of its file', { expired: 2 }],
   ['looks too new to hold the log', { bit: 47, moment: 'running', isLogLonger: true }],
 ])('the oldest message of a level comes on time if it %s', (_, more) =>
-  check({ ...hidden, ...more }),
+  expect(check({ ...hidden, ...more })).resolves.toBeUndefined(),
 );
 
 test('no changed bit in a level makes a message lost, early or late', async () => {

@@ -111,13 +111,16 @@ function findSharedEnd(own: OwnLog, master: MasterLog): number | undefined {
 function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (own.start === own.end) return undefined;
   if (master.isFeeding === true) return NO_OVERLAP;
-  // Without epochs there is no proof.
-  const wasInGroup = own.saved.origin !== undefined || own.hasJournal();
-  if (!master.history) return wasInGroup && own.hasExpired() ? undefined : BEGINS_LATER;
+  if (master.history === undefined) return isExpiredCopy(own) ? undefined : BEGINS_LATER;
   if (shared !== undefined) return own.rules.findPromise(shared, own, master);
   // A master that began with an empty store knows no earlier epochs.
   const isOlder = (own.epochs.at(-1)?.epoch ?? -1) < (master.history.epochs[0]?.epoch ?? -1);
   return isOlder ? undefined : own.rules.lacksPromised;
+}
+
+/** Without epochs, nothing proves that it was this group. */
+function isExpiredCopy(own: OwnLog): boolean {
+  return (own.saved.origin !== undefined || own.hasJournal()) && own.hasExpired();
 }
 
 function refuseCut(own: OwnLog, master: MasterLog, shared?: number): string | undefined {

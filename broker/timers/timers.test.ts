@@ -443,3 +443,17 @@ test('a message that was stored with another precision is in one of our slots', 
   const timed = readTimed({ storeTimestamp: 0 } as never, properties, 1000);
   expect(timed).toMatchObject({ outMs: 5000, dueMs: 5350 });
 });
+
+test.each(['TIMER_DELAY_SEC', 'DELAY'])(
+  'a stop saves the delivery after %s, however long the flush interval is',
+  async (name) => {
+    await withBroker(['flushIntervalCommitLog=10000'], async (world) => {
+      await send(world, 'once', { [name]: 1 });
+      await sleep(world.runtime.clock, 1500);
+      expect(await bodies(world)).toEqual(['once']);
+      await world.restart();
+      await sleep(world.runtime.clock, 3000);
+      expect(await bodies(world)).toEqual(['once']);
+    });
+  },
+);

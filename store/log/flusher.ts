@@ -24,6 +24,7 @@ export class Flusher {
   #timer: Timer | undefined;
   #isSyncing = false;
   #isStopped = false;
+  #mayPause = true;
 
   constructor(clock: Clock, log: CommitLog, options: FlusherOptions, onFlushed: () => void) {
     this.#clock = clock;
@@ -35,8 +36,15 @@ export class Flusher {
   /** Must be called after each write. */
   onWritten(): void {
     if (this.#isSyncing || this.#timer !== undefined || this.#isStopped) return;
-    if (this.#options.flushMode === 'SYNC_FLUSH') this.#sync();
+    if (this.#options.flushMode === 'SYNC_FLUSH' || !this.#mayPause) this.#sync();
     else this.#timer = this.#clock.after(this.#options.flushIntervalMs, this.#sync);
+  }
+
+  /** Syncs without a pause from now on, for a broker that stops. */
+  hurry(): void {
+    this.#mayPause = false;
+    this.#timer?.cancel();
+    if (!this.#isSyncing) this.#sync();
   }
 
   /** Starts no more syncs; a running one may finish. */

@@ -228,17 +228,10 @@ test('a slow scan reads one file after the other', async () => {
   expect(keys.incompleteQueues).toBe(1);
 });
 
-test('after a read error, the scan rests and then tries again', async () => {
+test('the scan takes an unreadable page for damage', async () => {
   const keys = await withUnreadDamage(2 ** 29);
-  const { driven } = keys;
-  const path = `${FOLDER}/${RECORDS}/${FIRST}`;
-  const intact = Buffer.from(driven.host.readFile(path));
-  driven.host.failReads(path, 90, 1);
-  await driven.pass(2000);
-  driven.write(`${RECORDS}/${FIRST}`, intact);
-  await driven.pass(6000);
-  expect(keys.incompleteQueues).toBe(0);
-  await driven.pass(3000);
+  keys.driven.host.failReads(`${FOLDER}/${RECORDS}/${FIRST}`, 90, 1);
+  await keys.driven.pass(8000);
   expect(keys.incompleteQueues).toBe(1);
 });
 

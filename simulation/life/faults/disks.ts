@@ -87,13 +87,20 @@ export const diskFaults = {
 
   'disk of the master fills up while its replicas are slow': {
     elections: 2,
-    async run({ cluster, requireService }) {
+    async run({ cluster, models, requireService }) {
+      // After a failed write, timers go back to what was synced.
+      allowRepeatedTimers(models);
       const [master, ...replicas] = roles(cluster);
       for (const host of replicas) host.pause(cluster.simulation.prng.between(50, 400));
       await wait(cluster, 1, 100);
       master.diskFaults.full = true;
       await wait(cluster, 20, 1500);
       master.diskFaults.full = false;
+      const hasSpace = (): boolean => cluster.brokerOn(master)?.store.isFull !== true;
+      // Nobody replaces a configured master before its next check of the disk.
+      if (cluster.modeName === 'configured') {
+        await cluster.require('space is found', hasSpace, 11_000);
+      }
       await cluster.heal();
       await requireService();
     },
@@ -186,8 +193,7 @@ export const diskFaults = {
     invites: ['compacted', 'timed'],
     async run({ cluster, models }) {
       // Timers that are rebuilt may deliver their present slot again.
-      const timed = models.get('timed') as MessageModel | undefined;
-      if (timed !== undefined) timed.mayRepeat = true;
+      allowRepeatedTimers(models);
       allowLowerPriorities(models);
       const { prng } = cluster.simulation;
       // A failover by hand sets consumers back to before a damaged last entry.
@@ -260,4 +266,9 @@ async function damage(
 function allowLowerPriorities(models: World['models']): void {
   const priorities = models.get('priorities') as PriorityModel | undefined;
   if (priorities !== undefined) priorities.isStrict = false;
+}
+
+function allowRepeatedTimers(models: World['models']): void {
+  const timed = models.get('timed') as MessageModel | undefined;
+  if (timed !== undefined) timed.mayRepeat = true;
 }

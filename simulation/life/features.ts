@@ -123,7 +123,18 @@ export const featureNames = Object.keys(table) as FeatureName[];
 
 function messages(stream: Stream, repeatsAnElection = 0) {
   return ({ cluster, complain }: Stage): Model =>
-    new MessageModel(complain, stream, () => repeatsAnElection * (cluster.elections - 1));
+    new MessageModel(complain, stream, () => {
+      const byElections = repeatsAnElection * (cluster.elections - 1);
+      return byElections + (stream === streams.timed ? repeatsOfFailedWrites(cluster) : 0);
+    });
+}
+
+/** After a failed write, timers go back to a progress that is up to two syncs old. */
+function repeatsOfFailedWrites({ flushIntervalCommitLog, simulation }: Stage['cluster']): number {
+  const failures = simulation.history.sentences.get(
+    'Cannot write to the store: messages are refused',
+  );
+  return (failures ?? 0) * Math.ceil((2 * flushIntervalCommitLog) / streams.timed.pauseMs);
 }
 
 function requests(names: typeof CLEANUP_REQUESTS) {

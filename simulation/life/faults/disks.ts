@@ -87,9 +87,7 @@ export const diskFaults = {
 
   'disk of the master fills up while its replicas are slow': {
     elections: 2,
-    async run({ cluster, models, requireService }) {
-      // After a failed write, timers go back to what was synced.
-      allowRepeatedTimers(models);
+    async run({ cluster, requireService }) {
       const [master, ...replicas] = roles(cluster);
       for (const host of replicas) host.pause(cluster.simulation.prng.between(50, 400));
       await wait(cluster, 1, 100);
@@ -193,7 +191,8 @@ export const diskFaults = {
     invites: ['compacted', 'timed'],
     async run({ cluster, models }) {
       // Timers that are rebuilt may deliver their present slot again.
-      allowRepeatedTimers(models);
+      const timed = models.get('timed') as MessageModel | undefined;
+      if (timed !== undefined) timed.mayRepeat = true;
       allowLowerPriorities(models);
       const { prng } = cluster.simulation;
       // A failover by hand sets consumers back to before a damaged last entry.
@@ -266,9 +265,4 @@ async function damage(
 function allowLowerPriorities(models: World['models']): void {
   const priorities = models.get('priorities') as PriorityModel | undefined;
   if (priorities !== undefined) priorities.isStrict = false;
-}
-
-function allowRepeatedTimers(models: World['models']): void {
-  const timed = models.get('timed') as MessageModel | undefined;
-  if (timed !== undefined) timed.mayRepeat = true;
 }

@@ -220,6 +220,26 @@ test('a stopped master repairs the unreadable last page of its log', async () =>
   expect(await readBodies(group, client)).toEqual(Object.keys(kinds).sort());
 });
 
+test('an empty slave tries again soon if its master cannot read the first bytes for it', async () => {
+  const cluster = new Cluster(1, undefined, []);
+  cluster.size = 3;
+  cluster.enter('configured');
+  await cluster.heal();
+  const [{ master, simulation }, slave] = [cluster, cluster.replicas()[0] as Host];
+  const client = new GroupClient(simulation.host('client').boot(), () => [`${master.name}:10911`]);
+  await simulation.settle(client.attemptSend('orders', 'b'.repeat(5000), {}));
+  const { store } = cluster.brokerOn(master) as Broker;
+  const position = store.topic('orders').queue(0).lastRecord + 4000;
+  await cluster.stop(master);
+  await cluster.heal();
+  master.failReads(store.rawLog.pathOf(0), position, 1);
+  slave.kill();
+  slave.replaceDisk();
+  cluster.start(slave);
+  await simulation.run(2000);
+  expect(cluster.endOf(slave)).toBeGreaterThan(position);
+});
+
 test('a repeated batch is stored once, although DLedger has headers between its records', async () => {
   const { master, simulation } = await groups.DLedger(1);
   const client = new GroupClient(simulation.host('client').boot(), () => [`${master.name}:10911`]);

@@ -234,7 +234,9 @@ export class Follower {
       await link.run(connection, this.#role.ownId);
       if (isWanted()) this.link = undefined;
     } else connection.destroy();
-    return link.outcome;
+    // A master without a handshake and without an answer refuses by sending nothing.
+    const hasSpoken = this.#parts.logKind.protocol.hasEpochs || this.answer.minOffset !== undefined;
+    return link.outcome ?? (hasSpoken ? undefined : 'refused');
   }
 
   #onFailure(error: unknown): undefined {

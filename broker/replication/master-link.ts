@@ -30,8 +30,6 @@ export class MasterLink implements ConnectionEvents {
     this.#parts = parts;
     this.master = master;
     this.#awaitsHistory = protocol.hasEpochs;
-    // Without a handshake, a master that refuses sends nothing.
-    if (!protocol.hasEpochs) this.outcome = 'refused';
     this.pulse = new Pulse(parts, parts.store.writtenEnd);
     this.#received = new ReceivedLog(parts.store);
     this.#read = protocol.readMaster({

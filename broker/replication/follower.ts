@@ -234,9 +234,9 @@ export class Follower {
       await link.run(connection, this.#role.ownId);
       if (isWanted()) this.link = undefined;
     } else connection.destroy();
-    // A master without a handshake and without an answer refuses by sending nothing.
-    const hasSpoken = this.#parts.logKind.protocol.hasEpochs || this.answer.minOffset !== undefined;
-    return link.outcome ?? (hasSpoken ? undefined : 'refused');
+    // A configured master of RocketMQ or Gantry 0.1 can refuse only by sending nothing.
+    const canSayNo = this.#parts.logKind.protocol.hasEpochs || this.answer.minOffset !== undefined;
+    return link.outcome ?? (canSayNo ? undefined : 'refused');
   }
 
   #onFailure(error: unknown): undefined {

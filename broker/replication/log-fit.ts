@@ -118,7 +118,7 @@ function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | u
   return isOlder ? undefined : own.rules.lacksPromised;
 }
 
-/** Without epochs, nothing proves that it was this group. */
+/** Without epochs, nothing proves that the log is from this group, so it must have expired. */
 function isExpiredCopy(own: OwnLog): boolean {
   return (own.saved.origin !== undefined || own.hasJournal()) && own.hasExpired();
 }

@@ -24,7 +24,7 @@ export class RecordReader {
     this.#log = log;
   }
 
-  /** A copy of the record at `offset`, in `into` if it fits. Throws `DiskError`. */
+  /** A copy of the record at `offset`, in `into` if it fits; undefined if there is none. */
   find(offset: number, into?: Buffer): Buffer | undefined {
     if (!this.#mayBegin(offset)) return undefined;
     const memory = this.#log.findInMemory(offset, HEAD_BYTES);

@@ -1,6 +1,6 @@
 /** Finds where the log's files are damaged. What cannot be read counts as damaged too. */
 import { viewOf } from '../../protocol/mod.ts';
-import type { Segments } from '../files/segments.ts';
+import { PAGE_BYTES, type Segments } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import { BLANK_BYTES, isBlankAt, sizeAt } from '../log/entry-layout.ts';
 import { LogScan, type ScannedRecord } from '../log/log-scan.ts';
@@ -26,6 +26,18 @@ export class LogDamage {
       at = next;
     }
     return at;
+  }
+
+  /** The start of the intact blank record that covers the page at `offset`, or begins in it. */
+  findBlank(offset: number): number | undefined {
+    const file = this.#segments.startFor(offset);
+    let at: number | undefined = this.findBefore(offset)?.end ?? file;
+    while (at !== undefined && at < offset + PAGE_BYTES) {
+      const next = this.findEnd(at);
+      if (next === file + this.#segments.fileBytes) return at;
+      at = next;
+    }
+    return undefined;
   }
 
   /** The end of the intact record, entry or blank at `offset`. */

@@ -286,6 +286,33 @@ test('any other unreadable page is repaired, and what follows it stays', async (
   await fc.assert(property, { numRuns });
 });
 
+test('unreadable bytes that belong to no record stop no copy of the log', async () => {
+  const anyCase = fc.record({
+    file: fc.nat(2),
+    distance: fc.oneof(fc.nat(100), fc.nat(FILE_BYTES)),
+    stop: fc.constantFrom('kill', 'close'),
+    hasOthers: fc.boolean(),
+  });
+  const property = fc.asyncProperty(anyCase, async ({ distance, file, hasOthers, stop }) => {
+    const driven = await Damaged.filled();
+    const blanks = [...driven.copies].filter(([, { length }]) => length === BLANK_BYTES);
+    const unused = (blanks[file]?.[0] ?? driven.store.writtenEnd) + BLANK_BYTES;
+    const at = unused + (distance % (FILE_BYTES - (unused % FILE_BYTES)));
+    // After a crash, nobody knows that the bytes after the end were unused.
+    await driven[file < blanks.length ? stop : 'close']();
+    driven.hasOthers = hasOthers;
+    driven.host.failReads(pathOf(at), at % FILE_BYTES, 1);
+    const store = await driven.open();
+    await driven.pass(200);
+    driven.put({ body: 'b'.repeat(FILE_BYTES - 500) });
+    // A read that fails calls this.
+    store.rawLog.check(0, store.writtenEnd);
+    const bytes = Buffer.concat(store.rawLog.lend(0, store.writtenEnd).buffers);
+    expect([bytes.length, driven.served().length]).toEqual([store.writtenEnd, 41]);
+  });
+  await fc.assert(property, { numRuns });
+});
+
 test('a crashed master does not give up an unreadable end of its log', async () => {
   const driven = await Damaged.filled();
   driven.kill();

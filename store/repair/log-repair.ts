@@ -10,7 +10,7 @@ import type { Clock, Log } from '../../runtime/mod.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
-import { headerBytesAt, sizeAt } from '../log/entry-layout.ts';
+import { BLANK_BYTES, headerBytesAt, sizeAt } from '../log/entry-layout.ts';
 import type { MemoryLimit } from '../log/log-prefetcher.ts';
 import { BLANK, ScannedRecord } from '../log/log-scan.ts';
 import { isRecordAt } from '../log/record-layout.ts';
@@ -100,6 +100,8 @@ export class LogRepair {
   /** Like `request`, but asks again for what is lost there, without letting the caller wait. */
   check(offset: number, bytes = 1): boolean {
     if (this.request(offset, bytes)) return true;
+    const clipped = this.#clip(offset, bytes);
+    if (clipped > offset) this.#clearBlanks(offset, clipped);
     for (const [from, end] of this.#failures) {
       if (from < offset + bytes && offset < end) this.#begin(from);
     }
@@ -204,6 +206,25 @@ export class LogRepair {
     const { minOffset, segments, writtenEnd } = this.#parts.log;
     const isInside = segments.hasCopies && Number.isSafeInteger(offset) && offset >= minOffset;
     return isInside ? Math.min(offset + bytes, writtenEnd) : offset;
+  }
+
+  /** Nothing follows the header of a blank record, so unreadable bytes there need no copy. */
+  #clearBlanks(from: number, end: number): void {
+    const { log, logger } = this.#parts;
+    const { segments } = log;
+    // A scan reads a little more than the header.
+    for (let at = from, next = at; at < end + RECORD_BYTES_MIN; at = next) {
+      const page = at - ((at % segments.fileBytes) % PAGE_BYTES);
+      next = page + segments.rangeAt(page, PAGE_BYTES).bytes;
+      const isInFullFile = this.#isInLog(segments.startFor(at), segments.fileBytes);
+      if (!isInFullFile || segments.tryRead(Buffer.alloc(next - page), page)) continue;
+      const start = Math.max(page, (this.#damage.findBlank(page) ?? next) + BLANK_BYTES);
+      try {
+        if (start < next) log.rewrite(Buffer.alloc(next - start), start);
+      } catch (error) {
+        logger.warn('Cannot repair the commit log', { offset: at, error: requireDiskError(error) });
+      }
+    }
   }
 
   #findFailureEnd(offset: number): number | undefined {

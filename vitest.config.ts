@@ -29,10 +29,11 @@ const leftOut = byForm({
   quick: [
     ...longClusters,
     'admin/survey/topology-reader.test.ts',
-    'broker/{backups,bad-requests,damaged-files,delivery-model,live-options,restoring}.test.ts',
+    'broker/{backups,bad-requests,delivery-model,live-options,restoring}.test.ts',
+    'broker/{changed,damaged}-files.test.ts',
     'broker/acting/{acting,lacking-messages,slave-commits}.test.ts',
     'broker/dledger/{conversion,dledger}.test.ts',
-    'broker/failover/{damaged-logs,lost-controllers}.test.ts',
+    'broker/failover/{damaged-logs,imperfect-stores,lost-controllers}.test.ts',
     'broker/failover/{failover,hand-over,light-queues,rolling-update,unlisted-master}.test.ts',
     'broker/idempotence/duplicates.test.ts',
     'broker/{removals,clients/held-memory,journal/{log-tables,spare-snapshots}}.test.ts',

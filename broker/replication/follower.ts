@@ -231,7 +231,8 @@ export class Follower {
     const connection = await this.#dial(address, link, this.answer);
     if (isWanted()) {
       this.link = link;
-      await link.run(connection, this.#role.ownId);
+      const isGantry = this.answer.minOffset !== undefined;
+      await link.run(connection, { replicaId: this.#role.ownId, canBeFenced: isGantry });
       if (isWanted()) this.link = undefined;
     } else connection.destroy();
     // A configured master of RocketMQ or Gantry 0.1 can refuse only by sending nothing.

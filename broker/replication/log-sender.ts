@@ -34,6 +34,7 @@ export class LogSender implements ConnectionEvents {
   readonly pulse: Pulse;
   /** The replica's id in its group, if it has sent one. */
   replicaId: number | undefined;
+  canBeFenced = false;
   /** How much of the log the replica has, and the next byte to send; -1 before its first report. */
   replicaEnd = -1;
   nextOffset = -1;
@@ -57,7 +58,8 @@ export class LogSender implements ConnectionEvents {
     this.#parts = parts;
     this.#owner = owner;
     this.#epochs = logKind.protocol.hasEpochs ? owner.epochs : undefined;
-    this.#read = logKind.protocol.readReplica((replicaId) => {
+    this.#read = logKind.protocol.readReplica(({ canBeFenced = false, replicaId }) => {
+      this.canBeFenced = canBeFenced;
       this.replicaId = replicaId;
       connection.write(encodeHistory({ epochs: owner.epochs.all, end: store.writtenEnd }));
     });

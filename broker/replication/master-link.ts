@@ -5,7 +5,7 @@
 import type { Connection, ConnectionEvents } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import { type LinkParts, Pulse, reasonOf } from './link.ts';
-import { encodeHello, type MasterEvents } from './protocols.ts';
+import { encodeHello, type Hello, type MasterEvents } from './protocols.ts';
 import { ReceivedLog } from './received-log.ts';
 
 export class MasterLink implements ConnectionEvents {
@@ -42,10 +42,10 @@ export class MasterLink implements ConnectionEvents {
     });
   }
 
-  async run(connection: Connection, ownId: number): Promise<void> {
+  async run(connection: Connection, hello: Hello): Promise<void> {
     const { log } = this.#parts.runtime;
     this.#connection = connection;
-    if (this.#awaitsHistory) connection.write(encodeHello(ownId));
+    if (this.#awaitsHistory) connection.write(encodeHello(hello));
     else this.#report();
     log.info('Follows the log of the master', { master: this.master });
     log.warn('Lost the master', { master: this.master, reason: await this.#reason.promise });

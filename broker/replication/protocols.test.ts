@@ -27,7 +27,7 @@ const second = { epoch: 2, start: 1_048_576 };
 const history = { end: 2_097_152, epochs: [{ epoch: 1, start: 0 }, second] };
 
 test("both sides say what RocketMQ's say, byte by byte", () => {
-  expect(encodeHello(2)).toEqual(bytesOf(HANDSHAKE));
+  expect(encodeHello({ replicaId: 2 })).toEqual(bytesOf(HANDSHAKE));
   expect(encodeHistory(history)).toEqual(bytesOf(ANSWER));
   expect(withEpochs.header(1_048_576, 300, second, 1_048_576)).toEqual(bytesOf(DATA));
   expect(withEpochs.report(1_048_876)).toEqual(bytesOf('00000002 00000000 0010012c'));
@@ -40,7 +40,9 @@ test.each([1, 7, 20, 1000])(
   (pieceBytes) => {
     const seen: unknown[] = [];
     let logBytes = 0;
-    cut(bytesOf(HANDSHAKE), pieceBytes).forEach(withEpochs.readReplica((id) => seen.push(id)));
+    cut(bytesOf(HANDSHAKE), pieceBytes).forEach(
+      withEpochs.readReplica((hello) => seen.push(hello.replicaId)),
+    );
     const read = withEpochs.readMaster({
       onHistory: (theirs) => seen.push(theirs),
       onEpoch: (epoch, start) => seen.push({ epoch, start }),

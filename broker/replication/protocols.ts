@@ -22,6 +22,8 @@ import type { Epoch, LogHistory } from './epochs.ts';
 
 const [HANDSHAKE, TRANSFER] = [1, 2];
 const HELLO_BYTES = 16;
+/** A value of the first flag, which only a Gantry master gets: see `Hello`. */
+const CAN_BE_FENCED = 2;
 const HISTORY_BYTES = 20;
 const EPOCH_BYTES = 12;
 /** RocketMQ's own replicas take no larger frames. */
@@ -30,6 +32,12 @@ const FRAME_BYTES_MAX = 4 * 1024 * 1024;
 const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 const PLAIN = { reportBytes: 8, headerBytes: 12, offsetAt: 0, sizeAt: 8 };
 const WITH_EPOCHS = { reportBytes: 12, headerBytes: 36, offsetAt: 8, sizeAt: 4 };
+
+export interface Hello {
+  readonly replicaId: number;
+  /** Whether it tells the controllers at once that it has left its master, and where its log ends. */
+  readonly canBeFenced?: boolean;
+}
 
 /** What a replica gets. The plain protocol has only `onLog`. */
 export interface MasterEvents {
@@ -70,14 +78,14 @@ export class Protocol {
   }
 
   /** The result reads one connection, and returns the newest report that the bytes complete. */
-  readReplica(onHello: (replicaId: number) => void): (bytes: Buffer) => number | undefined {
+  readReplica(onHello: (hello: Hello) => void): (bytes: Buffer) => number | undefined {
     const frames = new FrameBuffer();
     let newest: number | undefined;
     const take = (bytes: Buffer, at: number): number => {
       const isHello = this.#isHandshake(bytes, at);
       const end = at + (isHello ? HELLO_BYTES : this.#layout.reportBytes);
       if (end > bytes.length) return at;
-      if (isHello) onHello(readLong(bytes, end - 8));
+      if (isHello) onHello(decodeHello(bytes, at));
       else newest = readLong(bytes, end - 8);
       return end;
     };
@@ -156,9 +164,15 @@ export class FrameBuffer {
   }
 }
 
-export function encodeHello(replicaId: number): Buffer {
+function decodeHello(bytes: Buffer, at: number): Hello {
+  const canBeFenced = bytes.readInt16BE(at + 4) === CAN_BE_FENCED;
+  return { replicaId: readLong(bytes, at + 8), canBeFenced };
+}
+
+export function encodeHello({ canBeFenced, replicaId }: Hello): Buffer {
   const frame = Buffer.alloc(HELLO_BYTES);
   frame.writeInt32BE(HANDSHAKE, 0);
+  if (canBeFenced === true) frame.writeInt16BE(CAN_BE_FENCED, 4);
   writeLong(frame, replicaId, 8);
   return frame;
 }

@@ -106,6 +106,10 @@ export class Replicas {
     return end;
   }
 
+  canBeFenced(replicaId: number): boolean {
+    return this.senders.findLast((sender) => sender.replicaId === replicaId)?.canBeFenced === true;
+  }
+
   /** The end of the log of each replica that has sent its id. */
   ends(): Map<number, number> {
     const ends = new Map<number, number>();

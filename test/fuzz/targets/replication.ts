@@ -50,7 +50,10 @@ export const parsers: Parsers = {
   fromFixedMaster: fromMaster(plain),
   fromElectedMaster: fromMaster(withEpochs, encodeHistory(history)),
   fromReplica: {
-    samples: [plain.report(5), Buffer.concat([encodeHello(2), withEpochs.report(5)])],
+    samples: [
+      plain.report(5),
+      Buffer.concat([encodeHello({ replicaId: 2 }), withEpochs.report(5)]),
+    ],
     refusals: [StoreError],
     read(input) {
       for (const protocol of [plain, withEpochs]) {

@@ -99,7 +99,11 @@ export class Contestant implements AsyncDisposable {
       : [other, newOther, newOthers];
     const first = this.#session.copies === 3 ? three : one;
     const limits = isFirstLoad ? first : warm;
-    return { ...limits, secondsMax: Math.min(limits.secondsMax, this.#size.warmSecondsMax) };
+    const { warmSecondsMax = limits.secondsMax } = this.#session;
+    return {
+      ...limits,
+      secondsMax: Math.min(limits.secondsMax, warmSecondsMax, this.#size.warmSecondsMax),
+    };
   }
 
   #run(earlier: Figures, size = this.#size): Run {

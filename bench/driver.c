@@ -214,6 +214,18 @@ static double percentile_ms(double share) {
   return 0;
 }
 
+static double percent_within(int limit_us) {
+  uint64_t seen = 0;
+  for (int us = 0; us < limit_us; us++) seen += latencies[us];
+  return measured ? 100.0 * seen / measured : 0;
+}
+
+// Tells the caller that the measured time begins or ends, so that it can read further counters.
+static void mark(const char *word) {
+  puts(word);
+  fflush(stdout);
+}
+
 void report(int by_messages) {
   double seconds = (after.at - before.at) / 1e9;
   double broker_cpu = after.broker_cpu - before.broker_cpu;
@@ -223,6 +235,7 @@ void report(int by_messages) {
   printf("{\"perSecond\":%.1f,\"messagesPerSecond\":%.1f", in_time / seconds, units / seconds);
   printf(",\"p50Ms\":%.3f,\"p99Ms\":%.3f", percentile_ms(.5), percentile_ms(.99));
   printf(",\"p999Ms\":%.3f,\"p9999Ms\":%.3f", percentile_ms(.999), percentile_ms(.9999));
+  printf(",\"percentWithin1Ms\":%.3f", percent_within(1000));
   printf(",\"maxMs\":%.3f", slowest_us / 1000.0);
   printf(",\"brokerCores\":%.3f", broker_cpu / seconds);
   printf(",\"brokerCpuUs\":%.3f", units ? broker_cpu * 1e6 / units : 0);
@@ -305,12 +318,14 @@ void run_load(struct connection *all) {
   while ((t = now()) < end && answered < plan.answers_max) {
     if (!measuring && t >= measure_at) {
       measuring = 1;
+      mark("begin");
       before = take_reading();
     }
     if (plan.rate > 0) send_due(all, start, t);
     turn(1);
   }
   after = take_reading();
+  mark("end");
 
   // In the open loop, requests that are late when time is up still count for the latency.
   measuring = plan.rate > 0;

@@ -3,7 +3,8 @@
 //   open loop     `-r` requests a second in total, whatever the server does; latency counts from
 //                 the time the request should have left, so a stall shows in full
 // After the measured seconds a generator stops sending and waits for open requests, so that its
-// totals can be compared with what the broker stored. It prints one line of JSON.
+// totals can be compared with what the broker stored. It prints `begin` and `end` around the
+// measured seconds, and then one line of JSON.
 //
 //   -a address -p port   of the server; the default address is 127.0.0.1. With several -a, the
 //                        connections take them in turn

@@ -40,6 +40,22 @@ const share = (title: string, wanted?: string): Figure => ({
   ...(wanted === undefined ? {} : { wanted }),
 });
 
+type Used = `${'' | 'Main' | 'Master' | 'Busier' | 'Other'}Cpu` | 'WakeUps' | 'Calls';
+
+/** What the servers use for a message of a load. */
+function used<N extends string>(name: N, wanted?: string) {
+  const rows = {
+    [`${name}Cpu`]: cpu('  CPU a message', wanted),
+    [`${name}MainCpu`]: cpu("    the master's main thread"),
+    [`${name}MasterCpu`]: cpu('    the master'),
+    [`${name}BusierCpu`]: cpu('    the busier replica'),
+    [`${name}OtherCpu`]: cpu('    the other replica'),
+    [`${name}WakeUps`]: { title: '  wake-ups', unit: '/msg', digits: 3 },
+    [`${name}Calls`]: { title: '  system calls that read or write', unit: '/msg', digits: 2 },
+  };
+  return rows as Record<`${N}${Used}`, Figure>;
+}
+
 /** Figures of the same load while something else grows. */
 function grown<N extends string>(name: N, title: string) {
   const rows = {
@@ -68,26 +84,30 @@ function proxied<N extends string>(name: N, title: string, wanted?: typeof SEND_
 function bothShapes<N extends string>(name: N, title: string, wanted?: string) {
   const rowsOf = (prefix: string, shape: string) => ({
     [prefix]: rate(`${title} ${shape}`, wanted),
-    [`${prefix}Cpu`]: cpu('  CPU a message'),
+    ...used(prefix),
     [`${prefix}P50`]: latency('  p50'),
     [`${prefix}P99`]: latency('  p99'),
   });
   const rows = { ...rowsOf(`${name}64`, '1 × 64'), ...rowsOf(`${name}256`, '16 × 16') };
-  return rows as Record<`${N}${64 | 256}${'' | 'Cpu' | 'P50' | 'P99'}`, Figure>;
+  return rows as Record<`${N}${64 | 256}${'' | Used | 'P50' | 'P99'}`, Figure>;
 }
 
 const SEND_GOALS = { rate: '≥ 4×', perCore: '≥ 60,000, ≥ 4×' };
 
 export const figures = {
-  production: rate('production path, 16 × 16: end to end', '≥ 8×, ahead of Kafka and NATS'),
-  productionCpu: cpu('  CPU a message, three servers'),
+  production: rate('production path, 16 × 16: end to end', '≥ 4×, 1.4× NATS'),
+  ...used('production'),
   productionMemory: memory('  memory, anonymous, three servers'),
   productionGathered: rate('  with the default batches of the client'),
   productionGatheredCpu: cpu('    CPU a message'),
   paced: rate('production path at 10,000/s: accepted'),
   pacedP50: latency('  p50, send to consumer'),
-  pacedP99: latency('  p99', '≤ 3 ms'),
-  pacedCpu: cpu('  CPU a message, three servers'),
+  pacedP99: latency('  p99'),
+  ...used('paced', '≤ 70 µs'),
+  pacedTmpfs: rate('production path at 10,000/s on tmpfs: accepted'),
+  pacedTmpfsP50: latency('  p50, send to consumer'),
+  pacedTmpfsP99: latency('  p99', '≤ 0.33× NATS'),
+  ...used('pacedTmpfs', '≤ 70 µs'),
   hop: rate('production path through the slaves: end to end'),
   hopShare: share('  rate, relative to the direct path', '≥ 0.9'),
   hopCpuShare: share('  CPU a message, relative to the direct path'),
@@ -104,6 +124,11 @@ export const figures = {
   open20P99: latency('  p99'),
   open20P999: latency('  p99.9'),
   open20Cpu: cpu('  CPU a message', '≤ 0.35×'),
+  openTmpfs: rate('open loop 20,000/s on tmpfs: accepted'),
+  openTmpfsP50: latency('  p50', '≤ 1.5× the prototype'),
+  openTmpfsP99: latency('  p99'),
+  openTmpfsWithin: { title: '  within 1 ms', unit: '%', digits: 2, wanted: '≥ 99.6 %' },
+  ...used('openTmpfs'),
   open50Rate: rate('open loop 50,000/s: accepted'),
   open50P50: latency('  p50'),
   open50P99: latency('  p99', '≤ 1 ms'),

@@ -2,6 +2,7 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { globSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { peer } from '../test/processes/java.ts';
@@ -19,6 +20,7 @@ import {
   sendFrame,
   type User,
 } from './frames.ts';
+import { type Reading, takeReading, type Usage, usageBetween } from './usage.ts';
 
 export interface Load {
   readonly perSecond: number;
@@ -27,7 +29,10 @@ export interface Load {
   readonly p99Ms: number;
   readonly p999Ms: number;
   readonly maxMs: number;
+  readonly percentWithin1Ms: number;
   readonly brokerCpuUs: number;
+  /** For a request, if messages travel in batches of the C load. */
+  readonly usage: Usage;
   /** 0 without a proxy. */
   readonly proxyCpuUs: number;
   readonly sent: number;
@@ -211,7 +216,7 @@ export function grpcLoad(
 
 export async function runGenerator(
   name: Generator,
-  { address }: Target,
+  { address, pid, otherPids = [] }: Target,
   shape: Shape,
   rest: readonly (string | number)[],
 ): Promise<Load> {
@@ -222,8 +227,14 @@ export async function runGenerator(
   const bound = shape.answersMax === undefined ? [] : ['-n', shape.answersMax];
   const to = (shape.hosts ?? [host]).flatMap((one) => ['-a', one]);
   const options = [...to, '-p', port, ...time, ...pace, ...bound, ...rest].map(String);
-  const { stdout } = await run(join(BUILT, name), options);
-  const load = JSON.parse(stdout) as Load;
+  const running = run(join(BUILT, name), options);
+  const readings: Reading[] = [];
+  createInterface(running.child.stdout as NodeJS.ReadableStream).on('line', (line) => {
+    if (line === 'begin' || line === 'end') readings.push(takeReading([pid, ...otherPids]));
+  });
+  const { stdout } = await running;
+  const printed = JSON.parse(stdout.slice(stdout.indexOf('{'))) as Omit<Load, 'usage'>;
+  const load = { ...printed, usage: usageBetween(readings, printed.messagesPerSecond) };
   // The first calls of a cold proxy may all time out, so its parts check this themselves.
   if (load.accepted > 0 || load.sent === 0 || name === 'grpc-load') return load;
   throw new Error(`No request of the load was accepted: ${stdout}`);

@@ -94,7 +94,7 @@ export async function settleMemory(pauseSeconds: number): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, pauseSeconds * 1000));
 }
 
-function readOrEmpty(path: string): string {
+export function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {

@@ -12,6 +12,7 @@ import { buildLoad } from './load.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
 import { planSessions } from './plan.ts';
 import { report } from './report.ts';
+import { sessions } from './run.ts';
 import { type Outcome, runSession } from './session.ts';
 import { sides } from './sides/sides.ts';
 
@@ -24,7 +25,7 @@ async function main(): Promise<void> {
   for (const signal of ['SIGINT', 'SIGHUP']) process.once(signal, () => process.exit(130));
   const plans = planSessions(options);
   const families = new Set(plans.flatMap((plan) => plan.sides.map((side) => sides[side].family)));
-  if (plans.some(({ session }) => ['production', 'tls', 'users'].includes(session))) {
+  if (plans.some(({ session }) => 'security' in sessions[session])) {
     execFileSync(INSTALL, ['openssl'], { stdio: 'inherit' });
   }
   execFileSync(INSTALL, [...families], { stdio: 'inherit' });

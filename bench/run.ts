@@ -13,15 +13,22 @@ export interface Session extends Setup {
   readonly schedule?: 'apart' | 'fresh';
   /** Loads last this many times as long as usual. */
   readonly timeFactor?: number;
+  /** For the stores, instead of the temporary folder. */
+  readonly folder?: string;
+  readonly warmSecondsMax?: number;
 }
 
 const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
 const GROWING = { schedule: 'fresh', timeFactor: 2.5 } as const;
+/** A longer warm-up would fill the memory. */
+const TMPFS = { folder: '/dev/shm', warmSecondsMax: 150 };
 const FILTERING = { options: { enablePropertyFilter: 'true' } };
 
 /** Parts with the same session share the servers. */
 export const sessions = {
   production: { copies: 3, security: 'production' },
+  'production-tmpfs': { ...TMPFS, copies: 3, security: 'production' },
+  tmpfs: TMPFS,
   plain: FILTERING,
   // Like `plain`. Together they would write too much for one disk.
   features: FILTERING,
@@ -163,6 +170,23 @@ export const acceptedPerSecond = ({ accepted, answered, perSecond }: Load): numb
 /** For a load at a fixed rate, where only the CPU time shows whether a side is warm. */
 export const perCpuSecond = ({ brokerCpuUs }: Load): number =>
   brokerCpuUs > 0 ? 1e6 / brokerCpuUs : 0;
+
+/** The figures of `used` in figures.ts. */
+export function usageFigures({ family }: Run, name: string, { brokerCpuUs, usage }: Load): Figures {
+  const [busier, other] = usage.replicasUs;
+  const isNode = family === 'gantry' || family === 'prototype';
+  return {
+    [`${name}Cpu`]: brokerCpuUs,
+    ...(isNode && { [`${name}MainCpu`]: usage.mainThreadUs }),
+    ...(other !== undefined && {
+      [`${name}MasterCpu`]: usage.masterUs,
+      [`${name}BusierCpu`]: busier,
+      [`${name}OtherCpu`]: other,
+    }),
+    [`${name}WakeUps`]: usage.wakeUps,
+    [`${name}Calls`]: usage.calls,
+  };
+}
 
 export const SENDS: Preparation = {
   title: 'sends',

@@ -56,7 +56,8 @@ class Contest {
 
   async run(runs: readonly number[]): Promise<void> {
     const { session, size } = this.#plan;
-    using scratch = new Scratch();
+    const { folder }: Session = sessions[session];
+    using scratch = new Scratch(folder);
     await using stack = new AsyncDisposableStack();
     for (const side of this.#plan.sides) {
       this.#running.add(stack.use(new Contestant(side, sessions[session], size, scratch.path)));

@@ -17,6 +17,7 @@ import {
   type Run,
   SENDS,
   send,
+  usageFigures,
 } from '../run.ts';
 
 export const BACKLOG = backlogOf(400_000, 2000);
@@ -40,6 +41,14 @@ const SIGNED_TLS: Preparation = {
   title: 'TLS',
   window: async (run) => (await sendByTls(run, closed(run, 16, 16))).perSecond,
 };
+/** Sends at full speed would fill a memory file system. */
+const PACED: Preparation = {
+  title: 'sends at a fixed rate',
+  isFirstLoad: true,
+  window: async (run) => perCpuSecond(await send(run, paced(run))),
+};
+
+const paced = (run: Run): Shape => open(run, 16, run.size.brief ? 1000 : 20_000);
 
 const SENDERS = [...ROCKETMQ, 'prototype'] as const;
 const plain = { session: 'plain', needs: [SENDS] } as const;
@@ -108,10 +117,25 @@ export const oneCopyParts = {
     families: SENDERS,
     async run(run) {
       // A cold JVM would need many seconds to catch up with the full rates.
-      const share = run.size.brief ? 0.05 : 1;
-      const slow = await send(run, open(run, 16, share * 20_000));
-      const fast = await send(run, open(run, 16, share * 50_000));
+      const slow = await send(run, paced(run));
+      const fast = await send(run, open(run, 16, run.size.brief ? 2500 : 50_000));
       return { ...openLoopFigures(slow, 'open20'), ...openLoopFigures(fast, 'open50') };
+    },
+  },
+  'open-tmpfs': {
+    session: 'tmpfs',
+    tier: 'long',
+    families: SENDERS,
+    needs: [PACED],
+    async run(run) {
+      const load = await send(run, paced(run));
+      return {
+        openTmpfs: acceptedPerSecond(load),
+        openTmpfsP50: load.p50Ms,
+        openTmpfsP99: load.p99Ms,
+        openTmpfsWithin: load.percentWithin1Ms,
+        ...usageFigures(run, 'openTmpfs', load),
+      };
     },
   },
   push: {
@@ -190,7 +214,7 @@ async function pullBacklog(run: Run, name: 'pull' | 'authPull'): Promise<Figures
 export async function sendBothShapes(run: Run, name: string, sendOne = send): Promise<Figures> {
   const figuresOf = (prefix: string, load: Load) => ({
     [prefix]: acceptedPerSecond(load),
-    [`${prefix}Cpu`]: load.brokerCpuUs,
+    ...usageFigures(run, prefix, load),
     [`${prefix}P50`]: load.p50Ms,
     [`${prefix}P99`]: load.p99Ms,
   });

@@ -1,4 +1,5 @@
 /** The path that users run: three copies, TLS and authentication, producers and consumers at once. */
+import type { Figures } from '../figures.ts';
 import type { Load, Shape } from '../load.ts';
 import { peakMemoryDuring } from '../machine.ts';
 import {
@@ -11,6 +12,7 @@ import {
   type Preparation,
   perCpuSecond,
   type Run,
+  usageFigures,
 } from '../run.ts';
 
 const full = (run: Run): Shape => closed(run, 16, 16);
@@ -21,6 +23,15 @@ const DELIVERIES: Preparation = {
   title: 'deliveries',
   isFirstLoad: true,
   window: async (run) => (await deliver(run, full(run))).messagesPerSecond,
+};
+/** Full speed would fill a memory file system. But a cold JVM would fall far behind the fixed rate. */
+const PACED: Preparation = {
+  title: 'deliveries',
+  isFirstLoad: true,
+  async window(run) {
+    const isJvm = run.family === 'java' || run.family === 'kafka';
+    return perCpuSecond(await deliver(run, isJvm ? full(run) : paced(run)));
+  },
 };
 const GATHERED: Preparation = {
   title: 'deliveries in batches',
@@ -42,7 +53,7 @@ export const productionParts = {
       const [load, peak] = await peakMemoryDuring(run.system.pids, deliver(run, full(run)));
       return {
         production: load.messagesPerSecond,
-        productionCpu: load.brokerCpuUs,
+        ...usageFigures(run, 'production', load),
         productionMemory: peak.anonymousMiB,
       };
     },
@@ -51,15 +62,14 @@ export const productionParts = {
     ...common,
     families: ALL_BROKERS,
     needs: [DELIVERIES],
-    async run(run) {
-      const load = await deliver(run, paced(run));
-      return {
-        paced: acceptedPerSecond(load),
-        pacedP50: load.p50Ms,
-        pacedP99: load.p99Ms,
-        pacedCpu: load.brokerCpuUs,
-      };
-    },
+    run: (run) => deliverPaced(run, 'paced'),
+  },
+  'production-tmpfs': {
+    session: 'production-tmpfs',
+    tier: 'long',
+    families: ALL_BROKERS,
+    needs: [PACED],
+    run: (run) => deliverPaced(run, 'pacedTmpfs'),
   },
   'production-batches': {
     ...common,
@@ -89,6 +99,16 @@ export const productionParts = {
     },
   },
 } as const satisfies Readonly<Record<string, Part>>;
+
+async function deliverPaced(run: Run, name: 'paced' | 'pacedTmpfs'): Promise<Figures> {
+  const load = await deliver(run, paced(run));
+  return {
+    [name]: acceptedPerSecond(load),
+    [`${name}P50`]: load.p50Ms,
+    [`${name}P99`]: load.p99Ms,
+    ...usageFigures(run, name, load),
+  };
+}
 
 /** The connections go to the group ports of both slaves, which pass them on to the master. */
 function deliverThroughSlaves(run: Run, shape: Shape): Promise<Load> {

@@ -12,6 +12,7 @@ import { endLater } from '../../test/processes/leftovers.ts';
 import type { Exit } from '../../test/processes/running.ts';
 import type { Load, Shape } from '../load.ts';
 import { cpuSecondsOf } from '../machine.ts';
+import { type Reading, takeReading, usageBetween } from '../usage.ts';
 
 /** Where `bench/install` puts programs. */
 export const CACHE = process.env['GANTRY_BENCH_CACHE'] ?? `${homedir()}/.cache/gantry-bench`;
@@ -83,9 +84,11 @@ export class LoadProcess {
     const { ratePerSecond: rate = 0, answersMax: most = 1e9 } = shape;
     const all = { ...words, connections, depth, rate, batch, most, lead, seconds };
     const cpu = { servers: 0, client: 0 };
+    const readings: Reading[] = [];
     const answer = await this.#ask(all, lead + seconds, () => {
       cpu.servers = pids.reduce((sum, pid) => sum + cpuSecondsOf(pid), 0) - cpu.servers;
       cpu.client = cpuSecondsOf(this.pid) - cpu.client;
+      readings.push(takeReading(pids));
     });
     const { count, sent, accepted, p50Ms, p99Ms } = answer;
     const eachUs = (total: number): number => (count > 0 ? (total * 1e6) / count : NaN);
@@ -97,6 +100,8 @@ export class LoadProcess {
       p99Ms,
       p999Ms: NaN,
       maxMs: NaN,
+      percentWithin1Ms: NaN,
+      usage: usageBetween(readings, perSecond),
       brokerCpuUs: eachUs(cpu.servers),
       clientCpuUs: eachUs(cpu.client),
       proxyCpuUs: 0,

@@ -5,8 +5,12 @@ import { join } from 'node:path';
 import { endLater } from './leftovers.ts';
 
 export class Scratch implements Disposable {
-  readonly path = mkdtempSync(join(tmpdir(), 'gantry-test-'));
+  readonly path: string;
   readonly #done = endLater(() => this.#remove());
+
+  constructor(parent = tmpdir()) {
+    this.path = mkdtempSync(join(parent, 'gantry-test-'));
+  }
 
   [Symbol.dispose](): void {
     this.#done();

@@ -75,12 +75,12 @@ export async function dialTls(
   const startMs = clock.monotonicMs();
   const early: { hasEnded?: boolean } = {};
   const plain = await network.dial(address, earlyCloseEvents(early), timeoutMs);
-  const duplex = new TlsDuplex(plain, clock);
-  plain.handTo(duplex.events);
+  const below = plain.releaseSocket?.() ?? new TlsDuplex(plain, clock);
+  if (below instanceof TlsDuplex) plain.handTo(below.events);
   const outcome = Promise.withResolvers<Connection>();
   const host = tls.serverName ?? address.host;
   const socket = tlsModule().connect({
-    socket: duplex,
+    socket: below.stream,
     secureContext: tls.certificates.context,
     rejectUnauthorized: tls.verifiesServer,
     host,
@@ -101,11 +101,11 @@ export async function dialTls(
     fail(code, reason, error);
   });
   socket.on('secureConnect', () => {
-    const connection = connectionOverTls(socket, duplex, clock, slices);
+    const connection = connectionOverTls(socket, below, clock, slices);
     connection.start(events);
     outcome.resolve(connection);
   });
-  if (early.hasEnded === true) duplex.events.onClose();
+  if (early.hasEnded === true && below instanceof TlsDuplex) below.events.onClose();
   try {
     return await outcome.promise;
   } finally {
@@ -115,7 +115,11 @@ export async function dialTls(
 
 /** Node makes an error with this code when a connection ends before its handshake. */
 function isReset(error: Error): boolean {
-  return error instanceof NetworkError || ('code' in error && error.code === 'ECONNRESET');
+  return (
+    error instanceof NetworkError ||
+    'syscall' in error ||
+    ('code' in error && error.code === 'ECONNRESET')
+  );
 }
 
 /** Until the connection is handed over, it can only close: a server never sends first. */

@@ -1,40 +1,58 @@
 /**
  * Wraps a TLS socket, after its handshake, as a connection with the addresses of the one below it.
+ * TLS runs directly on the socket of that connection, which is faster, or else on a `TlsDuplex`.
  */
 import type { TLSSocket } from 'node:tls';
 import {
   type Clock,
+  DirectWriter,
   formatAddress,
   NetworkError,
+  type ReleasedSocket,
   StreamConnection,
   type StreamParts,
 } from '../runtime/mod.ts';
 import { type SliceAllowance, SlicingConnection } from './limits/tls-writes.ts';
-import { readBorrowed, type TlsDuplex } from './tls-duplex.ts';
+import { readBorrowed, TlsDuplex } from './tls-duplex.ts';
+import { TlsSocketWriter } from './tls-socket-writer.ts';
+
+/** A record of TLS that is about full is likely a part of a large message. */
+const FULL_RECORD_BYTES = 16_000;
+
+export type BelowTls = ReleasedSocket | TlsDuplex;
 
 export function connectionOverTls(
   socket: TLSSocket,
-  duplex: TlsDuplex,
+  below: BelowTls,
   clock: Clock,
   slices: SliceAllowance | undefined,
 ): StreamConnection {
-  duplex.reportTo(socket);
-  const { local, remote } = duplex;
+  const { local, remote } = below;
+  const isDuplex = below instanceof TlsDuplex;
+  if (isDuplex) below.reportTo(socket);
   const parts: StreamParts = {
     local,
     remote,
     explain: (cause) => {
       if (cause instanceof NetworkError) return cause;
+      if (!isDuplex && 'syscall' in cause) return below.explain(cause);
       const message = `Cannot go on talking to ${formatAddress(remote)} by TLS: ${cause.message}`;
       return new NetworkError('Other', message, { cause });
     },
     after: (delayMs, run) => clock.after(delayMs, run),
-    finisher: duplex,
+    makeWriter: (onDrain) =>
+      isDuplex
+        ? new DirectWriter(socket, onDrain, below)
+        : new TlsSocketWriter(socket, onDrain, clock),
   };
   const connection =
     slices === undefined
       ? new StreamConnection(socket, parts)
       : new SlicingConnection(socket, parts, slices);
-  readBorrowed(socket, (bytes) => connection.input(bytes));
+  readBorrowed(socket, (bytes) => {
+    connection.input(bytes);
+    if (isDuplex || bytes.length >= FULL_RECORD_BYTES) return;
+    below.turns.noteInput(connection, bytes.length);
+  });
   return connection;
 }

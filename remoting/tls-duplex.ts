@@ -1,10 +1,10 @@
 /**
- * The stream below a TLS socket. Node reports a write to such a stream as done only in the next turn
- * of the event loop, so a busy server would send one slice of a large answer in each turn, and every
- * writer would have to wait for a drain. This stream reports it at once. It also gives input to TLS
- * without a copy.
+ * The stream below TLS on a connection that keeps its socket: a simulated one, or one whose handshake
+ * must take turns. Node reports a write to such a stream as done only in the next turn of the event
+ * loop, so a busy server would send one slice of a large answer in each turn, and every writer would
+ * have to wait for a drain. This stream reports it at once. It also gives input to TLS without a copy.
  */
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import {
   type Address,
@@ -22,6 +22,7 @@ export const WRITES_IN_A_ROW = 64;
 type Done = (error?: Error | null) => void;
 
 export class TlsDuplex extends ConnectionDuplex implements WriteFinisher {
+  readonly stream: Duplex = this;
   readonly local: Address;
   readonly remote: Address;
   readonly #clock: Pick<Clock, 'endOfTurn'>;

@@ -10,8 +10,11 @@ import {
 } from '../runtime/mod.ts';
 import type { HandshakeTurns } from './limits/handshake-turns.ts';
 import type { SliceAllowance } from './limits/tls-writes.ts';
-import { connectionOverTls } from './tls-connection.ts';
+import { type BelowTls, connectionOverTls } from './tls-connection.ts';
 import { TlsDuplex } from './tls-duplex.ts';
+
+const FAILED = 'TLS handshake failed';
+const ENDED = 'the client ended the connection';
 
 export interface ServerTls {
   readonly certificates: Certificates;
@@ -46,13 +49,36 @@ export function serveTls(
   connection: Connection,
   bytes: Buffer,
   tls: ServerTls,
-  { clock, limits, offersHttp2, onSecure, onFailed }: Handshake,
+  handshake: Handshake,
 ): void {
-  const duplex = new TlsDuplex(connection, clock);
-  connection.handTo(duplex.events);
-  const paced = limits?.handshakes.pace(connection, duplex.events);
+  const turns = handshake.limits?.handshakes;
+  const beginOnDuplex = (first: Buffer): void => {
+    const duplex = new TlsDuplex(connection, handshake.clock);
+    connection.handTo(duplex.events);
+    const paced = turns?.pace(connection, duplex.events);
+    shakeHands(duplex, tls, handshake, (isSecure) => {
+      if (isSecure) paced?.end();
+    });
+    (paced ?? duplex.events).onData(first);
+  };
+  const begin = (first: Buffer): void => {
+    const socket = turns?.mayRunUnpaced === false ? undefined : connection.releaseSocket?.(first);
+    if (socket === undefined) beginOnDuplex(first);
+    else shakeHands(socket, tls, handshake, turns?.countUnpaced());
+  };
+  const onClose = (): void => handshake.onFailed(`${FAILED}: ${ENDED}`);
+  if (turns === undefined || connection.releaseSocket === undefined) begin(bytes);
+  else turns.pace(connection, { onData: begin, onDrain() {}, onClose }).onData(bytes);
+}
+
+function shakeHands(
+  below: BelowTls,
+  tls: ServerTls,
+  { clock, limits, offersHttp2, onSecure, onFailed }: Handshake,
+  onOver: ((isSecure: boolean) => void) | undefined,
+): void {
   const { TLSSocket } = tlsModule();
-  const socket = new TLSSocket(duplex, {
+  const socket = new TLSSocket(below.stream, {
     isServer: true,
     secureContext: tls.certificates.context,
     requestCert: tls.clientCertificate !== 'none',
@@ -63,10 +89,11 @@ export function serveTls(
   const fail = (reason: string): void => {
     if (isOver) return;
     isOver = true;
-    onFailed(`TLS handshake failed: ${reason}`);
+    onOver?.(false);
+    onFailed(`${FAILED}: ${reason}`);
   };
   socket.on('error', (error) => fail(error.message));
-  socket.on('close', () => fail('the client ended the connection'));
+  socket.on('close', () => fail(ENDED));
   socket.on('secure', () => {
     if (isOver) return;
     const wrong = findClientProblem(socket, tls);
@@ -75,11 +102,10 @@ export function serveTls(
       return;
     }
     isOver = true;
-    const secure = connectionOverTls(socket, duplex, clock, limits?.slices);
+    const secure = connectionOverTls(socket, below, clock, limits?.slices);
     secure.start(onSecure(secure));
-    paced?.end();
+    onOver?.(true);
   });
-  (paced ?? duplex.events).onData(bytes);
 }
 
 function findClientProblem(

@@ -41,6 +41,7 @@ export {
   NetworkError,
   type NetworkErrorCode,
   parseAddress,
+  type ReleasedSocket,
   splitAddresses,
 } from './network.ts';
 export { type Random, uuid } from './random.ts';
@@ -54,7 +55,8 @@ export {
   type Slices,
   visitInSlices,
 } from './slices.ts';
-export { StreamConnection, type StreamParts, type WriteFinisher } from './stream-connection.ts';
+export { StreamConnection, type StreamParts } from './stream-connection.ts';
+export { DirectWriter, type StreamWriter, type WriteFinisher } from './stream-writer.ts';
 export { Certificates, contextOf, type PemFiles, whyUntrusted } from './tls/certificates.ts';
 export { openSslNameOf, TLS_CIPHERS, TLS_VERSIONS, tlsVersionsOf } from './tls/tls-choice.ts';
 export { TlsError } from './tls/tls-error.ts';

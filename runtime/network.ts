@@ -3,6 +3,7 @@
  * anywhere, stall or break, but is never reordered. Input arrives by callback as a borrowed view.
  * Output is passed one buffer at a time, ideally once per turn.
  */
+import type { Duplex } from 'node:stream';
 
 export interface Address {
   /** A numeric IPv4 or IPv6 address once connected; a name is allowed when dialling. */
@@ -47,6 +48,19 @@ export interface Connection {
   close(): void;
   /** Ends the stream now; unsent bytes are lost. Idempotent. */
   destroy(): void;
+  /**
+   * Gives its socket to TLS, with `unread` put back. No callback runs afterwards, and `close` and
+   * `destroy` end the socket at once. Absent without a real socket; undefined if that is ending.
+   */
+  releaseSocket?(unread?: Buffer): ReleasedSocket | undefined;
+}
+
+export interface ReleasedSocket extends Pick<Connection, 'local' | 'remote'> {
+  readonly stream: Duplex;
+  /** Translates an error of the system. */
+  readonly explain: (error: Error) => Error;
+  /** Must be told of input: while connections wait to be accepted, it holds readers back. */
+  readonly turns: { noteInput(reader: { hold(isHeld: boolean): void }, bytes: number): void };
 }
 
 export interface Listener {

@@ -1,16 +1,11 @@
-/**
- * A connection over a stream of Node: a TCP socket, or TLS over another connection.
- *
- * A write allocates nothing beyond what Node allocates. `writableLength` shows whether the bytes
- * were sent, and a callback is queued behind them only if they were not.
- */
+/** A connection over a stream of Node: a TCP socket, or TLS over another connection. */
 import type { Duplex } from 'node:stream';
 import type { Timer } from './clock.ts';
 import type { Address, Connection, ConnectionEvents } from './network.ts';
+import { DirectWriter, type StreamWriter } from './stream-writer.ts';
 
 /** How long a closed connection may take to send its output and to see the peer's end of stream. */
 const LINGER_MS = 10_000;
-const NOTHING = Buffer.alloc(0);
 
 export interface StreamParts {
   readonly local: Address;
@@ -18,15 +13,8 @@ export interface StreamParts {
   /** Translates an error of the stream into the error that the owner gets. */
   readonly explain: (error: Error) => Error;
   readonly after: (delayMs: number, run: () => void) => Timer;
-  readonly finisher?: WriteFinisher;
-}
-
-/** For a stream that would report a write as done only later, although its bytes have left. */
-export interface WriteFinisher {
-  /** A write begins, and `finishWrites` will follow it. */
-  expectWrite(): void;
-  /** Lets the stream report what has left. */
-  finishWrites(): void;
+  /** By default a `DirectWriter`. */
+  readonly makeWriter?: (onDrain: () => void) => StreamWriter;
 }
 
 export class StreamConnection implements Connection {
@@ -34,23 +22,25 @@ export class StreamConnection implements Connection {
   readonly remote: Address;
   readonly #stream: Duplex;
   readonly #after: StreamParts['after'];
-  readonly #finisher: WriteFinisher | undefined;
+  readonly #writer: StreamWriter;
   #events: ConnectionEvents | undefined;
   #error: Error | undefined;
   /** Closed locally: the owner gets only `onClose` from now on. */
   #closed = false;
   #isPaused = false;
   #isHeld = false;
-  #drainAwaited = false;
   #linger: Timer | undefined;
 
   /** The caller must pass everything that is read from `stream` to `input`. */
-  constructor(stream: Duplex, { local, remote, explain, after, finisher }: StreamParts) {
+  constructor(stream: Duplex, { local, remote, explain, after, makeWriter }: StreamParts) {
     this.#stream = stream;
     this.local = local;
     this.remote = remote;
     this.#after = after;
-    this.#finisher = finisher;
+    const onDrain = (): void => {
+      if (!this.#closed) this.#events?.onDrain();
+    };
+    this.#writer = makeWriter?.(onDrain) ?? new DirectWriter(stream, onDrain);
     stream.on('error', (error) => {
       this.#error = explain(error);
     });
@@ -72,29 +62,15 @@ export class StreamConnection implements Connection {
   }
 
   get unsentBytes(): number {
-    return this.#stream.destroyed ? 0 : this.#stream.writableLength;
+    return this.#stream.destroyed ? 0 : this.#writer.unsentBytes;
   }
 
   write(bytes: Buffer): boolean {
-    const stream = this.#stream;
-    if (this.#closed || !stream.writable) return true;
-    const finisher = this.#beginWrite();
-    stream.write(bytes);
-    finisher?.finishWrites();
-    return stream.writableLength === 0 || this.#awaitDrain();
+    return this.#closed || !this.#stream.writable || this.#writer.write(bytes);
   }
 
   writeAll(buffers: readonly Buffer[]): boolean {
-    const stream = this.#stream;
-    if (this.#closed || !stream.writable) return true;
-    // Node's path for one buffer is much shorter.
-    const areSeveral = buffers.length > 1;
-    const finisher = this.#beginWrite();
-    if (areSeveral) stream.cork();
-    for (const bytes of buffers) stream.write(bytes);
-    if (areSeveral) stream.uncork();
-    finisher?.finishWrites();
-    return stream.writableLength === 0 || this.#awaitDrain();
+    return this.#closed || !this.#stream.writable || this.#writer.writeAll(buffers);
   }
 
   pause(): void {
@@ -130,29 +106,11 @@ export class StreamConnection implements Connection {
     this.#stream.destroy();
   }
 
-  #beginWrite(): WriteFinisher | undefined {
-    // With a callback in the queue, finishing would run `onDrain` inside the owner's call.
-    if (this.#drainAwaited) return undefined;
-    this.#finisher?.expectWrite();
-    return this.#finisher;
+  /** Leaves the stream to another owner. From now on only `destroy` has an effect. */
+  protected release(): void {
+    this.#closed = true;
+    this.#events = undefined;
   }
-
-  /**
-   * Queues a callback behind all written bytes. Returns false, the result of `write` in this case.
-   */
-  #awaitDrain(): false {
-    if (this.#drainAwaited) return false;
-    this.#drainAwaited = true;
-    this.#stream.write(NOTHING, this.#onSent);
-    return false;
-  }
-
-  readonly #onSent = (error?: Error | null): void => {
-    this.#drainAwaited = false;
-    if (error || this.#closed) return;
-    if (this.#stream.writableLength > 0) this.#awaitDrain();
-    else this.#events?.onDrain();
-  };
 
   #onClose(): void {
     this.#linger?.cancel();

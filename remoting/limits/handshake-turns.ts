@@ -1,11 +1,15 @@
 /**
  * Lets TLS handshakes take turns, host by host. Each takes about a millisecond, so a burst of
  * clients would otherwise stop all requests for seconds.
+ *
+ * Once TLS has the socket, it reads by itself, so only the first step of such a handshake is paced.
  */
 import { type Clock, type Connection, type ConnectionEvents, DueWork } from '../../runtime/mod.ts';
 
 /** A step only passes the bytes on, and Node may do the work after it. */
 const STEP_MS = 0.5;
+/** The later steps of so many handshakes may fall into one turn. */
+export const UNPACED_MAX = 128;
 
 type Waiting = Pick<Connection, 'handTo' | 'pause' | 'resume' | 'remote'>;
 
@@ -16,10 +20,21 @@ export interface PacedHandshake extends ConnectionEvents {
 
 export class HandshakeTurns {
   readonly #due: DueWork<() => void>;
+  #unpaced = 0;
 
   /** While `isAccepting`, handshakes wait: each turn accepts only one connection. */
   constructor(clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>, isAccepting?: () => boolean) {
     this.#due = new DueWork(clock, (step) => step(), STEP_MS, isAccepting);
+  }
+
+  get mayRunUnpaced(): boolean {
+    return this.#unpaced < UNPACED_MAX;
+  }
+
+  /** Call the result once, when that handshake is over. */
+  countUnpaced(): () => void {
+    this.#unpaced++;
+    return () => void this.#unpaced--;
   }
 
   /** Takes the input of `connection`, and passes it to `tls` when its turn has come. */

@@ -22,7 +22,7 @@ import { AcceptTurns } from './accept-turns.ts';
 import { borrowedInput, readBorrowed } from './borrowed-input.ts';
 import { HostLookups } from './host-lookups.ts';
 import { networkError } from './network-errors.ts';
-import { socketConnection } from './socket-connection.ts';
+import { SocketConnection } from './socket-connection.ts';
 
 /** Connections the kernel completes before we accept them: a reconnect of many clients at once. */
 const BACKLOG = 1024;
@@ -80,7 +80,7 @@ function listen(
       connection.input(bytes);
       turns.noteInput(connection, bytes.length);
     });
-    const connection = socketConnection(socket);
+    const connection = new SocketConnection(socket, turns);
     turns.noteAccepted();
     connection.start(accept(connection));
   });
@@ -149,7 +149,7 @@ function dial(
     socket.connect({ host: address.host, port: address.port, lookup: lookUpToDial }, () => {
       clearTimeout(timer);
       socket.off('error', fail);
-      connection = socketConnection(socket);
+      connection = new SocketConnection(socket, turns);
       resolve(connection);
       connection.start(events);
     });

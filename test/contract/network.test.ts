@@ -1,11 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import type { Address, Connection, ConnectionEvents, Runtime } from '../../runtime/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { inNodeWithTls } from './tls-world.ts';
 import { worlds } from './worlds.ts';
 
 const LOOPBACK: Address = { host: '127.0.0.1', port: 0 };
 
-describe.each(worlds)('the %s network', (_name, inWorld) => {
+const networks = [...worlds, ['encrypted', inNodeWithTls] as const];
+
+describe.each(networks)('the %s network', (_name, inWorld) => {
   test('bytes arrive in order and whole, however they are cut', () =>
     inWorld(async ({ runtime }) => {
       const { client, server } = await pair(runtime);

@@ -15,7 +15,7 @@ export interface World {
 
 type InWorld = (body: (world: World) => Promise<void>) => Promise<void>;
 
-async function inNode(body: (world: World) => Promise<void>): Promise<void> {
+export async function inNode(body: (world: World) => Promise<void>): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'gantry-contract-'));
   try {
     await body({ runtime: nodeRuntime({ log: 'json' }), folder });

@@ -1,0 +1,82 @@
+/** How a `StreamConnection` writes to its stream, and learns that the bytes have left. */
+import type { Writable } from 'node:stream';
+import type { Connection } from './network.ts';
+
+const NOTHING = Buffer.alloc(0);
+
+/** Gets writes only while its stream is writable. */
+export type StreamWriter = Pick<Connection, 'unsentBytes' | 'write' | 'writeAll'>;
+
+/** For a stream that would report a write as done only later, although its bytes have left. */
+export interface WriteFinisher {
+  /** A write begins, and `finishWrites` will follow it. */
+  expectWrite(): void;
+  /** Lets the stream report what has left. */
+  finishWrites(): void;
+}
+
+/**
+ * For a stream whose writes are mostly done at once. A write allocates nothing beyond what Node
+ * allocates. `writableLength` shows whether the bytes were sent, and a callback is queued behind them
+ * only if they were not.
+ */
+export class DirectWriter implements StreamWriter {
+  readonly #stream: Writable;
+  readonly #onDrain: () => void;
+  readonly #finisher: WriteFinisher | undefined;
+  #drainAwaited = false;
+
+  constructor(stream: Writable, onDrain: () => void, finisher?: WriteFinisher) {
+    this.#stream = stream;
+    this.#onDrain = onDrain;
+    this.#finisher = finisher;
+  }
+
+  get unsentBytes(): number {
+    return this.#stream.writableLength;
+  }
+
+  write(bytes: Buffer): boolean {
+    const stream = this.#stream;
+    const finisher = this.#beginWrite();
+    stream.write(bytes);
+    finisher?.finishWrites();
+    return stream.writableLength === 0 || this.#awaitDrain();
+  }
+
+  writeAll(buffers: readonly Buffer[]): boolean {
+    const stream = this.#stream;
+    // Node's path for one buffer is much shorter.
+    const areSeveral = buffers.length > 1;
+    const finisher = this.#beginWrite();
+    if (areSeveral) stream.cork();
+    for (const bytes of buffers) stream.write(bytes);
+    if (areSeveral) stream.uncork();
+    finisher?.finishWrites();
+    return stream.writableLength === 0 || this.#awaitDrain();
+  }
+
+  #beginWrite(): WriteFinisher | undefined {
+    // With a callback in the queue, finishing would run `onDrain` inside the owner's call.
+    if (this.#drainAwaited) return undefined;
+    this.#finisher?.expectWrite();
+    return this.#finisher;
+  }
+
+  /**
+   * Queues a callback behind all written bytes. Returns false, the result of `write` in this case.
+   */
+  #awaitDrain(): false {
+    if (this.#drainAwaited) return false;
+    this.#drainAwaited = true;
+    this.#stream.write(NOTHING, this.#onSent);
+    return false;
+  }
+
+  readonly #onSent = (error?: Error | null): void => {
+    this.#drainAwaited = false;
+    if (error) return;
+    if (this.#stream.writableLength === 0) this.#onDrain();
+    else if (this.#stream.writable) this.#awaitDrain();
+  };
+}

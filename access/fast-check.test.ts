@@ -8,6 +8,7 @@ import {
   decodeCommand,
   encodeCommand,
   HeaderScan,
+  type SigningKey,
   signed,
 } from '../protocol/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
@@ -55,12 +56,13 @@ function checks() {
   );
   const scan = new HeaderScan();
   /** The decisions of the fast check and of the guard. */
-  return (frame: Buffer, host: string): [boolean, boolean] => {
+  const decide = (frame: Buffer, host: string, key?: SigningKey): [boolean, boolean] => {
     const buffer = Buffer.concat([Buffer.from('junk'), frame]);
     const isScanned = scan.scan(buffer, 4, buffer.length);
     const refusal = remoting.check(decodeCommand(frame), { host, port: 1 }, findUser);
-    return [isScanned && fast.get(scan.code)?.allows(scan, buffer, host) === true, !refusal];
+    return [isScanned && fast.get(scan.code)?.allows(scan, buffer, host, key) === true, !refusal];
   };
+  return Object.assign(decide, { lastSendKey: () => fast.get(310)?.signingKey });
 }
 
 const mostly = (usual: string, ...others: string[]) =>
@@ -82,7 +84,13 @@ const requests = fc.record({
   ),
   more: fc.dictionary(
     fc.stringMatching(/^[A-Z_z][a-z]{0,3}$/),
-    fc.string({ unit: 'grapheme', minLength: 1 }),
+    fc.oneof(
+      fc.string({ unit: 'grapheme', minLength: 1 }),
+      fc.string({
+        unit: fc.constantFrom(...'ab]u0é\u0001\u0002\u000e\u001f\\"'.split('')),
+        minLength: 1,
+      }),
+    ),
     { maxKeys: 4 },
   ),
   body: fc.uint8Array({ maxLength: 200 }),
@@ -154,6 +162,24 @@ test('follows a change of a user at once, and leaves large frames to the guard',
     users.set('new', { ...normal, password: 'p', ...change });
     expect(decide(frame, '10.0.0.1')).toEqual([false, false]);
   }
+});
+
+test('a verified key counts only while it is a key of the signer, and rules still apply', () => {
+  const decide = checks();
+  const [sample] = fc.sample(requests, 1) as [Request];
+  const usual = { ...sample, isSend: true, accessKey: 'new', secretKey: 'p', topic: 'orders' };
+  const allows = (change: object, key?: SigningKey) =>
+    decide(frameOf({ ...usual, client: null, ...change }), '10.0.0.1', key)[0];
+  users.set('new', { ...normal, password: 'p' });
+  allows({});
+  const key = decide.lastSendKey();
+  expect(allows({ secretKey: 'not verified again' }, key)).toBe(true);
+  expect(allows({ accessKey: 'root' }, key)).toBe(false);
+  expect(allows({ topic: 'secret' }, key)).toBe(false);
+  users.set('new', { ...normal, password: 'q' });
+  expect(allows({}, key)).toBe(false);
+  users.delete('new');
+  expect(allows({}, key)).toBe(false);
 });
 
 test.each([

@@ -58,6 +58,7 @@ export class FastCheck {
   #signer: StoredUser | undefined;
   #client: StoredUser | undefined;
   #host = '';
+  #key: SigningKey | undefined;
 
   constructor(parts: FastCheckParts, name: string, row: RequestRow) {
     const resourceKeys = resourceKeysOf(name, row);
@@ -70,13 +71,16 @@ export class FastCheck {
     this.#values = this.#keys.map(() => undefined);
   }
 
-  allows(scan: HeaderScan, buffer: Buffer, host: string): boolean {
+  /** `verifiedKey`: a key with which this frame is known to be signed. It may be anybody's. */
+  allows(scan: HeaderScan, buffer: Buffer, host: string, verifiedKey?: SigningKey): boolean {
     if (!this.#readValues(scan, buffer)) return false;
     const { findUser } = this.#parts;
     const clientName = this.#values[CLIENT];
     const signer = findUser(this.signerName);
     const client = clientName === undefined ? undefined : findUser(clientName);
-    if (signer === undefined || !this.#isSignedBy(signer, scan, buffer)) return false;
+    if (signer === undefined) return false;
+    this.#key = this.#findKey(signer, scan, buffer, verifiedKey);
+    if (this.#key === undefined) return false;
     if (signer !== this.#signer || client !== this.#client || host !== this.#host) {
       this.#isPermitted = this.#decide(signer, client, host);
       this.#signer = signer;
@@ -86,7 +90,11 @@ export class FastCheck {
     return this.#isPermitted;
   }
 
-  /** Of the last allowed request, like the next two. */
+  /** Of the last allowed request, like the next three. */
+  get signingKey(): SigningKey | undefined {
+    return this.#key;
+  }
+
   get signerName(): string {
     return this.#values[SIGNER] ?? '';
   }
@@ -127,12 +135,18 @@ export class FastCheck {
     return true;
   }
 
-  #isSignedBy(user: StoredUser, scan: HeaderScan, buffer: Buffer): boolean {
-    if (!this.#signature.read(scan, buffer)) return false;
-    for (const key of keysOfUsers.get(user) ?? prepareKeys(user)) {
-      if (this.#signature.isSignedWith(key)) return true;
-    }
-    return false;
+  /** The key of `user` with which the frame is signed. */
+  #findKey(
+    user: StoredUser,
+    scan: HeaderScan,
+    buffer: Buffer,
+    verifiedKey: SigningKey | undefined,
+  ): SigningKey | undefined {
+    const keys = keysOfUsers.get(user) ?? prepareKeys(user);
+    if (verifiedKey !== undefined && keys.includes(verifiedKey)) return verifiedKey;
+    if (!this.#signature.read(scan, buffer)) return undefined;
+    for (const key of keys) if (this.#signature.isSignedWith(key)) return key;
+    return undefined;
   }
 
   #decide(signer: StoredUser, client: StoredUser | undefined, host: string): boolean {

@@ -14,10 +14,10 @@ import {
 } from '../metrics/mod.ts';
 import type { Address, Runtime } from '../runtime/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
-import { nodeRuntime } from '../runtime/node/mod.ts';
 import { configuration, type RoleSources } from './configuration.ts';
 import { exitCodes } from './exit-codes.ts';
 import { exitNameOf } from './failure.ts';
+import { serverRuntime } from './server-runtime.ts';
 import { answerSignals } from './starting-signals.ts';
 
 /** The result of `startBroker`, `startNameServer` and `startOperator`. */
@@ -73,7 +73,7 @@ export async function runRole<T extends Options>(
   options: RoleArguments,
 ): Promise<void> {
   const { config, given, notes } = configuration(schema, options);
-  const runtime = nodeRuntime();
+  const runtime = serverRuntime();
   const log = runtime.log.with({ role: schema.role });
   endOnBugs(runtime, isStateless);
   logNotes(log, [...(options.notes ?? []), ...notes]);

@@ -170,3 +170,9 @@ export * from './requests/mod.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';
 export { ScannedSignature, SigningKey } from './scanning/scanned-signature.ts';
+export {
+  JOB_BYTES,
+  JOBS_PER_WAKE_UP,
+  SignatureJobs,
+  SignatureVerifier,
+} from './scanning/signature-jobs.ts';

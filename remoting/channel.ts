@@ -120,6 +120,19 @@ export abstract class Channel extends Outbox implements PausedInput {
   /** After each read, with its size. May throw `MalformedFrame`. */
   protected onRead(_bytes: number): void {}
 
+  /** True: it has taken the bytes, and passes them to `serveInput`, at the latest in `beforeEnd`. */
+  protected divertInput(_bytes: Buffer): boolean {
+    return false;
+  }
+
+  protected beforeEnd(): void {}
+
+  serveInput(bytes: Buffer): void {
+    if (this.#ending) return;
+    if (this.#paused) this.cutter.holdBack();
+    this.#cut(bytes);
+  }
+
   protected get outputBytesMax(): number {
     return this.#limits.outputBytesMax;
   }
@@ -305,7 +318,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     if (this.#ending) return;
     this.quietSweeps = 0;
     this.#reads++;
-    this.#cut(bytes);
+    if (!this.divertInput(bytes)) this.#cut(bytes);
   }
 
   #onDrain(): void {
@@ -315,6 +328,7 @@ export abstract class Channel extends Outbox implements PausedInput {
 
   #onClose(error?: Error): void {
     if (this.#closed) return;
+    this.beforeEnd();
     this.#closed = true;
     this.#ending = true;
     this.#dead = true;

@@ -46,6 +46,12 @@ export class FrameCutter {
     return hasLength ? this.#frameBytes(this.#side, 0) : 0;
   }
 
+  /** How many bytes come before the start of the next frame; infinite if that is not known. */
+  get missingBytes(): number {
+    if (this.#sideBytes === 0) return 0;
+    return (this.unfinishedBytes || Number.POSITIVE_INFINITY) - this.#sideBytes;
+  }
+
   /** The beginning of the first frame that `bytes` complete, or may; undefined if there is none. */
   completedBy(bytes: Buffer): Buffer | undefined {
     const all = this.#sideBytes + bytes.length;

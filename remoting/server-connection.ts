@@ -6,12 +6,14 @@ import {
   isResponse,
   MalformedFrame,
   responseCodes,
+  type SigningKey,
 } from '../protocol/mod.ts';
 import { type Connection, FatalError, type ListenAddress } from '../runtime/mod.ts';
 import { answer } from './answer.ts';
 import { type Outgoing } from './command-to-send.ts';
 import { ClientRequests } from './gathering.ts';
 import { BudgetedChannel, type BudgetedParts } from './limits/budgeted-channel.ts';
+import type { SignatureThread } from './signatures/signature-thread.ts';
 import type { Turn } from './turn.ts';
 
 /** The unsent output at which input stops while memory is short. */
@@ -31,6 +33,7 @@ export interface ConnectionOwner {
 export interface ServerConnectionParts extends BudgetedParts {
   /** The listener that accepted the connection. */
   readonly listener: ListenerOptions;
+  readonly signatures?: SignatureThread;
 }
 
 export interface ListenerOptions {
@@ -47,6 +50,8 @@ export class ServerConnection extends BudgetedChannel {
   waitingBodyBytes = 0;
   /** The user whose request a handler gets now, as the access check has found it; may be empty. */
   userName = '';
+  /** The key of the last request that the fast access check has allowed. */
+  signingKey: SigningKey | undefined;
   /** Whether a broker has been admitted on it as a replica, which gets the whole log. */
   isReplica = false;
   /** Whether it began with a PROXY header. */
@@ -55,6 +60,7 @@ export class ServerConnection extends BudgetedChannel {
 
   #protectedRequests = 0;
   readonly #owner: ConnectionOwner;
+  readonly #signatures: SignatureThread | undefined;
   readonly listener: ListenerOptions;
 
   constructor(
@@ -66,6 +72,11 @@ export class ServerConnection extends BudgetedChannel {
     super(connection, turn, parts);
     this.#owner = owner;
     this.listener = parts.listener;
+    this.#signatures = parts.signatures;
+  }
+
+  get missingBytes(): number {
+    return this.cutter.missingBytes;
   }
 
   get mustStayOpen(): boolean {
@@ -113,6 +124,18 @@ export class ServerConnection extends BudgetedChannel {
 
   protected override get outputBytesMax(): number {
     return this.budget?.isTight === true ? TIGHT_OUTPUT_BYTES : super.outputBytesMax;
+  }
+
+  protected override divertInput(bytes: Buffer): boolean {
+    const input = this.#signatures?.input;
+    if (input === undefined) return false;
+    this.turn.schedule();
+    input.add(this, bytes);
+    return true;
+  }
+
+  protected override beforeEnd(): void {
+    this.#signatures?.input?.serve(this);
   }
 
   protected override onFrame(buffer: Buffer, start: number, end: number): void {

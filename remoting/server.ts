@@ -18,6 +18,7 @@ import {
   type HeaderScan,
   HeaderScans,
   isResponse,
+  type SigningKey,
 } from '../protocol/mod.ts';
 import {
   type Address,
@@ -54,6 +55,7 @@ import {
   type ListenerOptions,
   ServerConnection,
 } from './server-connection.ts';
+import { SignatureThread } from './signatures/signature-thread.ts';
 import type { ServerTls } from './tls-server.ts';
 import { type EndingTurn, Turn } from './turn.ts';
 
@@ -97,6 +99,11 @@ export type FastHandler = (
   connection: ServerConnection,
 ) => boolean;
 
+/** `verifiedKey` is an earlier `signingKey` of the connection, if the frame is signed with it. */
+type FastAccess = (
+  ...request: [...Parameters<FastHandler>, verifiedKey: SigningKey | undefined]
+) => boolean;
+
 /** Why a client may not make a request; undefined: it may. The body is valid during the call. */
 type AccessCheck = (command: Command, connection: ServerConnection) => Failure | undefined;
 
@@ -105,7 +112,7 @@ export interface ServerParts {
   /** Asked at most once for each request, before its handler. Absent: everything is allowed. */
   readonly access?: AccessCheck | undefined;
   /** Asked before a fast handler. `access` decides if this or that handler returns false. */
-  readonly fastAccess?: FastHandler | undefined;
+  readonly fastAccess?: FastAccess | undefined;
   readonly fast?: ReadonlyMap<number, FastHandler>;
   /** Runs once a turn, when all input has been handled and before anything is written. */
   readonly beforeAnswers?: () => void;
@@ -148,7 +155,8 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
   readonly #gathering: Gathering;
   readonly #scans = new HeaderScans();
   readonly #fast: ReadonlyMap<number, FastHandler>;
-  readonly #fastAccess: FastHandler;
+  readonly #fastAccess: FastAccess;
+  readonly #signatures: SignatureThread;
   readonly #connections = new Set<ServerConnection>();
   readonly #listeners = new Map<ListenerOptions, Listener>();
   readonly #warning: SampledWarning;
@@ -184,8 +192,10 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       refuse: (connection, reason) => this.#refuse(connection, reason),
     };
     this.#gathering = new Gathering(runtime.clock, options.gatheringMs ?? (() => 0));
+    this.#signatures = new SignatureThread(runtime);
     const hooks = {
       ...parts,
+      afterInput: () => this.#signatures.endInput(),
       afterTurn: () => this.#gathering.endTurn(),
       mustBeShort: runtime.network.isAccepting,
     };
@@ -232,6 +242,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       limits: this.#limits,
       listener,
       budget: this.#budget,
+      signatures: this.#signatures,
     };
     const client = new ServerConnection(connection, this.#turn, this.#owner, parts);
     if (this.#closed) {
@@ -304,6 +315,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     if (this.#closed) return;
     this.#closed = true;
     this.#sweeps?.cancel();
+    this.#signatures.close();
     await this.stopAccepting();
     for (const connection of this.#connections) connection.close();
     if (this.#connections.size === 0) return;
@@ -354,7 +366,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     let asked: Command | undefined;
     const fast = scan.scan(buffer, start, end) ? this.#findFast(connection, scan) : undefined;
     if (fast !== undefined) {
-      if (access !== undefined && !this.#fastAccess(scan, buffer, connection)) {
+      if (access !== undefined && !this.#allowsFast(scan, buffer, start, connection)) {
         asked = decodeCommand(buffer.subarray(start, end));
         refusal = access(asked, connection);
       }
@@ -375,6 +387,13 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       kindOf(command.code, end - start),
       this.#runtime.clock.monotonicMs() - startMs,
     );
+  }
+
+  #allowsFast(scan: HeaderScan, buffer: Buffer, start: number, client: ServerConnection): boolean {
+    const key = this.#signatures.input?.findVerifiedKey(buffer, start, scan.bodyEnd);
+    const isAllowed = this.#fastAccess(scan, buffer, client, key);
+    if (isAllowed && client.signingKey !== undefined) this.#signatures.turnRequests++;
+    return isAllowed;
   }
 
   #count(connection: ServerConnection, hasTls: boolean): void {

@@ -35,6 +35,8 @@ export type EndingTurn = Pick<Turn, 'elapsedMs'>;
 
 /** What else happens at the end of a turn. */
 export interface TurnHooks {
+  /** All input has been read. What this hook serves still belongs to the turn. */
+  readonly afterInput?: (() => void) | undefined;
   /** All input has been handled, nothing is written yet. */
   readonly beforeAnswers?: (() => void) | undefined;
   /** The answers have been sent. Outboxes that this hook marks are written in the same turn. */
@@ -133,6 +135,7 @@ export class Turn {
   }
 
   #finish(): void {
+    this.#hooks.afterInput?.();
     this.#scheduled = false;
     this.#endingStartMs = this.#startMs;
     if (this.#hasWaiting) this.#serveLines();

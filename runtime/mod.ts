@@ -47,6 +47,7 @@ export {
 export { type Random, uuid } from './random.ts';
 export type { Runtime } from './runtime.ts';
 export { SampledWarning } from './sampled-warning.ts';
+export type { SecondThread } from './second-thread.ts';
 export {
   ITEMS_PER_SLICE,
   inParts,

@@ -14,6 +14,7 @@ import type { Disk } from './disk.ts';
 import type { Log } from './log.ts';
 import type { Network } from './network.ts';
 import type { Random } from './random.ts';
+import type { SecondThread } from './second-thread.ts';
 
 export interface Runtime {
   readonly clock: Clock;
@@ -22,4 +23,6 @@ export interface Runtime {
   readonly disk: Disk;
   readonly log: Log;
   readonly internalErrors: InternalErrors;
+  /** Absent where there is only one core. */
+  readonly secondThread?: SecondThread | undefined;
 }

@@ -31,9 +31,9 @@ const olderNode = join(root, 'tools/older-node.ts');
 
 /**
  * Bundles into `folder`, whose `parts/` are replaced: `main.js` is `gantry`, `client.js` is for
- * applications, `broker-thread.js` is a broker in a container, and `parts/` holds what they load
- * when they need it. `dashboard/` is the web page. The bill of materials and the notices
- * list what is bundled, what npm installs beside it, and `more`.
+ * applications, `broker-thread.js` is a broker in a container, `signature-thread.js` is a broker's
+ * second thread, and `parts/` holds what they load when they need it. `dashboard/` is the web page.
+ * The bill of materials and the notices list what is bundled, what npm installs beside it, and `more`.
  */
 export async function build(folder: string, more: readonly Shipped[] = []): Promise<void> {
   rmSync(join(folder, 'parts'), { recursive: true, force: true });
@@ -43,6 +43,7 @@ export async function build(folder: string, more: readonly Shipped[] = []): Prom
       main: 'cli/main.ts',
       client: 'client/mod.ts',
       'broker-thread': 'cli/container/broker-thread.ts',
+      'signature-thread': 'cli/signature-thread.ts',
     },
     platform: 'node',
     external: [...namesBeside(), ...accidental, ...unused],

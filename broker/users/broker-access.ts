@@ -82,9 +82,10 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
       connection.userName = client ?? name;
       return connections.check(name, signer, connection);
     },
-    fastAccess(scan, buffer, connection) {
+    fastAccess(scan, buffer, connection, verifiedKey) {
       const check = fastChecks.get(scan.code);
-      if (check?.allows(scan, buffer, connection.remote.host) !== true) return false;
+      if (check?.allows(scan, buffer, connection.remote.host, verifiedKey) !== true) return false;
+      connection.signingKey = check.signingKey;
       // Quotas of users apply only while others cannot claim their names.
       const isCounted = check.hasQuota && !config.accessLogOnly;
       connection.userName = isCounted ? check.userName : '';

@@ -23,11 +23,11 @@ import {
 } from '../../container/mod.ts';
 import { printPage } from '../../metrics/mod.ts';
 import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
-import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { CommandError } from '../command-error.ts';
 import { configuration } from '../configuration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { exitNameOf } from '../failure.ts';
+import { serverRuntime } from '../server-runtime.ts';
 import { ownVersion } from '../version.ts';
 import type { Order, Report, ThreadData } from './thread-messages.ts';
 
@@ -53,7 +53,7 @@ function serve(): void {
     assignments: [],
     inherited,
   });
-  const machine = nodeRuntime();
+  const machine = serverRuntime();
   const facts = factsOf(withStoredNames(machine, config, given));
   const name = formatIdentity(facts.identity);
   const log = machine.log.with({ containerBroker: name });

@@ -9,27 +9,34 @@ import { hash } from 'node:crypto';
 import { copyShort } from '../bytes/copy-compare.ts';
 import { allocateWithView, ViewCache } from '../bytes/data-view.ts';
 import { SIGNATURE } from '../frames/signature.ts';
-import { copyUnescaped } from '../json/json-unescape.ts';
+import { copyUnescaped, HEX_VALUES } from '../json/json-unescape.ts';
 import type { HeaderScan } from './header-scan.ts';
 import { SCANNED_FIELDS_MAX } from './scanned-fields.ts';
 
-const BLOCK_BYTES = 64;
+export const BLOCK_BYTES = 64;
+const WORD_BYTES = 4;
+const BACKSLASHES = 0x5c5c_5c5c;
+/** The text `u000` as a word. */
+const U000 = 0x3030_3075;
 const DIGEST_BYTES = 20;
 const SIGNATURE_BYTES = 28;
 /** A signature in which every character is an escape. */
 const ESCAPED_SIGNATURE_BYTES = 6 * SIGNATURE_BYTES;
 /** For a larger frame, the copy would cost more than `createHmac`. */
-const CONTENT_BYTES_MAX = 32_768;
+export const CONTENT_BYTES_MAX = 32_768;
 
 /** A password, prepared for many signatures. */
 export class SigningKey {
+  /** As a key, it makes the same signatures as the password. */
+  readonly block = Buffer.alloc(BLOCK_BYTES);
   readonly inner = Buffer.alloc(BLOCK_BYTES);
   /** Has room for the inner hash. */
   readonly outer = Buffer.alloc(BLOCK_BYTES + DIGEST_BYTES);
 
-  constructor(secretKey: string) {
+  constructor(secretKey: string | Buffer) {
     const given = Buffer.from(secretKey);
     const key = given.length > BLOCK_BYTES ? hash('sha1', given, 'buffer') : given;
+    this.block.set(key);
     for (let at = 0; at < BLOCK_BYTES; at++) {
       this.inner[at] = (key[at] ?? 0) ^ 0x36;
       this.outer[at] = (key[at] ?? 0) ^ 0x5c;
@@ -56,13 +63,9 @@ export class ScannedSignature {
       return false;
     }
     const { buffer: content } = this.#memory;
-    const { fieldCount, bodyStart, bodyEnd } = scan;
+    const { bodyStart, bodyEnd } = scan;
     if (bodyEnd - scan.valueStart(0) > CONTENT_BYTES_MAX) return false;
-    let at = BLOCK_BYTES;
-    for (let place = 0; place < fieldCount; place++) {
-      const index = this.#order[place] as number;
-      if (index !== this.#signatureIndex) at = this.#copyValue(scan, buffer, index, at);
-    }
+    let at = this.#copyValues(scan, buffer);
     at += buffer.copy(content, at, bodyStart, bodyEnd);
     if (at !== this.#hashed.length) this.#hashed = content.subarray(0, at);
     return this.#readGiven(scan, buffer);
@@ -83,14 +86,31 @@ export class ScannedSignature {
     return difference === 0;
   }
 
-  #copyValue(scan: HeaderScan, buffer: Buffer, index: number, at: number): number {
-    const start = scan.valueStart(index);
-    const end = scan.valueEnd(index);
-    const { buffer: content, view } = this.#memory;
-    if (scan.escaped[index] === 1) return copyUnescaped(content, at, buffer, start, end);
-    if (end - start !== 1) return copyShort(this.#views.of(buffer), start, end - start, view, at);
-    content[at] = buffer[start] as number;
-    return at + 1;
+  /** Returns the position after them. Each overwrites what the last word before it has spilled. */
+  #copyValues(scan: HeaderScan, buffer: Buffer): number {
+    const { fieldCount, origin, valueStarts, valueEnds, escaped } = scan;
+    const { buffer: content, view: into } = this.#memory;
+    const from = this.#views.of(buffer);
+    const order = this.#order;
+    const wordStartMax = buffer.length - WORD_BYTES;
+    let at = BLOCK_BYTES;
+    for (let place = 0; place < fieldCount; place++) {
+      const index = order[place] as number;
+      if (index === this.#signatureIndex) continue;
+      let start = origin + (valueStarts[index] as number);
+      const end = origin + (valueEnds[index] as number);
+      if (escaped[index] === 1) {
+        const after = end > wordStartMax ? -1 : copyProperties(from, start, end, into, at);
+        at = after >= 0 ? after : copyUnescaped(content, at, buffer, start, end);
+      } else if (end > wordStartMax) at = copyShort(from, start, end - start, into, at);
+      else {
+        for (; start < end; start += WORD_BYTES, at += WORD_BYTES) {
+          into.setInt32(at, from.getInt32(start, true), true);
+        }
+        at -= start - end;
+      }
+    }
+    return at;
   }
 
   #readGiven(scan: HeaderScan, buffer: Buffer): boolean {
@@ -127,6 +147,37 @@ export class ScannedSignature {
     this.#layout = scan.layout;
     return true;
   }
+}
+
+/**
+ * `copyUnescaped` by words, for the escapes that separate properties; -1 if there are others. It
+ * reads and writes up to three bytes too many.
+ */
+// oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
+function copyProperties(
+  from: DataView,
+  start: number,
+  end: number,
+  into: DataView,
+  to: number,
+): number {
+  let next = start;
+  let at = to;
+  while (next < end) {
+    const word = from.getInt32(next, true);
+    into.setInt32(at, word, true);
+    const other = word ^ BACKSLASHES;
+    // The lowest bit that is set belongs to the first backslash.
+    const found = (other - 0x0101_0101) & ~other & 0x8080_8080;
+    const bytes = found === 0 ? WORD_BYTES : (31 - Math.clz32(found & -found)) >> 3;
+    next += bytes;
+    at += bytes;
+    if (found === 0 || next >= end) continue;
+    if (from.getInt32(next + 1, true) !== U000) return -1;
+    into.setUint8(at++, HEX_VALUES[from.getUint8(next + 5)] as number);
+    next += 6;
+  }
+  return at - (next - end);
 }
 
 function hasAsciiKey({ keyStarts, keyEnds, origin }: HeaderScan, buffer: Buffer, index: number) {

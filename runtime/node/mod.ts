@@ -2,3 +2,4 @@ export { nodeClock } from './clock.ts';
 export { consoleLog } from './console-log.ts';
 export { nodeDisk } from './disk.ts';
 export { type NodeRuntimeOptions, nodeRuntime } from './node-runtime.ts';
+export { nodeSecondThread } from './second-thread.ts';

@@ -1,0 +1,102 @@
+/**
+ * Decides when a second thread verifies signatures (ADR 56). It adds to the total CPU time, so it
+ * pays only while the event loop is the limit, and has a core to itself. Both show in the same figure:
+ * the share of the time in which the event loop runs. If the thread fails, it is not started again.
+ */
+import { JOBS_PER_WAKE_UP, SignatureJobs } from '../../protocol/mod.ts';
+import type { Runtime, SecondThread, Timer } from '../../runtime/mod.ts';
+import { WaitingInput } from './waiting-input.ts';
+
+const PERIOD_MS = 100;
+/** A period with fewer requests that the thread could take tells nothing about its use. */
+const REQUESTS_PER_MS_MIN = 4;
+/** The use begins above this share, and ends below that one, after so many periods in a row. */
+const BEGIN = { share: 0.8, periods: 8 };
+const END = { share: 0.65, periods: 3 };
+/** The thread and its memory are given back after a time of this length without use. */
+const UNUSED_MS = 60_000;
+
+type Parts = Pick<Runtime, 'clock' | 'log'>;
+
+interface Running {
+  readonly input: WaitingInput;
+  readonly thread: { stop(): void };
+  readonly timer: Timer;
+}
+
+export class SignatureThread {
+  /** Where input goes while the thread is in use. */
+  input: WaitingInput | undefined;
+  /** The server adds the signed requests of this turn. */
+  turnRequests = 0;
+  readonly #parts: Parts;
+  #secondThread: SecondThread | undefined;
+  #running: Running | undefined;
+  #wasUsed = false;
+  #periodStartMs = Number.NEGATIVE_INFINITY;
+  #periodStartCpuMs = 0;
+  #periodRequests = 0;
+  /** Periods in a row that call for a change. */
+  #periods = 0;
+
+  constructor(runtime: Parts & Pick<Runtime, 'secondThread'>) {
+    this.#parts = runtime;
+    this.#secondThread = runtime.secondThread;
+  }
+
+  /** Call it when all input of a turn has been read. */
+  endInput(): void {
+    this.input?.serveAll();
+    const requests = this.turnRequests - JOBS_PER_WAKE_UP;
+    this.turnRequests = 0;
+    if (requests <= 0 || this.#secondThread === undefined) return;
+    this.#periodRequests += requests;
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs - this.#periodStartMs >= PERIOD_MS) this.#endPeriod(this.#secondThread, nowMs);
+  }
+
+  /** For good. Input that waits is still served at the end of its turn. */
+  close(): void {
+    this.#secondThread = undefined;
+    this.#running?.timer.cancel();
+    this.#running?.thread.stop();
+  }
+
+  #endPeriod(secondThread: SecondThread, nowMs: number): void {
+    const [ms, cpuMs] = [nowMs - this.#periodStartMs, secondThread.loopCpuMs()];
+    const share = (cpuMs - this.#periodStartCpuMs) / ms;
+    const isLoaded = this.#periodRequests >= REQUESTS_PER_MS_MIN * ms;
+    [this.#periodStartMs, this.#periodStartCpuMs, this.#periodRequests] = [nowMs, cpuMs, 0];
+    const isUsed = this.input !== undefined;
+    const callsForChange = isLoaded && (isUsed ? share < END.share : share > BEGIN.share);
+    this.#periods = callsForChange ? this.#periods + 1 : 0;
+    if (this.#periods === (isUsed ? END : BEGIN).periods) {
+      this.#periods = 0;
+      this.input = isUsed ? undefined : (this.#running ??= this.#start(secondThread)).input;
+    }
+    this.#wasUsed ||= isLoaded && this.input !== undefined;
+  }
+
+  #start(secondThread: SecondThread): Running {
+    const { clock, log } = this.#parts;
+    const jobs = new SignatureJobs();
+    log.info('Starts a thread that verifies signatures');
+    const thread = secondThread.start(jobs.memory, (error) => {
+      log.warn('Goes on without the thread that verifies signatures', { error });
+      this.#secondThread = undefined;
+      this.#stop();
+    });
+    const timer = clock.every(UNUSED_MS, () => {
+      if (!this.#wasUsed) this.#stop();
+      this.#wasUsed = false;
+    });
+    return { input: new WaitingInput(jobs), thread, timer };
+  }
+
+  #stop(): void {
+    this.input?.serveAll();
+    this.#running?.timer.cancel();
+    this.#running?.thread.stop();
+    this.#running = this.input = undefined;
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * Input that waits for the end of the turn, so that another thread can verify its signatures while
+ * the event loop reads on. To its connection, it is one read that arrives a little later.
+ *
+ * Bounds: `JOB_BYTES` for all connections, and one span for each. When more input does not fit, all
+ * that waits is served first.
+ */
+import { JOB_BYTES, type SignatureJobs, type SigningKey } from '../../protocol/mod.ts';
+
+export interface SignedSource {
+  /** The key of its last allowed request. Input of strangers never waits. */
+  readonly signingKey: SigningKey | undefined;
+  /** How much of its next input belongs to a frame that has begun; infinite if unknown. */
+  readonly missingBytes: number;
+  serveInput(bytes: Buffer): void;
+}
+
+interface Span {
+  readonly source: SignedSource;
+  readonly key: SigningKey;
+  /** The block of the key lies before it. */
+  readonly start: number;
+  end: number;
+  /** Where the first frame without a job starts. */
+  nextFrame: number;
+}
+
+const LENGTH_BYTES = 4;
+
+export class WaitingInput {
+  readonly #jobs: SignatureJobs;
+  /** The same input as in the jobs. V8 copies from shared memory byte by byte. */
+  readonly #bytes = Buffer.allocUnsafeSlow(JOB_BYTES);
+  readonly #spans = new Map<SignedSource, Span>();
+  #last: Span | undefined;
+  #served: Span | undefined;
+  #servedBytes: Buffer | undefined;
+
+  constructor(jobs: SignatureJobs) {
+    this.#jobs = jobs;
+  }
+
+  /** Keeps a copy of the bytes, or serves them now. */
+  add(source: SignedSource, bytes: Buffer): void {
+    const last = this.#last;
+    const goesOn = last?.source === source && last.end + bytes.length <= JOB_BYTES;
+    const span = goesOn ? last : this.#beginSpan(source, bytes.length);
+    if (span === undefined) {
+      source.serveInput(bytes);
+      return;
+    }
+    this.#bytes.set(bytes, span.end);
+    // Unlike `set`, this copies to shared memory at full speed.
+    this.#jobs.bytes.fill(bytes, span.end, span.end + bytes.length);
+    span.end += bytes.length;
+    this.#addJobs(span);
+  }
+
+  /** Afterwards, no input of `source` waits. */
+  serve(source: SignedSource): void {
+    if (this.#spans.has(source)) this.serveAll();
+  }
+
+  serveAll(): void {
+    if (this.#last === undefined) return;
+    for (const span of this.#spans.values()) {
+      this.#served = span;
+      this.#servedBytes = this.#bytes.subarray(span.start, span.end);
+      span.source.serveInput(this.#servedBytes);
+    }
+    this.#last = this.#served = this.#servedBytes = undefined;
+    this.#spans.clear();
+    this.#jobs.passAll();
+  }
+
+  /** The key with which a frame is known to be signed. Ask once, while the frame is served. */
+  findVerifiedKey(buffer: Buffer, start: number, end: number): SigningKey | undefined {
+    const span = this.#served;
+    if (span === undefined || buffer !== this.#servedBytes) return undefined;
+    return this.#jobs.pass(span.start + start, span.start + end) ? span.key : undefined;
+  }
+
+  /** Undefined if waiting would gain nothing. */
+  #beginSpan(source: SignedSource, bytes: number): Span | undefined {
+    this.serve(source);
+    const { signingKey: key, missingBytes } = source;
+    if (key === undefined || missingBytes >= bytes) return undefined;
+    const keyStartMax = JOB_BYTES - key.block.length - bytes;
+    if (keyStartMax < 0) return undefined;
+    if ((this.#last?.end ?? 0) > keyStartMax) this.serveAll();
+    const keyStart = this.#last?.end ?? 0;
+    this.#jobs.bytes.set(key.block, keyStart);
+    const start = keyStart + key.block.length;
+    this.#last = { source, key, start, end: start, nextFrame: start + missingBytes };
+    this.#spans.set(source, this.#last);
+    return this.#last;
+  }
+
+  /** A wrong length only makes useless jobs: the connection cuts the frames again. */
+  #addJobs(span: Span): void {
+    const keyStart = span.start - span.key.block.length;
+    while (span.nextFrame + LENGTH_BYTES <= span.end) {
+      const end = span.nextFrame + LENGTH_BYTES + this.#bytes.readUInt32BE(span.nextFrame);
+      if (end > span.end) break;
+      this.#jobs.add(span.nextFrame, end, keyStart);
+      span.nextFrame = end;
+    }
+    this.#jobs.publish();
+  }
+}

@@ -1,0 +1,28 @@
+/** The second thread as a worker, which gets the shared memory as its `workerData`. */
+import type { Worker } from 'node:worker_threads';
+import type { SecondThread } from '../second-thread.ts';
+
+/** Undefined before Node 22.19, which cannot measure a thread. */
+export function nodeSecondThread(program: URL): SecondThread | undefined {
+  const { threadCpuUsage } = process as { threadCpuUsage?: () => NodeJS.CpuUsage };
+  if (threadCpuUsage === undefined) return undefined;
+  return {
+    loopCpuMs() {
+      const { user, system } = threadCpuUsage.call(process);
+      return (user + system) / 1000;
+    },
+    start(workerData, onFailed) {
+      const threads = process.getBuiltinModule('node:worker_threads');
+      const resourceLimits = { maxYoungGenerationSizeMb: 1 };
+      let worker: Worker | undefined;
+      try {
+        worker = new threads.Worker(program, { execArgv: [], resourceLimits, workerData });
+        worker.on('error', onFailed).unref();
+      } catch (error) {
+        // The process may have no more threads.
+        setImmediate(onFailed, error);
+      }
+      return { stop: () => void worker?.terminate() };
+    },
+  };
+}

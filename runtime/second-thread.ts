@@ -1,0 +1,11 @@
+/**
+ * The interface to a thread that works beside the event loop, on memory that both share. The program
+ * that composes the runtime decides what it runs. Nothing may wait for it: it can be late, or fail.
+ */
+
+export interface SecondThread {
+  /** The CPU time that the event loop's own thread has used so far. */
+  loopCpuMs(): number;
+  /** `onFailed` runs at most once, and never inside this call. */
+  start(memory: SharedArrayBuffer, onFailed: (error: unknown) => void): { stop(): void };
+}

@@ -39,7 +39,7 @@ export const sessions = {
   sync: { options: { flushDiskType: 'SYNC_FLUSH' } },
   tls: { security: 'tls' },
   users: { security: 'users' },
-  quorum: { copies: 3, options: { allAckInSyncStateSet: 'true' } },
+  quorum: { copies: 3, options: { allAckInSyncStateSet: 'true', minInSyncReplicas: 2 } },
   async: { copies: 3, options: { allAckInSyncStateSet: 'false' } },
   dledger: { copies: 3, isDledger: true, schedule: 'apart' },
   pending: GROWING,

@@ -7,7 +7,7 @@ import { Failure } from '../protocol/mod.ts';
 import { assert } from '../runtime/mod.ts';
 import type { BrokerGroup, Candidate, Command, Replica } from './commands.ts';
 import { withEvents } from './election-history.ts';
-import { alterSyncStateSet, safetyOf } from './safety.ts';
+import { alterSyncStateSet, laggingMaxOf, safetyOf } from './safety.ts';
 
 export const UNKNOWN_GROUP = 'Broker metadata is not existed';
 
@@ -73,8 +73,7 @@ const CHANGES: { [K in Command['kind']]: (group: BrokerGroup, command: Command<K
     const epochs = command.candidates.map(({ epoch }) => epoch);
     const masterEpoch = Math.max(group.masterEpoch, ...epochs) + 1;
     if (masterId === undefined) {
-      if (command.brokerId !== undefined || group.masterId === undefined) return group;
-      return { ...group, masterId, masterEpoch, lastMasterId: group.masterId };
+      return command.brokerId === undefined ? endTerm(group, masterEpoch) : group;
     }
     if (masterId === group.masterId && command.hasRestarted !== true) return group;
     const syncStateSetEpoch = group.syncStateSetEpoch + 1;
@@ -119,9 +118,16 @@ const CHANGES: { [K in Command['kind']]: (group: BrokerGroup, command: Command<K
     const replicas = new Map([...group.replicas].filter(([id]) => !brokerIds.includes(id)));
     const syncStateSet = group.syncStateSet.filter((id) => replicas.has(id));
     const masterId = syncStateSet.find((id) => id === group.masterId);
-    return { ...group, replicas, masterId, syncStateSet };
+    // Only a new epoch fences the replicas of a master that is removed.
+    const mustFence = masterId !== group.masterId && laggingMaxOf(group) > 0;
+    return { ...(mustFence ? endTerm(group) : group), replicas, masterId, syncStateSet };
   },
 };
+
+function endTerm(group: BrokerGroup, masterEpoch = group.masterEpoch + 1): BrokerGroup {
+  if (group.masterId === undefined) return group;
+  return { ...group, masterId: undefined, masterEpoch, lastMasterId: group.masterId };
+}
 
 function assertChange(before: BrokerGroup, group: BrokerGroup): void {
   const { masterEpoch, masterId, nextBrokerId, syncStateSet, syncStateSetEpoch } = group;

@@ -31,7 +31,11 @@ export interface Safety {
   readonly eligible: readonly number[];
   /** The copies that the master needs for an acknowledgement; 0 if it waits for no replica. */
   readonly requiredCopies: number;
+  /** So many brokers in sync or eligible may lack a confirmed record: see `fencing.ts`. */
+  readonly laggingMax?: number | undefined;
   readonly masterStartId?: string | undefined;
+  /** The master has the best log that is left, but that log may have been behind. */
+  readonly mayLackTail?: boolean | undefined;
   /** The last master epoch that was allowed to begin without all confirmed records. */
   readonly lossEpoch: number;
   /** Nothing is confirmed yet, and a broker with a better log than the master's may still come. */
@@ -48,7 +52,7 @@ export interface BrokerGroup {
   readonly lastMasterId?: number;
   /** Grows with each election. */
   readonly masterEpoch: number;
-  /** The master waits for its members, so they have every acknowledged message. */
+  /** Its members have every acknowledged message, except for `laggingMax` of them. */
   readonly syncStateSet: readonly number[];
   readonly syncStateSetEpoch: number;
   /** Valid only for its epoch of the set: a controller of version 0.1 keeps it without updates. */
@@ -77,6 +81,7 @@ interface Fields {
     readonly alive: readonly number[];
     /** Absent if the master is RocketMQ's. */
     readonly requiredCopies?: number | undefined;
+    readonly laggingMax?: number | undefined;
   };
   /**
    * The leader chooses the master (`election-rules.ts`) and names it as the only candidate. So

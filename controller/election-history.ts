@@ -9,8 +9,11 @@
  */
 import type { GroupEvent } from '../protocol/bodies/mod.ts';
 import type { BrokerGroup, Cause } from './commands.ts';
+import { laggingMaxOf } from './safety.ts';
 
 const EVENTS_MAX = 32;
+/** Brokers that work report the end of their logs within this time after the end of a term. */
+export const FENCING_MS = 1500;
 
 /** Why an election is held. */
 export interface Occasion {
@@ -19,6 +22,11 @@ export interface Occasion {
   readonly brokerId?: number | undefined;
   /** The state in which that broker was chosen. */
   readonly seen?: Pick<BrokerGroup, 'masterEpoch'>;
+  /** The broker process that has asked, and the master epoch that it knew. */
+  readonly asker?: {
+    readonly startId?: string | undefined;
+    readonly masterEpoch?: number | undefined;
+  };
 }
 
 export function causeOf(group: BrokerGroup, { why }: Occasion, timestamp: number): Cause {
@@ -48,6 +56,12 @@ const REASONS = {
 /** `after` with the events by which it differs from `before`. */
 export function withEvents(before: BrokerGroup, after: BrokerGroup, cause: Cause): BrokerGroup {
   const all = [...(before.history ?? []), ...eventsOf(before, after, cause)];
+  const [lost, elected] = all.slice(-2);
+  if (laggingMaxOf(before) > 0 && lost?.kind === 'masterLost' && elected?.kind === 'elected') {
+    // The term has ended only to fence the brokers, so people see one election.
+    const isOne = elected.timestamp - lost.timestamp < FENCING_MS;
+    if (isOne) all.splice(-2, 2, { ...elected, reason: lost.reason });
+  }
   // A replica that leaves and joins all the time must not displace the elections.
   const sorts = Map.groupBy(all, ({ kind }) => kind === 'joinedSync' || kind === 'leftSync');
   const kept = new Set([...sorts.values()].flatMap((events) => events.slice(-EVENTS_MAX)));

@@ -7,9 +7,10 @@
 import { Failure, UNKNOWN_EPOCHS } from '../protocol/mod.ts';
 import { byProgress } from './broker-groups.ts';
 import type { BrokerGroup, Cause } from './commands.ts';
-import type { Occasion } from './election-history.ts';
+import { FENCING_MS, type Occasion } from './election-history.ts';
+import { type Brokers, markLagging } from './fencing.ts';
 import { type Heartbeat, hasMaster, heartbeatOf } from './live-brokers.ts';
-import { completeReplicas, safetyOf } from './safety.ts';
+import { completeReplicas, laggingMaxOf, safetyOf } from './safety.ts';
 
 /** How long controllers without a history listen for brokers, if no number of them is enough. */
 const LISTEN_MS = 3000;
@@ -25,10 +26,7 @@ const NOBODY = { brokerId: undefined, candidates: [], isDesignated: false, mayBe
 const NONE_ALIVE = 'No replica that is in sync is alive';
 const CHANGED = 'Cannot force the election: the group has had another one since the preview';
 
-export interface Situation {
-  readonly group: BrokerGroup;
-  /** The registered brokers that are alive. */
-  readonly alive: readonly Heartbeat[];
+export interface Situation extends Brokers {
   /** How long the group has needed a master. */
   readonly waitedMs: number;
   /** The end of the confirmed records, if the last master could still report it. */
@@ -63,6 +61,11 @@ export function decide(now: Situation, occasion: Occasion, mayBeUnclean: boolean
   return new Failure(isNamed ? 'ElectMasterFailed' : 'MasterNotAvailable', safe);
 }
 
+/** Whether it is too early to say that no broker has every confirmed record. */
+export function isFencing({ group, waitedMs }: Situation): boolean {
+  return laggingMaxOf(group) > 0 && waitedMs < FENCING_MS;
+}
+
 function keepsMaster({ group, alive }: Situation, { why, brokerId, seen }: Occasion): boolean {
   if (why === 'forced') return false;
   if (why === 'stalled') return seen !== group;
@@ -81,11 +84,19 @@ export function endsTerm(group: BrokerGroup, registeredId: number): boolean {
 }
 
 /** `stalled-masters.ts` names only complete brokers, and a person may force any. */
-function mayBeNamed({ group, alive }: Situation, broker: Heartbeat, { why }: Occasion): boolean {
-  if (why !== 'requested' || isNew(group)) return true;
-  const isHandOver = hasMaster(group, alive);
-  const isWhole = broker.logState === 'complete' || (broker.logState === 'restarted' && isHandOver);
-  return isWhole && completeReplicas(group).includes(broker.brokerId);
+function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion): boolean {
+  const { group, alive } = now;
+  if (occasion.why !== 'requested' || isNew(group)) return true;
+  const brokers = isMasterOf(group, occasion.asker) ? alive : markLagging(now);
+  const logState = brokers.find((it) => it.brokerId === brokerId)?.logState;
+  const isWhole = logState === 'complete' || (logState === 'restarted' && hasMaster(group, alive));
+  return isWhole && completeReplicas(group).includes(brokerId);
+}
+
+/** A master that hands over has waited for its successor, and confirms nothing without it. */
+function isMasterOf(group: BrokerGroup, asker: Occasion['asker']): boolean {
+  const isSameEpoch = asker?.masterEpoch === group.masterEpoch && group.masterId !== undefined;
+  return isSameEpoch && asker.startId === safetyOf(group).masterStartId;
 }
 
 /** RocketMQ's brokers ask before their first heartbeat, and do not say that they have restarted. */
@@ -102,13 +113,14 @@ function withJavaBroker({ group, alive }: Situation, { why, brokerId }: Occasion
 
 /** A broker that surely has every confirmed record, or why none is known yet. */
 export function chooseSafely(situation: Situation): Heartbeat | string {
-  const { group, alive } = situation;
+  const { group } = situation;
   if (safetyOf(group).isBlank) return withoutHistory(situation);
+  const alive = markLagging(situation);
   const candidates = alive.filter(({ brokerId }) => completeReplicas(group).includes(brokerId));
   const whole = candidates.filter(({ logState }) => logState === 'complete');
   // Of the brokers that have caught up, one with all its tables serves sooner.
   const certain = chooseBest(whole.filter((it) => !it.isInstalling)) ?? chooseBest(whole);
-  return certain ?? chooseRestarted(situation, candidates);
+  return certain ?? chooseRestarted({ ...situation, alive }, candidates);
 }
 
 /** The live broker with the newest log, whatever it may lack. */
@@ -286,8 +298,15 @@ export function commandFor({ group, alive }: Situation, choice: Choice | undefin
       eligible: keepsOthers ? completeReplicas(group).filter((id) => id !== brokerId) : [],
       requiredCopies,
       masterStartId: startId,
+      ...lagAfter(group, master, keepsOthers),
       lossEpoch: acceptsLoss || !wasWaiting ? lastEpoch + 1 : before.lossEpoch,
       isBlank: before.isBlank && !acceptsLoss && requiredCopies > Math.max(1, intact.length),
     },
   };
+}
+
+/** The brokers that stay eligible are as far behind as they were. */
+function lagAfter(group: BrokerGroup, { logState }: Heartbeat, keepsOthers: boolean) {
+  const laggingMax = keepsOthers ? laggingMaxOf(group) : 0;
+  return laggingMax > 0 && { laggingMax, mayLackTail: logState === 'mayLackTail' };
 }

@@ -1,18 +1,26 @@
 /** The requests that a controller serves. Those about broker groups need the leader. */
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import * as bodies from '../protocol/bodies/mod.ts';
-import { type controllerRequests, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
+import {
+  brokerRequests,
+  type controllerRequests,
+  Failure,
+  isOneway,
+  responseCodes,
+} from '../protocol/mod.ts';
 import { decodeMessage, RaftRefusal, requireMessage } from '../raft/mod.ts';
-import { type Handlers, NO_ANSWER, type Request } from '../remoting/mod.ts';
+import { type Handlers, NO_ANSWER, RemoteRefusal, type Request } from '../remoting/mod.ts';
+import { NetworkError } from '../runtime/mod.ts';
 import { NO_GROUP, UNKNOWN_GROUP } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { controllerSchema } from './config.ts';
 import { chooseBest, endsTerm } from './election-rules.ts';
 import type { Elections } from './elections.ts';
+import { mayConfirm, needsNotice } from './fencing.ts';
 import { hasMaster, heartbeatOf } from './live-brokers.ts';
 import type { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
-import { completeReplicas, masterFieldsOf, safetyOf } from './safety.ts';
+import { completeReplicas, laggingMaxOf, masterFieldsOf, safetyOf } from './safety.ts';
 
 type Table = typeof controllerRequests;
 type Name = keyof Table;
@@ -23,6 +31,8 @@ export type Parts = ControllerParts & { elections: Elections; configFile: string
 
 /** Requests can never change these, whatever `configBlackList` says. */
 const PROTECTED = ['configBlackList', 'configStorePath', 'rocketmqHome'];
+/** Longer than a master waits for its successor. */
+const HAND_OVER_MS = 5000;
 
 export function controllerHandlers(parts: Parts): Handlers<Table> {
   const all: Served = { ...ofBrokers, ...ofOthers };
@@ -49,12 +59,15 @@ const ofBrokers = {
     // After a power cut, the connection to its earlier process looks open, and would lose a notice.
     if (election.live.find(broker) === undefined) client.disconnect(broker.address);
     election.live.onHeartbeat(broker, connection, clock.monotonicMs());
+    election.onHeard(broker);
     if (relay.isAsked(command) && !elections.hasJustWoken) {
       relay.passHeartbeat(command, connection);
       // The notice of the leader does not reach this broker.
       const { group } = election;
       const isKnown = group?.replicas.get(broker.brokerId)?.address === broker.address;
-      if (isKnown && group.masterEpoch > broker.masterEpoch) election.notify(group, broker);
+      const isBehind =
+        isKnown && (group.masterEpoch > broker.masterEpoch || needsNotice(group, broker));
+      if (isBehind) election.notify(group, broker);
     }
     return { remark: 'Heart beat success' };
   },
@@ -93,19 +106,22 @@ const ofBrokers = {
 
   async CONTROLLER_ALTER_SYNC_STATE_SET({ header, body }, { elections }) {
     const { brokerName = '', masterBrokerId = 0, masterEpoch = 0, requiredCopies } = header;
-    const asked = bodies.syncStateSet.decode(body);
+    const asked = { ...bodies.syncStateSet.decode(body), laggingMax: header.laggingMax };
     const change = { brokerName, masterId: masterBrokerId, masterEpoch, ...asked, requiredCopies };
     const group = await elections.of(brokerName).alterSet(change);
     const fields = { ...masterFieldsOf(group), newSyncStateSetEpoch: group.syncStateSetEpoch };
     return { header: fields, body: bodies.syncStateSet.encode(group) };
   },
 
-  async CONTROLLER_ELECT_MASTER({ header }, { elections, groups }) {
-    const { brokerName, designateElect } = header;
+  async CONTROLLER_ELECT_MASTER({ header }, parts) {
+    const [{ brokerName, designateElect }, { elections, groups }] = [header, parts];
     // Java's controllers ask without a broker by sending -1.
     const brokerId = header.brokerId === -1 ? undefined : header.brokerId;
     const why = designateElect === true ? 'requested' : 'notAlive';
-    const outcome = await elections.of(brokerName).hold({ why, brokerId });
+    const election = elections.of(brokerName);
+    const isByPerson = why === 'requested' && header.startId === undefined;
+    const handedOver = isByPerson ? await askForHandOver(election, brokerId, parts) : undefined;
+    const outcome = handedOver ?? (await election.hold({ why, brokerId, asker: header }));
     if (!(outcome instanceof Failure)) return answerToElection(outcome, true);
     const [group, { name, message: remark }] = [groups.find(brokerName), outcome];
     const code = responseCodes.CONTROLLER_MASTER_STILL_EXIST;
@@ -202,6 +218,7 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
         .join(''),
       term: node.term,
       passesOn: true,
+      canFence: true,
     },
   }),
 
@@ -232,6 +249,27 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
     return NO_ANSWER;
   },
 };
+
+/** If replicas in sync may be behind, only their master can wait for the wanted one. */
+async function askForHandOver(
+  election: MasterElection,
+  brokerId: number | undefined,
+  { client, node }: Parts,
+) {
+  await node.readBarrier();
+  const { group } = election;
+  if (!group || laggingMaxOf(group) === 0 || !mayConfirm(group)) return undefined;
+  if (brokerId === undefined || brokerId === group.masterId) return undefined;
+  const { masterAddress = '' } = masterFieldsOf(group);
+  try {
+    const request = { header: { brokerId }, timeoutMs: HAND_OVER_MS };
+    await client.request(masterAddress, brokerRequests.HAND_OVER, request);
+    return election.group;
+  } catch (error) {
+    if (!(error instanceof NetworkError || error instanceof RemoteRefusal)) throw error;
+    return new Failure('ElectMasterFailed', error.message);
+  }
+}
 
 /** Throws a `Failure` if another broker has the id. */
 function requireOwnId({ group, live }: MasterElection, asker: Command<'register-broker'>): void {

@@ -13,9 +13,10 @@ import { type Outcome, UNKNOWN_GROUP } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { causeOf, type Occasion } from './election-history.ts';
 import * as rules from './election-rules.ts';
+import { needsNotice } from './fencing.ts';
 import { type Heartbeat, hasMaster, LiveBrokers } from './live-brokers.ts';
 import type { ControllerParts } from './parts.ts';
-import { masterFieldsOf } from './safety.ts';
+import { laggingMaxOf, masterFieldsOf } from './safety.ts';
 import { StalledMasters } from './stalled-masters.ts';
 
 /** A new leader may not have received heartbeats from all brokers yet. */
@@ -68,6 +69,17 @@ export class MasterElection {
     if (node.isLeader && this.group && hasMaster(this.group, brokers)) void this.#begin({ why });
   }
 
+  /** A heartbeat may complete the fencing, or show that its broker has missed the notice. */
+  onHeard(broker: Heartbeat): void {
+    const { group } = this;
+    if (!this.#parts.node.isLeader || group === undefined || laggingMaxOf(group) === 0) return;
+    this.#fence(
+      group,
+      this.situationOf(group).alive.filter((it) => it.startId === broker.startId),
+    );
+    if (group.masterId === undefined) void this.#begin(this.#findOccasion(group, GRACE_MS));
+  }
+
   /** Rejects with a `Failure` if the command is refused. */
   propose(command: Command): Promise<BrokerGroup> {
     return this.#inTurn(() => this.#commit(command));
@@ -89,7 +101,9 @@ export class MasterElection {
       // not. For others, a member that is not heard must not prevent the removal of a dead one.
       const alive = requiredCopies === undefined ? [...heard, ...group.syncStateSet] : asked;
       const cause = { timestamp: this.#parts.clock.wallMs(), heard };
-      return this.#commit({ kind: 'alter-sync-state-set', ...change, alive, cause });
+      return this.#fence(
+        await this.#commit({ kind: 'alter-sync-state-set', ...change, alive, cause }),
+      );
     });
   }
 
@@ -113,15 +127,18 @@ export class MasterElection {
     const nowMs = this.#parts.clock.monotonicMs();
     const alive = this.live.alive.filter(({ brokerId }) => group.replicas.has(brokerId));
     const waitedMs = nowMs - (this.#waiting.sinceMs ?? nowMs);
-    return { group, alive, waitedMs, confirmed: this.live.lastOfStoppedMaster(group) };
+    const steadyMs = nowMs - Math.max(...alive.map(({ sinceMs }) => sinceMs));
+    return { group, alive, waitedMs, steadyMs, confirmed: this.live.lastOfStoppedMaster(group) };
   }
 
   /** Decides, and notes since when and why the group waits. */
   choose(situation: rules.Situation, occasion: Occasion): rules.Choice | Failure {
-    const choice = rules.decide(situation, occasion, this.#parts.config.enableElectUncleanMaster);
+    const isFencing = rules.isFencing(situation);
+    const mayBeUnclean = this.#parts.config.enableElectUncleanMaster && !isFencing;
+    const choice = rules.decide(situation, occasion, mayBeUnclean);
     if (!(choice instanceof Failure) || choice.name !== 'MasterNotAvailable') return choice;
     this.#waiting.sinceMs ??= this.#parts.clock.monotonicMs();
-    this.#warnOnce('Cannot elect a master', choice.message);
+    if (!isFencing) this.#warnOnce('Cannot elect a master', choice.message);
     return choice;
   }
 
@@ -133,6 +150,11 @@ export class MasterElection {
     const fields = request.encode({ ...masterFieldsOf(group), brokerName });
     const body = syncStateSet.encode(group);
     client.notify(address, { code, fields, body }).catch(() => undefined);
+  }
+
+  #fence(group: BrokerGroup, brokers = this.situationOf(group).alive): BrokerGroup {
+    for (const broker of brokers) if (needsNotice(group, broker)) this.notify(group, broker);
+    return group;
   }
 
   #findOccasion(group: BrokerGroup, ledMs: number): Occasion | undefined {
@@ -174,7 +196,7 @@ export class MasterElection {
     const cause = causeOf(now.group, occasion, clock.wallMs());
     if (choice instanceof Failure) {
       const hasEnded = choice.name === 'MasterNotAvailable' && formerId !== undefined;
-      if (hasEnded) await this.#commit(rules.commandFor(now, undefined, cause));
+      if (hasEnded) this.#fence(await this.#commit(rules.commandFor(now, undefined, cause)));
       return choice;
     }
     if (occasion.why === 'stalled') {

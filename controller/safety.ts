@@ -1,5 +1,6 @@
 /**
- * Which brokers have every confirmed record: those of the SyncStateSet, and eligible ones.
+ * Which brokers have every confirmed record: those of the SyncStateSet, and eligible ones. The master
+ * may announce that up to `laggingMax` of them are behind (`fencing.ts`).
  *
  * A master confirms nothing while its SyncStateSet is smaller than `requiredCopies`. So the brokers
  * that leave such a set, or that an election leaves out of it, stay complete. They are eligible: the
@@ -15,7 +16,11 @@ export function safetyOf(group: BrokerGroup): Safety {
   return { eligible: [], requiredCopies: 0, lossEpoch: masterEpoch, isBlank: masterEpoch === 0 };
 }
 
-/** The brokers that had every confirmed record when they last ran. */
+export function laggingMaxOf(group: BrokerGroup): number {
+  return safetyOf(group).laggingMax ?? 0;
+}
+
+/** The brokers that had every confirmed record when they last ran, except for `laggingMax`. */
 export function completeReplicas(group: BrokerGroup): number[] {
   return [...group.syncStateSet, ...safetyOf(group).eligible].filter((id) =>
     group.replicas.has(id),
@@ -47,7 +52,10 @@ export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sy
   }
   // Version 0.1 refuses the same set, so its epoch must not change.
   const syncStateSetEpoch = group.syncStateSetEpoch + Number(!isSame);
-  const safety = { ...safetyAfterChange(group, next, requiredCopies), syncStateSetEpoch };
+  const after = safetyAfterChange(group, next, requiredCopies);
+  // The master knows only its members. The brokers that have left are as far behind as they were.
+  const { laggingMax } = after.eligible.length > 0 ? after : command;
+  const safety = { ...after, laggingMax, syncStateSetEpoch };
   return { ...group, syncStateSet: next, syncStateSetEpoch, safety };
 }
 
@@ -71,7 +79,15 @@ export function safetyAfterChange(group: BrokerGroup, set: readonly number[], re
 export function masterFieldsOf(group: BrokerGroup) {
   const { masterEpoch, masterId: masterBrokerId, replicas, syncStateSetEpoch } = group;
   const masterAddress = replicas.get(masterBrokerId ?? Number.NaN)?.address;
-  const { eligible, lossEpoch, masterStartId, requiredCopies } = safetyOf(group);
+  const {
+    eligible,
+    laggingMax = 0,
+    lossEpoch,
+    masterStartId,
+    mayLackTail,
+    requiredCopies,
+  } = safetyOf(group);
   const master = { masterBrokerId, masterAddress, masterEpoch, masterStartId, syncStateSetEpoch };
-  return { ...master, requiredCopies, lossEpoch, hasEligibleReplicas: eligible.length > 0 };
+  const hasEligibleReplicas = eligible.length > 0;
+  return { ...master, requiredCopies, laggingMax, lossEpoch, mayLackTail, hasEligibleReplicas };
 }

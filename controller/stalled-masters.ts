@@ -5,6 +5,7 @@
  */
 import type { BrokerGroup } from './commands.ts';
 import { chooseBest, chooseSafely } from './election-rules.ts';
+import { markLagging } from './fencing.ts';
 import type { Heartbeat } from './live-brokers.ts';
 import { safetyOf } from './safety.ts';
 
@@ -44,7 +45,9 @@ export class StalledMasters {
 function candidatesOf(group: BrokerGroup, alive: readonly Heartbeat[]): readonly Heartbeat[] {
   const others = alive.filter(({ brokerId }) => brokerId !== group.masterId);
   if (others.length < safetyOf(group).requiredCopies) return [];
-  const eligible = others.filter(({ brokerId }) => safetyOf(group).eligible.includes(brokerId));
+  const eligible = markLagging({ group, alive }).filter(({ brokerId }) =>
+    safetyOf(group).eligible.includes(brokerId),
+  );
   const certain = eligible.filter(({ logState }) => logState === 'complete');
   if (certain.length > 0) return certain;
   // Brokers that have restarted cannot catch up with a master that they do not reach.

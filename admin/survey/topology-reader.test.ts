@@ -123,7 +123,7 @@ describe('a group with controllers', () => {
     expect(healthy.kinds).toEqual([]);
     expect(healthy.topology.controllers.map(({ id }) => id)).toEqual(['c0', 'c1', 'c2']);
     expect(healthy.topology.brokerGroups).toMatchObject([
-      { mode: 'controller', implementation: 'gantry', lossesTolerated: 2, inSyncMin: 2 },
+      { mode: 'controller', implementation: 'gantry', lossesTolerated: 1, inSyncMin: 2 },
     ]);
     const [former, formerMasterId] = [group.master, group.idOf(group.master)];
     former.kill();

@@ -133,9 +133,10 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
   const isElastic = isOn('enableAutoInSyncReplicas') && isOn('enableSlaveActingMaster');
   const majority = Math.floor(dledgerPeers.size / 2) + 1;
   const least = count('minInSyncReplicas');
+  const awaited = awaitedOf(isOn, least);
   const [copies, inSyncMin] = {
     configured: [configured, isElastic ? Math.min(least, configured) : configured] as const,
-    controller: [count('inSyncReplicas'), least] as const,
+    controller: [awaited === 'majority' ? least : count('inSyncReplicas'), least] as const,
     dledger: [majority, majority] as const,
   }[mode];
   return {
@@ -144,12 +145,18 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
     controllers: mode === 'controller' ? list('controllerAddr') : [],
     dledgerId: mode === 'dledger' && ownNumber !== undefined ? Number(ownNumber) + 1 : undefined,
     dledgerPeers,
-    waitsForAll: mode === 'controller' && isOn('allAckInSyncStateSet'),
+    waitsForAll: awaited === 'all',
     copies,
     inSyncMin,
     mayWrite: (Number(all.get('brokerPermission') ?? PERMISSION.write) & PERMISSION.write) !== 0,
     retentionMs: Number.isNaN(hours) ? null : hours * 3_600_000,
   };
+}
+
+/** Which brokers of the SyncStateSet senders surely wait for. */
+function awaitedOf(isOn: (key: string) => boolean, inSyncMin: number) {
+  if (modeOf(isOn) !== 'controller' || !isOn('allAckInSyncStateSet')) return 'none';
+  return isOn('enableMajorityAck') && inSyncMin > 1 ? 'majority' : 'all';
 }
 
 function addressesOf(all: ReadonlyMap<string, string>) {

@@ -12,6 +12,9 @@ import { sendBothShapes } from './one-copy.ts';
 const POLL_MS = 10;
 const COPY_MS_MAX = 180_000;
 const CATCH_UP_MS = 2000;
+/** A slow replica stands still again and again, and runs for a moment in between. */
+const SLOW_MS = 50;
+const RUNNING_MS = 10;
 
 const common = { tier: 'long', needs: [SENDS] } as const;
 
@@ -28,6 +31,16 @@ export const replicaParts = {
     session: 'quorum',
     families: ALL_BROKERS,
     run: (run) => sendBothShapes(run, 'quorum'),
+  },
+  'quorum-frozen': {
+    ...common,
+    session: 'quorum',
+    families: ['gantry'],
+    run: async (run) => ({
+      quorumMax: (await sendPaced(run)).maxMs,
+      quorumFrozenMax: (await sendBesideFrozenSlave(run)).maxMs,
+      quorumSlowMax: (await sendBesideFrozenSlave(run, SLOW_MS)).maxMs,
+    }),
   },
   async: {
     ...common,
@@ -82,18 +95,29 @@ async function copyToEmptyReplica({ bench }: Run): Promise<Figures> {
 }
 
 const sendPaced = (run: Run): Promise<Load> =>
-  send(run, { connections: 4, ratePerSecond: 5000, seconds: 3 * run.size.seconds, warmSeconds: 0 });
+  send(run, { connections: 4, ratePerSecond: 5000, seconds: 6 * run.size.seconds, warmSeconds: 0 });
 
-/** The slave stops for all but the first sixth of the load. */
-async function sendBesideFrozenSlave(run: Run): Promise<Load> {
+/** The slave stops in periods of `frozenMs` for five sixths of the load, and catches up in the rest. */
+async function sendBesideFrozenSlave(run: Run, frozenMs = run.size.seconds * 5000): Promise<Load> {
   const [slave] = run.bench.slaves;
   if (slave === undefined) throw new Error('The group has no slave');
-  const freezing = setTimeout(() => process.kill(slave.pid, 'SIGSTOP'), run.size.seconds * 500);
+  const freeze = async (): Promise<void> => {
+    await sleep(run.size.seconds * 250);
+    for (
+      const untilMs = performance.now() + run.size.seconds * 5000;
+      performance.now() < untilMs;
+    ) {
+      process.kill(slave.pid, 'SIGSTOP');
+      await sleep(frozenMs);
+      process.kill(slave.pid, 'SIGCONT');
+      await sleep(RUNNING_MS);
+    }
+    await sleep(CATCH_UP_MS);
+  };
+  const freezing = freeze();
   try {
     return await sendPaced(run);
   } finally {
-    clearTimeout(freezing);
-    process.kill(slave.pid, 'SIGCONT');
-    await sleep(CATCH_UP_MS);
+    await freezing;
   }
 }

@@ -133,8 +133,8 @@ export class ControllerRegistration {
 
   /** Call it often with `onlyNews`: an election should not wait for the next regular heartbeat. */
   sendHeartbeat({ onlyNews = false } = {}): void {
-    const { follower, journal } = this.#replication;
-    const news = `${follower.logState} ${journal().isInstalled} ${this.#set.epoch}`;
+    const { core, follower, journal } = this.#replication;
+    const news = `${follower.logState} ${journal().isInstalled} ${core.epoch} ${this.#set.epoch}`;
     if (!this.isRegistered || (onlyNews && news === this.#reportedNews)) return;
     this.#reportedNews = news;
     this.#controllers.broadcast(rows.BROKER_HEARTBEAT, this.header);

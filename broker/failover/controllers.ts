@@ -32,6 +32,8 @@ export class Controllers {
   #route: Route | undefined;
   /** The controllers that gave no answer since the leader last gave one directly. */
   readonly #failed = new Set<string>();
+  /** The controllers whose last answer said that they can fence brokers. */
+  readonly #fencing = new Set<string>();
 
   /**
    * `client` closes a connection whose answer is late, and controllers take a broker without
@@ -59,6 +61,18 @@ export class Controllers {
       if (error instanceof NetworkError) this.#failed.add(address);
       if (isOther || error instanceof NetworkError) this.#route = undefined;
       throw error;
+    }
+  }
+
+  /** Any of them may hold the next election. */
+  get canAllFence(): boolean {
+    return this.#config.controllerAddr.every((it) => this.#fencing.has(formatAddress(it)));
+  }
+
+  /** Keeps `canAllFence` current while controllers are upgraded or rolled back. */
+  checkVersions(): void {
+    for (const it of this.#config.controllerAddr) {
+      this.#askWho(formatAddress(it)).catch(requireExpected);
     }
   }
 
@@ -107,7 +121,9 @@ export class Controllers {
 
   async #askWho(address: string) {
     const { CONTROLLER_GET_METADATA_INFO: row } = controllerRequests;
-    return (await this.#client.request(address, row, { header: {}, timeoutMs: ASK_MS })).header;
+    const { header } = await this.#client.request(address, row, { header: {}, timeoutMs: ASK_MS });
+    this.#fencing[header.canFence === true ? 'add' : 'delete'](address);
+    return header;
   }
 }
 

@@ -30,6 +30,7 @@ import { SyncStateSet } from './sync-state-set.ts';
 const TICK_MS = 25;
 const REGISTER_RETRY_MS = 300;
 const PORT_RETRY_MS = 50;
+const VERSIONS_MS = 1000;
 const PROBE_MS = 500;
 /** A replica that has just joined tells the controllers within this time that its log is complete. */
 const REPORT_MS_MAX = 500;
@@ -94,6 +95,11 @@ export class ControllerElections implements Elections {
     const { config, every } = this.#replication;
     every(config.brokerHeartbeatInterval, () => this.#registration.sendHeartbeat());
     every(config.syncBrokerMetadataPeriod, () => this.#sync());
+    every(VERSIONS_MS, () => {
+      if (this.#replication.isLeading && this.quorum.wantsMajority) {
+        this.#controllers.checkVersions();
+      }
+    });
     every(LISTING_MS, () => void this.#findListed());
     every(TICK_MS, () => {
       this.#replication.tick(TICK_MS);
@@ -114,6 +120,9 @@ export class ControllerElections implements Elections {
     else if (isElected && isLeading) this.quorum.follow(state);
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
+    // The controllers may be waiting for the final end of this log.
+    if (!core.isElected) this.quorum.epoch = state.syncStateSetEpoch;
+    this.#registration.sendHeartbeat({ onlyNews: true });
   }
 
   async elect(successor?: number): Promise<ElectionResult> {
@@ -163,6 +172,8 @@ export class ControllerElections implements Elections {
     const mayUseSpare = this.#fullEpoch === masterEpoch;
     this.contact = 'electors';
     this.quorum.begin(state);
+    if (state.mayLackTail === true) this.#replication.state.noteLack('lost');
+    if (this.quorum.wantsMajority) this.#controllers.checkVersions();
     if (this.#replication.lead(masterEpoch, mayUseSpare, { masterEpoch }) || mayUseSpare) return;
     // If the others could take no sends either, consumers need this broker as their master.
     void this.countDisks().then((disks) => {

@@ -31,7 +31,7 @@ const defects: readonly Defect[] = [
         planted.use(
           replace(SyncStateSet.prototype, name, (real, set) => (known?: unknown) => {
             real(known as never);
-            set.voters = set.electable;
+            set.next = [];
           }),
         );
       }

@@ -41,8 +41,11 @@ function masterOf(runtime: Runtime, ask: () => Promise<never>, promisedEnd = 100
     set.update();
   };
   // Broker 3 has the shortest log.
-  const limit = () =>
-    reachedBy(set.votes, set.voters, 1, { endOf: (id) => (id === 2 ? 700 : 400) });
+  const reports = { endOf: (id: number) => (id === 2 ? 700 : 400) };
+  const limit = () => {
+    const rules = set.votes > 0 ? [set, ...set.next] : [];
+    return Math.min(...rules.map(({ voters, votes }) => reachedBy(votes, voters, 1, reports)));
+  };
   return { config, limit, set, want };
 }
 
@@ -50,6 +53,7 @@ function known(syncStateSet: number[], syncStateSetEpoch: number, hasEligibleRep
   return { masterEpoch: 1, syncStateSet, syncStateSetEpoch, hasEligibleReplicas };
 }
 
+const awaited = (set: SyncStateSet) => [...new Set([set, ...set.next].flatMap((it) => it.voters))];
 const lose = () => Promise.reject(new NetworkError('TimedOut', 'no answer'));
 
 test('senders wait for whoever the controller may elect, also while its answer is missing', () =>
@@ -59,16 +63,18 @@ test('senders wait for whoever the controller may elect, also while its answer i
       want([1, other]);
       await sleep(runtime.clock, 200);
     }
+    want([1]);
     // This says nothing of the changes: it may be older than they are.
     set.follow(known([1], 4));
-    expect(set.voters).toEqual([1, 2, 3]);
+    expect(awaited(set)).toEqual([1, 2, 3]);
     set.follow(known([1, 2], 5));
-    expect(set.voters).toEqual([1, 2]);
+    want([1, 2]);
+    expect(awaited(set)).toEqual([1, 2]);
   }));
 
 test('a broker holds back the confirm offset from before it joins until the controller has removed it', () =>
   simulated(1, async (runtime) => {
-    const { config, limit, set, want } = masterOf(runtime, lose);
+    const { config, limit, set, want } = masterOf(runtime, lose, 500);
     set.follow(known([1, 2], 5));
     want([1, 2], [3]);
     expect(limit()).toBe(400);
@@ -105,17 +111,19 @@ test('senders wait for a proposed replica until it is sure that it cannot be ele
       Promise.reject(refusal(CONTROLLER_FENCED_MASTER_EPOCH)),
     );
     refused.want([1, 2]);
+    refused.want([1]);
     await sleep(clock, 10);
-    expect(refused.set.voters).toEqual([1]);
+    expect(awaited(refused.set)).toEqual([1]);
 
     // A controller that no longer leads may have passed the proposal on.
     const { set, want } = masterOf(runtime, () => Promise.reject(refusal(CONTROLLER_NOT_LEADER)));
     want([1, 2]);
     await sleep(clock, 10);
-    expect(set.voters).toEqual([1, 2]);
+    want([1]);
+    expect(awaited(set)).toEqual([1, 2]);
     // The next one says that nothing has changed.
     set.settle(clock.monotonicMs(), 4);
-    expect(set.voters).toEqual([1]);
+    expect(awaited(set)).toEqual([1]);
   });
 });
 
@@ -129,8 +137,9 @@ test('a state that a controller told before it took a proposal does not undo tha
     await sleep(clock, 200);
     const askedMs = clock.monotonicMs();
     want([1, 2]);
+    want([1]);
     set.settle(askedMs, 4);
-    expect(set.voters).toEqual([1, 2]);
+    expect(awaited(set)).toEqual([1, 2]);
   });
 });
 
@@ -146,8 +155,9 @@ test('a state that was asked for before the last refusal does not undo that prop
     await sleep(clock, 10);
     want([1, 2]);
     await sleep(clock, 10);
+    want([1]);
     set.settle(askedMs, 4);
-    expect(set.voters).toEqual([1, 2]);
+    expect(awaited(set)).toEqual([1, 2]);
   });
 });
 
@@ -160,10 +170,10 @@ test('senders wait for a replica that lacks only what they were told is safe, th
     };
     const { set } = masterOf(runtime, ask, 101);
     set.update();
-    expect([set.voters, asked.length]).toEqual([[1, 2], 0]);
+    expect([awaited(set), asked.length]).toEqual([[1, 2], 0]);
     const later = masterOf(runtime, ask, 100);
     later.set.update();
-    expect([later.set.voters, asked.length]).toEqual([[1, 2], 1]);
+    expect([awaited(later.set), asked.length]).toEqual([[1, 2], 1]);
     return Promise.resolve();
   });
 });

@@ -1,17 +1,18 @@
 /**
- * The SyncStateSet: the brokers of a group that have every acknowledged message. Controllers elect
- * the master only from this set, and the master waits for every member before it answers a sender.
- * This is the master's view of it. It proposes what `../replication/sync-state-policy.ts` wants.
+ * The SyncStateSet: the brokers of a group that keep up with its log. Controllers elect the master only
+ * from this set, and know how many members may lack a confirmed record: `laggingMax`. That is 0 unless
+ * the master waits for a majority only. This is the master's view. It proposes what
+ * `../replication/sync-state-policy.ts` wants.
  *
- * Invariant: senders wait for every replica that the controllers may elect. So while a proposal is
- * on its way, or its answer was lost, they wait for both the old set and the new one. And
- * while brokers outside the set can be elected (`controller/safety.ts`), no sender is answered.
+ * Invariant: all confirmed records meet every rule that the controllers may elect by. So while a
+ * proposal is on its way, or its answer was lost, senders wait for both the old rule and the new one.
+ * And while brokers outside the set can be elected (`controller/safety.ts`), no sender is answered.
  */
 import { syncStateSet as setBody } from '../../protocol/bodies/mod.ts';
 import { controllerRequests } from '../../protocol/mod.ts';
 import { assert, NetworkError } from '../../runtime/mod.ts';
 import { requireExpected } from '../replication/members.ts';
-import { type Quorum, reachedBy } from '../replication/quorum.ts';
+import { type Quorum, type Rule, reachedBy } from '../replication/quorum.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { GroupState } from './controller-registration.ts';
 import { type Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
@@ -31,15 +32,17 @@ export class SyncStateSet implements Quorum {
   electable: readonly number[] = [];
   /** Increases with each change of the members. */
   epoch = -1;
-  /** The members, all that were proposed since the last change, and those that are about to join. */
-  voters: readonly number[] = [];
+  /** The wanted rule, and all that were proposed since the last change. */
+  next: readonly Rule[] = [];
   readonly #replication: Replication;
   readonly #owner: Owner;
-  #proposed: readonly number[] = [];
-  #joining: readonly number[] = [];
+  #proposed: readonly Rule[] = [];
+  #wanted: Rule = { voters: [], votes: 0 };
   #hasEligibleReplicas = false;
-  /** The copies for an acknowledgement, as the controllers know them. */
-  #announcedCopies: number | undefined;
+  /** As the controllers have last told them; undefined if they do not know these fields. */
+  #announced: Pick<GroupState, 'laggingMax' | 'requiredCopies'> = {};
+  /** The controllers surely allow for so many members that are behind. */
+  #laggingMax = 0;
   #masterEpoch = 0;
   #isProposing = false;
   #nextProposalMs = 0;
@@ -51,11 +54,23 @@ export class SyncStateSet implements Quorum {
     this.#owner = owner;
   }
 
+  get voters(): readonly number[] {
+    return this.electable;
+  }
+
   /** Nothing is confirmed while the set is too small. */
   get votes(): number {
-    const isEnough = this.electable.length >= this.inSyncMin && !this.#hasEligibleReplicas;
+    const { length } = this.electable;
     if (!this.#replication.config.allAckInSyncStateSet) return 0;
-    return this.voters.length + Number(!isEnough);
+    return Math.max(
+      this.inSyncMin,
+      this.#hasEligibleReplicas ? length + 1 : length - this.#laggingMax,
+    );
+  }
+
+  get wantsMajority(): boolean {
+    const { allAckInSyncStateSet, enableMajorityAck } = this.#replication.config;
+    return allAckInSyncStateSet && enableMajorityAck && this.inSyncMin > 1;
   }
 
   get copies(): number {
@@ -70,8 +85,7 @@ export class SyncStateSet implements Quorum {
   /** This broker was elected. */
   begin(known: GroupState): void {
     this.#masterEpoch = known.masterEpoch;
-    this.#unsureUntilMs = undefined;
-    this.#joining = [];
+    this.#wanted = allOf(known.syncStateSet);
     this.#take(known);
   }
 
@@ -85,7 +99,9 @@ export class SyncStateSet implements Quorum {
     } else if (known.syncStateSetEpoch === this.epoch) {
       // Within an epoch, brokers only stop being eligible.
       this.#hasEligibleReplicas &&= known.hasEligibleReplicas === true;
-      this.#announcedCopies = known.requiredCopies;
+      this.#announced = known;
+      // This answer may be older than the last proposal.
+      this.#laggingMax = Math.min(this.#laggingMax, known.laggingMax ?? 0);
     }
     this.#replication.step({ kind: 'quorumChanged' });
   }
@@ -102,70 +118,102 @@ export class SyncStateSet implements Quorum {
   update(): void {
     const { config, core, epochs, runtime, store } = this.#replication;
     const { joining, members } = core.caughtUp;
-    if (joining.join() !== this.#joining.join()) this.#waitFor(this.#proposed, joining);
+    const wanted = this.#ruleFor([...members, ...joining]);
+    if (!isSame(wanted, this.#wanted)) this.#waitFor(this.#proposed, wanted);
     if (this.#isProposing || runtime.clock.monotonicMs() < this.#nextProposalMs) return;
     // Replicas do not wait for their disks. So the former master stays eligible until this one has.
     const inheritedEnd = epochs.last?.start ?? 0;
     if (config.flushDiskType === 'SYNC_FLUSH' && store.flushedEnd < inheritedEnd) return;
-    this.#proposeIfNew(members);
+    const ready = [wanted, this.#ruleFor(members)].find((rule) => this.#isMet(rule));
+    if (ready !== undefined && this.#isNew(ready)) this.#begin(ready);
   }
 
   #take(known: GroupState): void {
     this.electable = known.syncStateSet;
     this.epoch = known.syncStateSetEpoch;
     this.#hasEligibleReplicas = known.hasEligibleReplicas === true;
-    this.#announcedCopies = known.requiredCopies;
+    this.#announced = known;
+    this.#laggingMax = this.#hasEligibleReplicas ? 0 : (known.laggingMax ?? 0);
+    this.#unsureUntilMs = undefined;
     this.#waitFor([]);
   }
 
-  #waitFor(proposed: readonly number[], joining = this.#joining): void {
-    this.#proposed = [...new Set(proposed)];
-    this.#joining = joining;
-    this.voters = [...new Set([...this.electable, ...proposed, ...joining])];
+  #waitFor(proposed: readonly Rule[], wanted = this.#wanted): void {
+    this.#proposed = proposed;
+    this.#wanted = wanted;
+    this.next = [...proposed, wanted];
     this.#replication.schedule();
   }
 
-  #proposeIfNew(members: readonly number[]): void {
-    const { ownId, promisedEnd, replicas, requiredCopies } = this.#replication;
-    const haveAll = (ids: readonly number[]): boolean =>
-      reachedBy(ids.length, ids, ownId, replicas) >= promisedEnd;
-    const added = members.filter((id) => !this.electable.includes(id));
-    const isSame = added.length === 0 && members.length === this.electable.length;
-    // After a change from a master that does not wait, members may still lack earlier messages.
-    const copies = this.#announcedCopies === 0 && !haveAll(members) ? 0 : requiredCopies;
-    const mayResume = this.#hasEligibleReplicas && members.length >= copies;
-    if (isSame && !mayResume && (this.#announcedCopies ?? copies) === copies) return;
-    assert(haveAll(added), 'new members with all promised messages');
-    assert(members.includes(ownId), 'a master in its own SyncStateSet');
-    // The controllers may elect the new members at once.
-    this.#waitFor([...this.#proposed, ...added]);
-    this.#isProposing = true;
-    void this.#propose(members, copies)
-      .catch((error: unknown) => this.#onFailure(requireExpected(error)))
-      .finally(() => (this.#isProposing = false));
+  #ruleFor(ids: readonly number[]): Rule {
+    const [{ ownId, replicas }, { inSyncMin }, all] = [this.#replication, this, allOf(ids)];
+    const isMajority = inSyncMin < all.votes && all.votes < 2 * inSyncMin;
+    if (!isMajority || !this.wantsMajority || this.#announced.laggingMax === undefined) return all;
+    const canBeFenced = ids.every((id) => id === ownId || replicas.canBeFenced(id));
+    return canBeFenced && this.#owner.controllers.canAllFence ? { ...all, votes: inSyncMin } : all;
   }
 
-  async #propose(syncStateSet: readonly number[], requiredCopies: number): Promise<void> {
-    const { config, ownId, runtime } = this.#replication;
-    const masterEpoch = this.#masterEpoch;
+  #isMet({ voters, votes }: Rule): boolean {
+    const { ownId, promisedEnd, replicas } = this.#replication;
+    return reachedBy(votes, voters, ownId, replicas) >= promisedEnd;
+  }
+
+  #isNew({ voters, votes }: Rule): boolean {
+    const { requiredCopies } = this.#replication;
+    if (!isSame(allOf(voters), allOf(this.electable))) return true;
+    if ((this.#announced.requiredCopies ?? requiredCopies) !== requiredCopies) return true;
+    if (this.#hasEligibleReplicas) return voters.length >= requiredCopies;
+    const lagging = voters.length - votes;
+    return lagging !== this.#laggingMax || lagging !== (this.#announced.laggingMax ?? 0);
+  }
+
+  #begin(rule: Rule): void {
+    assert(rule.voters.includes(this.#replication.ownId), 'a master in its own SyncStateSet');
+    const before = this.#proposed;
+    // If the set becomes too small, the controllers compare the logs as they are now.
+    const isTooSmall = rule.voters.length < this.inSyncMin;
+    const awaited = isTooSmall ? allOf([...this.electable, ...rule.voters]) : rule;
+    if (!before.some((it) => isSame(it, awaited))) this.#waitFor([...before, awaited]);
+    this.#isProposing = true;
+    void this.#propose(rule)
+      .catch((error: unknown) => this.#onFailure(requireExpected(error)))
+      .finally(() => {
+        this.#isProposing = false;
+        if (this.#unsureUntilMs === undefined) this.#waitFor([]);
+      });
+  }
+
+  async #propose({ voters: syncStateSet, votes }: Rule): Promise<void> {
+    const { config, ownId, requiredCopies, runtime } = this.#replication;
+    const [masterEpoch, laggingMax] = [this.#masterEpoch, syncStateSet.length - votes];
     const own = { brokerName: config.brokerName, masterBrokerId: ownId, masterEpoch };
     const answer = await this.#owner.controllers.ask(ALTER, {
-      header: { ...own, requiredCopies, invokeTime: runtime.clock.wallMs() },
+      header: { ...own, requiredCopies, laggingMax, invokeTime: runtime.clock.wallMs() },
       body: setBody.encode({ syncStateSet, syncStateSetEpoch: this.epoch }),
     });
     if (masterEpoch !== this.#masterEpoch) return;
-    this.#unsureUntilMs = undefined;
+    this.#laggingMax = laggingMax;
     this.follow({ ...answer.header, ...setBody.decode(answer.body), masterEpoch });
   }
 
   #onFailure(error: Error): void {
     const nowMs = this.#replication.runtime.clock.monotonicMs();
     this.#nextProposalMs = nowMs + RETRY_MS;
-    if (error instanceof NetworkError) this.#unsureUntilMs = nowMs + UNSURE_MS;
+    const mayHaveArrived = error instanceof NetworkError && error.code !== 'Refused';
+    if (mayHaveArrived) this.#unsureUntilMs = nowMs + UNSURE_MS;
     // A former leader may have replicated the proposal: only the next leader knows.
     else if (isRefusal(error, 'CONTROLLER_NOT_LEADER')) {
       this.#unsureUntilMs = Math.max(this.#unsureUntilMs ?? 0, nowMs);
-    } else if (this.#unsureUntilMs === undefined) this.#waitFor([]);
+    }
     this.#owner.onRefused();
   }
+}
+
+function allOf(ids: readonly number[]): Rule {
+  const voters = [...new Set(ids)].sort((one, other) => one - other);
+  return { voters, votes: voters.length };
+}
+
+function isSame(one: Rule, other: Rule): boolean {
+  return one.votes === other.votes && one.voters.join() === other.voters.join();
 }

@@ -102,7 +102,12 @@ export const electing = {
   allAckInSyncStateSet: flag({
     fallback: true,
     live: true,
-    doc: 'With a controller, whether a sender is answered only when every replica that may be elected has the message. Without it, which is the default of RocketMQ, an election can lose acknowledged messages.',
+    doc: 'With a controller, whether a sender is answered only when no election can lose the message: every replica in sync has it, or see `enableMajorityAck`. Without it, which is the default of RocketMQ, an election can lose acknowledged messages.',
+  }),
+  enableMajorityAck: flag({
+    fallback: true,
+    live: true,
+    doc: 'With `allAckInSyncStateSet`, whether a sender waits for only `minInSyncReplicas` brokers, if these are a majority of those in sync. It has no effect while a broker in sync or a controller is RocketMQ or older than Gantry 0.3. An option of Gantry.',
   }),
   minInSyncReplicas: integer({
     fallback: 1,

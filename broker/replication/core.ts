@@ -5,11 +5,12 @@
  *
  * A failover:
  *
- * 1. A master confirms a record when its quorum has it (`confirmLimit`): all of the SyncStateSet with
- *    controllers, a majority with Raft. Only then is the sender answered, and only then do consumers
+ * 1. A master confirms a record when its quorum has it (`confirmLimit`): a majority, or with some
+ *    settings all of the SyncStateSet. Only then is the sender answered, and only then do consumers
  *    see it. Elections choose a broker with all such records, except with `Async` or by force.
- * 2. The electors miss the master's heartbeats. One broker gets `won` with a higher epoch. It stops
- *    copying, saves where its epoch begins, and only then becomes the master and gets the clients.
+ * 2. The electors miss the master's heartbeats. If a majority was enough, the brokers first get `lost`
+ *    without a master, so that their logs stand still and can be compared. One gets `won` with a higher
+ *    epoch. It saves where its epoch begins, and only then becomes the master and gets the clients.
  * 3. The others get `lost`. They leave the former master, which cannot make its quorum smaller by
  *    itself. So it confirms nothing more, even if it never hears of the election. They cut what the
  *    new master lacks, and copy the rest. `log-fit.ts` refuses that if it would break a promise.
@@ -126,14 +127,19 @@ export class ReplicaCore {
   }
 
   /** On a master: up to where the log may be confirmed. It may be infinite, and allocates nothing. */
-  confirmLimit({ electable, voters, votes }: Quorum, ownId: number, replicas: Reports): number {
+  confirmLimit(quorum: Quorum, ownId: number, replicas: Reports): number {
+    const { electable, next, voters, votes } = quorum;
     let limit = reachedBy(votes, voters, ownId, replicas);
     const office = this.#office;
     if (office === undefined) return votes > 0 ? 0 : limit;
     // A log with a newer epoch could still win, and replace an older record that a majority has.
-    if (electable === 'majority' && limit <= office.start) return 0;
-    if (votes > 0) return limit;
-    // A hand-over loses nothing even if the rule waits for nobody.
+    if (electable === 'majority') return limit > office.start ? limit : 0;
+    if (votes > 0 && next !== undefined) {
+      for (const rule of next) {
+        limit = Math.min(limit, reachedBy(rule.votes, rule.voters, ownId, replicas));
+      }
+    }
+    // Controllers elect a successor without comparing its log with others.
     for (const { id } of office.successors) limit = Math.min(limit, replicas.endOf(id));
     return limit;
   }

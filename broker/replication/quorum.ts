@@ -1,14 +1,19 @@
 /** The rule for how many copies a record needs. It is read in every turn, so nothing here allocates. */
 
-export interface Quorum {
-  /** A record is confirmed when `votes` of these brokers have it. With more votes than voters, none is. */
+/** A record is confirmed when `votes` of these brokers have it. With more votes than voters, none is. */
+export interface Rule {
   readonly voters: readonly number[];
   readonly votes: number;
+}
+
+export interface Quorum extends Rule {
+  /** Rules that the electors may adopt at any moment. A record must meet them too. */
+  readonly next?: readonly Rule[];
   /** A sender also waits until any so many brokers have its message, the master included. */
   readonly copies: number;
   /** Sends are refused while fewer brokers are in sync. */
   readonly inSyncMin: number;
-  /** Who may be elected: each of these brokers, or the best log among a majority of the voters. */
+  /** Who may be elected: one of these brokers, or the best log among a majority of the voters. */
   readonly electable: readonly number[] | 'majority';
 }
 

@@ -13,8 +13,8 @@ export interface WantedSet {
   readonly members: readonly number[];
   /**
    * Replicas that follow closely but are not members yet, including those that may join now.
-   * Senders must already wait for them. Otherwise, under load, a replica would never have all
-   * acknowledged messages.
+   * Unless members may lag, senders must already wait for them. Otherwise, under load, a replica
+   * would never have all acknowledged messages.
    */
   readonly joining: readonly number[];
 }

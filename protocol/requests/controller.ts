@@ -41,6 +41,7 @@ export const controllerRequests = {
       invokeTime: optional(long),
       /** Only in Gantry. */
       requiredCopies: optional(int),
+      laggingMax: optional(int),
     }),
     response: header({ newSyncStateSetEpoch: optional(int), ...groupSafety }),
   },
@@ -56,6 +57,9 @@ export const controllerRequests = {
       brokerId: optional(long),
       designateElect: optional(flag),
       invokeTime: optional(long),
+      /** Only in Gantry: the process that asks, and the master epoch that it knows. */
+      startId: optional(text),
+      masterEpoch: optional(int),
     }),
     response: header({ ...master, syncStateSetEpoch: optional(int) }),
   },
@@ -103,6 +107,8 @@ export const controllerRequests = {
       term: optional(long),
       /** Whether it knows `FOR_LEADER`. */
       passesOn: optional(flag),
+      /** Whether its elections allow for `laggingMax`. */
+      canFence: optional(flag),
     }),
   },
   CONTROLLER_GET_SYNC_STATE_DATA: {

@@ -39,7 +39,7 @@ export const brokerHeartbeat = header({
   /** The newest master epoch that it has heard of. */
   masterEpoch: optional(int),
   isMaster: optional(flag),
-  /** The epoch of its SyncStateSet as the master. */
+  /** The epoch of the SyncStateSet, as this process has last heard it. */
   setEpoch: optional(int),
   /** The newest such epoch that the controllers have told it, and the master epoch then. */
   seenSetEpoch: optional(int),
@@ -67,8 +67,12 @@ export const groupSafety = {
   masterStartId: optional(text),
   /** The `requiredCopies` that the master has announced. */
   requiredCopies: optional(int),
+  /** So many brokers that can be elected may lack a confirmed record. */
+  laggingMax: optional(int),
   /** Whether brokers outside the SyncStateSet can be elected. The master then confirms nothing. */
   hasEligibleReplicas: optional(flag),
+  /** Whether consumers may have read messages that the master lacks. */
+  mayLackTail: optional(flag),
   /** The last master epoch that was allowed to begin without all confirmed records. */
   lossEpoch: optional(int),
 };

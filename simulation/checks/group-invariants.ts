@@ -3,7 +3,7 @@
  * They check the servers' own state, so they find a danger before a client sees it.
  */
 import { commonEnd, type Epoch } from '../../broker/mod.ts';
-import { type BrokerGroup, completeReplicas } from '../../controller/mod.ts';
+import { type BrokerGroup, completeReplicas, laggingMaxOf } from '../../controller/mod.ts';
 
 /** A broker's state. While it is down: its last state, without a role. */
 export interface BrokerState {
@@ -77,14 +77,15 @@ export const brokerRules: Readonly<Record<string, (now: Moment) => BrokerState |
     }),
 };
 
-/** Whether a replica that the controllers may elect lacks a part of this broker's log. */
+/** Whether the master, or more replicas than elections allow for, lack a part of this broker's log. */
 function lacks({ brokers, group }: Moment, broker: BrokerState, end: number): boolean {
   if (end === 0) return false;
   const ours = { epochs: broker.epochs, end: broker.writtenEnd };
-  return brokers.some(({ epochs, id, writtenEnd }) => {
+  const lacking = brokers.filter(({ epochs, id, writtenEnd }) => {
     if (id === broker.id || !completeReplicas(group).includes(id)) return false;
     return (commonEnd(ours, { epochs, end: writtenEnd }) ?? 0) < end;
   });
+  return lacking.length > laggingMaxOf(group) || lacking.some(({ id }) => id === group.masterId);
 }
 
 /** A controller's new state of the group, and its previous one. */

@@ -278,9 +278,10 @@ export class Cluster {
     }
   }
 
-  /** Resolves with whether the broker has accepted the request. */
-  ask({ name }: Host, request: Outgoing): Promise<boolean> {
-    const answer = this.#operator.call(`${name}:10911`, request, { timeoutMs: 5000 });
+  /** Resolves with whether the broker or controller has accepted the request. */
+  ask(host: Host, request: Outgoing): Promise<boolean> {
+    const address = `${host.name}:${this.controllers.includes(host) ? 9878 : 10_911}`;
+    const answer = this.#operator.call(address, request, { timeoutMs: 5000 });
     return answer.then(({ code }) => code === 0).catch(() => false);
   }
 

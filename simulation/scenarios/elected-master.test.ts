@@ -24,7 +24,9 @@ const reached = new Map<string, number>();
 test.each(slices(SEEDS, 20))('seeds %s: no elected master lacks a message', async (_, slice) => {
   const complaints: string[] = [];
   for (const seed of slice) {
-    const { acknowledged, broken, lines, states } = await live(seed);
+    const { acknowledged, broken, lines, states } = await live(seed, [
+      `minInSyncReplicas=${1 + (seed % 2)}`,
+    ]);
     for (const [state, count] of states) reached.set(state, (reached.get(state) ?? 0) + count);
     if (acknowledged === 0) complaints.push(`${replay(seed)}: nothing was acknowledged`);
     if (broken.length === 0) continue;

@@ -153,7 +153,7 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
       await viewer.click(viewer.link('shop-main-0'));
       await expect
         .poll(() => viewer.text())
-        .toMatch(/can lose 2 of its brokers.*was elected master/s);
+        .toMatch(/can lose 1 of its brokers.*was elected master/s);
     },
   ],
   [
@@ -388,7 +388,7 @@ test('a hand-over and a killed master appear without a reload', () =>
       .toContain('gantry admin broker hand-over --broker shop-main-0');
     await viewer.click(viewer.page.locator('dialog [type=submit]'));
     await viewer.click(viewer.button('Close'));
-    await expect.poll(() => viewer.text()).toMatch(/can lose 2 of.*took over from broker/s);
+    await expect.poll(() => viewer.text()).toMatch(/can lose 1 of.*took over from broker/s);
     const address = await viewer.text(master);
     process.kill(
       (await cluster.pods()).find((pod) => pod.address === address)?.pid as number,

@@ -38,6 +38,26 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
     before: 1,
     after: 0,
   },
+  enableMajorityAck: {
+    given: [
+      ...elected,
+      'brokerIP1=broker',
+      'haMaxTimeSlaveNotCatchup=600000',
+      'minInSyncReplicas=2',
+    ],
+    prepare: async (world) => {
+      await startReplica(world);
+      await addReplica(world, 'third');
+      world.simulation.network.partition('third', world.host.name);
+    },
+    to: 'false',
+    observe: async (world) => {
+      await sleep(world.runtime.clock, 100);
+      return world.send();
+    },
+    before: 0,
+    after: 1,
+  },
   slaveTimeout: {
     given: [...elected, 'brokerIP1=broker', 'haMaxTimeSlaveNotCatchup=600000'],
     prepare: cutOffReplica,
@@ -105,7 +125,11 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
 
 async function startReplica(world: World): Promise<void> {
   await startController(world);
-  const replica = world.simulation.host('replica');
+  await addReplica(world, 'replica');
+}
+
+async function addReplica(world: World, name: string): Promise<void> {
+  const replica = world.simulation.host(name);
   replica.start(brokerProgram(replica, [...elected, 'mappedFileSizeCommitLog=1048576']));
   await sleep(world.runtime.clock, 3000);
 }

@@ -158,7 +158,9 @@ export const processFaults = {
       // If one has left the set before the other, nobody can know that it has everything.
       const { safety, syncStateSet = [] } = cluster.state ?? {};
       const complete = [...syncStateSet, ...(safety?.eligible ?? [])];
-      cluster.start(replicas[ids.findIndex((id) => complete.includes(id))] ?? replicas[0]);
+      const first = replicas[ids.findIndex((id) => complete.includes(id))] ?? replicas[0];
+      // If a majority was enough, each replica may have the only copy that is left.
+      for (const host of safety?.laggingMax ? replicas : [first]) cluster.start(host);
       await requireService();
     },
   },
@@ -179,7 +181,7 @@ export const processFaults = {
   },
 
   'the only other copies are lost in a power cut, while the master is away': {
-    only: DLEDGER,
+    only: ELECTED,
     elections: 2,
     async run({ cluster }) {
       const { master } = cluster;

@@ -1,0 +1,91 @@
+/**
+ * Elections in a group whose master answers when a majority has a record. Up to `laggingMax` brokers
+ * in sync may then lack confirmed records, and their last heartbeats do not show which.
+ *
+ * So the controllers first end the master's term. A broker that has heard of that is fenced: it
+ * acknowledges nothing more, and its next heartbeat has the final end of its log. Any `laggingMax + 1`
+ * fenced brokers with intact logs include one with every confirmed record. All functions are pure.
+ */
+import type { BrokerGroup } from './commands.ts';
+import type { Heartbeat } from './live-brokers.ts';
+import { completeReplicas, laggingMaxOf, safetyOf } from './safety.ts';
+
+/** How long an election waits for more brokers, if one that it relies on may have an old store. */
+const OLD_COPY_MS = 3000;
+
+export interface Brokers {
+  readonly group: BrokerGroup;
+  /** The registered brokers that are alive. */
+  readonly alive: readonly Heartbeat[];
+  /** For how long no broker has been added to them. */
+  readonly steadyMs?: number;
+}
+
+/** Whether an election would wait for this broker to learn the state of its group. */
+export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
+  return laggingMaxOf(group) > 0 && !mayConfirm(group) && !isFenced(group, broker);
+}
+
+/**
+ * The brokers as the other rules should see them. One that is not fenced is missing. One that may lack
+ * confirmed records is like one that may have lost its tail.
+ */
+export function markLagging(brokers: Brokers): readonly Heartbeat[] {
+  const { alive, group } = brokers;
+  if (laggingMaxOf(group) === 0) return alive;
+  const proof = findProof(brokers);
+  return alive.flatMap((broker) => {
+    const hasAll = hadAll(group, broker);
+    if (!isFenced(group, broker)) return hasAll && hasEligible(group) ? broker : [];
+    const isProven = proof !== undefined && byLog(broker, proof) >= 0;
+    return isProven || (hasAll && broker.logState === 'complete')
+      ? broker
+      : { ...broker, logState: 'mayLackTail' as const };
+  });
+}
+
+/** A log that has every confirmed record. All logs that are at least as new have them too. */
+function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat | undefined {
+  const fenced = alive
+    .filter((it) => completeReplicas(group).includes(it.brokerId) && isFenced(group, it))
+    .toSorted(byLog);
+  // A log that has lost its epochs cannot be compared.
+  const intact = fenced.filter(
+    (it) => it.logState !== 'mayLackTail' && (it.epoch >= 0 || it.maxOffset <= 0),
+  );
+  const findAmong = (logs: readonly Heartbeat[]): Heartbeat | undefined =>
+    logs.find((it, older) => older >= laggingMaxOf(group) || hadAll(group, it));
+  const certain = findAmong(intact.filter(({ logState }) => logState === 'complete'));
+  if (certain !== undefined) return certain;
+  // A restarted broker with an older log was behind, or has an old copy of its store.
+  const trusted = intact.filter(
+    (it) =>
+      it.logState === 'complete' ||
+      intact.every((other) => byLog(it, other) >= 0) ||
+      (steadyMs >= OLD_COPY_MS && !hadAll(group, it)),
+  );
+  return findAmong(trusted) && intact.at(-1);
+}
+
+function isFenced(group: BrokerGroup, broker: Heartbeat): boolean {
+  if (mayConfirm(group)) return false;
+  // RocketMQ tells no epoch. It has taken the store over, because no master lets its brokers lag.
+  if (broker.startId === undefined) return true;
+  const knowsSet = group.masterId === undefined || broker.setEpoch === group.syncStateSetEpoch;
+  return broker.masterEpoch >= group.masterEpoch && knowsSet;
+}
+
+/** The master, and the members of a set that is too small to confirm, are never behind. */
+function hadAll(group: BrokerGroup, { brokerId }: Heartbeat): boolean {
+  if (hasEligible(group)) return group.syncStateSet.includes(brokerId);
+  return brokerId === (group.masterId ?? group.lastMasterId);
+}
+
+export function mayConfirm(group: BrokerGroup): boolean {
+  return group.masterId !== undefined && !hasEligible(group);
+}
+
+const hasEligible = (group: BrokerGroup): boolean => safetyOf(group).eligible.length > 0;
+
+const byLog = (one: Heartbeat, other: Heartbeat): number =>
+  one.epoch - other.epoch || one.maxOffset - other.maxOffset;

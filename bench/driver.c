@@ -307,6 +307,8 @@ void turn(int sending) {
 
 void run_load(struct connection *all) {
   nanos start = now(), measure_at = start + (nanos)(plan.warm_seconds * 1e9);
+  // A little early, because the work of the caller would show in the latencies.
+  nanos mark_at = measure_at - 20 * MILLISECOND;
   nanos end = measure_at + (nanos)(plan.seconds * 1e9), t;
   if (plan.rate <= 0)
     for (int i = 0; i < plan.connections; i++) {
@@ -316,9 +318,12 @@ void run_load(struct connection *all) {
 
   before = take_reading();
   while ((t = now()) < end && answered < plan.answers_max) {
+    if (t >= mark_at) {
+      mark("begin");
+      mark_at = end;
+    }
     if (!measuring && t >= measure_at) {
       measuring = 1;
-      mark("begin");
       before = take_reading();
     }
     if (plan.rate > 0) send_due(all, start, t);

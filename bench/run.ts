@@ -28,6 +28,12 @@ const FILTERING = { options: { enablePropertyFilter: 'true' } };
 export const sessions = {
   production: { copies: 3, security: 'production' },
   'production-tmpfs': { ...TMPFS, copies: 3, security: 'production' },
+  'production-gathering': {
+    ...TMPFS,
+    copies: 3,
+    security: 'production',
+    options: { requestGatheringMicros: 5000 },
+  },
   tmpfs: TMPFS,
   plain: FILTERING,
   // Like `plain`. Together they would write too much for one disk.

@@ -71,6 +71,13 @@ export const productionParts = {
     needs: [PACED],
     run: (run) => deliverPaced(run, 'pacedTmpfs'),
   },
+  'production-gathering': {
+    session: 'production-gathering',
+    tier: 'long',
+    families: ['gantry'],
+    needs: [PACED],
+    run: (run) => deliverPaced(run, 'pacedGathering'),
+  },
   'production-batches': {
     ...common,
     families: ['kafka'],
@@ -100,7 +107,10 @@ export const productionParts = {
   },
 } as const satisfies Readonly<Record<string, Part>>;
 
-async function deliverPaced(run: Run, name: 'paced' | 'pacedTmpfs'): Promise<Figures> {
+async function deliverPaced(
+  run: Run,
+  name: `paced${'' | 'Tmpfs' | 'Gathering'}`,
+): Promise<Figures> {
   const load = await deliver(run, paced(run));
   return {
     [name]: acceptedPerSecond(load),

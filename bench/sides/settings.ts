@@ -60,7 +60,10 @@ export function settingsOf(family: Family, setup: Setup, cluster: Cluster): Sett
   const { security, options } = setup;
   const { controller, folder } = cluster;
   const isOurs = family === 'gantry';
-  if (isOurs && security === 'production') return operatorSettings(cluster);
+  if (isOurs && security === 'production') {
+    const settings = operatorSettings(cluster);
+    return { ...settings, broker: { ...settings.broker, ...options } };
+  }
   // The Java broker makes a certificate by itself.
   const tls = isOurs && security !== undefined ? writeCertificate(folder) : undefined;
   const broker = {

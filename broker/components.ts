@@ -285,7 +285,7 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
     consumers: core.clients.consumers,
     subscriptionRefresh: new SubscriptionRefresh(core.clients),
     times: timePulls(metrics),
-    polling: new LongPolling(clock, config.heldPullsMax),
+    polling: new LongPolling(clock, config.heldPullsMax, base.schedule),
     heldMemory: base.heldMemory,
     coldReads: new ColdReads(clock, config),
     knownTerms: new KnownTerms(),

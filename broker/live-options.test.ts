@@ -340,7 +340,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
     observe: async (world) => {
       const pauses: number[] = [];
       world.runtime.clock.block = (ms) => void pauses.push(ms);
-      for (let count = 0; count < 500; count++) await world.send();
+      for (let count = 0; count < 1000; count++) await world.send();
       return pauses.length > 0;
     },
     before: true,

@@ -260,7 +260,6 @@ async function listen(
   const { runtime, config, store, metrics, noteRefusal, clients, sending, pulling } = parts;
   const { clock } = runtime;
   const { role } = parts.group;
-  const { intake } = parts.storing;
   const { transactions, pop } = parts.delivery;
   const { bindAddress: host, listenPort: port } = config;
   const lite = { lite: parts.light.lite, onDone: timeLiteRequests(metrics) };
@@ -281,9 +280,7 @@ async function listen(
       address: { host, port },
       idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
       acceptsFirst: true,
-      // Senders that wait for the disk or for slaves need several turns, and would wait in each.
-      gatheringMs: () =>
-        intake.waiting > 0 || parts.logTables.hasWaiters ? 0 : config.requestGatheringMicros / 1000,
+      gatheringMs: () => config.requestGatheringMicros / 1000,
       tls: serverTlsOf(runtime, config),
       isProxySender: proxySendersOf(config),
     },
@@ -356,12 +353,15 @@ function makeSafe({ store, tables, storing, group, logTables }: BrokerParts): vo
   store.write();
   tables.metadata.settle();
   storing.intake.release(store.writtenEnd, group.replication.takeSafeEnd());
+  // Replicas work while the answers are sent, so that their reports are there for the next turn.
+  if (storing.intake.waiting > 0) group.replication.replicas.send();
   tables.delays.settle(store);
 }
 
 /** Shows consumers what is safe, and lets requests go on that wait for their tables. */
-function confirm({ store, group, logTables, light }: BrokerParts, turn: EndingTurn): void {
+function confirm({ store, group, logTables, light, pulling }: BrokerParts, turn: EndingTurn): void {
   store.commit();
+  pulling.polling.endTurn();
   light.lite.wakeUnlessGathering(turn);
   logTables.release(group.replication.takeSafeEnd());
 }

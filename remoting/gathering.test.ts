@@ -101,3 +101,24 @@ test('a period of 0 ends all pauses at once', () => {
   server.serve(20);
   expect(server.pausesMs).toEqual([]);
 });
+
+test('a consumer that keeps up pulls less often, and that does not end the pauses', () => {
+  const server = new Server();
+  server.waitingClient = new ClientRequests();
+  server.waitingClient.ahead = Number.POSITIVE_INFINITY;
+  expect(server.serve(20, 2000)).toBeGreaterThan(6);
+});
+
+test('with a longer period, slower clients that wait for answers keep their rate too', () => {
+  const server = new Server();
+  server.periodMs = 5;
+  server.waitingClient = new ClientRequests();
+  const [roundMs, runMs] = [1.5, 10 * RUN_MS];
+  for (let served = 0; server.nowMs < runMs; ) {
+    const due = Math.floor(server.nowMs * 8);
+    server.turn(due - served, roundMs);
+    served = due;
+  }
+  expect(server.pausesMs).not.toEqual([]);
+  expect(server.turns * roundMs).toBeGreaterThan(0.98 * runMs);
+});

@@ -1,7 +1,7 @@
 /**
  * Batches requests by pausing between two turns of the event loop, so that more requests gather. At
  * moderate load nearly every request has a turn of its own, and the wake-up and the write of the
- * log cost more than the request.
+ * log cost more than the request. The pauses cost latency, so they are off by default (ADR 55).
  *
  * Pauses would only slow down clients that wait for each answer before they send again. So the
  * request rate is compared with and without pauses, in total and for each busy client, and
@@ -9,11 +9,12 @@
  */
 import type { Clock } from '../runtime/mod.ts';
 
-/** Rates are measured over this time. */
-const WINDOW_MS = 20;
+/** Rates are measured over this many periods. */
+const WINDOW_PERIODS = 50;
+const WINDOW_MS_MIN = 20;
 /** Gathering starts if it would join at least this many turns into one. */
 const TURNS_JOINED_MIN = 2;
-/** With more requests than this, a turn's own cost hardly counts. */
+/** If each client has more requests than this in a turn, the turn's own cost hardly counts. */
 const TURN_REQUESTS_MAX = 8;
 /** Gathering stops if the rate falls below this share of the rate without it. */
 const RATE_SHARE_MIN = 0.85;
@@ -30,6 +31,13 @@ const BACKOFF_WINDOWS_MAX = 256;
 export class ClientRequests {
   span = 0;
   count = 0;
+  /** The turn of its last request. */
+  turn = -1;
+  /**
+   * Its pulls that waited for messages. As many requests do not count, because a consumer that keeps
+   * up gets the same messages with fewer pulls.
+   */
+  ahead = 0;
   /** Requests a millisecond without pauses; only for busy clients. */
   plainRate = 0;
 }
@@ -39,7 +47,11 @@ export class Gathering {
   readonly #periodMs: () => number;
   #turnStartMs = 0;
   #windowStartMs = 0;
+  /** The number of this turn, and the turns of this window. */
+  #turn = 0;
   #turns = 0;
+  /** The clients of each turn of this window, added up. */
+  #visits = 0;
   /** Requests a millisecond without pauses. */
   #plainRate = 0;
   /** Windows that are left with pauses; 0 if gathering is off. */
@@ -60,6 +72,12 @@ export class Gathering {
 
   /** Call this for each request. */
   count(client: ClientRequests): void {
+    if (client.turn !== this.#turn) this.#visits++;
+    client.turn = this.#turn;
+    if (client.ahead > 0) {
+      client.ahead--;
+      return;
+    }
     this.#requests++;
     if (client.span !== this.#span) {
       client.span = this.#span;
@@ -73,8 +91,10 @@ export class Gathering {
    */
   endTurn(): void {
     const nowMs = this.#clock.monotonicMs();
+    this.#turn++;
     this.#turns++;
-    if (nowMs - this.#windowStartMs >= WINDOW_MS) this.#endWindow(nowMs);
+    const windowMs = Math.max(WINDOW_MS_MIN, WINDOW_PERIODS * this.#periodMs());
+    if (nowMs - this.#windowStartMs >= windowMs) this.#endWindow(nowMs);
     if (this.#gatheringWindows === 0) return;
     const restMs = this.#turnStartMs + this.#periodMs() - nowMs;
     if (restMs > 0) this.#clock.block?.(restMs);
@@ -101,12 +121,12 @@ export class Gathering {
       this.#busy.length = 0;
     }
     this.#windowStartMs = nowMs;
-    this.#turns = this.#requests = 0;
+    this.#turns = this.#visits = this.#requests = 0;
   }
 
   #wouldSave(elapsedMs: number): boolean {
     const areFrequent = (this.#turns / elapsedMs) * this.#periodMs() >= TURNS_JOINED_MIN;
-    return areFrequent && this.#requests <= TURN_REQUESTS_MAX * this.#turns;
+    return areFrequent && this.#requests <= TURN_REQUESTS_MAX * this.#visits;
   }
 
   #checkRates(rate: number, nowMs: number): void {

@@ -54,11 +54,11 @@ export const storing = {
     doc: 'Whether a send is answered only when the message is on disk (SYNC_FLUSH).',
   }),
   requestGatheringMicros: integer({
-    fallback: 400,
+    fallback: 0,
     min: 0,
     max: 5000,
     live: true,
-    doc: 'Microseconds that a request may wait to be handled together with others, which saves CPU at moderate load. There is no wait at low load, while senders wait for the disk or for slaves, or if the rate of a busy client falls. 0 switches it off. An option of Gantry.',
+    doc: 'Microseconds that a request may wait to be handled together with others, which saves CPU at moderate load and adds latency. Try 400 for a single broker, and 3000 for a group with TLS. A send that needs the disk or slaves waits twice. There is no wait at low load, or if the rate of a busy client falls. 0 switches it off. An option of Gantry.',
   }),
   enabledAppendPropCRC: flag({
     fallback: false,

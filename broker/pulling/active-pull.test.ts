@@ -53,6 +53,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
   const polling = new LongPolling(
     { monotonicMs: () => 0, every: () => never } as never as Clock,
     9,
+    () => undefined,
   );
   const read = (_query: QueueQuery, result: QueueRead): void => {
     result.status = 'FOUND';

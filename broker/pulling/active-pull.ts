@@ -205,10 +205,27 @@ export class ActivePull extends HeldPull {
   }
 
   #answerOrHold(): void {
+    const { recentRequests } = this.#parameters.connection;
+    if (this.#mayGetMore() && this.#parts.polling.holdForTurn(this)) {
+      recentRequests.ahead++;
+      return;
+    }
     this.#select();
     const isNothing = codeOf(this.#status, this.#offset) === responseCodes.PULL_NOT_FOUND;
     this.#wasHeld = isNothing && this.deadlineMs > 0 && this.#parts.polling.hold(this);
-    if (!this.#wasHeld) this.#answer();
+    if (this.#wasHeld) recentRequests.ahead++;
+    else this.#answer();
+  }
+
+  /**
+   * Whether the end of this turn may confirm messages that fit into the answer. A consumer that
+   * misses them finds them with its next pull, misses the next ones, and so stays a turn behind.
+   */
+  #mayGetMore(): boolean {
+    const { maxOffset, nextOffset } = this.queue;
+    const found = maxOffset - this.#offset;
+    const hasRoom = found > 0 && found < this.#parameters.messagesMax;
+    return hasRoom && nextOffset > maxOffset && this.deadlineMs > 0 && this.#accepts === undefined;
   }
 
   /** Returns true if the queue must first be read from disk; the pull then continues by itself. */

@@ -166,3 +166,14 @@ describe('a held pull follows the filter of its group', () => {
     });
   });
 });
+
+test('a long poll that finds messages also gets those that its turn confirms', async () => {
+  await withBroker([], async (world) => {
+    world.simulation.network.faults.cutPercent = 0;
+    await send(world, 'A');
+    await beat(world);
+    const header = pullHeader({ sysFlag: SUSPEND, suspendTimeoutMillis: WAIT_MS, subVersion: 1 });
+    const [, { body }] = await Promise.all([send(world, 'B'), world.ask('PULL_MESSAGE', header)]);
+    expect([...decodeRecords(body)].map((record) => record.body.toString())).toEqual(['A', 'B']);
+  });
+});

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Clock } from '../../runtime/mod.ts';
 import type { FilterKind } from '../filters/filter-turns.ts';
-import { HeldPull, LongPolling, type PolledQueue } from './long-polling.ts';
+import { HeldPull, LongPolling, type PolledQueue, TURN_PULLS_MAX } from './long-polling.ts';
 
 class Pull extends HeldPull {
   isAbandoned = false;
@@ -45,7 +45,7 @@ function polling(heldMax = 10) {
     }
   };
   return {
-    polls: new LongPolling(clock, heldMax),
+    polls: new LongPolling(clock, heldMax, () => undefined),
     pass,
     timers,
     ends,
@@ -174,4 +174,15 @@ test('pulls with slow filters take several turns, and delay no pull with another
   expect([...slow, byTag].map(({ told }) => told.length)).toEqual([1, 0, 0, 1]);
   while (ends.length > 0) ends.shift()?.();
   expect([slow.map(({ told }) => told.length), polls.held]).toEqual([[1, 1, 1], 0]);
+});
+
+test('a bounded number of pulls wait for the end of a turn, which they request', () => {
+  let isScheduled = false;
+  const polls = new LongPolling({} as Clock, 0, () => (isScheduled = true));
+  const pulls = Array.from({ length: TURN_PULLS_MAX + 1 }, () => new Pull(queue(), 0));
+  const held = pulls.filter((pull) => polls.holdForTurn(pull));
+  expect([held.length, isScheduled]).toEqual([TURN_PULLS_MAX, true]);
+  polls.endTurn();
+  polls.endTurn();
+  expect(pulls.filter(({ told }) => told.length === 1)).toEqual(held);
 });

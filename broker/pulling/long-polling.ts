@@ -11,6 +11,8 @@ import { type FilterKind, FilterTurns } from '../filters/filter-turns.ts';
 
 const TICK_MS = 100;
 const SLOTS = 512;
+/** So many pulls may wait for the end of one turn. */
+export const TURN_PULLS_MAX = 256;
 
 /** The consume queue that a pull waits for. The store owns it, but does not use `waiters`. */
 export interface PolledQueue {
@@ -52,13 +54,17 @@ export class LongPolling {
   readonly #heldMax: number;
   readonly #slots: (HeldPull | undefined)[] = Array.from({ length: SLOTS }, () => undefined);
   readonly #filtering: FilterTurns<HeldPull>;
+  readonly #schedule: () => void;
+  readonly #ofTurn: HeldPull[] = [];
   #timer: Timer | undefined;
   /** The last processed tick. */
   #tick = 0;
   #held = 0;
   #isStopped = false;
 
-  constructor(clock: Clock, heldMax: number) {
+  /** `schedule` requests a call of `endTurn`. */
+  constructor(clock: Clock, heldMax: number, schedule: () => void) {
+    this.#schedule = schedule;
     this.#clock = clock;
     this.#heldMax = heldMax;
     this.#filtering = new FilterTurns(clock, (pull) => {
@@ -83,6 +89,20 @@ export class LongPolling {
     this.#start();
     this.#insert(pull);
     return true;
+  }
+
+  /** Like `hold`, for a pull that has messages: it is answered at the end of this turn. */
+  holdForTurn(pull: HeldPull): boolean {
+    if (this.#isStopped || this.#ofTurn.length >= TURN_PULLS_MAX) return false;
+    this.#ofTurn.push(pull);
+    this.#schedule();
+    return true;
+  }
+
+  /** Called when the queues have got the messages of this turn. */
+  endTurn(): void {
+    if (this.#ofTurn.length === 0) return;
+    for (const pull of this.#ofTurn.splice(0)) if (!pull.isAbandoned) pull.giveUp();
   }
 
   /** Called once a turn for each queue with new messages. */
@@ -116,6 +136,7 @@ export class LongPolling {
   /** Answers all waiting pulls and accepts no more. Called when the broker stops. */
   giveUpAll(): void {
     this.#isStopped = true;
+    this.endTurn();
     for (const first of this.#slots) {
       for (let pull = first; pull !== undefined; pull = pull.next) {
         pull.queue.waiters = undefined;

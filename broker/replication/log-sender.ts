@@ -7,6 +7,7 @@
 import { type Connection, type ConnectionEvents, formatAddress } from '../../runtime/mod.ts';
 import type { Epochs } from './epochs.ts';
 import { type LinkParts, Pulse, reasonOf } from './link.ts';
+import { type LogProgress, Pacing } from './pacing.ts';
 import { encodeHistory, refuse } from './protocols.ts';
 
 /** Maximum bytes of the log in one write. */
@@ -16,10 +17,8 @@ const WRITES_IN_A_ROW = 8;
 /** A slave that is fewer bytes behind counts as in sync: RocketMQ's `haMaxGapNotInSync`. */
 const GAP_BYTES_MAX = 256 * 1024 * 1024;
 
-export interface SenderOwner {
+export interface SenderOwner extends LogProgress {
   readonly epochs: Epochs;
-  /** How much of the log replicas may get. */
-  sendableEnd(): number;
   /** Whether a replica that has accepted the epochs may copy the log. Until then it is ignored. */
   admit(replicaId: number): boolean;
   /** A replica has reported the end of its log. */
@@ -40,6 +39,7 @@ export class LogSender implements ConnectionEvents {
   nextOffset = -1;
   readonly #parts: LinkParts;
   readonly #owner: SenderOwner;
+  readonly #pacing: Pacing;
   /** Undefined if the protocol has none. */
   readonly #epochs: Epochs | undefined;
   readonly #read: (bytes: Buffer) => number | undefined;
@@ -57,6 +57,7 @@ export class LogSender implements ConnectionEvents {
     this.pulse = new Pulse(parts, -1);
     this.#parts = parts;
     this.#owner = owner;
+    this.#pacing = new Pacing(parts.runtime.clock, owner, () => this.send());
     this.#epochs = logKind.protocol.hasEpochs ? owner.epochs : undefined;
     this.#read = logKind.protocol.readReplica(({ canBeFenced = false, replicaId }) => {
       this.canBeFenced = canBeFenced;
@@ -81,6 +82,8 @@ export class LogSender implements ConnectionEvents {
         this.#requireInLog(this.nextOffset);
         const end = Math.min(this.#owner.sendableEnd(), this.nextOffset + WRITE_BYTES);
         if (end <= this.nextOffset) return;
+        if (end - this.nextOffset < WRITE_BYTES && this.#pacing.holdsBack()) return;
+        this.#pacing.noteSent();
         this.#write(this.#takeFrames(end));
       }
       if (this.#mayWrite) this.#parts.runtime.clock.endOfTurn(this.send.bind(this));
@@ -119,6 +122,7 @@ export class LogSender implements ConnectionEvents {
       if (logEnd === undefined || (this.nextOffset < 0 && !this.#begin(logEnd))) return;
       // A wrong report must not release waiting senders.
       this.#requireInLog(Math.max(this.nextOffset, logEnd));
+      if (logEnd > this.replicaEnd) this.#pacing.noteReport(logEnd);
       this.replicaEnd = logEnd;
       this.#owner.onReport();
     } catch (error) {

@@ -39,10 +39,12 @@ export class Replicas {
       else parts.runtime.log.warn(CLOSED, { replica: sender.address, reason });
     };
     this.#owner = { ...owner, onEnd };
-    const onWatermark = (): void => {
-      for (const sender of this.senders) sender.send();
-    };
-    parts.store.observe({ onWatermark });
+    parts.store.observe({ onWatermark: () => this.send() });
+  }
+
+  /** The log has grown. */
+  send(): void {
+    for (const sender of this.senders) sender.send();
   }
 
   /** For a broker that can be elected at any time. Rejects with a `NetworkError` if it is in use. */

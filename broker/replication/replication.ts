@@ -106,6 +106,8 @@ export class Replication<Source extends Elections = Elections> {
       epochs: this.epochs,
       // With SYNC_FLUSH only synced bytes: a slave that is ahead after a power cut would not follow.
       sendableEnd: () => (this.elections.isSync ? this.#storedEnd : store.writtenEnd),
+      // Without such copies, any replica may become the master with only what it has.
+      quorumEnd: () => (this.requiredCopies > 0 ? this.#replicatedEnd : 0),
       admit: (replicaId) => this.#admit(replicaId),
       onReport: () => this.#onReport(),
     });

@@ -1,0 +1,73 @@
+/**
+ * Decides when one replica gets the new bytes of the log. A write and its report cost both brokers as
+ * much as many messages do. So a replica that the quorum does not need gets larger and rarer batches.
+ *
+ * Nothing here knows the quorum rule: a replica is spare if its last report came when others had
+ * already made those bytes safe. It is needed again as soon as the others are late.
+ */
+import type { Clock, Timer } from '../../runtime/mod.ts';
+
+/** The time between two batches of a spare replica. */
+export const SPARE_PERIOD_MS = 10;
+/** How often the others are checked meanwhile. If they stop, a sender loses at most twice this time. */
+export const CHECK_MS = 2;
+/** Nothing is held back before the log has grown for this long without a pause: it would save little. */
+export const STEADY_MS = 50;
+
+export interface LogProgress {
+  /** How much of the log replicas may get. */
+  sendableEnd(): number;
+  /** How much of it needs no further copy; 0 if every replica must get it at once. */
+  quorumEnd(): number;
+}
+
+export class Pacing {
+  readonly #clock: Clock;
+  readonly #progress: LogProgress;
+  readonly #send: () => void;
+  #isSpare = false;
+  #sentMs = Number.NEGATIVE_INFINITY;
+  #steadyFromMs = Number.POSITIVE_INFINITY;
+  /** Runs while bytes are held back. */
+  #timer: Timer | undefined;
+  /** What the others must have at the next check. */
+  #awaitedEnd = 0;
+
+  /** After `holdsBack` has returned true, `send` is called to ask again. */
+  constructor(clock: Clock, progress: LogProgress, send: () => void) {
+    this.#clock = clock;
+    this.#progress = progress;
+    this.#send = send;
+  }
+
+  /** The replica has more than before. Call this before that counts for the quorum. */
+  noteReport(logEnd: number): void {
+    this.#isSpare = logEnd > 0 && logEnd <= this.#progress.quorumEnd();
+  }
+
+  noteSent(): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#sentMs > 2 * SPARE_PERIOD_MS) this.#steadyFromMs = nowMs + STEADY_MS;
+    this.#sentMs = nowMs;
+  }
+
+  /** Whether new bytes should wait for more. */
+  holdsBack(): boolean {
+    if (!this.#isSpare || this.#sentMs < this.#steadyFromMs) return false;
+    if (this.#clock.monotonicMs() - this.#sentMs >= SPARE_PERIOD_MS) return false;
+    if (this.#timer === undefined) {
+      this.#awaitedEnd = this.#progress.sendableEnd();
+      this.#timer = this.#clock.after(CHECK_MS, this.#checkAfterInput);
+    }
+    return true;
+  }
+
+  /** After a long turn, the report of the others may have come and still be unread. */
+  readonly #checkAfterInput = (): void => this.#clock.endOfTurn(this.#check);
+
+  readonly #check = (): void => {
+    this.#timer = undefined;
+    if (this.#progress.quorumEnd() < this.#awaitedEnd) this.#isSpare = false;
+    this.#send();
+  };
+}

@@ -14,7 +14,7 @@ export {
   writeLong,
   writeViewLong,
 } from './bytes/int64.ts';
-export { TextCache } from './bytes/text-cache.ts';
+export { rememberingLast, TextCache } from './bytes/text-cache.ts';
 export {
   type Boundary,
   type Field,
@@ -133,7 +133,7 @@ export {
 } from './messages/record.ts';
 export { endsWithSeal, RecordSeal, SEAL_BYTES, sealStartOf } from './messages/record-seal.ts';
 export { decodeLastKey, encodeLastKey, INDEX_TYPE } from './messages/search-key.ts';
-export { PERMISSION, PULL_FLAG, SYS_FLAG } from './messages/sys-flag.ts';
+export { LARGE_PULL_FACTOR, PERMISSION, PULL_FLAG, SYS_FLAG } from './messages/sys-flag.ts';
 export { parseTagExpression, splitTagExpression } from './messages/tag-expression.ts';
 export * from './messages/topic-names.ts';
 export { PRIORITY_MAX, priorityOf } from './properties/priority.ts';

@@ -56,6 +56,7 @@ interface ShownHost {
 
 /** Shared by all answers: each is decoded in one step. */
 const storedProperties = new PropertyList();
+const shownHosts = new WeakMap<Host, ShownHost>();
 
 class AnswerDecoder {
   readonly #brokerName: string;
@@ -100,10 +101,9 @@ class AnswerDecoder {
   #message({ flag, queueOffset }: Content, body: Buffer, properties: Properties): ReceivedMessage {
     const record = this.#record;
     if (!record.hasTopic(this.#topic)) this.#topic = record.topic;
-    if (!(this.#born && record.hasBornHost(this.#born.host))) this.#born = shown(record.bornHost);
-    if (!(this.#store && record.hasStoreHost(this.#store.host))) {
-      this.#store = shown(record.storeHost);
-    }
+    const { bornHost, storeHost } = record;
+    if (this.#born?.host !== bornHost) this.#born = shown(bornHost);
+    if (this.#store?.host !== storeHost) this.#store = shown(storeHost);
     const { logOffset } = record;
     const offsetMessageId = this.#store.idAt(logOffset);
     return {
@@ -129,8 +129,13 @@ class AnswerDecoder {
 }
 
 function shown(host: Host): ShownHost {
-  const text = formatAddress({ host: formatIp(host.address), port: host.port });
-  return { host, text, idAt: offsetMessageIds(host) };
+  let known = shownHosts.get(host);
+  if (known === undefined) {
+    const text = formatAddress({ host: formatIp(host.address), port: host.port });
+    known = { host, text, idAt: offsetMessageIds(host) };
+    shownHosts.set(host, known);
+  }
+  return known;
 }
 
 function splitKeys(text: string | undefined): string[] {

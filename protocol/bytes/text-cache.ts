@@ -20,6 +20,8 @@ export class TextCache {
   read(hint: number, buffer: Buffer, view: DataView, start: number, end: number): string {
     const length = end - start;
     if (length > BYTES_MAX) return buffer.toString('utf8', start, end);
+    // Such as queue ids, which differ each time.
+    if (length === 1 && view.getInt8(start) >= 0) return String.fromCharCode(view.getInt8(start));
     const place = hint % PLACES;
     const at = place * BYTES_MAX;
     if (this.#lengths[place] !== length || !areSame(view, start, length, this.#bytes, at)) {
@@ -29,4 +31,19 @@ export class TextCache {
     }
     return this.#texts[place] as string;
   }
+}
+
+/** `compute`, which must be pure, is not called again while the argument stays the same. */
+export function rememberingLast<A extends number | string, R>(
+  compute: (argument: A) => R,
+): (argument: A) => R {
+  let last: A | undefined;
+  let result: R;
+  return (argument) => {
+    if (argument !== last) {
+      result = compute(argument);
+      last = argument;
+    }
+    return result;
+  };
 }

@@ -1,5 +1,5 @@
 /** An address and port as records and message ids hold them: 4 or 16 bytes, then an i32. */
-import { readInt } from '../bytes/int64.ts';
+import { hasBytesAt } from '../bytes/copy-compare.ts';
 import { Failure } from '../failures/failures.ts';
 
 export interface Host {
@@ -19,13 +19,25 @@ export function readHost(buffer: Buffer, position: number, bytes: 8 | 20): Host 
   return { address, port: buffer.readInt32BE(position + address.length) };
 }
 
-export function isHostAt(buffer: Buffer, position: number, bytes: 8 | 20, host: Host): boolean {
-  const { address, port } = host;
-  if (address.length !== bytes - 4) return false;
-  for (let at = 0; at < address.length; at++) {
-    if (address[at] !== buffer[position + at]) return false;
-  }
-  return port === readInt(buffer, position + address.length);
+const KNOWN_HOSTS = 251;
+/** By a hash of port and address. A new host replaces the one in its place. */
+const knownHosts = Array<Host | undefined>(KNOWN_HOSTS).fill(undefined);
+
+/** Like `readHost`, but a recent host is the same object again. `view` has the same bytes. */
+export function readKnownHost(
+  buffer: Buffer,
+  view: DataView,
+  position: number,
+  bytes: 8 | 20,
+): Host {
+  const port = view.getInt32(position + bytes - 4);
+  const place = ((port ^ view.getInt32(position + bytes - 8)) & 0x3fff_ffff) % KNOWN_HOSTS;
+  const known = knownHosts[place];
+  const isKnown =
+    known?.port === port &&
+    known.address.length === bytes - 4 &&
+    hasBytesAt(known.address, buffer, position);
+  return isKnown ? known : (knownHosts[place] = readHost(buffer, position, bytes));
 }
 
 /** Returns the position after it. */

@@ -13,11 +13,19 @@
 
 import { assert } from '../../runtime/mod.ts';
 import { crc32 } from '../bytes/crc32.ts';
-import { type Int64, readInt, readInt64, readLong, writeLong } from '../bytes/int64.ts';
+import { viewOf } from '../bytes/data-view.ts';
+import {
+  type Int64,
+  readInt,
+  readInt64,
+  readLong,
+  readViewLong,
+  writeLong,
+} from '../bytes/int64.ts';
 import { MalformedFrame } from '../frames/command-header.ts';
 import { PROPERTIES_BYTES_MAX } from '../properties/properties.ts';
 import { isAt } from '../scanning/scanned-fields.ts';
-import { type Host, hostBytes, isHostAt, readHost, writeHost } from './host.ts';
+import { type Host, hostBytes, readKnownHost, writeHost } from './host.ts';
 import { endsWithSeal, SEAL_BYTES } from './record-seal.ts';
 import { SYS_FLAG } from './sys-flag.ts';
 
@@ -54,6 +62,7 @@ export const MAGIC_V2 = 0xdaa3_20ab | 0;
 export const MAGIC_BLANK = 0xcbd4_3194 | 0;
 
 const NOTHING = Buffer.alloc(0);
+const NO_VIEW = viewOf(NOTHING);
 
 const BLANK_BYTES_MIN = 8;
 const TOPIC_BYTES_MAX_V1 = 127;
@@ -120,6 +129,7 @@ export class RecordView implements DecodedRecord {
   propertiesStart = 0;
   propertiesEnd = 0;
   #bytes: Buffer = NOTHING;
+  #view: DataView = NO_VIEW;
   #start = 0;
   #bornHostBytes: 8 | 20 = 8;
   #storeHostBytes: 8 | 20 = 8;
@@ -131,14 +141,17 @@ export class RecordView implements DecodedRecord {
   read(bytes: Buffer, start = 0): this {
     const room = bytes.length - start;
     if (room < RECORD_BYTES_MIN) refuse('a record is cut');
-    const size = readInt(bytes, start + RECORD.size);
-    const magic = readInt(bytes, start + RECORD.magic);
+    if (bytes !== this.#bytes) {
+      this.#bytes = bytes;
+      this.#view = viewOf(bytes);
+    }
+    const size = this.#view.getInt32(start + RECORD.size);
+    const magic = this.#view.getInt32(start + RECORD.magic);
     if (magic !== MAGIC_V1 && magic !== MAGIC_V2) refuse(`the magic is ${magic >>> 0}`);
     if (size < RECORD_BYTES_MIN || size > room) refuse(`its size is ${size}`);
-    this.#bytes = bytes;
     this.#start = start;
     this.size = size;
-    this.sysFlag = readInt(bytes, start + RECORD.sysFlag);
+    this.sysFlag = this.#view.getInt32(start + RECORD.sysFlag);
     this.#bornHostBytes = hostBytes((this.sysFlag & SYS_FLAG.bornHostIpv6) !== 0);
     this.#storeHostBytes = hostBytes((this.sysFlag & SYS_FLAG.storeHostIpv6) !== 0);
     this.#hostsEnd = start + RECORD.bornHost + this.#bornHostBytes + 8 + this.#storeHostBytes;
@@ -154,57 +167,59 @@ export class RecordView implements DecodedRecord {
   }
 
   get bodyCrc(): number {
-    return readInt(this.#bytes, this.#start + RECORD.bodyCrc);
+    return this.#view.getInt32(this.#start + RECORD.bodyCrc);
   }
 
   get queueId(): number {
-    return readInt(this.#bytes, this.#start + RECORD.queueId);
+    return this.#view.getInt32(this.#start + RECORD.queueId);
   }
 
   get flag(): number {
-    return readInt(this.#bytes, this.#start + RECORD.flag);
+    return this.#view.getInt32(this.#start + RECORD.flag);
   }
 
   get queueOffset(): number {
-    return readLong(this.#bytes, this.#start + RECORD.queueOffset);
+    return this.#longAt(this.#start + RECORD.queueOffset);
   }
 
   get logOffset(): number {
-    return readLong(this.#bytes, this.#start + RECORD.logOffset);
+    return this.#longAt(this.#start + RECORD.logOffset);
   }
 
   get bornTimestamp(): Int64 {
-    return readInt64(this.#bytes, this.#start + RECORD.bornTimestamp);
+    const at = this.#start + RECORD.bornTimestamp;
+    const value = readViewLong(this.#view, at);
+    return Math.abs(value) < Number.MAX_SAFE_INTEGER ? value : readInt64(this.#bytes, at);
   }
 
   get bornHost(): Host {
-    return readHost(this.#bytes, this.#start + RECORD.bornHost, this.#bornHostBytes);
+    return readKnownHost(
+      this.#bytes,
+      this.#view,
+      this.#start + RECORD.bornHost,
+      this.#bornHostBytes,
+    );
   }
 
   get storeTimestamp(): number {
-    return readLong(this.#bytes, this.#start + RECORD.bornHost + this.#bornHostBytes);
+    return this.#longAt(this.#start + RECORD.bornHost + this.#bornHostBytes);
   }
 
   get storeHost(): Host {
-    return readHost(this.#bytes, this.#hostsEnd - this.#storeHostBytes, this.#storeHostBytes);
-  }
-
-  /** Faster than a comparison with `bornHost`. */
-  hasBornHost(host: Host): boolean {
-    return isHostAt(this.#bytes, this.#start + RECORD.bornHost, this.#bornHostBytes, host);
-  }
-
-  hasStoreHost(host: Host): boolean {
-    const bytes = this.#storeHostBytes;
-    return isHostAt(this.#bytes, this.#hostsEnd - bytes, bytes, host);
+    return readKnownHost(
+      this.#bytes,
+      this.#view,
+      this.#hostsEnd - this.#storeHostBytes,
+      this.#storeHostBytes,
+    );
   }
 
   get reconsumeTimes(): number {
-    return readInt(this.#bytes, this.#hostsEnd);
+    return this.#view.getInt32(this.#hostsEnd);
   }
 
   get preparedTransactionOffset(): number {
-    return readLong(this.#bytes, this.#hostsEnd + 4);
+    return this.#longAt(this.#hostsEnd + 4);
   }
 
   get body(): Buffer {
@@ -232,9 +247,18 @@ export class RecordView implements DecodedRecord {
     const start = position + width;
     const end = this.#start + this.size;
     if (start > end) refuse('its parts do not fit');
-    const length = this.#bytes.readIntBE(position, width);
+    const length = width === 4 ? this.#view.getInt32(position) : this.#shortAt(position, width);
     if (length < 0 || start + length > end) refuse(`the length of a part is ${length}`);
     return start + length;
+  }
+
+  #shortAt(at: number, width: 1 | 2): number {
+    return width === 1 ? this.#view.getInt8(at) : this.#view.getInt16(at);
+  }
+
+  #longAt(at: number): number {
+    const value = readViewLong(this.#view, at);
+    return Math.abs(value) < Number.MAX_SAFE_INTEGER ? value : readLong(this.#bytes, at);
   }
 }
 

@@ -30,7 +30,11 @@ export const PULL_FLAG = {
   subscription: 4,
   classFilter: 8,
   litePull: 16,
+  /** Only Gantry: it may get the messages of `LARGE_PULL_FACTOR` pulls, if they are in memory. */
+  large: 0x1_0000,
 } as const;
+
+export const LARGE_PULL_FACTOR = 8;
 
 /** The permissions of a topic or broker. */
 export const PERMISSION = { inherit: 1, write: 2, read: 4, priority: 8 } as const;

@@ -32,6 +32,7 @@ const NO_VIEW = viewOf(NOTHING);
 const SPARE_BYTES = 256;
 const UTF8_BYTES_PER_UNIT = 3;
 const WORD_BYTES = 4;
+const DOUBLE_BYTES = 8;
 
 /** A property's positions in the list's memory, and its texts once they were needed. */
 class Item {
@@ -261,6 +262,11 @@ function findDifference(
   shift: number,
 ): number {
   let at = from;
+  for (; at + DOUBLE_BYTES <= end; at += DOUBLE_BYTES) {
+    const double = own.getFloat64(at, true);
+    // 0 equals -0, whose bytes differ.
+    if (double !== other.getFloat64(shift + at, true) || double === 0) break;
+  }
   while (at + WORD_BYTES <= end && own.getInt32(at, true) === other.getInt32(shift + at, true)) {
     at += WORD_BYTES;
   }

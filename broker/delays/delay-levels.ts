@@ -1,7 +1,7 @@
 /**
  * Delay levels: a message requests one by its number, and the options define how long each one is.
  */
-import { Failure, PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
+import { Failure, PROPERTY, type PropertyLookup, rememberingLast } from '../../protocol/mod.ts';
 
 const UNITS_MS: Readonly<Record<string, number>> = {
   s: 1000,
@@ -44,11 +44,15 @@ function parseDelayLevels(text: string): number[] {
   });
 }
 
+const parseLevel = rememberingLast((text: string) =>
+  /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN,
+);
+
 /** The delay level that a message requests; 0 or less means none. */
 export function delayLevelOf(properties: PropertyLookup): number {
   const text = properties.get(PROPERTY.DELAY);
   if (text === undefined) return 0;
-  const level = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
+  const level = parseLevel(text);
   if (level === (level | 0)) return level;
   throw new Failure(
     'IllegalMessage',

@@ -16,7 +16,7 @@ import {
   type HeaderScan,
   ONEWAY_FLAG,
   PROPERTY,
-  PropertyList,
+  type PropertyList,
   parseDecimal,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
@@ -79,7 +79,7 @@ export interface SendParts extends DestinationParts {
 export function fastSend(parts: SendParts): FastHandler {
   const { intake, quotas } = parts;
   const { input, output } = intake;
-  const properties = new PropertyList();
+  const { properties } = output;
   return (scan, buffer, connection) => {
     if (isCalledBatch(scan, buffer)) return false;
     const topic = readPlainSend(parts, scan, buffer, connection);
@@ -88,7 +88,8 @@ export function fastSend(parts: SendParts): FastHandler {
     input.scansExtraProperties = false;
     input.reserved = featureProperties;
     const isTransactional = (input.sysFlag & SYS_FLAG.transactionMask) !== 0;
-    const status = isTransactional || topic.isLite ? 'reserved' : intake.append(topic);
+    const status =
+      isTransactional || topic.isLite ? readProperties(input, properties) : intake.append(topic);
     if (status === 'reserved') {
       const destination = appendElsewhere(parts, topic, properties, connection);
       if (destination === undefined) return false;
@@ -156,6 +157,14 @@ function acknowledge(
   }
 }
 
+/** Has the result of an append that finds a reserved property. */
+function readProperties(input: Append, properties: PropertyList): 'reserved' {
+  const { propertiesStart: start, propertiesEnd: end } = input;
+  if (input.arePropertiesEscaped) properties.readEscaped(input.properties, start, end);
+  else properties.read(input.properties, start, end);
+  return 'reserved';
+}
+
 /** Stores the intake's input where its properties ask for; undefined if nothing was stored. */
 function appendElsewhere(
   parts: SendParts,
@@ -192,10 +201,7 @@ function findDestination(
   properties: PropertyList,
 ): Destination | TimedDestination | undefined {
   const { input } = parts.intake;
-  const { propertiesStart: start, propertiesEnd: end } = input;
   if (topic.isIdempotent) return undefined;
-  if (input.arePropertiesEscaped) properties.readEscaped(input.properties, start, end);
-  else properties.read(input.properties, start, end);
   if (properties.has(PROPERTY.IDEMPOTENT)) return undefined;
   // Only the slow path checks the access to light queues.
   const mayNeedAccess = parts.config.authorizationEnabled && !properties.has(PROPERTY.LITE_TOPIC);

@@ -11,6 +11,7 @@ import {
   PROPERTY,
   type PropertyLookup,
   readRecallKey,
+  rememberingLast,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import { type InternalErrors } from '../../runtime/mod.ts';
@@ -39,6 +40,10 @@ export interface TimedMessage {
 }
 
 const WHOLE_NUMBER = /^[+-]?\d{1,19}$/;
+const parseRequest = rememberingLast((text: string) =>
+  WHOLE_NUMBER.test(text) ? Number(text) : Number.NaN,
+);
+const parseOut = rememberingLast<string, number>(Number);
 const REQUESTS = [
   { name: PROPERTY.TIMER_DELAY_SECONDS, unitMs: 1000, isDelay: true },
   { name: PROPERTY.TIMER_DELAY_MS, unitMs: 1, isDelay: true },
@@ -55,9 +60,7 @@ export function timeRequest(properties: PropertyLookup): string | undefined {
 export function requestedMs(properties: PropertyLookup, acceptedMs: number): number {
   for (const { name, unitMs, isDelay } of REQUESTS) {
     const text = properties.get(name);
-    if (text === undefined) continue;
-    if (!WHOLE_NUMBER.test(text)) break;
-    return Number(text) * unitMs + (isDelay ? acceptedMs : 0);
+    if (text !== undefined) return parseRequest(text) * unitMs + (isDelay ? acceptedMs : 0);
   }
   return Number.NaN;
 }
@@ -74,10 +77,10 @@ export function readTimed(
   precisionMs: number,
 ): TimedMessage | undefined {
   const topic = properties.get(PROPERTY.REAL_TOPIC);
-  const statedMs = Number(properties.get(PROPERTY.TIMER_OUT_MS) ?? Number.NaN);
+  const statedMs = parseOut(properties.get(PROPERTY.TIMER_OUT_MS) ?? 'none');
   if (topic === undefined || !Number.isSafeInteger(statedMs) || statedMs < 0) return undefined;
   // It may have been stored with another precision.
-  const outMs = statedMs - (statedMs % precisionMs);
+  const outMs = Math.floor(statedMs / precisionMs) * precisionMs;
   const { storeTimestamp } = record;
   const endMs = outMs + precisionMs;
   // A message that was stored again has its delay counted from the first time, which is lost.

@@ -154,6 +154,11 @@ export class HalfMessages {
     return this.#open.size;
   }
 
+  /** How many of them are further copies of another. */
+  get repeats(): number {
+    return this.#open.size - this.#copies.size;
+  }
+
   /** The number of open transactions of each topic that had any; copies are not counted. */
   get openByTopic(): ReadonlyMap<string, number> {
     return this.#openByTopic;

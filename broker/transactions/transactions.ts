@@ -259,7 +259,8 @@ export class Transactions implements LogTable {
 
   /** Throws a `Failure` if there is no memory for another open transaction in `topic`. */
   requireRoom(topic: string, properties: PropertyLookup): void {
-    if (this.#halves.countCopies(keyOf(properties, -1, topic)) >= COPIES_MAX) {
+    const mayHaveTooMany = this.#halves.repeats + 1 >= COPIES_MAX;
+    if (mayHaveTooMany && this.#halves.countCopies(keyOf(properties, -1, topic)) >= COPIES_MAX) {
       throw new Failure(
         'IllegalMessage',
         `Cannot begin a transaction: ${COPIES_MAX} open ones have the same ${PROPERTY.UNIQUE_KEY}. Create a new message for each transaction`,

@@ -2,7 +2,7 @@
  * The input and the result of an append. The caller creates one object of each and reuses them for
  * every message, so that appending allocates nothing.
  */
-import type { Int64, PropertyNames } from '../../protocol/mod.ts';
+import { type Int64, PropertyList, type PropertyNames } from '../../protocol/mod.ts';
 import { type LogOffset, logOffset, type QueueOffset, queueOffset } from '../log/offsets.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 
@@ -87,9 +87,11 @@ export type AppendStatus =
   | 'propertiesTooLarge'
   | 'recordTooLarge';
 
-/** The result of an append. All fields except `status` are valid only if `status` is `stored`. */
+/** The result of an append. The fields from `logOffset` on are valid only if `status` is `stored`. */
 export class Appended {
   status: AppendStatus = 'notWritable';
+  /** With `reserved`: the message's own properties, so that nobody must unescape them again. */
+  readonly properties: PropertyList = new PropertyList();
   logOffset: LogOffset = logOffset(0);
   logEnd: LogOffset = logOffset(0);
   queueOffset: QueueOffset = queueOffset(0);

@@ -132,6 +132,9 @@ export class Appender {
       }
     }
     output.status = status;
+    if (status === 'reserved') {
+      output.properties.read(chunk.buffer, this.#writer.propertiesStart, this.#writer.end);
+    }
     if (status !== 'stored') return;
     // Up to here, the record was only encoded into free memory.
     try {

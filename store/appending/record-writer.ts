@@ -189,6 +189,9 @@ export class RecordWriter {
     const start = at + 2;
     const { scan } = this;
     let end = this.#copyProperties(input, chunk, start);
+    this.propertiesStart = start;
+    // What the appender reads if the status is `reserved`.
+    this.end = end;
     const extra = input.extraProperties;
     if (extra.length > 0) {
       end = terminate(buffer, start, end);
@@ -205,7 +208,6 @@ export class RecordWriter {
     }
     if (end - start > PROPERTIES_BYTES_MAX) return 'propertiesTooLarge';
     view.setInt16(at, end - start);
-    this.propertiesStart = start;
     this.end = end;
     return 'stored';
   }

@@ -284,7 +284,7 @@ const consuming = {
     min: 1,
     max: 4096,
     live: true,
-    doc: 'Maximum number of messages in one pull of messages that are still in memory.',
+    doc: "Maximum number of messages in one pull of messages that are still in memory. Gantry's client may get eight times as many while its handlers are fast.",
   }),
   maxTransferBytesOnMessageInDisk: bytes({
     fallback: 256 * KiB,

@@ -221,6 +221,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     };
     const answer = this.#calls.wait(opaque, what, { timeoutMs, signal, onTimeout });
     if (signal?.aborted !== true) this.send(toCommand(request, opaque, 0));
+    if (request.isUrgent === true) this.flush();
     return answer;
   }
 

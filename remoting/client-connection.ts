@@ -88,8 +88,8 @@ export class ClientConnection extends BudgetedChannel {
       this.#owner.onFrame(buffer, start, end);
       return;
     }
-    // A copy: the caller that waits for the answer runs after the buffer has been reused.
-    const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));
+    // The caller that waits for the answer runs after the buffer has been reused.
+    const command = decodeCommand(this.cutter.detach(buffer, start, end));
     if (isResponse(command)) this.settle(command);
     else this.#owner.onRequest(command, this);
   }

@@ -121,3 +121,28 @@ describe('FrameCutter', () => {
     expect(() => new FrameCutter(99).push(frame, () => true)).toThrow(MalformedFrame);
   });
 });
+
+test.each([7000, 50_000, 200_000])(
+  'a detached frame outlives later reads of %i bytes',
+  (readBytes) => {
+    const frames = [30_000, 30_000, 20_000, 100, 40_000, 17_000].map((bytes, index) => {
+      const frame = Buffer.alloc(bytes, index + 1).fill(0, 0, 8);
+      frame.writeInt32BE(bytes - 4);
+      return frame;
+    });
+    const [stream, input, cutter] = [
+      Buffer.concat(frames),
+      Buffer.alloc(readBytes),
+      new FrameCutter(),
+    ];
+    const kept: Buffer[] = [];
+    for (let at = 0; at < stream.length; at += readBytes) {
+      cutter.push(
+        input.subarray(0, stream.copy(input, 0, at)),
+        (...frame) => kept.push(cutter.detach(...frame)) > 0,
+      );
+      input.fill(0);
+    }
+    expect(Buffer.concat(kept).equals(stream)).toBe(true);
+  },
+);

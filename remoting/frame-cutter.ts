@@ -14,6 +14,7 @@ export const FRAME_BYTES_MAX = 16_777_216;
 /** The length word, the serialization byte and the header length. */
 const PREFIX_BYTES = 8;
 const SIDE_BYTES_MIN = 1024;
+const DETACHED_BYTES_MIN = 16_384;
 const NOTHING = Buffer.alloc(0);
 
 /**
@@ -111,6 +112,15 @@ export class FrameCutter {
     this.#side = NOTHING;
     this.#sideBytes = 0;
     this.push(waiting, onFrame);
+  }
+
+  /** During `onFrame`: its frame in memory that stays valid. A large one is not copied again. */
+  detach(buffer: Buffer, start: number, end: number): Buffer {
+    const frame = buffer.subarray(start, end);
+    const fillsSide = buffer === this.#side && 2 * end > buffer.length;
+    if (!fillsSide || end < DETACHED_BYTES_MIN) return Buffer.from(frame);
+    this.#side = Buffer.allocUnsafeSlow(buffer.length);
+    return frame;
   }
 
   /** Frees the side buffer if it is empty. */

@@ -13,6 +13,7 @@ export {
   dispatcher,
   OPEN_REQUESTS_MAX,
 } from './dispatcher.ts';
+export { FrameCutter, type OnFrame } from './frame-cutter.ts';
 export {
   type Answer,
   type Handler,

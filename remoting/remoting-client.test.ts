@@ -49,6 +49,20 @@ describe('RemotingClient', () => {
       await server.close();
     }));
 
+  test('writes an urgent call at once, after those before it', () =>
+    simulated(1, async (runtime) => {
+      const server = await listen(runtime, echo);
+      await using client = new RemotingClient(runtime);
+      const connection = await client.connect(ADDRESS);
+      const { code } = GET_BROKER_CLUSTER_INFO;
+      const first = connection.call({ code }, 1000);
+      expect(connection.outputEnd).toBeGreaterThan(0);
+      const second = connection.call({ code, isUrgent: true }, 1000);
+      expect(connection.outputEnd).toBe(0);
+      expect(await Promise.all([first, second])).toMatchObject([{ code: 0 }, { code: 0 }]);
+      await server.close();
+    }));
+
   test('matches answers to calls whatever their order, on one connection', () =>
     simulated(1, async (runtime) => {
       const server = await listen(runtime, {

@@ -57,7 +57,7 @@ export interface CallOptions {
 }
 
 /** A request by its row of a table in `protocol/requests`. */
-export interface TypedRequest<Q> extends CallOptions {
+export interface TypedRequest<Q> extends CallOptions, Pick<Outgoing, 'isUrgent'> {
   readonly header: Q;
   readonly body?: Buffer;
   /** Fields beside the header. */
@@ -145,6 +145,7 @@ export class RemotingClient implements AsyncDisposable {
       outcomes = [],
       what,
       binary = false,
+      isUrgent,
       ...limits
     }: TypedRequest<Q>,
   ): Promise<Reply<A>> {
@@ -153,6 +154,7 @@ export class RemotingClient implements AsyncDisposable {
       fields: { ...row.request.encode(header), ...fields },
       remark,
       body,
+      isUrgent,
       serialization: binary ? 'ROCKETMQ' : 'JSON',
     };
     const command = await this.call(address, outgoing, limits);

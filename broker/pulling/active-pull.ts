@@ -87,6 +87,7 @@ export interface PullParameters extends Asked {
   readonly queueId: number;
   readonly offset: number;
   readonly messagesMax: number;
+  readonly isLarge?: boolean;
   readonly bytesMax: number;
   readonly startMs: number;
   /** 0 if the pull must not wait. */
@@ -337,6 +338,7 @@ export class ActivePull extends HeldPull {
     query.queue = this.#permit.topic.stored.queue(queueId);
     query.offset = this.#offset;
     query.messagesMax = isClogged ? 1 : messagesMax;
+    query.isLarge = this.#parameters.isLarge === true;
     query.bytesMax = Math.min(bytesMax, connection.answerBytesMax);
     query.entriesMax = this.#entriesMax;
     query.matches = this.#matches;

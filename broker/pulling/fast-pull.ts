@@ -51,6 +51,7 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
         queueId,
         offset,
         messagesMax,
+        isLarge: (sysFlag & PULL_FLAG.large) !== 0,
         bytesMax,
         startMs,
         deadlineMs: deadlineOf(parts, startMs, sysFlag, suspendMs),

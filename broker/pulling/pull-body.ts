@@ -2,14 +2,12 @@
  * The body of a pull's answer: messages in the format of the log.
  *
  * Long ranges of the log are lent to the connection and sent without a copy. Short ones, which
- * occur if other queues' messages lie in between, are copied after the header.
+ * occur if other queues' messages lie in between, are copied: after the header, or into a buffer
+ * of the store if there are many.
  */
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { MessageStore, QueueRead } from '../../store/mod.ts';
 import { PULL_HEADER_BYTES_MAX } from './pull-answer.ts';
-
-/** Ranges are lent if their average length is at least this. */
-const LENT_BYTES_MIN = 16_384;
 
 /** Encodes the header at `at`; returns its end. */
 export type PutHeader = (output: Buffer, at: number) => number;
@@ -24,7 +22,7 @@ export function sendMessages(
   store: Pick<MessageStore, 'copy' | 'lend'>,
   putHeader: PutHeader,
 ): boolean {
-  if (read.bytes < LENT_BYTES_MIN * read.spans) {
+  if (read.transfer === 'copy') {
     const at = connection.reserve(PULL_HEADER_BYTES_MAX + read.bytes);
     const start = putHeader(connection.output, at);
     if (!store.copy(read, connection.output, start)) return false;

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { consumeQueueAnswer } from '../../protocol/bodies/mod.ts';
-import { decodeRecords, javaHash } from '../../protocol/mod.ts';
+import { decodeRecords, javaHash, PULL_FLAG } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import {
   type BrokerWorld,
@@ -38,6 +38,25 @@ test('a pull returns the requested number of messages from its offset on', async
       next: '3',
       header: { minOffset: '0', maxOffset: '4', suggestWhichBrokerId: '0' },
     });
+  });
+});
+
+test('only a large pull gets eight times the messages, and no pull more bytes', async () => {
+  const limits = [
+    'maxTransferCountOnMessageInMemory=2',
+    'maxTransferBytesOnMessageInMemory=100000',
+  ];
+  await withBroker(limits, async (world) => {
+    const texts = Array.from({ length: 32 }, (_, at) => String(at).padEnd(at < 20 ? 5000 : 9500));
+    for (const text of texts) {
+      await send(world, [text]);
+      await world.ask('SEND_MESSAGE', sendHeader({ queueId: 1 }), Buffer.from('between'));
+    }
+    const sysFlag = SUBSCRIPTION | PULL_FLAG.large;
+    expect((await pull(world, { sysFlag })).texts).toEqual(texts.slice(0, 16));
+    expect((await pull(world, { sysFlag, queueOffset: 20 })).texts).toEqual(texts.slice(20, 30));
+    expect((await pull(world, { sysFlag, maxMsgNums: 3 })).next).toBe('3');
+    expect((await pull(world)).next).toBe('2');
   });
 });
 

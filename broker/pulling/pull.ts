@@ -39,6 +39,7 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
       queueId,
       offset: header.queueOffset,
       messagesMax: header.maxMsgNums,
+      isLarge: (sysFlag & PULL_FLAG.large) !== 0,
       bytesMax: header.maxMsgBytes ?? Number.MAX_SAFE_INTEGER,
       startMs,
       deadlineMs: deadlineOf(parts, startMs, sysFlag, header.suspendTimeoutMillis),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { PULL_FLAG } from '../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
@@ -65,6 +66,31 @@ describe('Consumer', () => {
       await sleep(runtime.clock, 500);
       expect(received.toSorted()).toEqual(names(70));
     }));
+
+  test.each([
+    { sizes: [32, 256], count: 140, handlerMs: 0, options: {} },
+    { sizes: [32], count: 20, handlerMs: 0, options: {} },
+    { sizes: [32], count: 140, handlerMs: 20, options: {} },
+    { sizes: [33], count: 140, handlerMs: 0, options: { batchMessages: 33 } },
+  ])(
+    'makes large pulls only for a backlog, fast handlers and no chosen size: %j',
+    ({ sizes, count, handlerMs, options }) =>
+      world(1, async ({ cluster, send, consume, received, runtime }) => {
+        await send(count);
+        const onMessage = async ({ body }: ReceivedMessage): Promise<void> => {
+          if (handlerMs > 0) await sleep(runtime.clock, handlerMs);
+          received.push(body.toString());
+        };
+        await consume({ ...options, onMessage });
+        await sleep(runtime.clock, 1000);
+        expect(received.toSorted()).toEqual(names(count));
+        const pulls = cluster.brokers.flatMap((broker) => broker.pulls);
+        expect([...new Set(pulls.map(({ maxMsgNums }) => maxMsgNums))]).toEqual(sizes);
+        for (const { maxMsgNums, sysFlag } of pulls) {
+          expect((sysFlag & PULL_FLAG.large) !== 0).toBe(maxMsgNums === 256);
+        }
+      }),
+  );
 
   test('hands on the message as it was sent', () =>
     world(2, async ({ cluster, consume, runtime }) => {

@@ -62,7 +62,7 @@ export interface ConsumerOptions extends ClientOptions {
   readonly retriesMax?: number;
   /** Number of handlers that may run at the same time. */
   readonly concurrency?: number;
-  /** Number of messages to ask for in one pull. */
+  /** Number of messages to ask for in one pull. If absent 32, and 256 while handlers are fast. */
   readonly batchMessages?: number;
 }
 
@@ -195,7 +195,7 @@ export class Consumer implements AsyncDisposable {
     const {
       group,
       startFrom = 'last',
-      batchMessages = 32,
+      batchMessages,
       onTrouble,
       onError = onTrouble,
     } = this.#options;

@@ -17,6 +17,7 @@ describe('Progress', () => {
           const order = sorted.toSorted((a, b) => ((a * 31 + seed) % 17) - ((b * 31 + seed) % 17));
           for (const offset of order) {
             expect(progress.offset).toBe(Math.min(...open));
+            expect(progress.unfinished).toBe(open.size);
             progress.done(offset);
             open.delete(offset);
           }

@@ -4,7 +4,11 @@
  * least once).
  */
 export class Progress {
-  readonly #open = new Set<number>();
+  /** The offsets of the last pull, ascending. Those before `#first` are done. */
+  #offsets: readonly number[] = [];
+  #first = 0;
+  /** Those after it that are done too. */
+  readonly #early = new Set<number>();
   #next: number;
 
   constructor(offset: number) {
@@ -13,27 +17,31 @@ export class Progress {
 
   /** The offset that may be committed. */
   get offset(): number {
-    return this.#open.size === 0 ? this.#next : Math.min(...this.#open);
+    return this.#offsets[this.#first] ?? this.#next;
   }
 
   /** Number of messages that are being handled. */
   get unfinished(): number {
-    return this.#open.size;
+    return this.#offsets.length - this.#first - this.#early.size;
   }
 
-  /** Messages with these offsets have arrived; the next pull starts at `next`. */
-  begin(offsets: Iterable<number>, next: number): void {
-    for (const offset of offsets) this.#open.add(offset);
+  /** A pull from `offset` has brought these messages; the next one starts at `next`. */
+  begin(offsets: readonly number[], next: number): void {
+    this.#offsets = offsets;
+    this.#first = 0;
+    this.#early.clear();
     this.#next = next;
   }
 
   done(offset: number): void {
-    this.#open.delete(offset);
+    if (offset > this.offset) this.#early.add(offset);
+    if (offset !== this.#offsets[this.#first]) return;
+    this.#first++;
+    while (this.#early.size > 0 && this.#early.delete(this.offset)) this.#first++;
   }
 
   /** The broker does not have the offset: the queue continues at another one. */
   moveTo(offset: number): void {
-    this.#open.clear();
-    this.#next = offset;
+    this.begin([], offset);
   }
 }

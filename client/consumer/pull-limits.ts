@@ -1,5 +1,6 @@
 /** Limits of one pull, for consumers and readers alike. */
 
+export const BATCH_MESSAGES = 32;
 export const BATCH_BYTES_MAX = 262_144;
 /** How long the broker may hold a pull that finds no message. */
 export const SUSPEND_MS = 15_000;

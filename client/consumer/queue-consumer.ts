@@ -3,11 +3,13 @@
  * member that takes every queue keeps its own offsets in memory; brokers do not know them. Runs
  * until its signal is aborted. Errors do not end it, because brokers come back.
  *
- * Bound: the messages of one pull. The next pull starts when they are done.
+ * Bound: the messages of one pull. The next pull starts when they are done. Pulls are large while
+ * there is a backlog and the handlers are fast (ADR 58).
  */
 import {
   brokerRequests,
   isRetryTopic,
+  LARGE_PULL_FACTOR,
   PROPERTY,
   PULL_FLAG,
   responseCodes,
@@ -20,12 +22,20 @@ import { findMaster, findReplica, MASTER_ID } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { Progress } from './progress.ts';
-import { BATCH_BYTES_MAX, PULL_TIMEOUT_MS, RETRY_MS, SUSPEND_MS } from './pull-limits.ts';
+import {
+  BATCH_BYTES_MAX,
+  BATCH_MESSAGES,
+  PULL_TIMEOUT_MS,
+  RETRY_MS,
+  SUSPEND_MS,
+} from './pull-limits.ts';
 import type { QueueState } from './running-info.ts';
 import { FilterWarning } from './sql-filter.ts';
 import { type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
+/** Slower handlers gain nothing from large pulls, which would let other queues wait longer. */
+const FAST_MESSAGE_MS = 0.25;
 
 const { PULL_MESSAGE, QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET } = brokerRequests;
 const { GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;
@@ -48,7 +58,7 @@ export interface QueueConsumerParts {
   readonly queue: MessageQueue;
   readonly subscription: Subscription;
   readonly startFrom: StartFrom;
-  readonly batchMessages: number;
+  readonly batchMessages: number | undefined;
   /** Offsets by queue. On the broker, the members would overwrite each other's offsets. */
   readonly ownOffsets: Map<string, number> | undefined;
   /** Resolves when each message is done, or is left because the signal was aborted. */
@@ -65,6 +75,8 @@ export class QueueConsumer {
   #lastPullTimestamp = 0;
   #lastConsumeTimestamp = 0;
   #brokerId = MASTER_ID;
+  /** Whether the last pull was full and quickly handled, and the application has chosen no size. */
+  #isFast = false;
 
   constructor(parts: QueueConsumerParts) {
     this.#parts = parts;
@@ -145,21 +157,27 @@ export class QueueConsumer {
       progress.done(queueOffset);
       this.#lastConsumeTimestamp = clock.wallMs();
     };
+    const startMs = clock.monotonicMs();
     await deliver(messages, { queue, signal: this.#end.signal, onDone });
+    this.#isFast =
+      this.#parts.batchMessages === undefined &&
+      messages.length >= BATCH_MESSAGES &&
+      clock.monotonicMs() - startMs < messages.length * FAST_MESSAGE_MS;
   }
 
   async #pull(offset: number): Promise<Reply<PullAnswer>> {
     const { session, group, queue, subscription, batchMessages } = this.#parts;
     const address = await this.#requireReplica();
     this.#lastPullTimestamp = session.runtime.clock.wallMs();
+    const isLarge = this.#isFast;
     return session.remoting.request(address, PULL_MESSAGE, {
       header: {
         consumerGroup: group,
         ...wire(queue),
         queueOffset: offset,
-        maxMsgNums: batchMessages,
+        maxMsgNums: batchMessages ?? BATCH_MESSAGES * (isLarge ? LARGE_PULL_FACTOR : 1),
         maxMsgBytes: BATCH_BYTES_MAX,
-        sysFlag: PULL_FLAG.suspend | PULL_FLAG.subscription,
+        sysFlag: PULL_FLAG.suspend | PULL_FLAG.subscription | (isLarge ? PULL_FLAG.large : 0),
         commitOffset: 0,
         suspendTimeoutMillis: SUSPEND_MS,
         subscription: subscription.expression,
@@ -168,6 +186,8 @@ export class QueueConsumer {
       },
       outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
       what: `pull from "${queue.topic}"`,
+      // The broker then works while the messages of other queues are handled.
+      isUrgent: isLarge,
       timeoutMs: PULL_TIMEOUT_MS,
       signal: this.#end.signal,
     });

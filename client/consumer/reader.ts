@@ -20,14 +20,19 @@ import { findReplica, MASTER_ID, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
-import { BATCH_BYTES_MAX, PULL_TIMEOUT_MS, RETRY_MS, SUSPEND_MS } from './pull-limits.ts';
+import {
+  BATCH_BYTES_MAX,
+  BATCH_MESSAGES,
+  PULL_TIMEOUT_MS,
+  RETRY_MS,
+  SUSPEND_MS,
+} from './pull-limits.ts';
 import type { StartFrom } from './queue-consumer.ts';
 import { FilterWarning, requireUsableFilter } from './sql-filter.ts';
 import { type Filter, type Subscription, subscriptionOf, wants } from './subscription.ts';
 
 /** A group for tools, which every broker has. */
 const TOOLS_GROUP = 'TOOLS_CONSUMER';
-const BATCH_MESSAGES = 32;
 const ROUTE_POLL_MS = 10_000;
 
 const { PULL_MESSAGE, GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;

@@ -40,12 +40,12 @@ export interface LogFiles {
 export class CommitLog {
   readonly segments: Segments;
   readonly prefetcher: LogPrefetcher;
+  readonly buffers: ReadBuffers = new ReadBuffers();
   /** Called before a read of the log throws its `DiskError`. */
   onUnreadable: ((offset: number, bytes: number) => void) | undefined;
   readonly #files: OpenFiles;
   readonly #filesEnd: FilesEnd;
   readonly #tail: LogTail;
-  readonly #buffers = new ReadBuffers();
   readonly #blocks: BlockCache;
   #appendedEnd: number;
   #writtenEnd: number;
@@ -391,10 +391,9 @@ export class CommitLog {
       const chunk = this.#tail.find(at);
       const limit = Math.min(end, chunk?.end ?? this.#tail.nextStart(at));
       if (chunk === undefined) {
-        const buffer = this.#buffers.take(limit - at);
-        const count = this.#read(buffer.subarray(0, limit - at), at);
+        const buffer = lent.addRoom(limit - at, this.buffers);
+        const count = this.#read(buffer, at);
         assert(count === limit - at, `the log to have ${limit - at} bytes at ${at}`);
-        lent.addRead(buffer, limit - at, this.#buffers);
       } else {
         lent.addChunk(chunk, at - chunk.start, limit - chunk.start);
       }

@@ -55,9 +55,13 @@ export class ZeroCopyBytes {
     this.buffers.push(chunk.buffer.subarray(start, end));
   }
 
-  addRead(buffer: Buffer, bytes: number, pool: ReadBuffers): void {
+  /** Returns the added bytes, which the caller fills. */
+  addRoom(bytes: number, pool: ReadBuffers): Buffer {
+    const buffer = pool.take(bytes);
+    const room = buffer.subarray(0, bytes);
     this.#pool = pool;
     this.#read.push(buffer);
-    this.buffers.push(buffer.subarray(0, bytes));
+    this.buffers.push(room);
+    return room;
   }
 }

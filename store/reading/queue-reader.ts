@@ -8,11 +8,17 @@
  * large it is.
  */
 
+import { LARGE_PULL_FACTOR } from '../../protocol/mod.ts';
 import type { MemoryLimit } from '../log/log-prefetcher.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { UNIT_BYTES } from '../queues/batch-unit.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
+
+/** Spans are lent if their average length is at least this. */
+const LENT_BYTES_MIN = 16_384;
+/** With larger answers, a connection's output would outgrow what it keeps between turns. */
+const COPIED_BYTES_MAX = 65_536;
 
 export type ReadStatus =
   | 'FOUND'
@@ -39,6 +45,8 @@ export class QueueQuery {
   queue: ConsumeQueue | undefined = undefined;
   offset = 0;
   messagesMax = 32;
+  /** See `PULL_FLAG.large`. */
+  isLarge = false;
   bytesMax = 128 * 1024 * 1024;
   /** The read examines at most this many entries, even if the store's limit is higher. */
   entriesMax = 0x3fff_ffff;
@@ -76,6 +84,12 @@ export class QueueRead {
   isFarBehind = false;
   /** The messages themselves, if they are not from the log. The read has no spans then. */
   records: Buffer | undefined = undefined;
+
+  /** The cheapest way to send it: lend each span, copy them to the output, or lend a copy of all. */
+  get transfer(): 'lend' | 'copy' | 'lendCopy' {
+    if (this.bytes >= LENT_BYTES_MIN * this.spans) return 'lend';
+    return this.bytes <= COPIED_BYTES_MAX ? 'copy' : 'lendCopy';
+  }
 
   /** Forgets all spans. */
   clear(): void {
@@ -163,13 +177,14 @@ export class QueueReader {
     result.nextOffset = queueOffset(next);
   }
 
-  #begin({ offset, messagesMax, bytesMax }: QueueQuery, { max }: LogBounds): void {
+  #begin({ offset, messagesMax, bytesMax, isLarge }: QueueQuery, { max }: LogBounds): void {
     const { limits } = this;
     this.#next = offset;
     this.#isCut = false;
     this.#lastLogOffset = 0;
     this.#memoryFrom = max - limits.memoryBytes;
-    this.#inMemory.messages = Math.min(messagesMax, limits.messagesInMemory);
+    const pulls = isLarge ? LARGE_PULL_FACTOR : 1;
+    this.#inMemory.messages = Math.min(messagesMax, pulls * limits.messagesInMemory);
     this.#inMemory.bytes = Math.min(bytesMax, limits.bytesInMemory);
     this.#onDisk.messages = Math.min(messagesMax, limits.messagesOnDisk);
     this.#onDisk.bytes = Math.min(bytesMax, limits.bytesOnDisk);

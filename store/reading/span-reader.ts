@@ -62,23 +62,31 @@ export class SpanReader {
 
   /** The bytes of the spans; undefined if they do not match the queue. */
   lend(read: QueueRead): ZeroCopyBytes | undefined {
-    const { spans, starts, lengths } = read;
     const lent = new ZeroCopyBytes();
     if (read.records !== undefined) {
       lent.buffers.push(read.records);
       return lent;
     }
     try {
-      for (let span = 0; span < spans; span++) {
-        this.#log.lend(starts[span] as number, lengths[span] as number, lent);
-      }
-      const mustCheck = lent.isFromFiles || this.#repair.shouldVerifyPull(starts[0] as number);
-      if (!mustCheck || isIntact(read, lent, this.#repair)) return lent;
+      const isWhole =
+        read.transfer === 'lendCopy'
+          ? this.#copy(read, lent.addRoom(read.bytes, this.#log.buffers), 0)
+          : this.#lendEach(read, lent);
+      if (isWhole) return lent;
     } catch (error) {
       this.#requireRepair(error, read);
     }
     lent.giveBack();
     return undefined;
+  }
+
+  #lendEach(read: QueueRead, lent: ZeroCopyBytes): boolean {
+    const { spans, starts, lengths } = read;
+    for (let span = 0; span < spans; span++) {
+      this.#log.lend(starts[span] as number, lengths[span] as number, lent);
+    }
+    const mustCheck = lent.isFromFiles || this.#repair.shouldVerifyPull(starts[0] as number);
+    return !mustCheck || isIntact(read, lent, this.#repair);
   }
 
   /** Throws the error of a read, unless a span waits for its repair. */

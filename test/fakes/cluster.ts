@@ -54,6 +54,7 @@ export class FakeBroker {
   readonly handedBack: { readonly offset: number; readonly originTopic?: string | undefined }[] =
     [];
   readonly sends: Command[] = [];
+  readonly pulls: { readonly maxMsgNums: number; readonly sysFlag: number }[] = [];
   /** The failure with which sends are refused. */
   refusal: FailureName | undefined;
   /** Receives sends and heartbeats but answers none, like a broker whose cable is unplugged. */
@@ -80,7 +81,10 @@ export class FakeBroker {
           command,
         );
       },
-      PULL_MESSAGE: (request) => this.#pull(request.header, request.connection),
+      PULL_MESSAGE: ({ header, connection }) => {
+        this.pulls.push(header);
+        return this.#pull(header, connection);
+      },
       HEART_BEAT: async ({ body, connection }) => {
         await this.#unlessSilent();
         const { clientID, consumerDataSet } = heartbeatData.decode(body);

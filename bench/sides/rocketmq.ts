@@ -29,6 +29,8 @@ export interface Programs {
   /** Absent for a prototype, which has no topics and no admin requests either. */
   startNameServer?(address: string, folder: string, more: Settings['nameServer']): Promise<Running>;
   startBroker(place: BrokerPlace): Promise<BrokerProcess>;
+  /** The load through our client, if it is that of another checkout. */
+  findClient?(): string;
   startProxy?(place: ProxyPlace): Promise<Running>;
 }
 
@@ -156,7 +158,11 @@ export class Rocketmq implements Bench {
   }
 
   ourClient(): LoadProcess {
-    const command = [process.execPath, OUR_CLIENT, this.nameServer];
+    const command = [
+      process.execPath,
+      this.#programs.findClient?.() ?? OUR_CLIENT,
+      this.nameServer,
+    ];
     this.#ourClient ??= this.#place.processes.add('client', new LoadProcess(command));
     return this.#ourClient;
   }

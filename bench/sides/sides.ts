@@ -39,6 +39,7 @@ export const sides = {
   before: rocketmq({
     family: 'gantry',
     net: 15,
+    findClient: () => `${requireBefore()}/bench/sides/our-client.ts`,
     startNameServer,
     startBroker: (place) => startBroker({ ...place, checkout: requireBefore() }),
     startProxy: (place) => startProxy({ ...place, checkout: requireBefore() }),

@@ -86,3 +86,24 @@ test('a close sends the output that waits', async () => {
   await new Promise((resolve) => stream.once('finish', resolve));
   expect(Buffer.concat(writes).length).toBe(3 * MiB);
 });
+
+test('a write counts in full until its last slice has left', async () => {
+  let room = 3_500_000;
+  let stalled: (() => void) | undefined;
+  const stream = new Duplex({
+    read() {},
+    write({ length }: Buffer, _encoding, done) {
+      room -= length;
+      if (room >= 0) done();
+      else stalled = done;
+    },
+  });
+  const connection = new SlicingConnection(stream, {} as never, new SliceAllowance());
+  connection.start({ onData() {}, onDrain() {}, onClose() {} });
+  connection.write(Buffer.alloc(4_000_000));
+  connection.write(Buffer.alloc(3_000_000));
+  expect(connection.unsentBytes).toBe(7_000_000);
+  room = 2_000_000;
+  stalled?.();
+  await expect.poll(() => connection.unsentBytes).toBe(3_000_000);
+});

@@ -36,6 +36,9 @@ export class SlicingConnection extends StreamConnection {
   /** Output that TLS has not got yet. It is empty unless `#isSending`. */
   #queue: Buffer[] = [];
   #queuedBytes = 0;
+  /** The sizes of the writes that are not wholly sent, and their sum. */
+  readonly #writes: number[] = [];
+  #lentBytes = 0;
   #isSending = false;
   #isOpen = true;
 
@@ -52,8 +55,9 @@ export class SlicingConnection extends StreamConnection {
     super.handTo(this.#before(events));
   }
 
+  /** As on a socket, a write counts in full until its last byte has left: it holds all its memory. */
   override get unsentBytes(): number {
-    return super.unsentBytes + this.#queuedBytes;
+    return this.#isOpen ? this.#lentBytes : super.unsentBytes;
   }
 
   override write(bytes: Buffer): boolean {
@@ -62,10 +66,14 @@ export class SlicingConnection extends StreamConnection {
 
   override writeAll(buffers: readonly Buffer[]): boolean {
     if (!this.#isOpen) return true;
-    for (const bytes of buffers) {
-      this.#queue.push(bytes);
-      this.#queuedBytes += bytes.length;
+    let bytes = 0;
+    for (const buffer of buffers) {
+      this.#queue.push(buffer);
+      bytes += buffer.length;
     }
+    this.#writes.push(bytes);
+    this.#queuedBytes += bytes;
+    this.#lentBytes += bytes;
     return !this.#isSending && this.#sendOn();
   }
 
@@ -99,6 +107,10 @@ export class SlicingConnection extends StreamConnection {
     this.#isSending = false;
     while (this.#queue.length > 0 && !this.#isSending) {
       this.#isSending = !super.writeAll(this.#takeSlice());
+    }
+    const unsentBytes = super.unsentBytes + this.#queuedBytes;
+    while (this.#lentBytes - (this.#writes[0] ?? Number.POSITIVE_INFINITY) >= unsentBytes) {
+      this.#lentBytes -= this.#writes.shift() ?? 0;
     }
     return !this.#isSending;
   }

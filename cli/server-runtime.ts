@@ -1,15 +1,13 @@
 /** The runtime of a server. Unlike that of a command, it can start a second thread. */
-import { availableParallelism } from 'node:os';
 import type { Runtime } from '../runtime/mod.ts';
-import { nodeRuntime, nodeSecondThread } from '../runtime/node/mod.ts';
+import { countCores, nodeRuntime, nodeSecondThread } from '../runtime/node/mod.ts';
 
 /** In a build, this file is in `parts/`, and the thread's is an entry (tools/build.ts). */
 const PROGRAM = import.meta.url.endsWith('.ts')
   ? './signature-thread.ts'
   : '../signature-thread.js';
 
-/** Node's count of cores follows the affinity and the CPU limit of the process. */
-export function serverRuntime(cores = availableParallelism()): Runtime {
+export function serverRuntime(cores = countCores()): Runtime {
   const program = new URL(PROGRAM, import.meta.url);
   return { ...nodeRuntime(), secondThread: cores < 2 ? undefined : nodeSecondThread(program) };
 }

@@ -1,0 +1,39 @@
+/** Counts the cores that this process may use. Node's own count misses the CPU limit in some cgroups. */
+import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+
+const ROOT = '/sys/fs/cgroup';
+
+/** The line of a process in each version of cgroups, and the files with quota and period. */
+const VERSIONS = [
+  { line: /^0::(.*)$/m, root: ROOT, files: ['cpu.max'] },
+  {
+    line: /^\d+:[^:]*\bcpu\b[^:]*:(.*)$/m,
+    root: `${ROOT}/cpu`,
+    files: ['cpu.cfs_quota_us', 'cpu.cfs_period_us'],
+  },
+];
+
+/** The lowest limit of its cgroup and all above it, among which a container may see only the root. */
+export function countCores(read = readIfPresent, unlimited = availableParallelism()): number {
+  const own = read('/proc/self/cgroup');
+  let cores = unlimited;
+  for (const { line, root, files } of VERSIONS) {
+    let folder = root;
+    for (const name of line.exec(own)?.[1]?.split('/') ?? []) {
+      if (name !== '') folder += `/${name}`;
+      const [quota, period] = files.flatMap((file) => read(`${folder}/${file}`).split(' '));
+      const limit = Number(quota) / Number(period);
+      if (limit > 0) cores = Math.min(cores, limit);
+    }
+  }
+  return cores;
+}
+
+function readIfPresent(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}

@@ -100,7 +100,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
   const timers = config.timerWheelEnable
     ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics, escaped })
     : undefined;
-  const clients = createClients(base, tables);
+  const clients = createClients(base, tables, group);
   const logTables = new LogTables({ clock, log, internalErrors, store, replication, schedule });
   const removals = new Removals({ clock, store, group, hasJournal: () => journal.isOn });
   const ownTopics = predefinedTopics(config).map(({ topicName }) => topicName);
@@ -183,11 +183,20 @@ function createStoring(
 /** The limit is one lock for this much memory. A lock needs far less. */
 const MEMORY_PER_LOCK = 2048;
 
-function createClients({ runtime, config, noteRefusal }: Base, tables: Tables): ClientParts {
+function createClients(
+  { runtime, config, noteRefusal }: Base,
+  tables: Tables,
+  { role }: ReplicaGroup,
+): ClientParts {
   const { clock, disk } = runtime;
   const { topics, groups, locks, users } = tables;
   const rebalances = new RebalanceNotices({ clock, config, groups });
   const consumers = new Consumers((group) => rebalances.changed(group));
+  role.onChange(() => {
+    if (!role.isMaster || config.groupListenPort === 0) return;
+    // Their pulls may wait at a silent former master. A rebalance calls it, and gives that connection up.
+    for (const group of consumers.all()) rebalances.changed(group);
+  });
   const producers = new Producers((userName, topic) => users.mayGetChecks(config, userName, topic));
   const bytesMax = bufferBytesMaxOf(disk);
   const memory = new MemberMemory({ bytesMax, consumers, producers, noteRefusal });

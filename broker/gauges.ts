@@ -16,6 +16,7 @@ import {
 } from '../protocol/mod.ts';
 import type { RemotingServer } from '../remoting/mod.ts';
 import { observeLimits } from '../remoting/mod.ts';
+import { countPaths } from './clients/client-paths.ts';
 import type { Member } from './clients/consumers.ts';
 import type { Delivered } from './clients/delivery-counts.ts';
 import type { BrokerParts } from './components.ts';
@@ -123,7 +124,14 @@ const consumeModes: ReadonlyMap<string, string> = new Map([
   ['CONSUME_POP', 'pop'],
 ]);
 
-function observeConnections({ metrics, clients: { consumers, producers } }: BrokerParts): void {
+function observeConnections({ clients, config, metrics }: BrokerParts): void {
+  const { consumers, producers } = clients;
+  metrics.gantry_group_clients.observe(() => {
+    const port = config.groupListenPort;
+    const members = port === 0 ? [] : [...producers.members(), ...consumers.members()];
+    const counts = Object.entries(countPaths(members, port));
+    return counts.map(([path, value]) => ({ labels: { path }, value }));
+  });
   metrics.rocketmq_producer_connections.observe(() => countKinds(producers.members(), {}));
   metrics.rocketmq_consumer_connections.observe(function* () {
     // A copy, so that a group that leaves and joins again during the scrape is not shown twice.

@@ -33,6 +33,7 @@ import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
 import { dropTopic } from './deletions.ts';
 import { GroupPort, holdGroupAddress } from './failover/group-port.ts';
+import { withRedirects } from './failover/redirects.ts';
 import { startServices } from './lifecycle.ts';
 import { fastLiteAck, fastLitePop } from './lite/fast-requests.ts';
 import { fastPull } from './pulling/fast-pull.ts';
@@ -274,7 +275,8 @@ async function listen(
     ],
     ...pullNames.map((name) => [brokerRequests[name].code, fastPull(pulling, name)] as const),
   ]);
-  const server = await RemotingServer.listen(
+  const served = withRedirects(parts, handlers, () => !server.isHalfFull);
+  const server: RemotingServer = await RemotingServer.listen(
     runtime,
     {
       address: { host, port },
@@ -286,7 +288,7 @@ async function listen(
     },
     {
       ...guard,
-      dispatcher: dispatcher(runtime, brokerRequests, handlers, {
+      dispatcher: dispatcher(runtime, brokerRequests, served, {
         onDone: timeOthers(metrics),
         waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), noteRefusal),
       }),

@@ -59,6 +59,10 @@ export const brokerMetrics = {
     creation,
     ['invocation_status'],
   ),
+  gantry_group_clients: gauge(
+    'Clients of the group port that have sent a heartbeat to this master: `direct`, or `relayed` by a slave.',
+    ['path'],
+  ),
   rocketmq_producer_connections: gauge('Connected producers.', [
     'language',
     'version',

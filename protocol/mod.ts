@@ -47,6 +47,7 @@ export {
   decodeCommand,
   EncodedCommand,
   encodeCommand,
+  followsGoAway,
   isOneway,
   isResponse,
   NO_BODY,

@@ -4,8 +4,10 @@
  *
  * If a call times out and no byte has arrived since it was sent, its connection is closed: the peer
  * may have died without closing it, and the next call finds that out by dialling.
+ *
+ * A heartbeat that is answered with `GO_AWAY` is repeated on a new connection, as in the Java client.
  */
-import type { Command, HeaderCodec } from '../protocol/mod.ts';
+import { brokerRequests, type Command, type HeaderCodec, responseCodes } from '../protocol/mod.ts';
 import {
   type Address,
   type ConnectionEvents,
@@ -94,6 +96,8 @@ export class RemotingClient implements AsyncDisposable {
   readonly #turn: Turn;
   readonly #limits: ChannelLimits;
   readonly #connections = new Map<string, ClientConnection>();
+  /** Replaced connections. They stay open for their answers, until they are idle. */
+  readonly #former = new Map<ClientConnection, string>();
   readonly #dialling = new Map<string, Promise<ClientConnection>>();
   readonly #sweeps: { cancel(): void };
   #closed = false;
@@ -119,7 +123,11 @@ export class RemotingClient implements AsyncDisposable {
       Math.min(timeoutMs, this.#options.connectTimeoutMs),
     );
     const leftMs = timeoutMs - (this.#runtime.clock.monotonicMs() - startMs);
-    return connection.call(request, Math.max(1, leftMs), signal);
+    const answer = connection.call(request, Math.max(1, leftMs), signal);
+    if (request.code !== brokerRequests.HEART_BEAT.code) return answer;
+    if ((await answer).code !== responseCodes.GO_AWAY) return answer;
+    this.#replace(shown(address), connection, request);
+    return (await this.connect(address)).call(request, timeoutMs, signal);
   }
 
   /** Sends a oneway request; resolves once it is on its way. */
@@ -179,13 +187,14 @@ export class RemotingClient implements AsyncDisposable {
   /** Ends the connection to `address`, if there is one. */
   disconnect(address: string | Address): void {
     this.#connections.get(shown(address))?.close();
+    for (const [connection, key] of this.#former) if (key === shown(address)) connection.close();
   }
 
   /** Closes every connection once its output has been sent. Pending calls are rejected. */
   close(): Promise<void> {
     this.#closed = true;
     this.#sweeps.cancel();
-    for (const connection of this.#connections.values()) connection.close();
+    for (const connection of this.#all()) connection.close();
     return Promise.resolve();
   }
 
@@ -193,11 +202,29 @@ export class RemotingClient implements AsyncDisposable {
     return this.close();
   }
 
+  #all(): ClientConnection[] {
+    return [...this.#connections.values(), ...this.#former.keys()];
+  }
+
+  /** New calls wait for the answer to a last heartbeat, so that none overtakes an earlier one. */
+  #replace(key: string, connection: ClientConnection, heartbeat: Outgoing): void {
+    if (this.#connections.get(key) !== connection || connection.closed) return;
+    this.#connections.delete(key);
+    this.#former.set(connection, key);
+    const last = Promise.allSettled([connection.call(heartbeat, this.#options.callTimeoutMs)]);
+    this.#dialling.set(
+      key,
+      last.then(() => this.#dialInTurn(key)),
+    );
+  }
+
   #connect(address: string | Address, timeoutMs: number): Promise<ClientConnection> {
     const key = shown(address);
     const connection = this.#connections.get(key);
     if (connection?.closed === false) return Promise.resolve(connection);
-    return this.#withTimeout(this.#dialling.get(key) ?? this.#beginDial(key), key, timeoutMs);
+    const dialling = this.#dialling.get(key) ?? this.#dialInTurn(key);
+    this.#dialling.set(key, dialling);
+    return this.#withTimeout(dialling, key, timeoutMs);
   }
 
   /** Calls share an attempt to connect, and each waits for it as long as its own timeout says. */
@@ -218,11 +245,9 @@ export class RemotingClient implements AsyncDisposable {
     }
   }
 
-  #beginDial(key: string): Promise<ClientConnection> {
+  #dialInTurn(key: string): Promise<ClientConnection> {
     const limited = this.#options.sharedLimits?.dial(key, () => this.#dial(key));
-    const dialling = (limited ?? this.#dial(key)).finally(() => this.#dialling.delete(key));
-    this.#dialling.set(key, dialling);
-    return dialling;
+    return (limited ?? this.#dial(key)).finally(() => this.#dialling.delete(key));
   }
 
   async #dial(key: string): Promise<ClientConnection> {
@@ -280,13 +305,14 @@ export class RemotingClient implements AsyncDisposable {
         this.#runtime.log.warn('Closed a connection: malformed frame', { ...facts, reason });
       },
       onEnd: (connection) => {
+        this.#former.delete(connection);
         if (this.#connections.get(key) === connection) this.#connections.delete(key);
       },
     };
   }
 
   #sweep(): void {
-    for (const connection of this.#connections.values()) {
+    for (const connection of this.#all()) {
       connection.quietSweeps++;
       if (connection.quietSweeps > SWEEPS) connection.close();
       else connection.trim();

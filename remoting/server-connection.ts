@@ -56,9 +56,12 @@ export class ServerConnection extends BudgetedChannel {
   isReplica = false;
   /** Whether it began with a PROXY header. */
   isProxied = false;
+  /** Whether its client was told to go on with a new connection. */
+  wasSentAway = false;
   readonly recentRequests: ClientRequests = new ClientRequests();
 
   #protectedRequests = 0;
+  #isHeld = false;
   readonly #owner: ConnectionOwner;
   readonly #signatures: SignatureThread | undefined;
   readonly listener: ListenerOptions;
@@ -91,6 +94,20 @@ export class ServerConnection extends BudgetedChannel {
     } finally {
       this.#protectedRequests--;
     }
+  }
+
+  /** Serves no further request until `end`. Answers are still sent. */
+  async holdInputUntil(end: Promise<void>): Promise<void> {
+    this.#isHeld = true;
+    this.cutter.holdBack();
+    this.pause();
+    await end;
+    this.#isHeld = false;
+    this.turn.readOn(this);
+  }
+
+  override readOn(): void {
+    if (!this.#isHeld) super.readOn();
   }
 
   /** Whether its listener serves `code`. */

@@ -297,6 +297,10 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     return this.#budget.usedBytes;
   }
 
+  get isHalfFull(): boolean {
+    return this.#connectionLimit.isHalfFull;
+  }
+
   get connections(): ReadonlySet<ServerConnection> {
     return this.#connections;
   }

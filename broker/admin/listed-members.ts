@@ -2,6 +2,7 @@
  * The connections that tools see. A client that knew a new master as a slave is connected twice for
  * a while: by the broker's own address, and by that of its group. Tools would take it for two
  * processes with one id. Such processes come by the same address, so one address is listed for each id.
+ * Connections that a client has left after `GO_AWAY` are not listed either.
  */
 import type { Member } from '../clients/consumers.ts';
 
@@ -10,7 +11,8 @@ export function listedMembers(members: Iterable<Member>, groupListenPort: number
     isProxied || listener.address.isShared === true || local.port === groupListenPort;
   return [...Map.groupBy(members, ({ clientId }) => clientId).values()].flatMap((same) => {
     if (same.length === 1) return same;
-    const byGroup = same.filter(isByGroup);
+    const all = same.filter(isByGroup);
+    const byGroup = all.filter((one) => !one.connection.wasSentAway || one === all.at(-1));
     const direct = same.filter((member) => !isByGroup(member));
     return byGroup.length >= direct.length ? byGroup : direct;
   });

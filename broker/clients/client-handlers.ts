@@ -18,6 +18,7 @@ import type { BrokerConfig } from '../config.ts';
 import { requireExpression } from '../filters/required-expression.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
+import { connectionsOfClient } from './client-paths.ts';
 import type { Consumers, Member } from './consumers.ts';
 import { joiningOf } from './heartbeat.ts';
 import type { MemberMemory } from './member-memory.ts';
@@ -59,9 +60,13 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
   return {
     HEART_BEAT: (request) => heartbeat(parts, request),
 
-    UNREGISTER_CLIENT: ({ header: { producerGroup, consumerGroup }, connection }) => {
+    UNREGISTER_CLIENT: ({ header: { clientID, producerGroup, consumerGroup }, connection }) => {
       if (producerGroup !== undefined) producers.leave(producerGroup, connection);
-      if (consumerGroup !== undefined) consumers.leave(consumerGroup, connection);
+      if (consumerGroup === undefined) return {};
+      const members = consumers.find(consumerGroup)?.members.values();
+      for (const one of connectionsOfClient(members, connection, clientID)) {
+        consumers.leave(consumerGroup, one);
+      }
       return {};
     },
 

@@ -88,6 +88,11 @@ export class Producers {
     );
   }
 
+  findMember(connection: ServerConnection): Member | undefined {
+    const [group = ''] = this.groupsOf(connection);
+    return this.#groups.get(group)?.get(connection);
+  }
+
   findClient(clientId: string): ServerConnection | undefined {
     return this.#clients.get(clientId);
   }

@@ -92,6 +92,13 @@ export const electing = {
     max: 65_535,
     doc: 'With a controller or DLedger, a port on which every broker of the group takes clients of the master: the others pass their connections on. Put a load balancer in front of these ports and name it in `groupAddress`, which then no broker takes over. 0: none. An option of Gantry.',
   }),
+  groupRedirectsMax: integer({
+    fallback: 30,
+    min: 0,
+    max: 1000,
+    live: true,
+    doc: 'With `groupListenPort`, how often in a row the master asks a client that reaches it through another broker to connect again. It asks once for each heartbeat. 0: never. An option of Gantry.',
+  }),
   groupReconnectMillis: integer({
     fallback: 0,
     min: 0,

@@ -177,7 +177,7 @@ export const failures = {
   GoAway: {
     remoting: 1500,
     retriable: true,
-    doc: 'The server is stopping: open a new connection and ask again.',
+    doc: 'The server is stopping, or another connection may be shorter: open a new connection and ask again.',
   },
   LightQueuesExceeded: {
     remoting: 2017,

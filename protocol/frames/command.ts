@@ -126,3 +126,10 @@ export class EncodedCommand {
     return frame;
   }
 }
+
+/** Clients after 5.3.1 connect again and repeat a request that is answered with GO_AWAY. */
+const GO_AWAY_VERSION = 476;
+
+export function followsGoAway(command: Pick<Command, 'flag' | 'version'>): boolean {
+  return command.version >= GO_AWAY_VERSION && !isOneway(command);
+}

@@ -1,5 +1,5 @@
 /** Serves remoting clients that use the proxy as their name server, by passing their requests on. */
-import { type Command, Failure, isOneway, responseCodeName } from '../../protocol/mod.ts';
+import { type Command, Failure, followsGoAway, responseCodeName } from '../../protocol/mod.ts';
 import {
   answer,
   type Dispatcher,
@@ -32,8 +32,6 @@ const REQUEST_BYTES = 4096;
 const MODEST_BYTES = 262_144;
 /** Long polls have memory of their own, this many times that of other requests. */
 const POLL_FACTOR = 2;
-/** Clients after 5.3.1 connect again and repeat a request that is answered with GO_AWAY. */
-const GO_AWAY_VERSION = 476;
 
 export class Relay implements Dispatcher {
   readonly sessions = new Map<ServerConnection, Session>();
@@ -112,7 +110,7 @@ export class Relay implements Dispatcher {
       this.#parts.noteRefusal('relayedRequests', { remote, broker: brokerNameOf(command) });
       throw new Failure('SystemBusy', 'Cannot serve the request now: too many wait for brokers');
     }
-    if (this.state !== 'open' && command.version >= GO_AWAY_VERSION && !isOneway(command)) {
+    if (this.state !== 'open' && followsGoAway(command)) {
       throw new Failure('GoAway', 'The proxy is stopping: connect again');
     }
     if (this.state === 'closing') throw new Failure('ServiceNotAvailable', 'The proxy is stopping');

@@ -50,6 +50,10 @@ export class ConnectionLimit<C extends Counted> {
     return this.#admittedWeight + this.#silentWeight < this.#capacity;
   }
 
+  get isHalfFull(): boolean {
+    return 2 * this.#admittedWeight >= this.#capacity;
+  }
+
   /** Call it again when TLS begins. Returns the silent connections that must make room. */
   add(connection: C, hasTls = false): readonly C[] {
     this.remove(connection);

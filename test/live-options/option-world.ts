@@ -88,7 +88,7 @@ export class OptionWorld {
     return [...decodeRecords((await this.ask('QUERY_MESSAGE', asked)).body)].length;
   }
 
-  beat(clientID: string): Promise<Command> {
+  beat(clientID: string, address = BROKER_AT): Promise<Command> {
     const consumer = {
       consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET',
       consumeType: 'CONSUME_PASSIVELY',
@@ -100,7 +100,7 @@ export class OptionWorld {
     const beat = { clientID, consumerDataSet: [consumer], producerDataSet: [] };
     const content = heartbeatData.encode({ ...beat, heartbeatFingerprint: 0, withoutSub: false });
     const { code } = brokerRequests.HEART_BEAT;
-    return this.client.call(BROKER_AT, { code, body: content });
+    return this.client.call(address, { code, body: content });
   }
 
   /** Whether the oldest file of the log has been removed after a few checks of the disk. */

@@ -93,6 +93,21 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
     before: true,
     after: false,
   },
+  groupRedirectsMax: {
+    given: [...elected, 'brokerIP1=broker', 'groupListenPort=10913'],
+    prepare: (world) => startReplica(world, ['groupListenPort=10913']),
+    to: '0',
+    observe: async (world) => {
+      const relayed = await world.client.connect('replica:10913');
+      for (const waitMs of [0, 1100]) {
+        await sleep(world.runtime.clock, waitMs);
+        await world.beat('one', 'replica:10913');
+      }
+      return relayed === (await world.client.connect('replica:10913'));
+    },
+    before: false,
+    after: true,
+  },
   haSendHeartbeatInterval: {
     to: '1000',
     observe: async (world) => (await followLog(world)).reads > 2,
@@ -123,14 +138,14 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
   },
 };
 
-async function startReplica(world: World): Promise<void> {
+async function startReplica(world: World, more: readonly string[] = []): Promise<void> {
   await startController(world);
-  await addReplica(world, 'replica');
+  await addReplica(world, 'replica', more);
 }
 
-async function addReplica(world: World, name: string): Promise<void> {
+async function addReplica(world: World, name: string, more: readonly string[] = []): Promise<void> {
   const replica = world.simulation.host(name);
-  replica.start(brokerProgram(replica, [...elected, 'mappedFileSizeCommitLog=1048576']));
+  replica.start(brokerProgram(replica, [...elected, ...more, 'mappedFileSizeCommitLog=1048576']));
   await sleep(world.runtime.clock, 3000);
 }
 

@@ -26,7 +26,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  * <p>There are two producers. "default" has the default settings; it asks for a new route every 30
  * seconds, so that it can go on sending to a dead broker for so long. "prompt" asks every second
  * and shows how long the cluster itself was not writable. With -Dledger.keepsRoute=true, "default"
- * never asks for a new route.
+ * never asks for a new route. -Dledger.heartbeatMs sets the time between heartbeats.
  *
  * <p>Usage: FaultLedger namesrv topic rate stop, with messages a second of both producers together.
  * Prints "sent MS DEFAULT PROMPT", the acknowledged messages of each, four times a second, and
@@ -36,6 +36,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  */
 public final class FaultLedger {
   private static final int SENDERS = 4, QUEUE_PAUSE_MS = 500;
+  private static final int HEARTBEAT_MS = Integer.getInteger("ledger.heartbeatMs", 30_000);
   private static final long PAUSE_MS = 50, TIMEOUT_MS = 75_000, NUMBERS = 1_000_000_000L;
 
   /** By the number of the message, where its acknowledgement says that it is. */
@@ -75,6 +76,7 @@ public final class FaultLedger {
       if (name.equals("prompt")) producer.setPollNameServerInterval(1000);
       else if (Boolean.getBoolean("ledger.keepsRoute"))
         producer.setPollNameServerInterval(Integer.MAX_VALUE);
+      producer.setHeartbeatBrokerInterval(HEARTBEAT_MS);
       producer.start();
       for (int i = 0; i < SENDERS; i++) {
         long first = (index * SENDERS + i) * NUMBERS;
@@ -167,6 +169,7 @@ public final class FaultLedger {
               enter(messages);
               return ConsumeOrderlyStatus.SUCCESS;
             });
+    consumer.setHeartbeatBrokerInterval(HEARTBEAT_MS);
     consumer.start();
     return consumer;
   }

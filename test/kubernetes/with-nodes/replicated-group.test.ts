@@ -1,7 +1,8 @@
 /**
  * A group of three brokers on three nodes, and an unmodified Java client that never asks for a new
  * route. The master's pod is killed, and then its node loses its power. The client goes on each
- * time, because it knows an address of the group. Its pauses are printed.
+ * time, because it knows an address of the group. Its pauses are printed. Its heartbeats are
+ * frequent, because each is one attempt to reach the master directly.
  */
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -48,7 +49,8 @@ beforeAll(async () => {
   await shop.apply(CLUSTER);
   await whole();
   await shop.converged('rmqt', 'ledger');
-  const settings = [`PEER_RUN=${scratch.path}`, 'PEER_JAVA=-Xmx1g -Dledger.keepsRoute=true'];
+  const java = '-Xmx1g -Dledger.keepsRoute=true -Dledger.heartbeatMs=1100';
+  const settings = [`PEER_RUN=${scratch.path}`, `PEER_JAVA=${java}`];
   const what = ['client', 'FaultLedger', shop.nameServer('it'), 'ledger', '100', stopFile()];
   client = nodes.inside(['/usr/bin/env', ...settings, JAVA('peer'), ...what]);
   await acknowledged();
@@ -119,11 +121,34 @@ async function anotherMaster(before: string): Promise<void> {
   );
 }
 
+/** Resolves when both producers and the consumer reach the master without a hop. */
+async function allDirect(): Promise<void> {
+  const { status } = await shop.require('pod', (await master()).pod);
+  const address = await nodes.forward(`${String(status.podIP)}:8090`);
+  let counts = '';
+  await until(
+    async () => {
+      const page = await (await fetch(`http://${address}/metrics`)).text();
+      counts = String(page.match(/^gantry_group_clients.*$/gm));
+      return /path="direct"[^}]*\} 3/.test(counts);
+    },
+    () => counts,
+    SLOW_MS,
+  );
+}
+
 test('brokers, and controllers, each have a node and a zone of their own', async () => {
   for (const [kind, name] of Object.entries({ rmqctl: 'it', rmqbs: SET })) {
     const said = await shop.condition(kind, name, { type: 'Spread' });
     expect(said).toBe('it survives the loss of any node or zone');
   }
+});
+
+test('clients move to the master without a failed send, while the Service leads to all brokers', async () => {
+  await allDirect();
+  expect(await podsOfService()).toHaveLength(3);
+  const sinceFirstSend = client.output.slice(client.output.search(/^sent /m));
+  expect(sinceFirstSend).not.toMatch(/^refused /m);
 });
 
 test('a client goes on without a new route when the pod of the master is killed', async () => {
@@ -134,6 +159,7 @@ test('a client goes on without a new route when the pod of the master is killed'
   expect(await acknowledged()).toBeGreaterThan(0);
   console.log(`pod killed: ${longestPauseMs(sinceMs)} ms without an acknowledgement`);
   await whole();
+  await allDirect();
 });
 
 test('and when the node of the master loses its power', async () => {

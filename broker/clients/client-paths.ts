@@ -1,0 +1,31 @@
+/** How clients of the group port reach this broker: directly, or through a slave. */
+import type { ServerConnection } from '../../remoting/mod.ts';
+import type { Member } from './consumers.ts';
+
+/** Slaves call the ordinary port. A PROXY header at the group port is from a load balancer. */
+export function isRelayed(connection: ServerConnection, groupListenPort: number): boolean {
+  return connection.isProxied && connection.local.port !== groupListenPort;
+}
+
+/** A client that has moved keeps its former connections for a while, and counts as direct. */
+export function countPaths(members: Iterable<Member>, groupListenPort: number) {
+  const [direct, relayed] = [new Set<string>(), new Set<string>()];
+  for (const { clientId, connection } of members) {
+    if (connection.local.port === groupListenPort) direct.add(clientId);
+    else if (isRelayed(connection, groupListenPort)) relayed.add(clientId);
+  }
+  for (const clientId of direct) relayed.delete(clientId);
+  return { direct: direct.size, relayed: relayed.size };
+}
+
+/** `connection`, and those that its client was sent away from. */
+export function connectionsOfClient(
+  members: Iterable<Member> | undefined,
+  connection: ServerConnection,
+  clientId: string,
+): ServerConnection[] {
+  const former = [...(members ?? [])]
+    .filter((member) => member.connection.wasSentAway && member.clientId === clientId)
+    .map((member) => member.connection);
+  return [connection, ...former];
+}

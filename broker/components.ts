@@ -34,6 +34,7 @@ import { ColdReads } from './pulling/cold-reads.ts';
 import { KnownTerms } from './pulling/known-terms.ts';
 import { LongPolling } from './pulling/long-polling.ts';
 import type { PullHandlerParts } from './pulling/pull-request.ts';
+import { ZoneReads } from './pulling/zone-reads.ts';
 import { timePulls } from './request-times.ts';
 import { AddedProperties } from './sending/added-properties.ts';
 import { BornHosts } from './sending/born-hosts.ts';
@@ -289,6 +290,7 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
     heldMemory: base.heldMemory,
     coldReads: new ColdReads(clock, config),
     knownTerms: new KnownTerms(),
+    zoneReads: new ZoneReads(core.group.replication),
   };
 }
 

@@ -332,6 +332,7 @@ function followSettings(
     storing.admission.startAt(config.startAcceptSendRequestTimeStamp);
     if (changed.includes('maxMessageSize')) store.bodyBytesMax = config.maxMessageSize;
     if (changed.includes('namesrvAddr')) registration.followNameServers();
+    if (changed.includes('brokerZones')) registration.refresh();
     if (changed.includes('brokerPermission')) {
       tables.topics.bumpVersion();
       registration.refresh();

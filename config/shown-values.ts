@@ -18,7 +18,7 @@ const HARMLESS: ReadonlySet<string> = new Set(
   authorizationWhitelist backupBucket backupCredentialsPath backupEndpoint backupId
   backupPodIdentityEndpoint backupPrefix backupRegion backupRequestedAt backupRoleArn backupSchedule
   backupStsEndpoint backupTokenPath backupTrustCertPath bindAddress brokerClusterName
-  brokerConfigPath brokerIP1 brokerIP2 brokerName brokerRole clusterName configBlackList
+  brokerConfigPath brokerIP1 brokerIP2 brokerName brokerRole brokerZones clusterName configBlackList
   configManagerVersion configStorePath controllerAddr controllerDLegerGroup controllerDLegerPeers
   controllerDLegerSelfId controllerStorePath controllerType dLegerGroup dLegerPeers dLegerSelfId
   defaultMessageRequestMode deleteWhen externalBrokerAddresses flushDiskType groupAddress

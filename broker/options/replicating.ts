@@ -80,6 +80,13 @@ export const electing = {
     live: true,
     doc: 'The controllers, as `host:port` separated by ";".',
   }),
+  brokerZones: text({
+    fallback: '',
+    pattern: /^(?:\d+:[^\s:;]+(?:;\d+:[^\s:;]+)*)?$/,
+    expected: 'ids with zones, such as 1:east;2:west',
+    live: true,
+    doc: 'With a controller or DLedger, the zone of each broker of the group, by its id. A consumer that names its zone then reads from the slave there, unless the master is there too. An option of Gantry.',
+  }),
   groupAddress: text({
     fallback: '',
     pattern: /^(?:\S+:\d{1,5})?$/,

@@ -114,6 +114,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
       delivered: new DeliveryCounts(),
       coldReads: new ColdReads({} as Clock, brokerConfig()),
       clock: { monotonicMs: () => 0 } as Clock,
+      zoneReads: {} as never,
       times: () => undefined,
       quotas: { requireCredit() {}, count() {} } as never,
     },

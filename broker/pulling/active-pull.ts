@@ -37,6 +37,7 @@ import {
 import { sendMessages } from './pull-body.ts';
 import type { PullPermit } from './pull-permit.ts';
 import type { PullTerms } from './pull-terms.ts';
+import type { Visit, ZoneReads } from './zone-reads.ts';
 
 /** Shared by all pulls, because each is read and answered before the next one. */
 const query = new QueueQuery();
@@ -79,6 +80,7 @@ export interface PullParts {
   readonly delivered: DeliveryCounts;
   readonly coldReads: ColdReads;
   readonly quotas: RateQuotas;
+  readonly zoneReads: ZoneReads;
 }
 
 /** The numbers of a pull request. */
@@ -124,8 +126,14 @@ export class ActivePull extends HeldPull {
     const permit = terms.permit(parameters.queueId, parameters.connection.remote);
     const queue = permit.topic.stored.queue(parameters.queueId);
     const { deadlineMs, offset, startMs } = parameters;
-    const isLacking = parts.role.leavesToMaster(queue, offset);
-    super(queue, isLacking ? Math.min(deadlineMs, startMs + LACKING_MS) : deadlineMs);
+    const visit = visitOf(parts, terms);
+    const isLacking = visit === 'stray' || parts.role.leavesToMaster(queue, offset);
+    const leaseEndMs =
+      visit === 'near' ? parts.zoneReads.takeLease(queue, permit.group, startMs) : Infinity;
+    super(
+      queue,
+      Math.min(deadlineMs, isLacking ? startMs + LACKING_MS : Math.max(startMs, leaseEndMs)),
+    );
     this.#parts = parts;
     this.#terms = terms;
     this.#parameters = parameters;
@@ -313,7 +321,9 @@ export class ActivePull extends HeldPull {
     const { offsets, store } = this.#parts;
     const { queueId } = this.#parameters;
     const queue = this.#permit.topic.stored.queue(queueId);
-    const reset = offsets.takeReset(this.#terms.topic, this.#terms.group, queueId);
+    const { group, topic } = this.#terms;
+    const visit = visitOf(this.#parts, this.#terms);
+    const reset = visit === 'ordinary' ? offsets.takeReset(topic, group, queueId) : undefined;
     if (reset !== undefined) {
       this.#status = 'OFFSET_RESET';
       read.clear();
@@ -325,7 +335,11 @@ export class ActivePull extends HeldPull {
     this.#fillQuery();
     store.read(query, read);
     this.#status = read.status;
-    if (!this.#parts.role.leavesToMaster(queue, this.#offset)) return;
+    // The reader may be ahead of this slave.
+    const wouldMove =
+      visit === 'near' && codeOf(read.status, this.#offset) === responseCodes.PULL_OFFSET_MOVED;
+    if (visit === 'stray') read.clear();
+    else if (!wouldMove && !this.#parts.role.leavesToMaster(queue, this.#offset)) return;
     this.#status = 'OFFSET_FOUND_NULL';
     read.nextOffset = queueOffset(this.#offset);
   }
@@ -396,10 +410,29 @@ export class ActivePull extends HeldPull {
       maxOffset: read.maxOffset,
       topicSysFlag: this.#permit.topic.config.topicSysFlag,
       groupSysFlag: this.#permit.group.groupSysFlag,
-      nextBrokerId: this.#nextBrokerId(),
+      nextBrokerId: this.#findBrokerOfZone() ?? this.#nextBrokerId(),
       offsetDelta: undefined,
     };
     return translate === undefined ? outcome : translate(outcome);
+  }
+
+  #findBrokerOfZone(): number | undefined {
+    const { zone } = this.#terms;
+    if (zone === undefined) return undefined;
+    const { clock, zoneReads } = this.#parts;
+    const { group } = this.#permit;
+    const nowMs = clock.monotonicMs();
+    if (zoneReads.visitFrom(zone) === 'near') {
+      return zoneReads.keepOrReturn(
+        this.queue,
+        group,
+        nowMs,
+        read.nextOffset > this.#parameters.offset,
+      );
+    }
+    // After a reset, the master must see where the reader goes on.
+    if (codeOf(this.#status, this.#offset) === responseCodes.PULL_OFFSET_MOVED) return undefined;
+    return zoneReads.findSlave(this.queue, group, nowMs, zone);
   }
 
   /** A consumer that is far behind may read from a replica, which has more memory left for it. */
@@ -419,4 +452,8 @@ export class ActivePull extends HeldPull {
     this.#select();
     this.#answer();
   }
+}
+
+function visitOf({ zoneReads }: PullParts, { zone }: PullTerms): Visit {
+  return zone === undefined ? 'ordinary' : zoneReads.visitFrom(zone);
 }

@@ -23,16 +23,17 @@ const STATING = [
   'expressionType',
   'bname',
   'liteTopic',
+  '__ZONE_NAME',
 ];
 /** The fields that differ from pull to pull. */
 const NUMBERS = {
-  sysFlag: 7,
-  queueId: 8,
-  queueOffset: 9,
-  maxMsgNums: 10,
-  commitOffset: 11,
-  suspendTimeoutMillis: 12,
-  maxMsgBytes: 13,
+  sysFlag: 8,
+  queueId: 9,
+  queueOffset: 10,
+  maxMsgNums: 11,
+  commitOffset: 12,
+  suspendTimeoutMillis: 13,
+  maxMsgBytes: 14,
 } as const;
 
 /**

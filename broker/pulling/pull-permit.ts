@@ -19,6 +19,7 @@ import { requireExpression } from '../filters/required-expression.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
+import { doSlavesServeAll } from './zone-reads.ts';
 
 export interface PermitParts {
   readonly config: BrokerConfig;
@@ -51,6 +52,8 @@ export interface Terms {
    * The filter of the request; if undefined, the subscription from the group's heartbeats is used.
    */
   readonly filter: Filter | undefined;
+  /** The zone of the client in lower case, if it may read from a slave there (`zone-reads.ts`). */
+  readonly zone?: string | undefined;
 }
 
 /** The requested queue and the client. */
@@ -93,6 +96,10 @@ export function permitPull(
   return { group, topic, subscription, expression };
 }
 
+export function takesPulls({ config, role }: PermitLookups, zone: string | undefined): boolean {
+  return role.isMaster || doSlavesServeAll(config) || (zone !== undefined && !role.isNew);
+}
+
 function expressionOf(
   { config }: PermitLookups,
   subscription: Subscription,
@@ -104,10 +111,11 @@ function expressionOf(
 }
 
 function requireGroup(
-  { config, groups, role }: PermitLookups,
-  { isLite, group: name }: Terms,
+  parts: PermitLookups,
+  { isLite, group: name, zone }: Terms,
 ): SubscriptionGroupConfig {
-  if (!role.isMaster && !config.slaveReadEnable && !config.enableSlaveActingMaster) {
+  const { config, groups, role } = parts;
+  if (!takesPulls(parts, zone)) {
     // After the first code a Java client pulls again in 20 ms, after the second in a second.
     throw new Failure(
       role.isNew ? 'FlowControl' : 'SystemBusy',

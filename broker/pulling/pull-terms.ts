@@ -11,6 +11,7 @@ import {
   type PullPermit,
   permitPull,
   type Terms,
+  takesPulls,
 } from './pull-permit.ts';
 
 const TERMS_BYTES = 512;
@@ -22,6 +23,7 @@ export class PullTerms implements Terms {
   readonly topic: string;
   readonly version: Int64;
   readonly filter: Filter | undefined;
+  readonly zone: string | undefined;
   /** How many pulls with these terms wait. Together they count the memory of the filter once. */
   heldPulls = 0;
   share: Share | undefined;
@@ -32,7 +34,10 @@ export class PullTerms implements Terms {
   #groupsAt: unknown;
   #consumersAt = 0;
 
-  constructor(parts: PermitParts, { isLite, isPhysical, group, topic, version, filter }: Terms) {
+  constructor(
+    parts: PermitParts,
+    { isLite, isPhysical, group, topic, version, filter, zone }: Terms,
+  ) {
     this.#parts = parts;
     this.isLite = isLite;
     this.isPhysical = isPhysical;
@@ -40,15 +45,17 @@ export class PullTerms implements Terms {
     this.topic = topic;
     this.version = version;
     this.filter = filter;
+    this.zone = zone;
   }
 
   get bytes(): number {
-    return TERMS_BYTES + FILTER_BYTES_PER_CHARACTER * (this.filter?.expression?.length ?? 0);
+    const characters = (this.filter?.expression?.length ?? 0) + (this.zone?.length ?? 0);
+    return TERMS_BYTES + FILTER_BYTES_PER_CHARACTER * characters;
   }
 
   /** Throws a `Failure` if `client` may not read this queue now. */
   permit(queueId: number, client: Address): PullPermit {
-    const { topics, groups, consumers, config, role } = this.#parts;
+    const { topics, groups, consumers, config } = this.#parts;
     const known = this.#permit;
     if (
       known !== undefined &&
@@ -57,7 +64,7 @@ export class PullTerms implements Terms {
       this.#consumersAt === consumers.changes &&
       queueId >= 0 &&
       queueId < known.topic.config.readQueueNums &&
-      (role.isMaster || config.slaveReadEnable || config.enableSlaveActingMaster) &&
+      takesPulls(this.#parts, this.zone) &&
       (!this.isLite || config.litePullMessageEnable)
     ) {
       return known;

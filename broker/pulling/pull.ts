@@ -1,6 +1,7 @@
 /** Pull requests: checked, then answered with messages or held until some arrive. */
 import { type brokerRequests, isOneway, PULL_FLAG } from '../../protocol/mod.ts';
 import { type Handler, type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
+import { hasElections } from '../config.ts';
 import { ActivePull } from './active-pull.ts';
 import { pullLogical } from './logical-pull.ts';
 import { deadlineOf, type PullHandlerParts, type PullName } from './pull-request.ts';
@@ -23,6 +24,7 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
       topic,
       version: subVersion,
       filter: isStated ? { expression: subscription, expressionType } : undefined,
+      zone: mapping === undefined ? findZone(parts, header.__ZONE_NAME) : undefined,
     });
     const terms = parts.knownTerms.of(command.fields, stated);
     if (mapping !== undefined && lo !== false) return pullLogical(parts, request, terms, mapping);
@@ -47,4 +49,9 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
     return NO_ANSWER;
   };
   return { PULL_MESSAGE: pull, LITE_PULL_MESSAGE: pull };
+}
+
+/** Only an elected master knows which slaves keep up. */
+function findZone({ config }: PullHandlerParts, named = ''): string | undefined {
+  return named !== '' && hasElections(config) ? named.toLowerCase() : undefined;
 }

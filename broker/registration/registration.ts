@@ -123,6 +123,7 @@ export class Registration {
       // A slave that starts just before its master would wait a whole period for it.
       const lacksMaster = !this.#parts.role.isMaster && !this.#hasHeardOfMaster;
       if (lacksMaster && this.isListed) this.askForMaster();
+      if (this.#servesZone) this.#beat();
     });
     const { config, runtime } = this.#parts;
     if (!config.enableSlaveActingMaster) return;
@@ -193,6 +194,11 @@ export class Registration {
     // Frequent requests connect again at once, so the watch may not see that it has dropped us.
     if (isRegistered && members?.has(brokerId) !== true) link.refresh();
     return [...(members ?? [])];
+  }
+
+  /** Consumers leave a dead slave only when their routes lack it, so name servers must notice soon. */
+  get #servesZone(): boolean {
+    return this.#parts.config.brokerZones !== '' && !this.#parts.role.isMaster;
   }
 
   #beat(): void {
@@ -268,6 +274,7 @@ export class Registration {
       header: {
         ...identity,
         haServerAddr: formatAddress({ host: address.host, port: config.haListenPort }),
+        ...(this.#servesZone && { heartbeatTimeoutMillis: 10 * WATCH_MS }),
         ...(config.enableSlaveActingMaster && {
           enableActingMaster: true,
           heartbeatTimeoutMillis: heartbeatTimeoutMs(config, 'brokerNotActiveTimeoutMillis'),

@@ -111,11 +111,17 @@ export const brokerSetSpec = block({
       target: Type.Optional(
         oneOf(['AnyBroker', 'Master'], {
           description:
-            "Where a replicated group's Service sends connections. AnyBroker, the default: replicas pass them on to the master. Master: no such hop, but a failover needs the operator and takes longer.",
+            "Where a replicated group's Service sends connections. AnyBroker, the default: replicas pass them on to the master, which moves newer clients to itself. Master: no hop for any client, but a failover needs the operator and takes longer.",
         }),
       ),
     },
     { default: {}, description: 'The address under which clients reach brokers.' },
+  ),
+  readFrom: Type.Optional(
+    oneOf(['SameZone', 'Master'], {
+      description:
+        'Where consumers read. Master is the default. SameZone: those that name their zone read from the broker there. The operator must be allowed to read nodes.',
+    }),
   ),
   external: externalBlock(),
   tls: serverTlsBlock(),

@@ -12,6 +12,8 @@ interface GroupFacts {
   readonly controllers?: readonly string[];
   /** How long its controllers are to wait for a heartbeat. */
   readonly heartbeatMs?: number | undefined;
+  /** The zones of its brokers by their ids, as far as they are known. */
+  readonly zones?: readonly (readonly [id: number, zone: string])[];
   /** `Open` by default. */
   readonly access?: WriteAccess | undefined;
 }
@@ -32,13 +34,14 @@ export function masterServiceName(group: string): string {
 /** `config` has no rendered keys, because a rule refuses them. */
 export function brokerProperties(
   brokerSet: BrokerSet,
-  { group, nameServers, controllers = [], heartbeatMs, access = 'Open' }: GroupFacts,
+  { group, nameServers, controllers = [], heartbeatMs, zones, access = 'Open' }: GroupFacts,
 ): Record<string, string> {
   const { spec } = brokerSet;
   const permission = PERMISSIONS[access];
   return {
     ...((controllers.length > 0 || isDledger(spec)) && groupAddressOf(brokerSet, group)),
     ...(controllers.length > 0 && heartbeatsOf(spec, heartbeatMs)),
+    ...zonesOf(spec, zones),
     ...spec.config,
     ...securityProperties(spec),
     ...(wouldTellPasswords(spec) && { innerClientAuthenticationCredentials: NO_USER }),
@@ -99,6 +102,12 @@ function dledgerOf({ metadata, spec }: BrokerSet, group: string): Record<string,
     // Only shown: the operator reads from it how many brokers a send needs.
     minInSyncReplicas: String(inSyncReplicas(spec)),
   };
+}
+
+function zonesOf({ readFrom }: BrokerSetSpec, zones: GroupFacts['zones'] = []) {
+  return readFrom === 'SameZone'
+    ? { brokerZones: zones.map((pair) => pair.join(':')).join(';') }
+    : {};
 }
 
 /** The defaults of brokers. */

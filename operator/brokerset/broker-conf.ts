@@ -35,7 +35,7 @@ export function filesOf(
     const isRemoved = disruptive?.kind === 'RemoveGroup' && disruptive.group === name;
     const servers = serversOf(group, observed);
     if (!isRendered(group) || servers === undefined || isRemoved) continue;
-    const facts = { group: name, access: access.get(name), ...servers };
+    const facts = { group: name, access: access.get(name), zones: zonesOf(group), ...servers };
     const wanted = {
       ...brokerProperties({ ...brokerSet, spec: specOf(group, brokerSet.spec) }, facts),
       ...group.bucket?.properties,
@@ -58,6 +58,11 @@ function serversOf(group: ObservedGroup, observed: Observed) {
     controllers: waitsForLeader(group, observed) ? [] : controllers,
     heartbeatMs: observed.controllers === undefined ? heartbeatIn(file) : observed.heartbeatMs,
   };
+}
+
+/** Consumers in the zone of a broker that is left out read from the master. */
+function zonesOf({ brokers }: ObservedGroup): [id: number, zone: string][] {
+  return brokers.flatMap(({ replica, zone }) => (replica && zone ? [[replica.id, zone]] : []));
 }
 
 function heartbeatIn(file: Properties | undefined): number | undefined {

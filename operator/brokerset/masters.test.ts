@@ -89,6 +89,14 @@ describe('the Service of a group', () => {
   });
 });
 
+test.each([
+  [{}, undefined],
+  [{ readFrom: 'Master' }, undefined],
+  [{ readFrom: 'SameZone' }, '1:zone0;2:zone1;3:zone2'],
+])('with %o brokers get brokerZones=%s', (spec, value) => {
+  expect(reconciled([{}], spec).groups[0]?.properties['brokerZones']).toBe(value);
+});
+
 describe('the pod of a master', () => {
   const members = [OLD, {}, {}];
 

@@ -63,6 +63,7 @@ const pull = header({
   requestSource: optional(int),
   proxyFrowardClientId: optional(text),
   liteTopic: optional(text),
+  __ZONE_NAME: optional(text),
   ...topicAddressed,
 });
 

@@ -3,6 +3,7 @@ import { brokerRequests, isOneway } from '../../protocol/mod.ts';
 import { answer, type Dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { brokerProgram, controllerProgram } from '../../simulation/clusters/servers.ts';
+import { pullHeader } from '../fakes/broker-world.ts';
 import type { Experiment, OptionWorld as World } from './option-world.ts';
 
 const elected = ['brokerName=orders', 'enableControllerMode=true', 'controllerAddr=n0:9878'];
@@ -92,6 +93,17 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
     observe: keepsRelayAfterElection,
     before: true,
     after: false,
+  },
+  brokerZones: {
+    given: [...elected, 'brokerIP1=broker'],
+    prepare: (world) => startReplica(world),
+    to: '1:east;2:west',
+    observe: async (world) => {
+      const header = pullHeader({ topic: 'TBW102', __ZONE_NAME: 'west' });
+      return (await world.ask('PULL_MESSAGE', header)).fields['suggestWhichBrokerId'];
+    },
+    before: '0',
+    after: '2',
   },
   groupRedirectsMax: {
     given: [...elected, 'brokerIP1=broker', 'groupListenPort=10913'],

@@ -26,6 +26,7 @@ spec:
   brokerSets:
     - name: main
       replicas: 3
+      readFrom: SameZone
       storage: { size: 1Gi }
       update: { settle: 1s }
 ---
@@ -142,6 +143,11 @@ test('brokers, and controllers, each have a node and a zone of their own', async
     const said = await shop.condition(kind, name, { type: 'Spread' });
     expect(said).toBe('it survives the loss of any node or zone');
   }
+});
+
+test('brokers learn their zones from the operator', async () => {
+  const file = await nodes.kubectl(['-n', 'shop', 'get', 'configmap', `${SET}-0`, '-o', 'yaml']);
+  expect(file).toMatch(/brokerZones=(?:\d\\*:zone-\d;?){3}/);
 });
 
 test('clients move to the master without a failed send, while the Service leads to all brokers', async () => {

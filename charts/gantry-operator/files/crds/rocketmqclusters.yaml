@@ -3078,10 +3078,16 @@ spec:
                               - PodIP
                           target:
                             type: string
-                            description: "Where a replicated group's Service sends connections. AnyBroker, the default: replicas pass them on to the master. Master: no such hop, but a failover needs the operator and takes longer."
+                            description: "Where a replicated group's Service sends connections. AnyBroker, the default: replicas pass them on to the master, which moves newer clients to itself. Master: no hop for any client, but a failover needs the operator and takes longer."
                             enum:
                               - AnyBroker
                               - Master
+                      readFrom:
+                        type: string
+                        description: "Where consumers read. Master is the default. SameZone: those that name their zone read from the broker there. The operator must be allowed to read nodes."
+                        enum:
+                          - SameZone
+                          - Master
                       external:
                         type: object
                         description: Access from outside of the cluster.

@@ -35,7 +35,7 @@ const leftOut = byForm({
     'broker/dledger/{conversion,dledger}.test.ts',
     'broker/failover/{damaged-logs,imperfect-stores,lost-controllers}.test.ts',
     'broker/failover/{failover,hand-over,light-queues,rolling-update,unlisted-master}.test.ts',
-    'broker/{failover/redirects,pulling/zone-reads}.test.ts',
+    'broker/{redirects,pulling/zone-reads}.test.ts',
     'broker/idempotence/duplicates.test.ts',
     'broker/{removals,clients/held-memory,journal/{log-tables,spare-snapshots}}.test.ts',
     'broker/offsets/{lag,lost-offsets}.test.ts',

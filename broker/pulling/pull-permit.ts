@@ -19,7 +19,7 @@ import { requireExpression } from '../filters/required-expression.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
-import { doSlavesServeAll } from './zone-reads.ts';
+import { areSlavesReadable } from './zone-reads.ts';
 
 export interface PermitParts {
   readonly config: BrokerConfig;
@@ -97,7 +97,7 @@ export function permitPull(
 }
 
 export function takesPulls({ config, role }: PermitLookups, zone: string | undefined): boolean {
-  return role.isMaster || doSlavesServeAll(config) || (zone !== undefined && !role.isNew);
+  return role.isMaster || areSlavesReadable(config) || (zone !== undefined && !role.isNew);
 }
 
 function expressionOf(

@@ -68,15 +68,20 @@ test('a reader returns to the master after each lease, and gets a reset only the
   expect(await pull(near, 1)).toEqual([SUCCESS, 2, 'near']);
 });
 
-test('a slave that is cut off moves no offset, and its readers go on at the master', async () => {
-  const { group, master, near, pull, simulation } = await startReader();
-  simulation.network.partition(master.name, near.name);
-  for (let count = 0; count < 2; count++) await group.send('orders');
-  const startMs = simulation.nowMs;
-  expect(await pull(near, 4)).toEqual([PULL_NOT_FOUND, 4, 'master']);
-  expect(simulation.nowMs - startMs).toBeLessThan(6000);
-  expect(await pull(master, 4)).toEqual([SUCCESS, 5, 'master']);
-});
+test.each(['controllers', 'dledger'] as const)(
+  'with %s, a slave that is cut off moves no offset, and its readers go on at the master',
+  async (mode) => {
+    const group = new Group(1);
+    group.modeName = mode;
+    const { master, near, pull, simulation } = await startReader(group);
+    simulation.network.partition(master.name, near.name);
+    for (let count = 0; count < 2; count++) await group.send('orders');
+    const startMs = simulation.nowMs;
+    expect(await pull(near, 4)).toEqual([PULL_NOT_FOUND, 4, 'master']);
+    expect(simulation.nowMs - startMs).toBeLessThan(6000);
+    expect(await pull(master, 4)).toEqual([SUCCESS, 5, 'master']);
+  },
+);
 
 test('a slave that does not serve the zone sends its readers back, and they stay for a while', async () => {
   const { group, master, near, other, pull } = await startReader();

@@ -6,7 +6,7 @@
  * sends a reader away at most once in a lease, so one that a slave cannot serve stays for the rest.
  */
 import type { BrokerConfig } from '../config.ts';
-import type { Replication } from '../replication/replication.ts';
+import type { BrokerRole } from '../role.ts';
 
 const LEASE_MS = 5000;
 const MASTER_ID = 0;
@@ -14,13 +14,21 @@ const MASTER_ID = 0;
 /** `near`: this is the slave in the reader's zone. `stray`: a slave that only sends it to the master. */
 export type Visit = 'ordinary' | 'near' | 'stray';
 
+interface ReplicationPort {
+  readonly config: BrokerConfig;
+  readonly role: Pick<BrokerRole, 'isMaster'>;
+  readonly ownId: number;
+  /** A slave has no members. */
+  readonly core: { readonly caughtUp: { readonly members: readonly number[] } };
+}
+
 export class ZoneReads {
-  readonly #replication: Pick<Replication, 'config' | 'core' | 'ownId' | 'role'>;
+  readonly #replication: ReplicationPort;
   /** The ends of leases, by queue and by the settings of a group. They vanish with either. */
   readonly #leases = new WeakMap<object, WeakMap<object, number>>();
   #parsed = { text: '', zones: new Map<number, string>() };
 
-  constructor(replication: Pick<Replication, 'config' | 'core' | 'ownId' | 'role'>) {
+  constructor(replication: ReplicationPort) {
     this.#replication = replication;
   }
 
@@ -29,7 +37,7 @@ export class ZoneReads {
     const { config, ownId, role } = this.#replication;
     if (role.isMaster) return 'ordinary';
     if (this.#zoneOf(ownId) === zone) return 'near';
-    return doSlavesServeAll(config) ? 'ordinary' : 'stray';
+    return areSlavesReadable(config) ? 'ordinary' : 'stray';
   }
 
   /** On a slave: when the lease ends. It begins with the first pull. */
@@ -79,6 +87,6 @@ export class ZoneReads {
   }
 }
 
-export function doSlavesServeAll(config: BrokerConfig): boolean {
+export function areSlavesReadable(config: BrokerConfig): boolean {
   return config.slaveReadEnable || config.enableSlaveActingMaster;
 }

@@ -1,19 +1,19 @@
 /** Clients behind a load balancer move to the master, on simulated hosts. */
 import { expect, test } from 'vitest';
-import { consumerConnection, heartbeatData } from '../../protocol/bodies/mod.ts';
+import { consumerConnection, heartbeatData } from '../protocol/bodies/mod.ts';
 import {
   brokerRequests,
   type Command,
   clientRequests,
   languageCode,
   responseCodes,
-} from '../../protocol/mod.ts';
-import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
-import type { Host } from '../../simulation/mod.ts';
-import { sendHeader } from '../../test/fakes/broker-world.ts';
-import { ADMIN, ClosedCluster, ENFORCED_TLS } from '../../test/fakes/closed-cluster.ts';
-import { Group } from '../../test/fakes/group-world.ts';
+} from '../protocol/mod.ts';
+import { type Outgoing, RemotingClient } from '../remoting/mod.ts';
+import { type Runtime, sleep } from '../runtime/mod.ts';
+import type { Host } from '../simulation/mod.ts';
+import { sendHeader } from '../test/fakes/broker-world.ts';
+import { ADMIN, ClosedCluster, ENFORCED_TLS } from '../test/fakes/closed-cluster.ts';
+import { Group } from '../test/fakes/group-world.ts';
 
 const { HEART_BEAT, SEND_MESSAGE, UNREGISTER_CLIENT } = brokerRequests;
 const BALANCER = 'balancer:10913';
@@ -39,8 +39,12 @@ const BEAT = {
   }),
 };
 
-async function startGroup(...settings: string[]): Promise<Group> {
+async function startGroup(
+  settings: string[] = [],
+  mode: Group['modeName'] = 'controllers',
+): Promise<Group> {
   const group = new Group(1);
+  group.modeName = mode;
   group.settings.push('groupListenPort=10913', ...settings);
   group.grow(3);
   await group.heal();
@@ -117,7 +121,7 @@ test('a consumer that has moved is listed once, and leaves its group with all co
 });
 
 test('clients that cannot move are not asked, and others only `groupRedirectsMax` times', async () => {
-  const group = await startGroup('groupRedirectsMax=1');
+  const group = await startGroup(['groupRedirectsMax=1']);
   const { beat, dialled } = clientOf(group, group.replicas());
   await beat(2, { version: 475 });
   await beat(2, { language: languageCode('RUST') });
@@ -126,18 +130,21 @@ test('clients that cannot move are not asked, and others only `groupRedirectsMax
   expect(dialled).toHaveLength(2);
 });
 
-test('no client moves while the load balancer may lead to a dead broker', async () => {
-  const group = await startGroup();
-  const [master, relay, dead] = group.roles;
-  const { beat, dialled } = clientOf(group, [relay, master]);
-  dead.crash();
-  await group.simulation.run(1000);
-  await beat(3);
-  expect(dialled).toHaveLength(1);
-  await group.heal();
-  await beat(2);
-  expect(dialled).toHaveLength(2);
-});
+test.each(['controllers', 'dledger'] as const)(
+  'with %s, no client moves while a broker is dead',
+  async (mode) => {
+    const group = await startGroup([], mode);
+    const [master, relay, dead] = group.roles;
+    const { beat, dialled } = clientOf(group, [relay, master]);
+    dead.crash();
+    await group.simulation.run(1000);
+    await beat(3);
+    expect(dialled).toHaveLength(1);
+    await group.heal();
+    await beat(2);
+    expect(dialled).toHaveLength(2);
+  },
+);
 
 test('a new master tells the consumers that know it as a slave to rebalance', async () => {
   const group = await startGroup();

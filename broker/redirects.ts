@@ -1,16 +1,16 @@
 /**
- * Moves clients whose connection passes through a slave (`group-port.ts`) to the master itself.
+ * Moves clients whose connection passes through a slave (`failover/group-port.ts`) to the master itself.
  *
  * The master serves their heartbeat, and answers it with `GO_AWAY`. The client connects to the load
  * balancer again and repeats the heartbeat, so the new connection is in its groups at once. If that
  * is relayed too, the next heartbeat is the next attempt. No other request is refused, and the former
  * connection stays open for its answers, until it expires like any without heartbeats (ADR 57).
  */
-import { type brokerRequests, Failure, followsGoAway, JAVA } from '../../protocol/mod.ts';
-import type { Handlers, Request, ServerConnection } from '../../remoting/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
-import { isRelayed } from '../clients/client-paths.ts';
-import type { BrokerParts } from '../components.ts';
+import { type brokerRequests, Failure, followsGoAway, JAVA } from '../protocol/mod.ts';
+import type { Handlers, Request, ServerConnection } from '../remoting/mod.ts';
+import { sleep } from '../runtime/mod.ts';
+import { isRelayed } from './clients/client-paths.ts';
+import type { BrokerParts } from './components.ts';
 
 type Table = typeof brokerRequests;
 

@@ -11,6 +11,7 @@ import type { Handlers, Request, ServerConnection } from '../remoting/mod.ts';
 import { sleep } from '../runtime/mod.ts';
 import { isRelayed } from './clients/client-paths.ts';
 import type { BrokerParts } from './components.ts';
+import { askForFacts } from './replication/members.ts';
 
 type Table = typeof brokerRequests;
 
@@ -100,7 +101,7 @@ class Redirects {
     const nowMs = clock.monotonicMs();
     if (nowMs >= this.#check.untilMs) {
       const late = sleep(clock, CHECK.waitMs).then(() => false);
-      const isWhole = Promise.race([this.#areAllCaughtUp(), late]);
+      const isWhole = Promise.race([this.#areAllWell(), late]);
       this.#check = { untilMs: nowMs + CHECK.validMs, isWhole };
     }
     return this.#check.isWhole;
@@ -120,12 +121,15 @@ class Redirects {
     return dueFromMs === undefined;
   }
 
-  async #areAllCaughtUp(): Promise<boolean> {
+  async #areAllWell(): Promise<boolean> {
     const { replication } = this.#parts.group;
     const others = await replication.findOthers();
-    if (others === undefined || others.some(({ isDead }) => isDead)) return false;
+    if (others === undefined) return false;
     const size = Math.max(1 + others.length, replication.elections.quorum.voters.length);
-    return replication.core.caughtUp.members.length >= size;
+    if (replication.core.caughtUp.members.length < size) return false;
+    // While nothing is sent, a dead broker does not fall behind.
+    const answers = others.map(({ address }) => askForFacts(replication.client, address));
+    return !(await Promise.all(answers)).includes(undefined);
   }
 
   #findClientId(connection: ServerConnection): string | undefined {

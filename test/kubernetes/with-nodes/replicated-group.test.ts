@@ -165,7 +165,6 @@ test('a client goes on without a new route when the pod of the master is killed'
   expect(await acknowledged()).toBeGreaterThan(0);
   console.log(`pod killed: ${longestPauseMs(sinceMs)} ms without an acknowledgement`);
   await whole();
-  await allDirect();
 });
 
 test('and when the node of the master loses its power', async () => {

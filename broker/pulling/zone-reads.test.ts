@@ -39,7 +39,7 @@ async function startReader(group = new Group(1)) {
     );
     expect(got.body.length > 0).toBe(got.code === SUCCESS);
     const id = Number(got.fields['suggestWhichBrokerId']);
-    const next = { 0: 'master', [group.idOf(near)]: 'near' }[id];
+    const next = { zone0: 'master', [zone.toLowerCase()]: 'near' }[`zone${id}`];
     return [got.code, Number(got.fields['nextBeginOffset']), next];
   };
   expect(await pull(master, 0, '')).toEqual([SUCCESS, 1, 'master']);
@@ -100,14 +100,15 @@ test('a reader at a slave skips nothing when an election loses messages that it 
   await simulation.run(1500);
   master.kill();
   await simulation.run(1500);
-  if (group.master === near) await group.handOverTo(other);
+  const slave = group.master === near ? other : near;
+  const zone = `zone${group.idOf(slave)}`;
   for (let count = 0; count < 3; count++) await group.send('orders');
   // It has read offset 3 from the former master.
-  expect(await pull(near, 4)).toEqual([SUCCESS, 5, 'near']);
+  expect(await pull(slave, 4, zone)).toEqual([SUCCESS, 5, 'near']);
   await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...QUEUE, commitOffset: 5 });
   await simulation.run(5000);
-  expect(await pull(near, 5)).toEqual([SUCCESS, 6, 'master']);
-  expect(await pull(other, 6)).toEqual([PULL_OFFSET_MOVED, 3, 'master']);
+  expect(await pull(slave, 5, zone)).toEqual([SUCCESS, 6, 'master']);
+  expect(await pull(group.master, 6, zone)).toEqual([PULL_OFFSET_MOVED, 3, 'master']);
 });
 
 test('routes soon lack a slave whose machine has died, and keep the others', async () => {

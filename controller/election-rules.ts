@@ -8,7 +8,7 @@ import { Failure, UNKNOWN_EPOCHS } from '../protocol/mod.ts';
 import { byProgress } from './broker-groups.ts';
 import type { BrokerGroup, Cause } from './commands.ts';
 import { FENCING_MS, type Occasion } from './election-history.ts';
-import { type Brokers, markLagging } from './fencing.ts';
+import { type Brokers, isKnownBehind, markLagging, mayConfirm } from './fencing.ts';
 import { type Heartbeat, hasMaster, heartbeatOf } from './live-brokers.ts';
 import { completeReplicas, laggingMaxOf, safetyOf } from './safety.ts';
 
@@ -24,6 +24,8 @@ const SKIPPED_EPOCHS_RANGE = 9000;
 
 const NOBODY = { brokerId: undefined, candidates: [], isDesignated: false, mayBeUnclean: false };
 const NONE_ALIVE = 'No replica that is in sync is alive';
+const BEHIND =
+  'The live brokers lack confirmed messages: bring a missing store back, or see `gantry admin broker force-election`';
 const CHANGED = 'Cannot force the election: the group has had another one since the preview';
 
 export interface Situation extends Brokers {
@@ -63,7 +65,7 @@ export function decide(now: Situation, occasion: Occasion, mayBeUnclean: boolean
 
 /** Whether it is too early to say that no broker has every confirmed record. */
 export function isFencing({ group, waitedMs }: Situation): boolean {
-  return laggingMaxOf(group) > 0 && waitedMs < FENCING_MS;
+  return laggingMaxOf(group) > 0 && (mayConfirm(group) || waitedMs < FENCING_MS);
 }
 
 function keepsMaster({ group, alive }: Situation, { why, brokerId, seen }: Occasion): boolean {
@@ -120,7 +122,8 @@ export function chooseSafely(situation: Situation): Heartbeat | string {
   const whole = candidates.filter(({ logState }) => logState === 'complete');
   // Of the brokers that have caught up, one with all its tables serves sooner.
   const certain = chooseBest(whole.filter((it) => !it.isInstalling)) ?? chooseBest(whole);
-  return certain ?? chooseRestarted({ ...situation, alive }, candidates);
+  const best = certain ?? chooseRestarted({ ...situation, alive }, candidates);
+  return typeof best !== 'string' && isKnownBehind(situation, best) ? BEHIND : best;
 }
 
 /** The live broker with the newest log, whatever it may lack. */

@@ -12,12 +12,13 @@ const CONFIRMED = 100;
 const numRuns = byForm({ quick: 1000, gate: 3000, long: 300_000 });
 
 /** The term of broker 1 has ended. */
-function groupOf(size: number): BrokerGroup {
+function groupOf(size: number, hasServed = true): BrokerGroup {
   const syncStateSet = Array.from({ length: size }, (_, index) => index + 1);
   const replicas = new Map(syncStateSet.map((id) => [id, { address: `b${id}`, checkCode: '' }]));
   const requiredCopies = (size >> 1) + 1;
   const copies = { requiredCopies, laggingMax: size - requiredCopies };
-  const safety = { ...copies, eligible: [], lossEpoch: 0, isBlank: false, syncStateSetEpoch: 0 };
+  const eligible = hasServed ? [] : syncStateSet.splice(1);
+  const safety = { ...copies, eligible, lossEpoch: 0, isBlank: false, syncStateSetEpoch: 0 };
   const term = { lastMasterId: 1, masterEpoch: 4 };
   return { ...NO_GROUP, ...term, brokerName: 'g', replicas, syncStateSet, safety };
 }
@@ -36,11 +37,13 @@ const anyBroker = fc.record({
   heard: fc.constantFrom('fenced', 'fenced', 'earlier', 'never'),
 });
 
-const anyGroup = fc.array(anyBroker, { minLength: 3, maxLength: 5 }).map((drawn) => {
-  const group = groupOf(drawn.length);
+const anyBrokers = fc.array(anyBroker, { minLength: 3, maxLength: 5 });
+const anyGroup = fc.tuple(anyBrokers, fc.boolean()).map(([drawn, hasServed]) => {
+  const group = groupOf(drawn.length, hasServed);
   const { laggingMax = 0, requiredCopies = 0 } = group.safety ?? {};
   const brokers = drawn.map(({ heard, lag, logState, lost, unconfirmed }, index) => {
-    const written = index === 0 ? 2 : unconfirmed - (index <= laggingMax ? 2 * lag : 0);
+    const written =
+      index === 0 ? 2 * Number(hasServed) : unconfirmed - (index <= laggingMax ? 2 * lag : 0);
     const end = CONFIRMED + written - (logState === 'mayLackTail' ? lost : 0);
     const earlier = heard === 'earlier' && { masterEpoch: 3, maxOffset: end - lost };
     return { ...broker(index + 1, end, { logState, requiredCopies, ...earlier }), end, heard };
@@ -57,7 +60,7 @@ test('the master has every confirmed record that any broker still has, or is tol
     expect(ends[master.brokerId - 1]).toBe(Math.max(...ends));
     const command = commandFor(now, { master, acceptsLoss: false }, { timestamp: 0 });
     const isTold = 'safety' in command && command.safety.mayLackTail === true;
-    expect(isTold || master.maxOffset >= CONFIRMED).toBe(true);
+    expect(isTold || ends[master.brokerId - 1] === CONFIRMED).toBe(true);
   });
   fc.assert(property, { numRuns });
 });

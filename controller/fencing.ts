@@ -19,11 +19,22 @@ export interface Brokers {
   readonly alive: readonly Heartbeat[];
   /** For how long no broker has been added to them. */
   readonly steadyMs?: number;
+  /** The highest confirm offset that was heard from a broker that is gone. */
+  readonly confirmedByDead?: number;
 }
 
 /** Whether an election would wait for this broker to learn the state of its group. */
 export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
-  return laggingMaxOf(group) > 0 && !mayConfirm(group) && !isFenced(group, broker);
+  if (laggingMaxOf(group) > 0 && !mayConfirm(group)) return !isFenced(group, broker);
+  const isMember = group.syncStateSet.includes(broker.brokerId) && !broker.isMaster;
+  const isWarningWrong = laggingMaxOf(group) > 0 ? isMember && !warns(broker) : warns(broker);
+  return isWarningWrong && (broker.setEpoch ?? Number.POSITIVE_INFINITY) < group.syncStateSetEpoch;
+}
+
+/** Whether it surely lacks records that a missing store has. Only a person may give those up. */
+export function isKnownBehind({ confirmedByDead = 0, group }: Brokers, { maxOffset }: Heartbeat) {
+  // A store without its tables reports one byte less.
+  return laggingMaxOf(group) > 0 && !mayConfirm(group) && maxOffset + 1 < confirmedByDead;
 }
 
 /**
@@ -32,15 +43,17 @@ export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
  */
 export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   const { alive, group } = brokers;
-  if (laggingMaxOf(group) === 0) return alive;
+  // This state may be an old copy.
+  if (laggingMaxOf(group) === 0) return alive.map((it) => (warns(it) ? asLagging(it) : it));
   const proof = findProof(brokers);
   return alive.flatMap((broker) => {
-    const hasAll = hadAll(group, broker);
-    if (!isFenced(group, broker)) return hasAll && hasEligible(group) ? broker : [];
-    const isProven = proof !== undefined && byLog(broker, proof) >= 0;
-    return isProven || (hasAll && broker.logState === 'complete')
+    const hasAll = hadAll(group, broker) && broker.logState === 'complete';
+    // A master whose disk refuses its epoch does not report that epoch, but its log stands still.
+    const needsNoFence = hasEligible(group) && (hasAll || broker.brokerId === group.masterId);
+    if (!isFenced(group, broker)) return needsNoFence ? broker : [];
+    return hasAll || (proof !== undefined && byLog(broker, proof) >= 0)
       ? broker
-      : { ...broker, logState: 'mayLackTail' as const };
+      : asLagging(broker);
   });
 }
 
@@ -57,12 +70,13 @@ function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat
     logs.find((it, older) => older >= laggingMaxOf(group) || hadAll(group, it));
   const certain = findAmong(intact.filter(({ logState }) => logState === 'complete'));
   if (certain !== undefined) return certain;
-  // A restarted broker with an older log was behind, or has an old copy of its store.
+  // A restarted broker with an older log was behind, or has an old copy of its store. A master that
+  // has confirmed records was not behind.
   const trusted = intact.filter(
     (it) =>
       it.logState === 'complete' ||
       intact.every((other) => byLog(it, other) >= 0) ||
-      (steadyMs >= OLD_COPY_MS && !hadAll(group, it)),
+      (steadyMs >= OLD_COPY_MS && (hasEligible(group) || !hadAll(group, it))),
   );
   return findAmong(trusted) && intact.at(-1);
 }
@@ -84,6 +98,10 @@ function hadAll(group: BrokerGroup, { brokerId }: Heartbeat): boolean {
 export function mayConfirm(group: BrokerGroup): boolean {
   return group.masterId !== undefined && !hasEligible(group);
 }
+
+const warns = ({ ownLogState }: Heartbeat): boolean => ownLogState !== undefined;
+
+const asLagging = (broker: Heartbeat): Heartbeat => ({ ...broker, logState: 'mayLackTail' });
 
 const hasEligible = (group: BrokerGroup): boolean => safetyOf(group).eligible.length > 0;
 

@@ -16,7 +16,7 @@ import type { BrokerGroup, Command } from './commands.ts';
 import { controllerSchema } from './config.ts';
 import { chooseBest, endsTerm } from './election-rules.ts';
 import type { Elections } from './elections.ts';
-import { mayConfirm, needsNotice } from './fencing.ts';
+import { isKnownBehind, mayConfirm, needsNotice } from './fencing.ts';
 import { hasMaster, heartbeatOf } from './live-brokers.ts';
 import type { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
@@ -162,7 +162,8 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
     if (group === undefined) {
       throw new Failure('BrokerMetadataNotFound', `There is no broker group "${brokerName}"`);
     }
-    const { alive } = election.situationOf(group);
+    const now = election.situationOf(group);
+    const { alive } = now;
     const wanted = alive.filter((it) => (header.brokerId ?? it.brokerId) === it.brokerId);
     const brokerId = chooseBest(wanted)?.brokerId;
     if (brokerId === undefined) {
@@ -174,7 +175,8 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
       const { confirmOffset, epoch, maxOffset } =
         live.registered.findLast((it) => it.brokerId === id) ?? {};
       const isAlive = live.ids.includes(id);
-      const wasComplete = completeReplicas(group).includes(id);
+      const isBehind = alive.some((it) => it.brokerId === id && isKnownBehind(now, it));
+      const wasComplete = completeReplicas(group).includes(id) && !isBehind;
       return { address, brokerId: id, confirmOffset, epoch, isAlive, maxOffset, wasComplete };
     });
     if (masterEpoch !== undefined) {

@@ -13,7 +13,7 @@ import {
 import type { Log } from '../runtime/mod.ts';
 import { NO_GROUP } from './broker-groups.ts';
 import type { BrokerGroup } from './commands.ts';
-import { safetyOf } from './safety.ts';
+import { completeReplicas, safetyOf } from './safety.ts';
 
 /** If brokers are silent again and again, their group gets up to this many times their timeout. */
 const TIMEOUT_FACTOR_MAX = 8;
@@ -42,7 +42,8 @@ export function heartbeatOf(header: RequestHeader<typeof controllerRequests, 'BR
     confirmOffset: header.confirmOffset ?? -1,
     priority: header.electionPriority ?? PRIORITY_LAST,
     timeoutMs: header.heartbeatTimeoutMills ?? HEARTBEAT_TIMEOUT_MS,
-    logState: logStates.find((state) => state === header.logState) ?? 'complete',
+    logState:
+      logStates.find((state) => state === (header.ownLogState ?? header.logState)) ?? 'complete',
     requiredCopies: header.requiredCopies ?? 0,
     masterEpoch: header.masterEpoch ?? -1,
   };
@@ -119,6 +120,12 @@ export class LiveBrokers {
   onDisconnected(connection: object): readonly Heartbeat[] {
     for (const { connections } of this.#processes) connections.delete(connection);
     return this.#end('closed', ({ connections }) => connections.size === 0);
+  }
+
+  /** How much was confirmed, by the last heartbeats of the complete brokers that are gone. */
+  findConfirmedByDead(group: BrokerGroup): number {
+    const complete = this.registered.filter((it) => completeReplicas(group).includes(it.brokerId));
+    return Math.max(0, ...complete.map((it) => (it.state === 'alive' ? 0 : it.confirmOffset)));
   }
 
   /** The master's last heartbeat, if it came when the set was too small to confirm any more. */

@@ -16,7 +16,7 @@ import * as rules from './election-rules.ts';
 import { needsNotice } from './fencing.ts';
 import { type Heartbeat, hasMaster, LiveBrokers } from './live-brokers.ts';
 import type { ControllerParts } from './parts.ts';
-import { laggingMaxOf, masterFieldsOf } from './safety.ts';
+import { laggingMaxOf, masterFieldsOf, safetyOf } from './safety.ts';
 import { StalledMasters } from './stalled-masters.ts';
 
 /** A new leader may not have received heartbeats from all brokers yet. */
@@ -56,8 +56,8 @@ export class MasterElection {
     const [{ clock, node }, { group }] = [this.#parts, this];
     if (pauseMs > 0 || !node.isLeader) this.#stalled = new StalledMasters();
     this.onLost(this.live.expire(clock.monotonicMs(), pauseMs), 'silent');
-    if (group === undefined) this.#waiting = {};
-    else if (node.isLeader) void this.#begin(this.#findOccasion(group, ledMs));
+    if (group === undefined || !node.isLeader) this.#waiting = {};
+    else void this.#begin(this.#findOccasion(group, ledMs));
   }
 
   /** Brokers have died, or have lost their connection to this controller. */
@@ -128,7 +128,9 @@ export class MasterElection {
     const alive = this.live.alive.filter(({ brokerId }) => group.replicas.has(brokerId));
     const waitedMs = nowMs - (this.#waiting.sinceMs ?? nowMs);
     const steadyMs = nowMs - Math.max(...alive.map(({ sinceMs }) => sinceMs));
-    return { group, alive, waitedMs, steadyMs, confirmed: this.live.lastOfStoppedMaster(group) };
+    const confirmed = this.live.lastOfStoppedMaster(group);
+    const confirmedByDead = this.live.findConfirmedByDead(group);
+    return { group, alive, waitedMs, steadyMs, confirmed, confirmedByDead };
   }
 
   /** Decides, and notes since when and why the group waits. */
@@ -210,7 +212,8 @@ export class MasterElection {
     if (formerEpoch > 0) this.replacements[hasMaster(now.group, now.alive) ? 'alive' : 'lost']++;
     counts.elections++;
     log.info('Elected a master', { brokerName, masterId, masterEpoch });
-    if (choice.acceptsLoss) log.warn('The new master may lack messages', { brokerName, masterId });
+    const mayLack = choice.acceptsLoss || safetyOf(group).mayLackTail === true;
+    if (mayLack) log.warn('The new master may lack messages', { brokerName, masterId });
     for (const broker of this.live.alive) this.notify(group, broker);
     return group;
   }

@@ -15,6 +15,7 @@ import { heartbeatTimeoutMs } from '../config.ts';
 import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
+import { LagWarning } from './lag-warning.ts';
 
 /** If its id is in use for this many heartbeat timeouts, the user is no earlier process of its own. */
 const CONFLICT_TIMEOUTS = 3;
@@ -36,6 +37,7 @@ export function stateOf({ body, header }: { readonly body: Buffer; readonly head
 
 export class ControllerRegistration {
   isRegistered = false;
+  readonly lagWarning: LagWarning;
   readonly #startId: string;
   readonly #replication: Replication;
   readonly #controllers: Controllers;
@@ -53,6 +55,7 @@ export class ControllerRegistration {
     this.#replication = replication;
     this.#controllers = controllers;
     this.#set = set;
+    this.lagWarning = new LagWarning(replication);
     this.#path = `${replication.config.storePathRootDir}/brokerIdentity`;
     this.#epochAtStart = replication.epochs.last?.epoch ?? -1;
     this.#startId = replication.runtime.random.bytes(8).toString('hex');
@@ -87,6 +90,7 @@ export class ControllerRegistration {
       logEnd: sharedRank.end,
       confirmOffset: Math.min(store.confirmOffset, rank.end),
       logState: follower.logState,
+      ...(this.lagWarning.isRaised && { logState: 'mayLackTail', ownLogState: follower.logState }),
       isInstalling: !journal().isInstalled,
     };
   }

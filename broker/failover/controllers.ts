@@ -32,8 +32,8 @@ export class Controllers {
   #route: Route | undefined;
   /** The controllers that gave no answer since the leader last gave one directly. */
   readonly #failed = new Set<string>();
-  /** The controllers whose last answer said that they can fence brokers. */
-  readonly #fencing = new Set<string>();
+  /** Whether each controller can fence brokers, by its last answer. */
+  readonly #canFence = new Map<string, boolean>();
 
   /**
    * `client` closes a connection whose answer is late, and controllers take a broker without
@@ -66,13 +66,17 @@ export class Controllers {
 
   /** Any of them may hold the next election. */
   get canAllFence(): boolean {
-    return this.#config.controllerAddr.every((it) => this.#fencing.has(formatAddress(it)));
+    return this.#config.controllerAddr.every((it) => this.#canFence.get(formatAddress(it)));
   }
 
   /** Keeps `canAllFence` current while controllers are upgraded or rolled back. */
   checkVersions(): void {
-    for (const it of this.#config.controllerAddr) {
-      this.#askWho(formatAddress(it)).catch(requireExpected);
+    for (const address of this.#config.controllerAddr.map((it) => formatAddress(it))) {
+      this.#askWho(address).catch((error: unknown) => {
+        requireExpected(error);
+        // One that is down must not slow the senders. If it is old, the replicas warn it.
+        if (!this.#canFence.has(address)) this.#canFence.set(address, true);
+      });
     }
   }
 
@@ -122,7 +126,7 @@ export class Controllers {
   async #askWho(address: string) {
     const { CONTROLLER_GET_METADATA_INFO: row } = controllerRequests;
     const { header } = await this.#client.request(address, row, { header: {}, timeoutMs: ASK_MS });
-    this.#fencing[header.canFence === true ? 'add' : 'delete'](address);
+    this.#canFence.set(address, header.canFence === true);
     return header;
   }
 }

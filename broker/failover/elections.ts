@@ -116,6 +116,7 @@ export class ControllerElections implements Elections {
     const isElected = this.#registration.isElected(state);
     const isNew = state.masterEpoch > core.epoch;
     follower.lossEpoch = state.lossEpoch;
+    this.#registration.lagWarning.follow(state);
     if (isElected && isNew) this.#win(state);
     else if (isElected && isLeading) this.quorum.follow(state);
     else if (isNew || this.#isDetached) this.#lose(state);

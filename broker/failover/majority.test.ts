@@ -101,3 +101,26 @@ test('controllers that may hold an unclean election leave time for a clean one',
   await group.simulation.run(1000);
   expect([group.state?.safety?.lossEpoch, await group.send('orders')]).toEqual([0, 2]);
 });
+
+test('a controller that is down from the start does not slow the senders', async () => {
+  const group = new Group(1);
+  group.controllers[0]?.kill();
+  group.grow(3);
+  await group.simulation.run(6000);
+  expect(group.state?.safety?.laggingMax).toBe(1);
+});
+
+test('only a person gives up messages that the last store is known to lack', async () => {
+  const group = await groupOf(3);
+  const [master, behind, ahead] = group.roles;
+  group.simulation.network.partition(master.name, behind.name);
+  await group.send('orders');
+  await group.simulation.run(300);
+  for (const host of [master, ahead]) {
+    host.kill();
+    host.replaceDisk();
+    group.start(host);
+  }
+  await group.simulation.run(5000);
+  expect(group.state).toMatchObject({ masterId: undefined, nextBrokerId: 6 });
+});

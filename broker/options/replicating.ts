@@ -66,7 +66,7 @@ export const replicating = {
     fallback: 2000,
     ...milliseconds,
     live: true,
-    doc: 'With a controller, milliseconds that a replica may lack messages before it no longer counts as in sync. RocketMQ waits 15,000; senders wait for such a replica all that time.',
+    doc: 'With a controller, milliseconds that a replica may lack messages before it no longer counts as in sync. RocketMQ waits 15,000. Unless a majority is enough, senders wait for such a replica all that time.',
   }),
 };
 

@@ -25,7 +25,7 @@ import { askForHistory } from './log-comparison.ts';
 import { findGap, fitLog, type MasterLog, type OwnLog, type Prepared } from './log-fit.ts';
 import { MasterLink } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
-import { askForFacts } from './members.ts';
+import { askForFacts, withoutAnswer } from './members.ts';
 import { MetadataCopy } from './metadata-copy.ts';
 import { refuse } from './protocols.ts';
 import { replicaDialer } from './replica-gate.ts';
@@ -129,6 +129,18 @@ export class Follower {
   distrustLog(): void {
     this.#masterEnd = Number.POSITIVE_INFINITY;
     this.#state.hasCaughtUp = false;
+  }
+
+  /** The log counts as complete again when it has all that a live master has now. */
+  async catchUpAgain(): Promise<void> {
+    const [{ client, link, master }, { store }] = [this, this.#parts];
+    this.distrustLog();
+    if (link === undefined || master === undefined) return;
+    const history = await askForHistory({ client, store }, master).catch(withoutAnswer);
+    if (link !== this.link || this.#masterEnd !== Number.POSITIVE_INFINITY) return;
+    const isSameEpoch = history?.epochs.at(-1)?.epoch === this.#role.epoch;
+    if (isSameEpoch && this.#state.saved.lack === undefined) this.#masterEnd = history.end;
+    else this.reconnect('its log must be compared again');
   }
 
   /** Sets where the master serves clients. Returns whether that is a change. */

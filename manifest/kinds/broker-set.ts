@@ -57,7 +57,7 @@ export const brokerSetSpec = block({
   durability: oneOf(['Async', 'Quorum', 'All'], {
     default: 'Quorum',
     description:
-      'Which replicas hold a message before it is acknowledged. Quorum: all that are in sync, at least the majority; All: every one; Async: only the master, so that its loss may lose messages.',
+      'Which replicas hold a message before it is acknowledged. Quorum: a majority; All: every one; Async: only the master, so that its loss may lose messages.',
   }),
   flush: oneOf(['Async', 'Sync'], {
     default: 'Async',

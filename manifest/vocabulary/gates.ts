@@ -4,7 +4,7 @@ export const gates = {
   OtherGroupsHealthy: { doc: 'All other groups of the set take messages.' },
   OtherNameServersHealthy: { doc: 'At least one other name server answers.' },
   ReplicasInSync: {
-    doc: 'For brokers: all others of the group have every acknowledged message. For controllers: all others answer.',
+    doc: 'For brokers: all others of the group are in sync. For controllers: all others answer.',
   },
   ControllersSettled: { doc: 'For brokers: the pods of their controllers are not being replaced.' },
   SuccessorCaughtUp: {

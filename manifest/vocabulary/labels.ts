@@ -29,7 +29,7 @@ export const labels = {
   },
   inSync: {
     name: 'gantrymq.io/in-sync',
-    doc: 'On a pod of a broker with replicas: `true` while it has every acknowledged message. The disruption budget counts these pods.',
+    doc: 'On a pod of a broker with replicas: `true` while it keeps up with its master. The disruption budget counts these pods.',
   },
   brokerGroup: { name: 'gantrymq.io/broker-group', doc: 'Name of the broker group.' },
 } as const satisfies Readonly<Record<string, LabelRow>>;

@@ -231,7 +231,7 @@ export interface Replica {
   /** The address that it gives to clients. */
   readonly address: string;
   readonly isAlive: boolean;
-  /** Whether it has every acknowledged message. */
+  /** Whether it is in the SyncStateSet. */
   readonly isInSync: boolean;
 }
 

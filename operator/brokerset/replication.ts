@@ -47,7 +47,7 @@ function hostOf(ip: string): string {
   return ip.includes(':') ? `[${ip}]` : ip;
 }
 
-/** The number of brokers that have every acknowledged message; undefined: unknown. */
+/** The number of brokers that are in sync; undefined: unknown. */
 export function inSyncOf({ brokers, replicas }: ObservedGroup): number | undefined {
   if (replicas === undefined) return undefined;
   return brokers.filter(({ membership }) => membership?.isInSync === true).length;

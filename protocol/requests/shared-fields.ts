@@ -34,6 +34,8 @@ export const brokerHeartbeat = header({
   startId: optional(text),
   /** One of `logStates`. */
   logState: optional(text),
+  /** Its real state, if `logState` only warns that its master may not have waited for it. */
+  ownLogState: optional(text),
   /** The copies that it needs for an acknowledgement as a master; 0 if it waits for no replica. */
   requiredCopies: optional(int),
   /** The newest master epoch that it has heard of. */

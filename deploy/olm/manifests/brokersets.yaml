@@ -195,7 +195,7 @@ spec:
                     - DLedger
                 durability:
                   type: string
-                  description: "Which replicas hold a message before it is acknowledged. Quorum: all that are in sync, at least the majority; All: every one; Async: only the master, so that its loss may lose messages."
+                  description: "Which replicas hold a message before it is acknowledged. Quorum: a majority; All: every one; Async: only the master, so that its loss may lose messages."
                   default: Quorum
                   enum:
                     - Async

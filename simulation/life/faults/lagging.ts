@@ -65,7 +65,29 @@ export const laggingFaults = {
       await cluster.configure([master], ['enableMajorityAck=false']);
       await wait(cluster, 1, 200);
       master.kill();
+      await wait(cluster, 2000, 2000);
       await world.requireService();
+    },
+  },
+
+  'controllers forget the majority rule while only a replica that is behind runs': {
+    only: CONTROLLERS,
+    elections: 2,
+    async run(world) {
+      const { cluster } = world;
+      await cluster.configure([cluster.master], ['enableMajorityAck=false']);
+      await cluster.require('the master waits for all', () => !allowsLag(cluster), 3000);
+      await wait(cluster, 100, 100);
+      const copies = cluster.controllers.map((host) => [host, host.snapshot()] as const);
+      await cluster.configure([cluster.master], ['enableMajorityAck=true']);
+      await wait(cluster, 1200, 1200);
+      const [master, , ahead] = await leaveBehind(world);
+      for (const host of [master, ahead, ...cluster.controllers]) host.kill();
+      for (const [host, copy] of copies) {
+        host.replaceDisk(copy);
+        host.restart();
+      }
+      await wait(cluster, 1, 8000);
     },
   },
 } as const satisfies Faults;

@@ -108,7 +108,7 @@ export const figures = {
   pacedTmpfsP50: latency('  p50, send to consumer'),
   pacedTmpfsP99: latency('  p99', '≤ 0.33× NATS'),
   ...used('pacedTmpfs', '≤ 70 µs'),
-  pacedGathering: rate('production path at 10,000/s, gathering for 5 ms: accepted'),
+  pacedGathering: rate('production path at 10,000/s, gathering for 3 ms: accepted'),
   pacedGatheringP50: latency('  p50, send to consumer'),
   pacedGatheringP99: latency('  p99'),
   ...used('pacedGathering', '≤ 70 µs'),

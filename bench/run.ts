@@ -32,7 +32,7 @@ export const sessions = {
     ...TMPFS,
     copies: 3,
     security: 'production',
-    options: { requestGatheringMicros: 5000 },
+    options: { requestGatheringMicros: 3000 },
   },
   tmpfs: TMPFS,
   plain: FILTERING,

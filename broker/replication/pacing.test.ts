@@ -88,3 +88,17 @@ test('if senders wait for no replica, each gets every message at once', async ()
   await load(group);
   expect((await load(group)).batches).toEqual([SENDS, SENDS]);
 });
+
+test('with controllers, a replica gets back in sync under steady load, and one is spare', async () => {
+  const group = await Group.ofThree();
+  const [, away] = group.roles;
+  const inSync = () => group.state?.syncStateSet.length;
+  await group.stop(away);
+  await group.simulation.run(5000, () => inSync() === 2);
+  expect(inSync()).toBe(2);
+  group.start(away);
+  for (let round = 0; round < 40 && inSync() !== 3; round++) await load(group);
+  expect(inSync()).toBe(3);
+  await load(group);
+  expect((await load(group)).batches[0]).toBeLessThan(SENDS / 2);
+});

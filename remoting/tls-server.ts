@@ -102,6 +102,8 @@ function shakeHands(
       return;
     }
     isOver = true;
+    // Undocumented, but the only report of a broken record. Node would buffer all that follows it.
+    socket.on('_tlsError', (error: Error) => socket.destroy(error));
     const secure = connectionOverTls(socket, below, clock, limits?.slices);
     secure.start(onSecure(secure));
     onOver?.(true);

@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import { expect, test } from 'vitest';
 import { InternalErrors, makeCertificate } from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
+import { sendBrokenRecord } from '../test/fakes/broken-tls.ts';
 import * as pem from '../test/fakes/certificates.ts';
 import { Scratch } from '../test/processes/scratch.ts';
 import { serveManagement } from './management.ts';
@@ -88,4 +89,9 @@ test('a mode without a certificate is refused', () => {
   const none = { managementCertPath: '', managementKeyPath: '', managementTrustCertPath: '' };
   const settings = { ...none, managementTlsMode: 'enforcing' } as const;
   expect(() => ManagementTls.of(nodeRuntime(), settings)).toThrow('expected files in');
+});
+
+test('bytes that are no TLS end the connection, also after the handshake', async () => {
+  await using it = await serve('enforcing');
+  await expect.poll(await sendBrokenRecord(it.address.port)).toBe(true);
 });

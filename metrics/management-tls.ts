@@ -71,6 +71,8 @@ export class ManagementTls {
       requestCert: this.#verifiesClients,
       rejectUnauthorized: false,
     });
+    // Undocumented, but the only report of a broken record. Node would buffer all that follows it.
+    secure.on('_tlsError', () => secure.destroy());
     this.#below.set(secure, socket);
     return secure;
   }

@@ -1,9 +1,8 @@
 /** TLS on real sockets, which it takes over. `tls.test.ts` has the simulated connections. */
-import { connect } from 'node:net';
-import { Duplex } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { type Certificates, type Connection, contextOf, tlsModule } from '../runtime/mod.ts';
+import { type Certificates, type Connection, contextOf } from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
+import { sendBrokenRecord } from '../test/fakes/broken-tls.ts';
 import {
   authority,
   clientCertificate,
@@ -112,16 +111,7 @@ test.each([
 
 test('bytes that are no TLS end the connection, also after the handshake', async () => {
   const { port, server } = await setUp();
-  const plain = connect(port, '127.0.0.1').on('error', () => undefined);
-  const socket = new Duplex({
-    read() {},
-    write: (bytes: Buffer, _, done) => void plain.write(bytes, done),
-  });
-  plain.on('data', (bytes) => socket.push(bytes));
-  const options = { socket, cert: clientCertificate, key: clientKey, rejectUnauthorized: false };
-  await new Promise((resolve) => tlsModule().connect(options).resume().once('session', resolve));
-  plain.pause().write(Buffer.alloc(100, 7));
+  await sendBrokenRecord(port);
   await soon(() => server.isClosed).toBe(true);
   expect(server.received).toEqual([]);
-  plain.destroy();
 });

@@ -73,6 +73,8 @@ async function whileStopped(group: Group, change: (host: Host, disk: Disk) => vo
   change(master, master.boot().disk);
   master.kill();
   group.start(master, [...SCAN, 'brokerElectionPriority=1']);
+  // Otherwise the others may elect one of themselves, whose tables then count.
+  await group.simulation.run(1000);
   await group.heal();
   if (group.master !== master) await group.handOverTo(master);
   await group.simulation.run(1500);

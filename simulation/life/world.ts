@@ -123,7 +123,15 @@ export class World {
   readonly withoutJournal = (body: () => Promise<void>): Promise<void> =>
     this.quietly(async () => {
       for (const model of this.models.values()) model.hasJournal = false;
-      await this.cluster.simulation.run(POLLED_MS);
+      const { cluster } = this;
+      const end = cluster.brokerOn(cluster.master)?.store.confirmOffset ?? 0;
+      await cluster.simulation.run(POLLED_MS);
+      // After a crash, such a broker brings back deleted topics with messages after its checkpoint.
+      await cluster.simulation.run(15_000, () =>
+        cluster.brokers.every(
+          (host) => (cluster.brokerOn(host)?.store.checkpointEnd ?? end) >= end,
+        ),
+      );
       await body();
       await this.cluster.simulation.run(POLLED_MS);
       for (const model of this.models.values()) model.hasJournal = true;

@@ -33,7 +33,7 @@ const BEAT = {
         unitMode: false,
       },
     ],
-    producerDataSet: [],
+    producerDataSet: [{ groupName: 'writers' }],
     heartbeatFingerprint: 0,
     withoutSub: false,
   }),
@@ -119,6 +119,25 @@ test('a consumer that has moved is listed once, and leaves its group with all co
   await group.simulation.settle(remoting.call(BALANCER, { code: UNREGISTER_CLIENT.code, fields }));
   expect(await group.codeOf('GET_CONSUMER_LIST_BY_GROUP', { consumerGroup })).toBe(1);
 });
+
+test.each([0, 10, 25, 200])(
+  'a client that leaves %i ms after a heartbeat stays away',
+  async (ms) => {
+    const group = await startGroup();
+    const { beat, remoting } = clientOf(group, group.roles.toReversed());
+    await beat(1);
+    await group.simulation.run(BEAT_MS);
+    const answer = remoting.call(BALANCER, BEAT);
+    await group.simulation.run(ms);
+    const fields = { clientID: 'one', consumerGroup, producerGroup: 'writers' };
+    await group.simulation.settle(
+      remoting.call(BALANCER, { code: UNREGISTER_CLIENT.code, fields }),
+    );
+    expect((await group.simulation.settle(answer)).code).toBe(0);
+    expect(await group.codeOf('GET_CONSUMER_LIST_BY_GROUP', fields)).toBe(1);
+    expect(await group.codeOf('GET_PRODUCER_CONNECTION_LIST', fields)).toBe(1);
+  },
+);
 
 test('clients that cannot move are not asked, and others only `groupRedirectsMax` times', async () => {
   const group = await startGroup(['groupRedirectsMax=1']);

@@ -305,9 +305,9 @@ export abstract class Channel extends Outbox implements PausedInput {
     if (this.#ending || !this.#paused) return;
     this.#paused = false;
     this.#hasWaited = true;
-    // First, because the frames that were held back may pause it again.
-    this.connection.resume();
     this.#cut(undefined);
+    // The frames that were held back may have paused it again. TLS reads on after each `resume`.
+    if (!(this.#paused as boolean)) this.connection.resume();
     this.#mayReadOn();
   }
 

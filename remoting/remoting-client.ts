@@ -87,6 +87,8 @@ export interface TypedRow<Q, A> {
   readonly response: HeaderCodec<A>;
 }
 
+const { HEART_BEAT, UNREGISTER_CLIENT } = brokerRequests;
+
 export class RemotingClient implements AsyncDisposable {
   readonly #runtime: Runtime;
   readonly #options: Required<
@@ -98,6 +100,7 @@ export class RemotingClient implements AsyncDisposable {
   readonly #connections = new Map<string, ClientConnection>();
   /** Replaced connections. They stay open for their answers, until they are idle. */
   readonly #former = new Map<ClientConnection, string>();
+  readonly #newestHeartbeats = new WeakMap<ClientConnection, Promise<Command>>();
   readonly #dialling = new Map<string, Promise<ClientConnection>>();
   readonly #sweeps: { cancel(): void };
   #closed = false;
@@ -124,8 +127,15 @@ export class RemotingClient implements AsyncDisposable {
     );
     const leftMs = timeoutMs - (this.#runtime.clock.monotonicMs() - startMs);
     const answer = connection.call(request, Math.max(1, leftMs), signal);
-    if (request.code !== brokerRequests.HEART_BEAT.code) return answer;
-    if ((await answer).code !== responseCodes.GO_AWAY) return answer;
+    if (request.code === UNREGISTER_CLIENT.code) this.#newestHeartbeats.delete(connection);
+    if (request.code !== HEART_BEAT.code) return answer;
+    this.#newestHeartbeats.set(connection, answer);
+    const command = await answer;
+    if (command.code !== responseCodes.GO_AWAY) return command;
+    // A repetition would undo the later request. The next heartbeat is the next chance to move.
+    if (this.#newestHeartbeats.get(connection) !== answer) {
+      return { ...command, code: responseCodes.SUCCESS, remark: undefined };
+    }
     this.#replace(shown(address), connection, request);
     return (await this.connect(address)).call(request, timeoutMs, signal);
   }

@@ -2,7 +2,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type Certificates, type Connection, contextOf } from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
-import { sendBrokenRecord } from '../test/fakes/broken-tls.ts';
 import {
   authority,
   clientCertificate,
@@ -10,6 +9,7 @@ import {
   serverCertificate,
   serverKey,
 } from '../test/fakes/certificates.ts';
+import { sendBrokenRecord } from '../test/processes/broken-tls.ts';
 import { Peer } from './fixtures/peer.ts';
 import { HandshakeTurns, UNPACED_MAX } from './limits/handshake-turns.ts';
 import { SliceAllowance } from './limits/tls-writes.ts';

@@ -61,7 +61,10 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
     HEART_BEAT: (request) => heartbeat(parts, request),
 
     UNREGISTER_CLIENT: ({ header: { clientID, producerGroup, consumerGroup }, connection }) => {
-      if (producerGroup !== undefined) producers.leave(producerGroup, connection);
+      if (producerGroup !== undefined) {
+        const all = connectionsOfClient(producers.find(producerGroup), connection, clientID);
+        for (const one of all) producers.leave(producerGroup, one);
+      }
       if (consumerGroup === undefined) return {};
       const members = consumers.find(consumerGroup)?.members.values();
       for (const one of connectionsOfClient(members, connection, clientID)) {

@@ -27,7 +27,10 @@ export class Progress {
 
   /** A pull from `offset` has brought these messages; the next one starts at `next`. */
   begin(offsets: readonly number[], next: number): void {
-    this.#offsets = offsets;
+    const isAscending = offsets.every(
+      (offset, at) => at === 0 || offset > (offsets[at - 1] as number),
+    );
+    this.#offsets = isAscending ? offsets : [...new Set(offsets)].sort((a, b) => a - b);
     this.#first = 0;
     this.#early.clear();
     this.#next = next;

@@ -2,7 +2,7 @@
 import { connect } from 'node:net';
 import { Duplex } from 'node:stream';
 import { tlsModule } from '../../runtime/mod.ts';
-import { clientCertificate, clientKey } from './certificates.ts';
+import { clientCertificate, clientKey } from '../fakes/certificates.ts';
 
 /** The result says whether the server has closed the connection. This client ignores its alerts. */
 export async function sendBrokenRecord(port: number): Promise<() => boolean> {

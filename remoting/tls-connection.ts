@@ -49,10 +49,13 @@ export function connectionOverTls(
     slices === undefined
       ? new StreamConnection(socket, parts)
       : new SlicingConnection(socket, parts, slices);
-  readBorrowed(socket, (bytes) => {
-    connection.input(bytes);
-    if (isDuplex || bytes.length >= FULL_RECORD_BYTES) return;
-    below.turns.noteInput(connection, bytes.length);
-  });
+  // With a borrowed buffer, each `resume` would take more from a stream, however much is unread.
+  if (isDuplex) socket.on('data', (bytes: Buffer) => connection.input(bytes));
+  else {
+    readBorrowed(socket, (bytes) => {
+      connection.input(bytes);
+      if (bytes.length < FULL_RECORD_BYTES) below.turns.noteInput(connection, bytes.length);
+    });
+  }
   return connection;
 }

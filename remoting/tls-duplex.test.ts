@@ -133,3 +133,17 @@ test('input comes in one borrowed buffer, in order, and not during a pause', asy
   server.destroy();
   client.destroy();
 });
+
+test('TLS takes no more input while a slow reader has much unread', async () => {
+  const { below, server, client } = await connected();
+  const secure = connectionOverTls(server, below, {} as Clock, undefined);
+  secure.start({ onData: () => secure.pause(), onDrain() {}, onClose() {} });
+  for (let round = 0; round < 40; round++) {
+    await new Promise((resolve) => client.write(Buffer.alloc(65_536), resolve));
+    secure.resume();
+    await nextTurn();
+  }
+  expect(server.readableLength).toBeLessThan(4 * 65_536);
+  server.destroy();
+  client.destroy();
+});

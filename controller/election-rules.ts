@@ -98,7 +98,8 @@ function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion)
 /** A master that hands over has waited for its successor, and confirms nothing without it. */
 function isMasterOf(group: BrokerGroup, asker: Occasion['asker']): boolean {
   const isSameEpoch = asker?.masterEpoch === group.masterEpoch && group.masterId !== undefined;
-  return isSameEpoch && asker.startId === safetyOf(group).masterStartId;
+  // Version 0.1 has not noted which process it elected.
+  return isSameEpoch && asker.startId === (safetyOf(group).masterStartId ?? asker.startId);
 }
 
 /** RocketMQ's brokers ask before their first heartbeat, and do not say that they have restarted. */

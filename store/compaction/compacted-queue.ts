@@ -8,7 +8,7 @@
 import { assert, DiskError, type Log } from '../../runtime/mod.ts';
 import { StoreError } from '../files/store-error.ts';
 import { RecordReader } from '../log/record-reader.ts';
-import { type ConsumeQueue, firstFrom } from '../queues/consume-queue.ts';
+import { type ConsumeQueue, firstFrom, searchQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
 import { FilePairs, type PairsParts } from './file-pairs.ts';
 import { KeptRecord } from './kept-record.ts';
@@ -75,12 +75,25 @@ export class CompactedQueue {
     return this.#pairs.all.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
   }
 
-  /** The first queue offset whose message is in the log. */
+  /** The first queue offset whose message is in the log. A damaged entry may make it too low. */
   get logStart(): number {
-    const { minOffset } = this.#parts.log;
-    if (this.#logMin !== minOffset) this.queue.correctMin(minOffset);
-    this.#logMin = minOffset;
-    return this.queue.minOffset;
+    const [{ queue }, { minOffset }] = [this, this.#parts.log];
+    if (this.#logMin === minOffset) return queue.minOffset;
+    queue.correctMin(minOffset);
+    if (this.#isInLog(queue.minOffset)) this.#logMin = minOffset;
+    return queue.minOffset;
+  }
+
+  /** Like `logStart`, but too high in doubt. Only records from here on may leave the files. */
+  get #sureLogStart(): number {
+    const { logStart, queue } = this;
+    if (this.#isInLog(logStart)) return logStart;
+    return searchQueue(logStart, queue.maxOffset, (offset) => !this.#isInLog(offset));
+  }
+
+  #isInLog(offset: number): boolean {
+    const [{ queue }, { minOffset }] = [this, this.#parts.log];
+    return minOffset === 0 || offset >= queue.maxOffset || queue.logOffsetOf(offset) >= minOffset;
   }
 
   /** The log offset of the first message that is not in the files; infinite if there is none. */
@@ -182,7 +195,7 @@ export class CompactedQueue {
   }
 
   /** Rebuilds damaged files. From `logStart` on, the messages are copied from the log again. */
-  *repair(logStart: number = this.logStart): Work {
+  *repair(logStart: number = this.#sureLogStart): Work {
     const parts = this.#parts;
     const { queue, state } = this;
     const { records: folder } = this.#folders.live;
@@ -254,7 +267,8 @@ export class CompactedQueue {
     const saved = this.#folders.readState();
     let isDamaged = saved.isDamaged ?? false;
     try {
-      if (!isDamaged) this.#pairs.load(this.#knowledge === 'torn', (at) => at >= this.logStart);
+      if (!isDamaged)
+        this.#pairs.load(this.#knowledge === 'torn', (at) => at >= this.#sureLogStart);
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       isDamaged = true;
@@ -280,7 +294,7 @@ export class CompactedQueue {
 
   /** The log has the replaced messages from its start on; the older ones are gone. */
   #copyAgain(reason: string): void {
-    const { logStart } = this;
+    const logStart = this.#sureLogStart;
     if (logStart > 0) this.#noteLack(reason, {});
     this.#cutTo(logStart);
   }

@@ -187,6 +187,31 @@ test.each(['stop', 'kill'])('no key is lost by a changed unit or state after a %
   }
 });
 
+test.each(['kill', 'close'] as const)(
+  'no key is lost by a changed unit and queue entry after a %s',
+  async (end) => {
+    for (
+      let seed = firstSeed;
+      seed < firstSeed + byForm({ quick: 6, gate: 12, long: 1000 });
+      seed++
+    ) {
+      const keys = await new Keys(seed, { hasCopies: true }).open();
+      const { driven } = keys;
+      const { prng } = driven.simulation;
+      const count = prng.pick([1, 2, 5]);
+      keys.put(count);
+      await keys.expire();
+      await driven.pass(4000);
+      await driven[end]();
+      driven.host.flipBit(`${FOLDER}/${UNITS}/${FIRST}`, prng.below(12), prng.below(8));
+      const entries = `${FOLDER}/consumequeue/orders/0/${FIRST}`;
+      driven.host.flipBit(entries, prng.below(20 * count), prng.below(8));
+      await keys.open();
+      expect(await keys.read(), `seed ${seed}`).toEqual(keys.newest);
+    }
+  },
+);
+
 test('a damaged record is the only one that is lost, and the queue says so', async () => {
   const keys = await withExpiredKeys();
   await keys.driven.close();

@@ -267,8 +267,9 @@ export class CompactedQueue {
     const saved = this.#folders.readState();
     let isDamaged = saved.isDamaged ?? false;
     try {
-      if (!isDamaged)
+      if (!isDamaged) {
         this.#pairs.load(this.#knowledge === 'torn', (at) => at >= this.#sureLogStart);
+      }
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       isDamaged = true;

@@ -124,7 +124,9 @@ export function chooseSafely(situation: Situation): Heartbeat | string {
   // Of the brokers that have caught up, one with all its tables serves sooner.
   const certain = chooseBest(whole.filter((it) => !it.isInstalling)) ?? chooseBest(whole);
   const best = certain ?? chooseRestarted({ ...situation, alive }, candidates);
-  return typeof best !== 'string' && isKnownBehind(situation, best) ? BEHIND : best;
+  // A proof counts more than a confirm offset, which may include records from outside the group.
+  const isUnproven = typeof best !== 'string' && best.logState === 'mayLackTail';
+  return isUnproven && isKnownBehind(situation, best) ? BEHIND : best;
 }
 
 /** The live broker with the newest log, whatever it may lack. */

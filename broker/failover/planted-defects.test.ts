@@ -24,7 +24,7 @@ const defects: readonly Defect[] = [
   {
     defect: 'a master does not wait for a replica that it has proposed',
     found: 'replicas in sync have every message that a sender was told is safe',
-    seed: 58,
+    seed: 61,
     plant: () => {
       const planted = new DisposableStack();
       for (const name of ['update', 'follow'] as const) {

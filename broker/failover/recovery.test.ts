@@ -332,14 +332,12 @@ test('a replica keeps confirmed messages that its master has lost', async () => 
   await group.send('orders');
   await group.simulation.run(15_000);
   const end = group.brokerOn(keeper)?.store.writtenEnd;
-  // Controllers that remember its last heartbeat would wait for it.
-  for (const host of [...group.brokers, ...group.controllers]) host.kill();
-  for (const host of group.controllers) host.restart();
+  for (const host of group.brokers) host.kill();
   for (const [index, host] of [master, other].entries()) {
     host.replaceDisk(snapshots[index]);
     group.start(host);
   }
-  await group.simulation.run(6000);
+  await group.simulation.run(3000);
   await group.send('others');
   group.start(keeper);
   await group.simulation.run(3000);

@@ -86,7 +86,7 @@ Upgrade waits:
 
 Under way:
   BrokerSet/orders-main: orders-main-0-0 is next
-    waits for ReplicasInSync: For brokers: all others of the group have every acknowledged message.`);
+    waits for ReplicasInSync: For brokers: all others of the group are in sync.`);
   expect(shown(troubled)).toMatch(/^orders-main-1 {2}- {6}NONE {13}0 of 3$/m);
 });
 

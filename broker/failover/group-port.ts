@@ -26,8 +26,9 @@ import type { Replication } from '../replication/replication.ts';
 
 const CONNECT_MS_MAX = 1000;
 /**
- * Relays stay open this long after an election, so that the last answers of the former master
- * arrive. That broker closes its direct connections itself.
+ * Connections stay open this long after an election, so that the last answers of the former master
+ * arrive, and the pulls that follow them are answered too. A Java client may wait 30 seconds for a pull
+ * that was on its way at the close.
  */
 const FORMER_MS = 100;
 /** While no master can be reached, a client waits for the next one. */
@@ -77,8 +78,9 @@ export class GroupPort {
     const { clock, replication, server } = this.#parts;
     const reconnectMs = replication.config.groupReconnectMillis;
     const relays = [...this.#relays];
-    // Answers of this turn leave first, such as that to the request to hand over.
-    if (!replication.role.isMaster) clock.after(1, () => void server.stopListening(this.#options));
+    if (!replication.role.isMaster) {
+      clock.after(FORMER_MS, () => void server.stopListening(this.#options));
+    }
     clock.after(FORMER_MS, () => this.#closeRelays(relays));
     this.#reconnect?.cancel();
     if (reconnectMs > 0) this.#reconnect = clock.after(reconnectMs, () => this.#closeRelays());

@@ -82,3 +82,17 @@ test('a hand-over does not make a push consumer wait as after an error', async (
   await simulation.run(1200);
   expect(Math.max(...pausesMs())).toBeLessThan(800);
 });
+
+test.each([0, 1])('a pull that crosses a hand-over is answered, with %i hops', async (hops) => {
+  const { group } = await startClients();
+  const [{ master, simulation }, entry] = [group, group.roles[hops]];
+  const client = new RemotingClient(simulation.host('reader').boot());
+  const connection = await simulation.settle(client.connect(`${entry?.name}:10913`));
+  const { code, request } = brokerRequests.PULL_MESSAGE;
+  const pull = { code, fields: request.encode(pullHeader({})) };
+  await simulation.settle(connection.call(pull, 1000));
+  await simulation.settle(group.ask(master, { code: brokerRequests.HAND_OVER.code }));
+  await simulation.run(50);
+  const late = await simulation.settle(connection.call(pull, 1000));
+  expect(late.code).toBe(responseCodes.FLOW_CONTROL);
+});

@@ -27,11 +27,12 @@ export interface Brokers {
 export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
   if (laggingMaxOf(group) > 0 && !mayConfirm(group)) return !isFenced(group, broker);
   const isMember = group.syncStateSet.includes(broker.brokerId) && !broker.isMaster;
-  const isWarningWrong = laggingMaxOf(group) > 0 ? isMember && !warns(broker) : warns(broker);
+  const isWarningWrong =
+    laggingMaxOf(group) > 0 ? isMember && !warnsOfLag(broker) : warnsOfLag(broker);
   return isWarningWrong && (broker.setEpoch ?? Number.POSITIVE_INFINITY) < group.syncStateSetEpoch;
 }
 
-/** Whether it surely lacks records that a missing store has. Only a person may give those up. */
+/** Whether a broker lacks records that a dead broker has confirmed. Only a person may give them up. */
 export function isKnownBehind({ confirmedByDead = 0, group }: Brokers, { maxOffset }: Heartbeat) {
   // A store without its tables reports one byte less.
   return laggingMaxOf(group) > 0 && !mayConfirm(group) && maxOffset + 1 < confirmedByDead;
@@ -43,8 +44,10 @@ export function isKnownBehind({ confirmedByDead = 0, group }: Brokers, { maxOffs
  */
 export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   const { alive, group } = brokers;
-  // This state may be an old copy.
-  if (laggingMaxOf(group) === 0) return alive.map((it) => (warns(it) ? asLagging(it) : it));
+  // A restored controller may have an outdated 0, so a broker's own warning counts too.
+  if (laggingMaxOf(group) === 0) {
+    return alive.map((it) => (warnsOfLag(it) ? asLagging(it) : it));
+  }
   const proof = findProof(brokers);
   return alive.flatMap((broker) => {
     const hasAll = hadAll(group, broker) && broker.logState === 'complete';
@@ -83,7 +86,8 @@ function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat
 
 function isFenced(group: BrokerGroup, broker: Heartbeat): boolean {
   if (mayConfirm(group)) return false;
-  // RocketMQ tells no epoch. It has taken the store over, because no master lets its brokers lag.
+  // A Java broker reports no master epoch. No master lets a Java broker lag, so this one was started
+  // later, on the store of a Gantry broker.
   if (broker.startId === undefined) return true;
   const knowsSet = group.masterId === undefined || broker.setEpoch === group.syncStateSetEpoch;
   return broker.masterEpoch >= group.masterEpoch && knowsSet;
@@ -99,7 +103,8 @@ export function mayConfirm(group: BrokerGroup): boolean {
   return group.masterId !== undefined && !hasEligible(group);
 }
 
-const warns = ({ ownLogState }: Heartbeat): boolean => ownLogState !== undefined;
+/** See `broker/failover/lag-warning.ts`. */
+const warnsOfLag = ({ ownLogState }: Heartbeat): boolean => ownLogState !== undefined;
 
 const asLagging = (broker: Heartbeat): Heartbeat => ({ ...broker, logState: 'mayLackTail' });
 

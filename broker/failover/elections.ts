@@ -30,7 +30,7 @@ import { SyncStateSet } from './sync-state-set.ts';
 const TICK_MS = 25;
 const REGISTER_RETRY_MS = 300;
 const PORT_RETRY_MS = 50;
-const VERSIONS_MS = 1000;
+const VERSION_CHECK_MS = 1000;
 const PROBE_MS = 500;
 /** A replica that has just joined tells the controllers within this time that its log is complete. */
 const REPORT_MS_MAX = 500;
@@ -95,7 +95,7 @@ export class ControllerElections implements Elections {
     const { config, every } = this.#replication;
     every(config.brokerHeartbeatInterval, () => this.#registration.sendHeartbeat());
     every(config.syncBrokerMetadataPeriod, () => this.#sync());
-    every(VERSIONS_MS, () => {
+    every(VERSION_CHECK_MS, () => {
       if (this.#replication.isLeading && this.quorum.wantsMajority) {
         this.#controllers.checkVersions();
       }

@@ -1,5 +1,6 @@
 /** The log as replicas see it: its bytes, and where its records begin. */
 
+import type { FileRange } from '../runtime/mod.ts';
 import { EntryHeaders } from './appending/entry-headers.ts';
 import { requireDiskError } from './files/store-error.ts';
 import { BLANK_BYTES, ENTRY_HEADER_BYTES, type EntryPosition } from './log/entry-layout.ts';
@@ -42,6 +43,18 @@ export class RawLog {
       throw error;
     }
     return lent;
+  }
+
+  /** Returns false if `lend` can go on at once. Otherwise loads the bytes, and then calls `done`. */
+  loads(offset: number, bytes: number, done: () => void): boolean {
+    const { cold, log } = this.#parts;
+    if (log.isInTail(offset)) return false;
+    const end = Math.min(offset + bytes, log.writtenEnd);
+    const ranges: FileRange[] = [];
+    for (let at = offset; at < end; at = log.segments.startFor(at) + log.segments.fileBytes) {
+      ranges.push(log.segments.rangeAt(at, end - at));
+    }
+    return cold.loads(ranges, done);
   }
 
   /** Another broker copies this log. From now on, its records are sealed, verified and repaired. */

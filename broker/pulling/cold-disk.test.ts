@@ -1,13 +1,16 @@
-/** Sends and pulls make no blocking call that needs the disk, even if nothing is cached. */
+/** Sends, pulls and copies to a replica make no blocking call that needs the disk, even if nothing is cached. */
 import { expect, test } from 'vitest';
+import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import { decodeRecords } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import {
   type BrokerWorld,
+  brokerConfig,
   pullHeader,
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
+import { startBroker } from '../main.ts';
 
 const settings = ['enablePropertyFilter=true', 'mappedFileSizeConsumeQueue=2000'];
 const TOPICS = ['a', 'b', 'c'];
@@ -74,5 +77,26 @@ test('pulls of a backlog, also with a filter by properties', async () => {
     // The check can fail: a search by time reads on the event loop.
     await world.ask('SEARCH_OFFSET_BY_TIMESTAMP', { topic: 'b', queueId: 0, timestamp: 1 });
     expect(waitsOf(world)).not.toEqual([]);
+  });
+});
+
+test('a replica that copies the whole log', async () => {
+  await withBroker(settings, async (world) => {
+    await coolDown(world);
+    const slaveSettings = [
+      'listenPort=11011',
+      'storePathRootDir=/data/slave',
+      'brokerRole=SLAVE',
+      'brokerId=1',
+      'haMasterAddress=127.0.0.1:10912',
+    ];
+    const slave = await startBroker(world.runtime, brokerConfig(slaveSettings));
+    await sleep(world.runtime.clock, 3000);
+    const reads = waitsOf(world).filter((wait) => /^read (?!\/data\/slave)/.test(wait));
+    // The master checks the first record at once.
+    expect(reads.length).toBeLessThanOrEqual(1);
+    const status = haRuntimeInfo.decode((await world.ask('GET_BROKER_HA_STATUS', {})).body);
+    expect(status.haConnectionInfo).toMatchObject([{ diff: 0 }]);
+    await slave.close();
   });
 });

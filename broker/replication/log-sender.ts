@@ -2,7 +2,8 @@
  * Sends the log to one replica, starting at the end of the replica's log, and reads its reports.
  *
  * It writes as much as the connection accepts, and continues when the connection has drained. Bytes
- * come from memory while the replica keeps up, and from files when it is behind.
+ * come from memory while the replica keeps up, and from files when it is behind. Files are loaded in
+ * the background first, so that no sender waits for the disk while a replica catches up.
  */
 import { type Connection, type ConnectionEvents, formatAddress } from '../../runtime/mod.ts';
 import type { Epochs } from './epochs.ts';
@@ -12,8 +13,8 @@ import { encodeHistory, refuse } from './protocols.ts';
 
 /** Maximum bytes of the log in one write. */
 const WRITE_BYTES = 256 * 1024;
-/** After this many writes, other work runs first. */
-const WRITES_IN_A_ROW = 8;
+/** So much is loaded from files at a time. Other work runs between two loads. */
+const LOAD_BYTES = 8 * WRITE_BYTES;
 /** A slave that is fewer bytes behind counts as in sync: RocketMQ's `haMaxGapNotInSync`. */
 const GAP_BYTES_MAX = 256 * 1024 * 1024;
 
@@ -47,6 +48,8 @@ export class LogSender implements ConnectionEvents {
   /** From the first report to the end, while the connection has no unsent bytes. */
   #mayWrite = false;
   #awaitsRepair = false;
+  #isLoading = false;
+  #loadedEnd = 0;
   #announced = -1;
   #reason: string | undefined;
 
@@ -77,16 +80,14 @@ export class LogSender implements ConnectionEvents {
   /** The log has grown. */
   send(): void {
     try {
-      for (let write = 0; write < WRITES_IN_A_ROW; write++) {
-        if (!this.#mayWrite) return;
+      while (this.#mayWrite && !this.#isLoading) {
         this.#requireInLog(this.nextOffset);
         const end = Math.min(this.#owner.sendableEnd(), this.nextOffset + WRITE_BYTES);
-        if (end <= this.nextOffset) return;
+        if (end <= this.nextOffset || (end > this.#loadedEnd && this.#loadsNext())) return;
         if (end - this.nextOffset < WRITE_BYTES && this.#pacing.holdsBack()) return;
         this.#pacing.noteSent();
         this.#write(this.#takeFrames(end));
       }
-      if (this.#mayWrite) this.#parts.runtime.clock.endOfTurn(this.send.bind(this));
     } catch (error) {
       this.end(reasonOf(error));
     }
@@ -160,6 +161,17 @@ export class LogSender implements ConnectionEvents {
     this.#awaitsRepair = this.#parts.store.rawLog.prepareCopy(this.nextOffset);
     this.#mayWrite = !this.#awaitsRepair;
   }
+
+  #loadsNext(): boolean {
+    this.#isLoading = this.#parts.store.rawLog.loads(this.nextOffset, LOAD_BYTES, this.#onLoaded);
+    return this.#isLoading;
+  }
+
+  readonly #onLoaded = (): void => {
+    this.#isLoading = false;
+    this.#loadedEnd = this.nextOffset + LOAD_BYTES;
+    this.send();
+  };
 
   #requireInLog(offset: number): number {
     const { minOffset, writtenEnd } = this.#parts.store;

@@ -3,6 +3,7 @@ import type { SecureContext } from 'node:tls';
 import {
   type Address,
   type Connection,
+  ConnectionDuplex,
   type ConnectionEvents,
   contextOf,
   formatAddress,
@@ -11,8 +12,7 @@ import {
   tlsModule,
 } from '../runtime/mod.ts';
 import type { SliceAllowance } from './limits/tls-writes.ts';
-import { connectionOverTls } from './tls-connection.ts';
-import { TlsDuplex } from './tls-duplex.ts';
+import { connectionOverTls, streamOf } from './tls-connection.ts';
 
 export interface ClientTls {
   /** The trusted authorities and the client certificate; read for every connection. */
@@ -75,12 +75,12 @@ export async function dialTls(
   const startMs = clock.monotonicMs();
   const early: { hasEnded?: boolean } = {};
   const plain = await network.dial(address, earlyCloseEvents(early), timeoutMs);
-  const below = plain.releaseSocket?.() ?? new TlsDuplex(plain, clock);
-  if (below instanceof TlsDuplex) plain.handTo(below.events);
+  const below = plain.releaseSocket?.() ?? new ConnectionDuplex(plain);
+  if (below instanceof ConnectionDuplex) plain.handTo(below.events);
   const outcome = Promise.withResolvers<Connection>();
   const host = tls.serverName ?? address.host;
   const socket = tlsModule().connect({
-    socket: below.stream,
+    socket: streamOf(below),
     secureContext: tls.certificates.context,
     rejectUnauthorized: tls.verifiesServer,
     host,
@@ -105,7 +105,7 @@ export async function dialTls(
     connection.start(events);
     outcome.resolve(connection);
   });
-  if (early.hasEnded === true && below instanceof TlsDuplex) below.events.onClose();
+  if (early.hasEnded === true && below instanceof ConnectionDuplex) below.events.onClose();
   try {
     return await outcome.promise;
   } finally {

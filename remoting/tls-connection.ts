@@ -1,11 +1,12 @@
 /**
  * Wraps a TLS socket, after its handshake, as a connection with the addresses of the one below it.
- * TLS runs directly on the socket of that connection, which is faster, or else on a `TlsDuplex`.
+ * TLS runs directly on the socket of that connection, which is faster, or else on a stream.
  */
+import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import {
   type Clock,
-  DirectWriter,
+  ConnectionDuplex,
   formatAddress,
   NetworkError,
   type ReleasedSocket,
@@ -13,13 +14,17 @@ import {
   type StreamParts,
 } from '../runtime/mod.ts';
 import { type SliceAllowance, SlicingConnection } from './limits/tls-writes.ts';
-import { readBorrowed, TlsDuplex } from './tls-duplex.ts';
+import { readBorrowed } from './tls-input.ts';
 import { TlsSocketWriter } from './tls-socket-writer.ts';
 
 /** A record of TLS that is about full is likely a part of a large message. */
 const FULL_RECORD_BYTES = 16_000;
 
-export type BelowTls = ReleasedSocket | TlsDuplex;
+export type BelowTls = ReleasedSocket | ConnectionDuplex;
+
+export function streamOf(below: BelowTls): Duplex {
+  return below instanceof ConnectionDuplex ? below : below.stream;
+}
 
 export function connectionOverTls(
   socket: TLSSocket,
@@ -28,8 +33,7 @@ export function connectionOverTls(
   slices: SliceAllowance | undefined,
 ): StreamConnection {
   const { local, remote } = below;
-  const isDuplex = below instanceof TlsDuplex;
-  if (isDuplex) below.reportTo(socket);
+  const isDuplex = below instanceof ConnectionDuplex;
   const parts: StreamParts = {
     local,
     remote,
@@ -40,10 +44,7 @@ export function connectionOverTls(
       return new NetworkError('Other', message, { cause });
     },
     after: (delayMs, run) => clock.after(delayMs, run),
-    makeWriter: (onDrain) =>
-      isDuplex
-        ? new DirectWriter(socket, onDrain, below)
-        : new TlsSocketWriter(socket, onDrain, clock),
+    ...(!isDuplex && { makeWriter: (onDrain) => new TlsSocketWriter(socket, onDrain, clock) }),
   };
   const connection =
     slices === undefined

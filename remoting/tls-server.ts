@@ -4,14 +4,14 @@ import {
   type Certificates,
   type Clock,
   type Connection,
+  ConnectionDuplex,
   type ConnectionEvents,
   tlsModule,
   whyUntrusted,
 } from '../runtime/mod.ts';
 import type { HandshakeTurns } from './limits/handshake-turns.ts';
 import type { SliceAllowance } from './limits/tls-writes.ts';
-import { type BelowTls, connectionOverTls } from './tls-connection.ts';
-import { TlsDuplex } from './tls-duplex.ts';
+import { type BelowTls, connectionOverTls, streamOf } from './tls-connection.ts';
 
 const FAILED = 'TLS handshake failed';
 const ENDED = 'the client ended the connection';
@@ -53,7 +53,7 @@ export function serveTls(
 ): void {
   const turns = handshake.limits?.handshakes;
   const beginOnDuplex = (first: Buffer): void => {
-    const duplex = new TlsDuplex(connection, handshake.clock);
+    const duplex = new ConnectionDuplex(connection);
     connection.handTo(duplex.events);
     const paced = turns?.pace(connection, duplex.events);
     shakeHands(duplex, tls, handshake, (isSecure) => {
@@ -78,7 +78,7 @@ function shakeHands(
   onOver: ((isSecure: boolean) => void) | undefined,
 ): void {
   const { TLSSocket } = tlsModule();
-  const socket = new TLSSocket(below.stream, {
+  const socket = new TLSSocket(streamOf(below), {
     isServer: true,
     secureContext: tls.certificates.context,
     requestCert: tls.clientCertificate !== 'none',

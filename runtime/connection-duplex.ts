@@ -6,7 +6,7 @@
  * and `writableLength` counts the waiting bytes, as for a socket.
  */
 import { Duplex } from 'node:stream';
-import type { Connection, ConnectionEvents } from './network.ts';
+import type { Address, Connection, ConnectionEvents } from './network.ts';
 
 type Done = (error?: Error | null) => void;
 
@@ -18,6 +18,8 @@ export class ConnectionDuplex extends Duplex {
     onClose: (error) => this.#onClose(error),
   };
 
+  readonly local: Address;
+  readonly remote: Address;
   readonly #connection: Connection;
   #isPaused = false;
   /** Called when the bytes of the current write have been sent. */
@@ -26,6 +28,8 @@ export class ConnectionDuplex extends Duplex {
 
   constructor(connection: Connection) {
     super({ allowHalfOpen: false });
+    this.local = connection.local;
+    this.remote = connection.remote;
     this.#connection = connection;
   }
 
@@ -41,10 +45,8 @@ export class ConnectionDuplex extends Duplex {
   }
 
   override _writev(chunks: { chunk: Buffer }[], done: Done): void {
-    this.send(
-      chunks.map(({ chunk }) => chunk),
-      done,
-    );
+    if (this.#connection.writeAll(chunks.map(({ chunk }) => chunk))) done();
+    else this.#writing = done;
   }
 
   override _final(done: Done): void {
@@ -63,19 +65,8 @@ export class ConnectionDuplex extends Duplex {
     done(error);
   }
 
-  /** Passes output to the connection. Only one such write may be under way. */
-  protected send(buffers: readonly Buffer[], done: Done): void {
-    if (this.#connection.writeAll(buffers)) done();
-    else this.#writing = done;
-  }
-
-  /** Gives input to the reader. False: the reader has enough for now. */
-  protected deliver(borrowed: Buffer): boolean {
-    return this.push(Buffer.from(borrowed));
-  }
-
   #onData(borrowed: Buffer): void {
-    if (this.destroyed || this.deliver(borrowed) || this.#isPaused) return;
+    if (this.destroyed || this.push(Buffer.from(borrowed)) || this.#isPaused) return;
     this.#isPaused = true;
     this.#connection.pause();
   }

@@ -57,7 +57,7 @@ export {
   visitInSlices,
 } from './slices.ts';
 export { StreamConnection, type StreamParts } from './stream-connection.ts';
-export { DirectWriter, type StreamWriter, type WriteFinisher } from './stream-writer.ts';
+export type { StreamWriter } from './stream-writer.ts';
 export { Certificates, contextOf, type PemFiles, whyUntrusted } from './tls/certificates.ts';
 export { openSslNameOf, TLS_CIPHERS, TLS_VERSIONS, tlsVersionsOf } from './tls/tls-choice.ts';
 export { TlsError } from './tls/tls-error.ts';

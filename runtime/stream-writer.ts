@@ -7,14 +7,6 @@ const NOTHING = Buffer.alloc(0);
 /** Gets writes only while its stream is writable. */
 export type StreamWriter = Pick<Connection, 'unsentBytes' | 'write' | 'writeAll'>;
 
-/** For a stream that would report a write as done only later, although its bytes have left. */
-export interface WriteFinisher {
-  /** A write begins, and `finishWrites` will follow it. */
-  expectWrite(): void;
-  /** Lets the stream report what has left. */
-  finishWrites(): void;
-}
-
 /**
  * For a stream whose writes are mostly done at once. A write allocates nothing beyond what Node
  * allocates. `writableLength` shows whether the bytes were sent, and a callback is queued behind them
@@ -23,13 +15,11 @@ export interface WriteFinisher {
 export class DirectWriter implements StreamWriter {
   readonly #stream: Writable;
   readonly #onDrain: () => void;
-  readonly #finisher: WriteFinisher | undefined;
   #drainAwaited = false;
 
-  constructor(stream: Writable, onDrain: () => void, finisher?: WriteFinisher) {
+  constructor(stream: Writable, onDrain: () => void) {
     this.#stream = stream;
     this.#onDrain = onDrain;
-    this.#finisher = finisher;
   }
 
   get unsentBytes(): number {
@@ -38,9 +28,7 @@ export class DirectWriter implements StreamWriter {
 
   write(bytes: Buffer): boolean {
     const stream = this.#stream;
-    const finisher = this.#beginWrite();
     stream.write(bytes);
-    finisher?.finishWrites();
     return stream.writableLength === 0 || this.#awaitDrain();
   }
 
@@ -48,19 +36,10 @@ export class DirectWriter implements StreamWriter {
     const stream = this.#stream;
     // Node's path for one buffer is much shorter.
     const areSeveral = buffers.length > 1;
-    const finisher = this.#beginWrite();
     if (areSeveral) stream.cork();
     for (const bytes of buffers) stream.write(bytes);
     if (areSeveral) stream.uncork();
-    finisher?.finishWrites();
     return stream.writableLength === 0 || this.#awaitDrain();
-  }
-
-  #beginWrite(): WriteFinisher | undefined {
-    // With a callback in the queue, finishing would run `onDrain` inside the owner's call.
-    if (this.#drainAwaited) return undefined;
-    this.#finisher?.expectWrite();
-    return this.#finisher;
   }
 
   /**

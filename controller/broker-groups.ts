@@ -7,7 +7,7 @@ import { Failure } from '../protocol/mod.ts';
 import { assert } from '../runtime/mod.ts';
 import type { BrokerGroup, Candidate, Command, Replica } from './commands.ts';
 import { withEvents } from './election-history.ts';
-import { alterSyncStateSet, laggingMaxOf, safetyOf } from './safety.ts';
+import { alterSyncStateSet, laggingMaxOf, safetyOf, withConfirmOffset } from './safety.ts';
 
 export const UNKNOWN_GROUP = 'Broker metadata is not existed';
 
@@ -73,7 +73,8 @@ const CHANGES: { [K in Command['kind']]: (group: BrokerGroup, command: Command<K
     const epochs = command.candidates.map(({ epoch }) => epoch);
     const masterEpoch = Math.max(group.masterEpoch, ...epochs) + 1;
     if (masterId === undefined) {
-      return command.brokerId === undefined ? endTerm(group, masterEpoch) : group;
+      if (command.brokerId !== undefined) return group;
+      return endTerm(withConfirmOffset(group, command.confirmOffset), masterEpoch);
     }
     if (masterId === group.masterId && command.hasRestarted !== true) return group;
     const syncStateSetEpoch = group.syncStateSetEpoch + 1;

@@ -36,6 +36,8 @@ export interface Safety {
   readonly masterStartId?: string | undefined;
   /** The master has the best log that is left, but that log may have been behind. */
   readonly mayLackTail?: boolean | undefined;
+  /** So much was confirmed at least when the term ended. A restarted controller has no other source. */
+  readonly confirmOffset?: number;
   /** The last master epoch that was allowed to begin without all confirmed records. */
   readonly lossEpoch: number;
   /** Nothing is confirmed yet, and a broker with a better log than the master's may still come. */
@@ -101,6 +103,8 @@ interface Fields {
      */
     readonly hasRestarted?: boolean;
     readonly safety?: Safety;
+    /** For `Safety`, if the term ends without a successor. */
+    readonly confirmOffset?: number | undefined;
   };
   'apply-broker-id': Pick<Replica, 'checkCode' | 'earlierLog'> & {
     readonly clusterName: string;

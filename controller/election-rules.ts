@@ -124,7 +124,7 @@ export function chooseSafely(situation: Situation): Heartbeat | string {
   // Of the brokers that have caught up, one with all its tables serves sooner.
   const certain = chooseBest(whole.filter((it) => !it.isInstalling)) ?? chooseBest(whole);
   const best = certain ?? chooseRestarted({ ...situation, alive }, candidates);
-  // A proof counts more than a confirm offset, which may include records from outside the group.
+  // A proof counts more than a confirm offset, which includes what a broker stored while it ran alone.
   const isUnproven = typeof best !== 'string' && best.logState === 'mayLackTail';
   return isUnproven && isKnownBehind(situation, best) ? BEHIND : best;
 }
@@ -277,9 +277,10 @@ export function isOutdated({ group, alive }: Situation): boolean {
 }
 
 /** The command that makes the choice the state of the group. Without one, it ends the master's term. */
-export function commandFor({ group, alive }: Situation, choice: Choice | undefined, cause: Cause) {
+export function commandFor(now: Situation, choice: Choice | undefined, cause: Cause) {
+  const { alive, confirmedByDead, group } = now;
   const command = { kind: 'elect-master', brokerName: group.brokerName, ...NOBODY, cause } as const;
-  if (choice === undefined) return command;
+  if (choice === undefined) return { ...command, confirmOffset: confirmedByDead };
   const { acceptsLoss, master } = choice;
   const { brokerId, epoch, maxOffset, priority, requiredCopies, startId } = master;
   const known = alive.flatMap((broker) => [broker.epoch, broker.masterEpoch]);

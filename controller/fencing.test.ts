@@ -5,7 +5,7 @@ import { logStates } from '../protocol/mod.ts';
 import { byForm } from '../test/form.ts';
 import { NO_GROUP } from './broker-groups.ts';
 import type { BrokerGroup } from './commands.ts';
-import { chooseSafely, commandFor } from './election-rules.ts';
+import { chooseSafely, commandFor, isFencing } from './election-rules.ts';
 import { type Heartbeat, heartbeatOf } from './live-brokers.ts';
 
 const CONFIRMED = 100;
@@ -81,4 +81,10 @@ test.each([
   const alive = [broker(given.shorter, 10, { logState: 'restarted' }), broker(3, 90)];
   const choice = chooseSafely({ ...given, group: groupOf(3), alive, waitedMs: 0 });
   expect(typeof choice === 'string').toBe(given.waits);
+});
+
+test('no time of an earlier wait allows an unclean election before the term has ended', () => {
+  const ended = { group: groupOf(3), alive: [broker(2, 0)], waitedMs: 60_000 };
+  expect(isFencing(ended)).toBe(false);
+  expect(isFencing({ ...ended, group: { ...ended.group, masterId: 1 } })).toBe(true);
 });

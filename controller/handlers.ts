@@ -1,26 +1,19 @@
 /** The requests that a controller serves. Those about broker groups need the leader. */
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import * as bodies from '../protocol/bodies/mod.ts';
-import {
-  brokerRequests,
-  type controllerRequests,
-  Failure,
-  isOneway,
-  responseCodes,
-} from '../protocol/mod.ts';
+import { type controllerRequests, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
 import { decodeMessage, RaftRefusal, requireMessage } from '../raft/mod.ts';
-import { type Handlers, NO_ANSWER, RemoteRefusal, type Request } from '../remoting/mod.ts';
-import { NetworkError } from '../runtime/mod.ts';
+import { type Handlers, NO_ANSWER, type Request } from '../remoting/mod.ts';
 import { NO_GROUP, UNKNOWN_GROUP } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { controllerSchema } from './config.ts';
 import { chooseBest, endsTerm } from './election-rules.ts';
 import type { Elections } from './elections.ts';
-import { isKnownBehind, mayConfirm, needsNotice } from './fencing.ts';
+import { isKnownBehind, needsNotice } from './fencing.ts';
 import { hasMaster, heartbeatOf } from './live-brokers.ts';
 import type { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
-import { completeReplicas, laggingMaxOf, masterFieldsOf, safetyOf } from './safety.ts';
+import { completeReplicas, masterFieldsOf, safetyOf } from './safety.ts';
 
 type Table = typeof controllerRequests;
 type Name = keyof Table;
@@ -31,8 +24,6 @@ export type Parts = ControllerParts & { elections: Elections; configFile: string
 
 /** Requests can never change these, whatever `configBlackList` says. */
 const PROTECTED = ['configBlackList', 'configStorePath', 'rocketmqHome'];
-/** Longer than a master waits for its successor. */
-const HAND_OVER_MS = 5000;
 
 export function controllerHandlers(parts: Parts): Handlers<Table> {
   const all: Served = { ...ofBrokers, ...ofOthers };
@@ -120,7 +111,7 @@ const ofBrokers = {
     const why = designateElect === true ? 'requested' : 'notAlive';
     const election = elections.of(brokerName);
     const isByPerson = why === 'requested' && header.startId === undefined;
-    const handedOver = isByPerson ? await askForHandOver(election, brokerId, parts) : undefined;
+    const handedOver = isByPerson ? await election.askForHandOver(brokerId) : undefined;
     const outcome = handedOver ?? (await election.hold({ why, brokerId, asker: header }));
     if (!(outcome instanceof Failure)) return answerToElection(outcome, true);
     const [group, { name, message: remark }] = [groups.find(brokerName), outcome];
@@ -137,7 +128,8 @@ const ofBrokers = {
     if (brokerId !== undefined && !isRegistered(group, brokerId, startId)) {
       throw new Failure('BrokerNotRegistered', `Broker ${brokerId} must register again`);
     }
-    const header = { ...masterFieldsOf(group), replicaCount: group.replicas.size };
+    const successorId = parts.elections.of(brokerName).findSuccessor();
+    const header = { ...masterFieldsOf(group), successorId, replicaCount: group.replicas.size };
     return { header, body: bodies.syncStateSet.encode(group) };
   },
 
@@ -251,27 +243,6 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
     return NO_ANSWER;
   },
 };
-
-/** If replicas in sync may be behind, only their master can wait for the wanted one. */
-async function askForHandOver(
-  election: MasterElection,
-  brokerId: number | undefined,
-  { client, node }: Parts,
-) {
-  await node.readBarrier();
-  const { group } = election;
-  if (!group || laggingMaxOf(group) === 0 || !mayConfirm(group)) return undefined;
-  if (brokerId === undefined || brokerId === group.masterId) return undefined;
-  const { masterAddress = '' } = masterFieldsOf(group);
-  try {
-    const request = { header: { brokerId }, timeoutMs: HAND_OVER_MS };
-    await client.request(masterAddress, brokerRequests.HAND_OVER, request);
-    return election.group;
-  } catch (error) {
-    if (!(error instanceof NetworkError || error instanceof RemoteRefusal)) throw error;
-    return new Failure('ElectMasterFailed', error.message);
-  }
-}
 
 /** Throws a `Failure` if another broker has the id. */
 function requireOwnId({ group, live }: MasterElection, asker: Command<'register-broker'>): void {

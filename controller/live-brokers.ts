@@ -124,8 +124,10 @@ export class LiveBrokers {
 
   /** How much was confirmed, by the last heartbeats of the complete brokers that are gone. */
   findConfirmedByDead(group: BrokerGroup): number {
-    const complete = this.registered.filter((it) => completeReplicas(group).includes(it.brokerId));
-    return Math.max(0, ...complete.map((it) => (it.state === 'alive' ? 0 : it.confirmOffset)));
+    const dead = completeReplicas(group).filter((id) => !this.ids.includes(id));
+    const heard = this.registered.filter(({ brokerId }) => dead.includes(brokerId));
+    const saved = dead.some((id) => id === group.lastMasterId) ? safetyOf(group).confirmOffset : 0;
+    return Math.max(saved ?? 0, ...heard.map((it) => it.confirmOffset));
   }
 
   /** The master's last heartbeat, if it came when the set was too small to confirm any more. */

@@ -13,7 +13,7 @@ import { type Outcome, UNKNOWN_GROUP } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { causeOf, type Occasion } from './election-history.ts';
 import * as rules from './election-rules.ts';
-import { needsNotice } from './fencing.ts';
+import { mayConfirm, needsNotice } from './fencing.ts';
 import { type Heartbeat, hasMaster, LiveBrokers } from './live-brokers.ts';
 import type { ControllerParts } from './parts.ts';
 import { laggingMaxOf, masterFieldsOf, safetyOf } from './safety.ts';
@@ -22,6 +22,8 @@ import { StalledMasters } from './stalled-masters.ts';
 /** A new leader may not have received heartbeats from all brokers yet. */
 const GRACE_MS = 3000;
 const RETRY_MS = 3000;
+/** A master asks for its state and waits for its successor within `maxMs`. */
+const HAND_OVER = { maxMs: 8000, checkMs: 20 };
 const LOSSES = { silent: 'it is silent', closed: 'its connection is closed' };
 
 export class MasterElection {
@@ -36,6 +38,8 @@ export class MasterElection {
   #isElecting = false;
   /** Since when the group has needed a master, and the reason that was logged last. */
   #waiting: { sinceMs?: number; reason?: string } = {};
+  /** The broker that a person wants after the master of this epoch, while that person waits. */
+  #wanted: { readonly brokerId: number; readonly masterEpoch: number } | undefined;
 
   constructor(parts: ControllerParts, brokerName: string) {
     this.#parts = parts;
@@ -123,6 +127,35 @@ export class MasterElection {
     });
   }
 
+  /**
+   * If replicas in sync may be behind, only their master can wait for the wanted one. The request
+   * travels with the state of the group, so controllers need no rights at the brokers. Undefined: an
+   * ordinary election decides.
+   */
+  async askForHandOver(brokerId: number | undefined): Promise<Outcome | undefined> {
+    const { clock, node } = this.#parts;
+    await node.readBarrier();
+    const { group } = this;
+    if (!group || brokerId === undefined || !needsHandOver(group, brokerId)) return undefined;
+    const wanted = (this.#wanted = { brokerId, masterEpoch: group.masterEpoch });
+    const untilMs = clock.monotonicMs() + HAND_OVER.maxMs;
+    for (const master of this.live.alive.filter((it) => it.isMaster)) this.notify(group, master);
+    while (this.findSuccessor() === brokerId && clock.monotonicMs() < untilMs) {
+      await sleep(clock, HAND_OVER.checkMs);
+    }
+    if (this.#wanted === wanted) this.#wanted = undefined;
+    if (this.group?.masterId === brokerId) return this.group;
+    const reason = `Broker ${brokerId} is not alive or not in sync, or the master did not hand over`;
+    return new Failure('ElectMasterFailed', reason);
+  }
+
+  /** The broker to which the master should hand over. */
+  findSuccessor(): number | undefined {
+    const [{ group }, wanted] = [this, this.#wanted];
+    if (wanted === undefined || wanted.masterEpoch !== group?.masterEpoch) return undefined;
+    return this.live.ids.find((id) => id === wanted.brokerId && group.syncStateSet.includes(id));
+  }
+
   situationOf(group: BrokerGroup): rules.Situation {
     const nowMs = this.#parts.clock.monotonicMs();
     const alive = this.live.alive.filter(({ brokerId }) => group.replicas.has(brokerId));
@@ -149,7 +182,8 @@ export class MasterElection {
     const { client, config } = this.#parts;
     if (!config.notifyBrokerRoleChanged) return;
     const { code, request } = brokerRequests.NOTIFY_BROKER_ROLE_CHANGED;
-    const fields = request.encode({ ...masterFieldsOf(group), brokerName });
+    const successorId = this.findSuccessor();
+    const fields = request.encode({ ...masterFieldsOf(group), brokerName, successorId });
     const body = syncStateSet.encode(group);
     client.notify(address, { code, fields, body }).catch(() => undefined);
   }
@@ -238,4 +272,8 @@ export class MasterElection {
     if (outcome instanceof Failure) throw outcome;
     return outcome as BrokerGroup;
   }
+}
+
+function needsHandOver(group: BrokerGroup, brokerId: number): boolean {
+  return laggingMaxOf(group) > 0 && mayConfirm(group) && brokerId !== group.masterId;
 }

@@ -20,6 +20,13 @@ export function laggingMaxOf(group: BrokerGroup): number {
   return safetyOf(group).laggingMax ?? 0;
 }
 
+export function withConfirmOffset(group: BrokerGroup, confirmOffset = 0): BrokerGroup {
+  const { safety } = group;
+  return safety && laggingMaxOf(group) > 0
+    ? { ...group, safety: { ...safety, confirmOffset } }
+    : group;
+}
+
 /** The brokers that had every confirmed record when they last ran, except for `laggingMax`. */
 export function completeReplicas(group: BrokerGroup): number[] {
   return [...group.syncStateSet, ...safetyOf(group).eligible].filter((id) =>

@@ -2,7 +2,7 @@
  * Elections by controllers (`enableControllerMode`): the broker registers, sends heartbeats, and turns
  * their decisions into events. While none can be reached, it keeps its role.
  */
-import { brokerRequests, controllerRequests, responseCodes } from '../../protocol/mod.ts';
+import { brokerRequests, controllerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import {
   type Address,
@@ -118,7 +118,7 @@ export class ControllerElections implements Elections {
     follower.lossEpoch = state.lossEpoch;
     this.#registration.lagWarning.follow(state);
     if (isElected && isNew) this.#win(state);
-    else if (isElected && isLeading) this.quorum.follow(state);
+    else if (isElected && isLeading) this.#leadOn(state);
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
     // The controllers may be waiting for the final end of this log.
@@ -182,6 +182,17 @@ export class ControllerElections implements Elections {
       if (disks === undefined || (!disks.isGroupFull && disks.notFull >= needed)) return;
       this.#fullEpoch = masterEpoch;
       this.#sync();
+    });
+  }
+
+  #leadOn(state: GroupState): void {
+    this.quorum.follow(state);
+    if (state.successorId === undefined) return;
+    this.#replication.handOver(state.successorId).catch((error: unknown) => {
+      if (!(error instanceof Failure)) throw error;
+      this.#replication.runtime.log.warn('No other broker has taken over', {
+        reason: error.message,
+      });
     });
   }
 

@@ -16,6 +16,14 @@ async function groupOf(size: number): Promise<Group> {
   return group;
 }
 
+async function configureControllers(group: Group, setting: string): Promise<void> {
+  const { code } = controllerRequests.UPDATE_CONTROLLER_CONFIG;
+  const changes = group.controllers.map((it) =>
+    group.ask(it, { code, body: Buffer.from(setting) }),
+  );
+  expect(await group.simulation.settle(Promise.all(changes))).not.toContain(false);
+}
+
 /** In simulated time, while the largest minority is frozen, leaves the set, and joins again. */
 async function findLongestSend(group: Group): Promise<number> {
   const { simulation } = group;
@@ -72,27 +80,30 @@ test('senders wait for all in sync again after a controller was rolled back', as
   expect(await findLongestSend(group)).toBeGreaterThan(500);
 });
 
-test('a person elects a replica that is behind, and it has all messages', async () => {
-  const group = await groupOf(3);
-  const [, wanted] = group.roles;
-  wanted.pause(300);
-  const last = await group.send('orders');
-  const { code, request } = controllerRequests.CONTROLLER_ELECT_MASTER;
-  const header = { brokerName: GROUP, brokerId: group.idOf(wanted), designateElect: true };
-  const fields = request.encode({ ...header, clusterName: '' });
-  expect(await group.simulation.settle(group.ask(group.leader ?? wanted, { code, fields }))).toBe(
-    true,
-  );
-  await group.heal();
-  expect([group.master.name, last, await group.send('orders')]).toEqual([wanted.name, 1, 2]);
-});
+const links = ['reach', 'cannot reach'];
+test.each(links)(
+  'a person elects a replica that is behind; controllers %s brokers',
+  async (link) => {
+    const group = await groupOf(3);
+    if (link !== 'reach') await configureControllers(group, 'notifyBrokerRoleChanged=false');
+    const [, wanted] = group.roles;
+    wanted.pause(300);
+    const last = await group.send('orders');
+    const { code, request } = controllerRequests.CONTROLLER_ELECT_MASTER;
+    const header = { brokerName: GROUP, brokerId: group.idOf(wanted), designateElect: true };
+    const fields = request.encode({ ...header, clusterName: '' });
+    expect(await group.simulation.settle(group.ask(group.leader ?? wanted, { code, fields }))).toBe(
+      true,
+    );
+    expect(group.state?.masterId).toBe(group.idOf(wanted));
+    await group.heal();
+    expect([last, await group.send('orders')]).toEqual([1, 2]);
+  },
+);
 
 test('controllers that may hold an unclean election leave time for a clean one', async () => {
   const group = await groupOf(3);
-  const { code } = controllerRequests.UPDATE_CONTROLLER_CONFIG;
-  const body = Buffer.from('enableElectUncleanMaster=true');
-  const changes = Promise.all(group.controllers.map((host) => group.ask(host, { code, body })));
-  expect(await group.simulation.settle(changes)).not.toContain(false);
+  await configureControllers(group, 'enableElectUncleanMaster=true');
   const [master, behind, ahead] = group.roles;
   group.simulation.network.partition(master.name, behind.name);
   await group.send('orders');
@@ -122,5 +133,11 @@ test('only a person gives up messages that the last store is known to lack', asy
     group.start(host);
   }
   await group.simulation.run(5000);
+  expect(group.state).toMatchObject({ masterId: undefined, nextBrokerId: 6 });
+  for (const host of group.controllers) {
+    host.kill();
+    host.restart();
+  }
+  await group.simulation.run(8000);
   expect(group.state).toMatchObject({ masterId: undefined, nextBrokerId: 6 });
 });

@@ -73,6 +73,8 @@ export const groupSafety = {
   laggingMax: optional(int),
   /** Whether brokers outside the SyncStateSet can be elected. The master then confirms nothing. */
   hasEligibleReplicas: optional(flag),
+  /** A person wants the master to hand over to this broker. */
+  successorId: optional(long),
   /** Whether consumers may have read messages that the master lacks. */
   mayLackTail: optional(flag),
   /** The last master epoch that was allowed to begin without all confirmed records. */

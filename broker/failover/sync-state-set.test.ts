@@ -15,7 +15,7 @@ const refusal = (code: number): RemoteRefusal =>
 function masterOf(runtime: Runtime, ask: () => Promise<never>, promisedEnd = 100) {
   const replicas = { ends: () => new Map([[2, 100]]) };
   const facts = { nowMs: 0, ownId: 1, log: { writtenEnd: 100 }, promisedEnd, replicas };
-  const caughtUp = new SyncStateSetPolicy().decide([1], facts as never, 0, 1000);
+  const caughtUp = new SyncStateSetPolicy().decide([1], { ...facts, quorum: {} } as never, 0, 1000);
   const ignore = (): void => undefined;
   const config = { ...brokerConfig(), allAckInSyncStateSet: true, minInSyncReplicas: 1 };
   const core = { caughtUp };

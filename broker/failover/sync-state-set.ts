@@ -73,6 +73,12 @@ export class SyncStateSet implements Quorum {
     return allAckInSyncStateSet && enableMajorityAck && this.inSyncMin > 1;
   }
 
+  get toleratesLag(): boolean {
+    const { ownId, replicas } = this.#replication;
+    const { voters, votes } = this.#ruleFor([ownId, ...replicas.ends().keys()]);
+    return votes < voters.length;
+  }
+
   get copies(): number {
     const { allAckInSyncStateSet, inSyncReplicas } = this.#replication.config;
     return allAckInSyncStateSet ? 1 : inSyncReplicas;

@@ -13,6 +13,8 @@ export interface Quorum extends Rule {
   readonly copies: number;
   /** Sends are refused while fewer brokers are in sync. */
   readonly inSyncMin: number;
+  /** Whether senders would wait only for a majority, if all connected replicas were voters. */
+  readonly toleratesLag?: boolean;
   /** Who may be elected: one of these brokers, or the best log among a majority of the voters. */
   readonly electable: readonly number[] | 'majority';
 }

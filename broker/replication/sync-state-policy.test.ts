@@ -5,11 +5,11 @@ type Progress = Record<'nowMs' | 'promisedEnd' | 'writtenEnd', number> & {
   ends: Map<number, number>;
 };
 
-function policyOfMaster() {
+function policyOfMaster(quorum = {}) {
   const policy = new SyncStateSetPolicy();
   const decide = (members: readonly number[], { ends, writtenEnd, ...rest }: Progress) => {
     const facts = { ...rest, ownId: 1, log: { writtenEnd }, replicas: { ends: () => ends } };
-    return policy.decide(members, facts as never, 0, 1000);
+    return policy.decide(members, { ...facts, quorum } as never, 0, 1000);
   };
   return { decide };
 }
@@ -69,4 +69,18 @@ test.each([
     ({ members } = policy.decide(members, progress));
   }
   expect(members).toEqual(wanted);
+});
+
+test.each([
+  [100, { toleratesLag: true }, [2]],
+  [400, { toleratesLag: true }, []],
+  [100, {}, []],
+])('a replica that is always %i ms behind, with the quorum %j: %j joins', (lagMs, quorum, ids) => {
+  const policy = policyOfMaster(quorum);
+  for (let nowMs = 0; nowMs < 3000; nowMs += 25) {
+    const end = 1000 + nowMs;
+    const ends = new Map([[2, end - lagMs]]);
+    const { joining } = policy.decide([1], { nowMs, writtenEnd: end, promisedEnd: end, ends });
+    expect(joining).toEqual(nowMs < lagMs ? [] : ids);
+  }
 });

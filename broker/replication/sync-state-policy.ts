@@ -2,11 +2,14 @@
  * Decides which replicas keep up with the master. With controllers, they become the SyncStateSet.
  *
  * - The set grows when a replica has caught up: it has reached the master's epoch, and has all messages
- *   that were acknowledged or confirmed.
+ *   that were acknowledged or confirmed. If senders will not wait for it, it may be a little behind.
  * - It shrinks when a member disconnects, or has not caught up for `haMaxTimeSlaveNotCatchup`.
  *   Otherwise a slow member would delay all senders.
  */
 import type { Facts } from './core-events.ts';
+
+/** If senders wait only for a majority, a replica that is this far behind may join. */
+const JOINING_LAG_MS = 250;
 
 export interface WantedSet {
   /** The members that the set should have. */
@@ -29,32 +32,41 @@ export class SyncStateSetPolicy {
   /** Call this regularly, with the present members. */
   decide(members: readonly number[], facts: Facts, epochStart: number, lagMsMax: number) {
     const { nowMs, ownId, promisedEnd, replicas } = facts;
-    const last = this.#marks.at(-1) ?? facts.log;
-    this.#noteProgress(members, facts, lagMsMax);
+    const nearMs = this.#findNearMs(facts);
+    this.#noteProgress(members, facts, nearMs, lagMsMax);
     const wanted = { members: [ownId], joining: [] as number[] };
     for (const [id, end] of replicas.ends()) {
       const lagMs = nowMs - (this.#caughtUpMs.get(id) ?? Number.NEGATIVE_INFINITY);
       if (id === ownId || lagMs > lagMsMax) continue;
       const isMember = members.includes(id);
       if (isMember || end >= Math.max(epochStart, promisedEnd)) wanted.members.push(id);
-      const isNear = end >= promisedEnd || end >= last.writtenEnd;
+      const isNear = end >= promisedEnd || lagMs <= nowMs - nearMs;
       if (!isMember && isNear && end >= epochStart) wanted.joining.push(id);
     }
     wanted.members.sort((one, other) => one - other);
     return wanted;
   }
 
-  /** A member may be several checks behind under load. Other replicas count only within one. */
-  #noteProgress(members: readonly number[], { log, nowMs, replicas }: Facts, lagMsMax: number) {
+  /** A replica follows closely if it has all that was written at this time. */
+  #findNearMs({ nowMs, quorum }: Facts): number {
+    const mayLag = quorum.toleratesLag === true || quorum.electable === 'majority';
+    return Math.min(this.#marks.at(-1)?.nowMs ?? nowMs, mayLag ? nowMs - JOINING_LAG_MS : nowMs);
+  }
+
+  /** A member may be several checks behind under load. Other replicas count only from `nearMs` on. */
+  #noteProgress(members: readonly number[], facts: Facts, nearMs: number, lagMsMax: number) {
+    const { log, nowMs, replicas } = facts;
     const ends = replicas.ends();
     const marks = [...this.#marks, { nowMs, writtenEnd: log.writtenEnd }];
     for (const id of this.#caughtUpMs.keys()) if (!ends.has(id)) this.#caughtUpMs.delete(id);
     for (const [id, end] of ends) {
-      const reachable = members.includes(id) && this.#caughtUpMs.has(id) ? marks : marks.slice(-2);
-      const reached = reachable.findLast((mark) => mark.writtenEnd <= end);
+      const isMember = members.includes(id) && this.#caughtUpMs.has(id);
+      const reached = marks.findLast(
+        (it) => it.writtenEnd <= end && (isMember || it.nowMs >= nearMs),
+      );
       if (reached !== undefined) this.#caughtUpMs.set(id, reached.nowMs);
     }
-    const oldestMs = Math.min(nowMs, ...this.#caughtUpMs.values());
+    const oldestMs = Math.min(nearMs, ...this.#caughtUpMs.values());
     const fromMs = Math.max(nowMs - lagMsMax, oldestMs);
     this.#marks = marks.filter((mark) => mark.nowMs >= fromMs);
   }

@@ -93,6 +93,8 @@ const requests = fc.record({
     ),
     { maxKeys: 4 },
   ),
+  /** Java clients add these fields after they have signed. */
+  zone: fc.constantFrom({}, { __ZONE_NAME: 'a' }, { __ZONE_MODE: 'true', __ZONE_NAME: 'b' }),
   body: fc.uint8Array({ maxLength: 200 }),
   host: mostly('10.0.0.1', '10.0.0.2'),
 });
@@ -113,7 +115,8 @@ function frameOf(request: Request): Buffer {
     body: Buffer.from(request.body),
     serialization,
   } as Command;
-  return encodeCommand(signed(command, request));
+  const fields = { ...signed(command, request).fields, ...request.zone };
+  return encodeCommand({ ...command, fields });
 }
 
 test('decides like the guard, whatever requests came before', () => {

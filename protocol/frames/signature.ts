@@ -37,7 +37,7 @@ export const ACCESS_FIELDS: readonly string[] = [
 const LATE_FIELD = '_UNIQUE_KEY_QUERY';
 const LATE_FIELD_VERSION_MAX = 399;
 /** Java clients in a zone add these after they have signed. */
-const ZONE_FIELDS: readonly string[] = ['__ZONE_NAME', '__ZONE_MODE'];
+export const ZONE_FIELDS: readonly string[] = ['__ZONE_NAME', '__ZONE_MODE'];
 
 type Signed = Pick<Command, 'fields' | 'body'>;
 
@@ -79,9 +79,10 @@ export function isSignedWith(request: Command, secretKey: string): boolean {
   const { fields, version } = request;
   const given = fields[SIGNATURE] ?? '';
   if (isSameSecret(given, signatureOf(request, secretKey))) return true;
-  const late = version <= LATE_FIELD_VERSION_MAX ? [...ZONE_FIELDS, LATE_FIELD] : ZONE_FIELDS;
-  if (!late.some((key) => key in fields)) return false;
-  return isSameSecret(given, signatureOf(request, secretKey, late));
+  const isSignedWithout = (late: readonly string[]): boolean =>
+    late.some((key) => key in fields) && isSameSecret(given, signatureOf(request, secretKey, late));
+  if (isSignedWithout(ZONE_FIELDS)) return true;
+  return version <= LATE_FIELD_VERSION_MAX && isSignedWithout([...ZONE_FIELDS, LATE_FIELD]);
 }
 
 /** gRPC clients sign only a text with the time, and send the signature in hexadecimal. */

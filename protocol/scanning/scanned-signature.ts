@@ -8,7 +8,7 @@
 import { hash } from 'node:crypto';
 import { copyShort } from '../bytes/copy-compare.ts';
 import { allocateWithView, ViewCache } from '../bytes/data-view.ts';
-import { SIGNATURE } from '../frames/signature.ts';
+import { SIGNATURE, ZONE_FIELDS } from '../frames/signature.ts';
 import { copyUnescaped, HEX_VALUES } from '../json/json-unescape.ts';
 import type { HeaderScan } from './header-scan.ts';
 import { SCANNED_FIELDS_MAX } from './scanned-fields.ts';
@@ -51,8 +51,9 @@ export class ScannedSignature {
   #key: SigningKey | undefined;
   readonly #given = Buffer.alloc(ESCAPED_SIGNATURE_BYTES);
   readonly #views = new ViewCache();
-  /** The indexes of the fields, sorted by their keys. Valid for this scan and layout. */
+  /** The indexes of the signed fields, sorted by their keys. Valid for this scan and layout. */
   readonly #order = new Int32Array(SCANNED_FIELDS_MAX);
+  #signedCount = 0;
   #scan: HeaderScan | undefined;
   #layout = 0;
   #signatureIndex = -1;
@@ -88,15 +89,14 @@ export class ScannedSignature {
 
   /** Returns the position after them. Each overwrites what the last word before it has spilled. */
   #copyValues(scan: HeaderScan, buffer: Buffer): number {
-    const { fieldCount, origin, valueStarts, valueEnds, escaped } = scan;
+    const { origin, valueStarts, valueEnds, escaped } = scan;
     const { buffer: content, view: into } = this.#memory;
     const from = this.#views.of(buffer);
     const order = this.#order;
     const wordStartMax = buffer.length - WORD_BYTES;
     let at = BLOCK_BYTES;
-    for (let place = 0; place < fieldCount; place++) {
+    for (let place = 0; place < this.#signedCount; place++) {
       const index = order[place] as number;
-      if (index === this.#signatureIndex) continue;
       let start = origin + (valueStarts[index] as number);
       const end = origin + (valueEnds[index] as number);
       if (escaped[index] === 1) {
@@ -143,9 +143,18 @@ export class ScannedSignature {
     }
     this.#signatureIndex = scan.find(buffer, SIGNATURE);
     if (this.#signatureIndex < 0) return false;
+    this.#signedCount = scan.fieldCount;
+    this.#leaveOut(this.#signatureIndex);
+    for (const key of ZONE_FIELDS) this.#leaveOut(scan.find(buffer, key));
     this.#scan = scan;
     this.#layout = scan.layout;
     return true;
+  }
+
+  #leaveOut(index: number): void {
+    if (index < 0) return;
+    const place = this.#order.indexOf(index);
+    this.#order.copyWithin(place, place + 1, this.#signedCount--);
   }
 }
 

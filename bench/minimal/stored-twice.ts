@@ -3,15 +3,12 @@
  * its body. They read no header or property, and have no queues or index.
  */
 import { readSync } from 'node:fs';
-import { crc32 } from '../../protocol/mod.ts';
 import { commitFrame, type Kind, sendFrame } from '../frames.ts';
-import { LogFile } from './log-file.ts';
+import { Log, TAIL_BYTES } from './log-file.ts';
 import { type Accept, answerHead, Field, Peer } from './peer.ts';
 import { BODY_BYTES, RECORD_BYTES } from './records.ts';
 
 export const DELAY_MS = 1000;
-/** Longer than the log of a turn, or of the life of a transaction. */
-const TAIL_BYTES = 4 * 1024 * 1024;
 const NOTE = Buffer.alloc(144);
 const ANSWER = answerHead({ msgId: '0'.repeat(32), queueOffset: '0'.repeat(10) }, 0);
 const [answerOpaque, place] = [new Field(ANSWER, 'opaque'), new Field(ANSWER, 'queueOffset')];
@@ -68,44 +65,5 @@ function storing(log: Log, kind: Kind) {
     const at = peer.add(ANSWER);
     answerOpaque.write(peer.output, at, opaque.read(bytes, start));
     place.write(peer.output, at, tailEnd);
-  };
-}
-
-/** Written once a turn, before the answers. */
-class Log {
-  readonly tail = Buffer.allocUnsafeSlow(TAIL_BYTES);
-  readonly file: LogFile;
-  #written = 0;
-  #used = 0;
-
-  constructor(path: string) {
-    this.file = new LogFile(path);
-  }
-
-  get end(): number {
-    return this.file.end + this.#used - this.#written;
-  }
-
-  /** Appends the record that ends at `end`; returns its end in the tail. */
-  append(bytes: Buffer, end: number): number {
-    const at = this.reserve(RECORD_BYTES);
-    bytes.copy(this.tail, at, end - RECORD_BYTES, end);
-    this.tail.writeInt32BE(crc32(bytes, end - BODY_BYTES, end), at);
-    return this.#used;
-  }
-
-  reserve(bytes: number): number {
-    if (this.#used === this.#written) setImmediate(this.#write);
-    if (this.#used + bytes > TAIL_BYTES) {
-      this.#write();
-      this.#used = this.#written = 0;
-    }
-    this.#used += bytes;
-    return this.#used - bytes;
-  }
-
-  readonly #write = (): void => {
-    this.file.append(this.tail, this.#written, this.#used);
-    this.#written = this.#used;
   };
 }

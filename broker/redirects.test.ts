@@ -6,12 +6,14 @@ import {
   type Command,
   clientRequests,
   languageCode,
+  PULL_FLAG,
   responseCodes,
 } from '../protocol/mod.ts';
 import { type Outgoing, RemotingClient } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
+import { requestOf } from '../simulation/life/group-client.ts';
 import type { Host } from '../simulation/mod.ts';
-import { sendHeader } from '../test/fakes/broker-world.ts';
+import { pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
 import { ADMIN, ClosedCluster, ENFORCED_TLS } from '../test/fakes/closed-cluster.ts';
 import { Group } from '../test/fakes/group-world.ts';
 
@@ -106,6 +108,50 @@ test('requests wait while a client is sent away, so that its threads rest, and a
   clock.after(12, call);
   await group.simulation.run(200);
   expect(codes).toEqual([responseCodes.GO_AWAY, responseCodes.SUCCESS]);
+});
+
+test('no pull or pop waits on a connection that its client has left, but those of others do', async () => {
+  const group = await startGroup(['enableLmq=true']);
+  const moving = clientOf(group, group.replicas());
+  const staying = clientOf(group, group.replicas(), 'other');
+  const { code, request } = brokerRequests.PULL_MESSAGE;
+  const waiting = {
+    sysFlag: PULL_FLAG.suspend | PULL_FLAG.subscription,
+    suspendTimeoutMillis: 15_000,
+  };
+  const pulls = [{ queueOffset: 1 }, { topic: '%LMQ%room' }].map((place) => ({
+    code,
+    fields: request.encode(pullHeader({ ...waiting, ...place })),
+  }));
+  const place = { consumerGroup, topic: 'orders', queueId: 0, maxMsgNums: 1, initMode: 1 };
+  const times = { invisibleTime: 5000, pollTime: 15_000, bornTime: moving.clock.wallMs() };
+  await group.codeOf('POP_MESSAGE', { ...place, ...times });
+  const answered = [moving, staying].map(({ remoting }) => {
+    const codes: number[] = [];
+    for (const poll of [...pulls, requestOf('POP_MESSAGE', { ...place, ...times })]) {
+      void remoting.call(BALANCER, poll).then((answer) => codes.push(answer.code));
+    }
+    return codes;
+  });
+  await moving.beat(2);
+  await group.simulation.run(100);
+  const { POLLING_TIMEOUT, PULL_NOT_FOUND } = responseCodes;
+  expect(answered.map((codes) => codes.toSorted((one, other) => one - other))).toEqual([
+    [PULL_NOT_FOUND, PULL_NOT_FOUND, POLLING_TIMEOUT],
+    [],
+  ]);
+});
+
+test('a connection that has waited at a slave for the election stays open', async () => {
+  const group = await startGroup();
+  const [master, ...slaves] = group.roles;
+  const clients = slaves.map((host) => clientOf(group, [host], `client of ${host.name}`));
+  for (const host of group.controllers) host.pause(200);
+  master.kill();
+  for (const { remoting } of clients) remoting.call(BALANCER, BEAT).catch(() => undefined);
+  await group.simulation.run(2000);
+  const areOpen = clients.map(({ remoting }) => remoting.connected.length > 0);
+  expect(areOpen).toEqual(slaves.map((host) => host !== group.master));
 });
 
 test('a consumer that has moved is listed once, and leaves its group with all connections', async () => {

@@ -22,6 +22,8 @@ const REPEAT_MS = 1000;
  * with all open requests (`tryLock` in `ChannelWrapper.reconnect`). So its senders are kept waiting.
  */
 const QUIET = { beforeMs: 20, afterMs: 10 };
+/** Connections that were left within this time share one search for their pulls. */
+const RELEASE_MS = 20;
 /** How long a check of the group is valid, and how long a heartbeat waits for one. */
 const CHECK = { validMs: 250, waitMs: 200 };
 /** Bounds the counts of attempts. The oldest is forgotten. */
@@ -52,6 +54,7 @@ class Redirects {
   readonly #dueFromMs = new WeakMap<ServerConnection, number>();
   /** By client id, because a load balancer may always choose the same broker for a client. */
   readonly #attempts = new Map<string, number>();
+  readonly #left = new Set<ServerConnection>();
   #check = { untilMs: -Infinity, isWhole: Promise.resolve(false) };
 
   constructor(parts: BrokerParts) {
@@ -92,7 +95,23 @@ class Redirects {
     const [oldest = ''] = attempts.keys();
     if (attempts.size > COUNTED_MAX.clients) attempts.delete(oldest);
     void connection.holdInputUntil(sleep(clock, QUIET.beforeMs + QUIET.afterMs));
+    // By then the requests that were held back have been read.
+    clock.after(QUIET.beforeMs + 2 * QUIET.afterMs, () => this.#releasePolls(connection));
     return sleep(clock, QUIET.beforeMs);
+  }
+
+  /**
+   * Answers waiting pulls and pops, so that they move too. If a connection breaks after a Java client
+   * has left it, the client does not fail its requests: a pull then waits 30 seconds for its timeout.
+   */
+  #releasePolls(connection: ServerConnection): void {
+    const { delivery, pulling, runtime } = this.#parts;
+    if (this.#left.add(connection).size > 1) return;
+    runtime.clock.after(RELEASE_MS, () => {
+      pulling.polling.giveUpOn(this.#left);
+      for (const left of this.#left) delivery.pop.polls.disconnect(left);
+      this.#left.clear();
+    });
   }
 
   /** The load balancer may still lead to a dead broker, where the sends of a client would fail. */

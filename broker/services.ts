@@ -30,9 +30,8 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
   const { config, store, journal, otherBrokers, backups, userSharing: users } = parts;
   const { role, replication } = parts.group;
   const { logTables, statistics: counts } = parts;
-  const { metadata } = parts.tables;
-  const { admission, intake } = parts.storing;
-  const { polling, coldReads } = parts.pulling;
+  const [{ metadata }, { admission, intake }] = [parts.tables, parts.storing];
+  const { polling, coldReads, zoneReads } = parts.pulling;
   const { delayService, timers, transactions, pop } = parts.delivery;
   let clientSweep: Timer | undefined;
   return table({
@@ -64,9 +63,11 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
     intake: { after: ['userSharing'], stop: () => intake.stop() },
+    // The master sends readers here until the role stops.
+    zoneReads: { after: ['intake'], stop: () => zoneReads.stop(parts.runtime.clock) },
     // The services of a master or a slave. A master delivers from the timer files.
     role: {
-      after: ['intake', 'timerFiles', 'replicationClient'],
+      after: ['zoneReads', 'timerFiles', 'replicationClient'],
       start: () => role.start(),
       stop: () => role.stop(),
     },

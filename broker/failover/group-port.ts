@@ -4,8 +4,8 @@
  * holds that address, or every broker accepts clients on the group port, and the slaves relay them to
  * the master. Then a load balancer in front of the group needs to know nothing about elections.
  *
- * The master gets the address of a client from a PROXY header. After an election the connections
- * are closed, so that clients reconnect to the new master.
+ * The master gets the address of a client from a PROXY header. After an election the connections to the
+ * former master are closed, so that clients reconnect to the new one.
  */
 import type { ListenerOptions, NoteRefusal, RemotingServer } from '../../remoting/mod.ts';
 import {
@@ -50,6 +50,8 @@ interface Relay {
   readonly quietSweeps: 0;
   readonly client: Connection;
   master?: Connection | undefined;
+  /** The number of elections before its last attempt to reach the master. */
+  elections: number;
 }
 
 export class GroupPort {
@@ -57,6 +59,7 @@ export class GroupPort {
   readonly #options: ListenerOptions;
   readonly #relays = new Set<Relay>();
   readonly #limit: ConnectionLimit<Relay>;
+  #elections = 0;
   #listener: Listener | undefined;
   #reconnect: Timer | undefined;
 
@@ -77,11 +80,13 @@ export class GroupPort {
   onElected(): void {
     const { clock, replication, server } = this.#parts;
     const reconnectMs = replication.config.groupReconnectMillis;
-    const relays = [...this.#relays];
+    const [relays, elections] = [[...this.#relays], ++this.#elections];
+    // One that has waited for this election is busy with the new master by then.
+    const isStale = (relay: Relay) => relay.master === undefined || relay.elections < elections;
     if (!replication.role.isMaster) {
       clock.after(FORMER_MS, () => void server.stopListening(this.#options));
     }
-    clock.after(FORMER_MS, () => this.#closeRelays(relays));
+    clock.after(FORMER_MS, () => this.#closeRelays(relays.filter(isStale)));
     this.#reconnect?.cancel();
     if (reconnectMs > 0) this.#reconnect = clock.after(reconnectMs, () => this.#closeRelays());
   }
@@ -110,7 +115,7 @@ export class GroupPort {
   #accept(client: Connection): ConnectionEvents {
     const { core, role } = this.#parts.replication;
     if (role.isMaster && !core.isCutOff) return this.#parts.server.accept(client, this.#options);
-    const relay: Relay = { remote: client.remote, quietSweeps: 0, client };
+    const relay: Relay = { remote: client.remote, quietSweeps: 0, client, elections: 0 };
     this.#relays.add(relay);
     this.#drop(this.#limit.add(relay));
     if (core.isCutOff) this.#closeRelays([relay]);
@@ -148,6 +153,7 @@ export class GroupPort {
     const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
     for (; this.#relays.has(relay) && clock.monotonicMs() < untilMs; await sleep(clock, RETRY_MS)) {
       const { master } = this.#parts.replication.follower;
+      relay.elections = this.#elections;
       try {
         if (master !== undefined) return await network.dial(master, events, CONNECT_MS_MAX);
       } catch (error) {

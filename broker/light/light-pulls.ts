@@ -264,14 +264,14 @@ export class LightPulls {
       if (share !== undefined) heldMemory.giveBack(share, bytes);
       if (--waited.pulls === 0) this.#waited.delete(name);
     };
-    const hooks = { attempt, reserve, release, isAbandoned: () => connection.closed };
+    const hooks = { attempt, reserve, release, connection };
     return this.#polling.hold(new HeldLightPull(waited, deadlineMs, hooks));
   }
 }
 
 interface Hooks extends Pick<HeldPull, 'release' | 'reserve'> {
   readonly attempt: (mayWait: boolean) => boolean;
-  readonly isAbandoned: () => boolean;
+  readonly connection: PullRequest['connection'];
 }
 
 class HeldLightPull extends HeldPull {
@@ -282,8 +282,12 @@ class HeldLightPull extends HeldPull {
     this.#hooks = hooks;
   }
 
+  override get connection(): object {
+    return this.#hooks.connection;
+  }
+
   override get isAbandoned(): boolean {
-    return this.#hooks.isAbandoned();
+    return this.#hooks.connection.closed;
   }
 
   override get filter(): 'none' {

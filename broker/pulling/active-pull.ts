@@ -129,7 +129,7 @@ export class ActivePull extends HeldPull {
     const visit = visitOf(parts, terms);
     const isLacking = visit === 'stray' || parts.role.leavesToMaster(queue, offset);
     const leaseEndMs =
-      visit === 'near' ? parts.zoneReads.takeLease(queue, permit.group, startMs) : Infinity;
+      visit === 'near' ? parts.zoneReads.takeLease(queue, terms.group, startMs) : Infinity;
     super(
       queue,
       Math.min(deadlineMs, isLacking ? startMs + LACKING_MS : Math.max(startMs, leaseEndMs)),
@@ -141,6 +141,10 @@ export class ActivePull extends HeldPull {
     this.#permit = permit;
     this.#offset = offset;
     this.#setFilters(permit);
+  }
+
+  override get connection(): ServerConnection {
+    return this.#parameters.connection;
   }
 
   override get isAbandoned(): boolean {
@@ -417,10 +421,9 @@ export class ActivePull extends HeldPull {
   }
 
   #findBrokerOfZone(): number | undefined {
-    const { zone } = this.#terms;
+    const { group, zone } = this.#terms;
     if (zone === undefined) return undefined;
     const { clock, zoneReads } = this.#parts;
-    const { group } = this.#permit;
     const nowMs = clock.monotonicMs();
     if (zoneReads.visitFrom(zone) === 'near') {
       return zoneReads.keepOrReturn(

@@ -4,6 +4,7 @@ import type { FilterKind } from '../filters/filter-turns.ts';
 import { HeldPull, LongPolling, type PolledQueue, TURN_PULLS_MAX } from './long-polling.ts';
 
 class Pull extends HeldPull {
+  readonly connection = {};
   isAbandoned = false;
   filter: FilterKind = 'none';
   finds = false;

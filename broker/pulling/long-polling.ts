@@ -34,6 +34,7 @@ export abstract class HeldPull {
     this.deadlineMs = deadlineMs;
   }
 
+  abstract get connection(): object;
   /** Whether the client no longer needs an answer. */
   abstract get isAbandoned(): boolean;
   abstract get filter(): FilterKind;
@@ -131,6 +132,18 @@ export class LongPolling {
       for (let pull = first; pull !== undefined; pull = pull.next) queues.add(pull.queue);
     }
     for (const queue of queues) this.onArrival(queue);
+  }
+
+  /** Answers the pulls that wait on these connections. It looks at all pulls. */
+  giveUpOn(connections: ReadonlySet<object>): void {
+    const found: HeldPull[] = [];
+    for (const first of this.#slots) {
+      for (let pull = first; pull !== undefined; pull = pull.next) {
+        if (connections.has(pull.connection)) found.push(pull);
+      }
+    }
+    for (const pull of found) this.#expire(pull);
+    this.#rest();
   }
 
   /** Answers all waiting pulls and accepts no more. Called when the broker stops. */

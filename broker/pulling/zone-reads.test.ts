@@ -68,6 +68,31 @@ test('a reader returns to the master after each lease, and gets a reset only the
   expect(await pull(near, 1)).toEqual([SUCCESS, 2, 'near']);
 });
 
+test('new settings of a group do not prolong its lease', async () => {
+  const { group, master, near, pull, simulation } = await startReader();
+  expect(await pull(near, 1)).toEqual([SUCCESS, 2, 'near']);
+  const { code } = brokerRequests.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP;
+  const body = Buffer.from(JSON.stringify({ groupName: 'consumers', retryMaxTimes: 3 }));
+  expect(await simulation.settle(group.ask(master, { code, body }))).toBe(true);
+  await simulation.run(5000);
+  expect(await pull(near, 2)).toEqual([SUCCESS, 3, 'master']);
+});
+
+test.each(['controllers', 'dledger'] as const)(
+  'with %s, a slave that stops sends its readers back, and the master keeps them',
+  async (mode) => {
+    const group = new Group(1);
+    group.modeName = mode;
+    const { master, near, pull, simulation } = await startReader(group);
+    await simulation.run(5000);
+    expect(await pull(near, 1)).toEqual([SUCCESS, 2, 'near']);
+    void group.brokerOn(near)?.close();
+    await simulation.run(100);
+    expect(await pull(near, 2)).toEqual([SUCCESS, 3, 'master']);
+    expect(await pull(master, 2)).toEqual([SUCCESS, 3, 'master']);
+  },
+);
+
 test.each(['controllers', 'dledger'] as const)(
   'with %s, a slave that is cut off moves no offset, and its readers go on at the master',
   async (mode) => {

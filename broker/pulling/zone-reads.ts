@@ -5,10 +5,15 @@
  * one pull. So the master alone resets and corrects offsets, and decides whether a slave keeps up. It
  * sends a reader away at most once in a lease, so one that a slave cannot serve stays for the rest.
  */
+import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../role.ts';
 
 const LEASE_MS = 5000;
+/** A lease is forgotten this long after its end, because its group may be gone. */
+const KEPT_MS = 600_000;
+/** A busy reader pulls again within this time. */
+const STOP_MS = 200;
 const MASTER_ID = 0;
 
 /** `near`: this is the slave in the reader's zone. `stray`: a slave that only sends it to the master. */
@@ -18,14 +23,17 @@ interface ReplicationPort {
   readonly config: BrokerConfig;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly ownId: number;
+  readonly replicas: { endOf(id: number): number };
   /** A slave has no members. */
   readonly core: { readonly caughtUp: { readonly members: readonly number[] } };
 }
 
 export class ZoneReads {
   readonly #replication: ReplicationPort;
-  /** The ends of leases, by queue and by the settings of a group. They vanish with either. */
-  readonly #leases = new WeakMap<object, WeakMap<object, number>>();
+  /** The ends of leases, by queue and group, the oldest first. */
+  readonly #leases = new WeakMap<object, Map<string, number>>();
+  #newestEndMs = -Infinity;
+  #isStopping = false;
   #parsed = { text: '', zones: new Map<number, string>() };
 
   constructor(replication: ReplicationPort) {
@@ -41,38 +49,44 @@ export class ZoneReads {
   }
 
   /** On a slave: when the lease ends. It begins with the first pull. */
-  takeLease(queue: object, group: object, nowMs: number): number {
+  takeLease(queue: object, group: string, nowMs: number): number {
     const leases = this.#leasesOf(queue);
-    const endMs = leases.get(group) ?? nowMs + LEASE_MS;
-    leases.set(group, endMs);
-    return endMs;
+    return leases.get(group) ?? (this.#newestEndMs = beginLease(leases, group, nowMs));
   }
 
   /** On a slave: the broker for the next pull. */
-  keepOrReturn(queue: object, group: object, nowMs: number, hasAdvanced: boolean): number {
+  keepOrReturn(queue: object, group: string, nowMs: number, hasAdvanced: boolean): number {
     const leases = this.#leasesOf(queue);
-    if (hasAdvanced && nowMs < (leases.get(group) ?? 0)) return this.#replication.ownId;
+    const isLeased = !this.#isStopping && nowMs < (leases.get(group) ?? 0);
+    if (hasAdvanced && isLeased) return this.#replication.ownId;
     leases.delete(group);
     return MASTER_ID;
   }
 
   /** On a master: the slave for the next pull, if there is a nearer one. */
-  findSlave(queue: object, group: object, nowMs: number, zone: string): number | undefined {
-    const { core, ownId } = this.#replication;
+  findSlave(queue: object, group: string, nowMs: number, zone: string): number | undefined {
+    const { core, ownId, replicas } = this.#replication;
     if (this.#zoneOf(ownId) === zone) return undefined;
     for (const id of core.caughtUp.members) {
-      if (this.#zoneOf(id) !== zone) continue;
+      // A slave that has stopped does not fall behind while nothing is sent.
+      if (this.#zoneOf(id) !== zone || replicas.endOf(id) === 0) continue;
       const leases = this.#leasesOf(queue);
       if (nowMs < (leases.get(group) ?? 0)) return undefined;
-      leases.set(group, nowMs + LEASE_MS);
+      beginLease(leases, group, nowMs);
       return id;
     }
     return undefined;
   }
 
-  #leasesOf(queue: object): WeakMap<object, number> {
+  /** Sends readers back to the master. A Java client would call a stopped slave until its next route. */
+  stop(clock: Clock): Promise<void> | undefined {
+    this.#isStopping = true;
+    return clock.monotonicMs() < this.#newestEndMs + LEASE_MS ? sleep(clock, STOP_MS) : undefined;
+  }
+
+  #leasesOf(queue: object): Map<string, number> {
     let leases = this.#leases.get(queue);
-    if (leases === undefined) this.#leases.set(queue, (leases = new WeakMap()));
+    if (leases === undefined) this.#leases.set(queue, (leases = new Map()));
     return leases;
   }
 
@@ -89,4 +103,15 @@ export class ZoneReads {
 
 export function areSlavesReadable(config: BrokerConfig): boolean {
   return config.slaveReadEnable || config.enableSlaveActingMaster;
+}
+
+/** Returns its end. */
+function beginLease(leases: Map<string, number>, group: string, nowMs: number): number {
+  for (const [name, endMs] of leases) {
+    if (nowMs < endMs + KEPT_MS) break;
+    leases.delete(name);
+  }
+  leases.delete(group);
+  leases.set(group, nowMs + LEASE_MS);
+  return nowMs + LEASE_MS;
 }

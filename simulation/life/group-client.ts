@@ -14,12 +14,22 @@ const TIMEOUT_CODES: readonly number[] = [
 ];
 const GOOD_POP_CODES: readonly number[] = [responseCodes.SUCCESS, responseCodes.POLLING_TIMEOUT];
 
+export const TIMEOUTS = { callTimeoutMs: 700, connectTimeoutMs: 100 };
+
 export type Fields = Readonly<Record<string, string | number | boolean>>;
 type Name = keyof typeof brokerRequests;
 
+/** How requests reach the group. */
+export interface Path {
+  /** Counts its connections, if a new one may lead to another broker. */
+  readonly dials?: number;
+  call(broker: string, request: Outgoing): Promise<Command>;
+  notify(broker: string, request: Outgoing): Promise<void>;
+}
+
 export class GroupClient {
   readonly runtime: Runtime;
-  readonly #client: RemotingClient;
+  path: Path;
   readonly #brokers: () => readonly string[];
   #index = 0;
   /** Requests without an answer. They may still take effect at any time. */
@@ -32,13 +42,15 @@ export class GroupClient {
   trustsTimeouts: () => boolean = () => false;
   /** Gets the requests of brokers. */
   onRequest: (command: Command) => void = () => undefined;
+  /** The pull of a running consumer, which need not go to the master. */
+  pullNext = (topic: string, offset: number): Promise<Command | undefined> =>
+    this.pull(topic, offset);
 
   constructor(runtime: Runtime, brokers: () => readonly string[]) {
     this.runtime = runtime;
     this.#brokers = brokers;
-    this.#client = new RemotingClient(runtime, {
-      callTimeoutMs: 700,
-      connectTimeoutMs: 100,
+    this.path = new RemotingClient(runtime, {
+      ...TIMEOUTS,
       onRequest: (command) => this.onRequest(command),
     });
   }
@@ -52,7 +64,7 @@ export class GroupClient {
 
   /** One request to the present broker. Rejects with a `NetworkError`. */
   call(request: Outgoing): Promise<Command> {
-    return this.#client.call(this.broker, request);
+    return this.path.call(this.broker, request);
   }
 
   /** The same for POP clients. After a failure the next request goes to another broker. */
@@ -69,14 +81,12 @@ export class GroupClient {
 
   /** A oneway request to the present broker. */
   notify(request: Outgoing): void {
-    this.#client.notify(this.broker, request).catch(() => undefined);
+    this.path.notify(this.broker, request).catch(() => undefined);
   }
 
   /** One request to the present broker; undefined without an answer. */
   async ask(name: Name, given: Fields, body: string | Buffer = ''): Promise<Command | undefined> {
-    const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
-    const request = { code: brokerRequests[name].code, fields, body: Buffer.from(body) };
-    const answer = await this.call(request).catch(() => undefined);
+    const answer = await this.call(requestOf(name, given, body)).catch(() => undefined);
     if (answer === undefined) this.unanswered++;
     return answer;
   }
@@ -121,9 +131,11 @@ export class GroupClient {
    */
   async readFromMaster<T>(read: () => Promise<T | undefined>): Promise<T> {
     for (;;) {
+      const { dials } = this.path;
       if ((await this.send(PROBES, 'before')) === undefined) continue;
       const result = await read();
-      if (result !== undefined && (await this.send(PROBES, 'after')) !== undefined) return result;
+      if (result === undefined || (await this.send(PROBES, 'after')) === undefined) continue;
+      if (this.path.dials === dials) return result;
     }
   }
 
@@ -137,10 +149,7 @@ export class GroupClient {
   }
 
   pull(topic: string, queueOffset: number, consumerGroup = READERS): Promise<Command | undefined> {
-    const place = { consumerGroup, topic, queueId: 0, queueOffset };
-    const filter = { sysFlag: PULL_FLAG.subscription, subscription: '*', subVersion: 0 };
-    const terms = { maxMsgNums: 32, commitOffset: 0, suspendTimeoutMillis: 0 };
-    return this.ask('PULL_MESSAGE', { ...place, ...filter, ...terms });
+    return this.ask('PULL_MESSAGE', pullOf(topic, queueOffset, consumerGroup));
   }
 
   async createTopic(topic: string, attributes = '', queues = 1): Promise<void> {
@@ -161,4 +170,15 @@ export class GroupClient {
     const brokers = this.#brokers();
     return brokers[this.#index % brokers.length] ?? '';
   }
+}
+
+export function requestOf(name: Name, given: Fields, body: string | Buffer = ''): Outgoing {
+  const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
+  return { code: brokerRequests[name].code, fields, body: Buffer.from(body) };
+}
+
+export function pullOf(topic: string, queueOffset: number, consumerGroup = READERS): Fields {
+  const place = { consumerGroup, topic, queueId: 0, queueOffset };
+  const filter = { sysFlag: PULL_FLAG.subscription, subscription: '*', subVersion: 0 };
+  return { ...place, ...filter, maxMsgNums: 32, commitOffset: 0, suspendTimeoutMillis: 0 };
 }

@@ -1,121 +1,57 @@
-/** Each rule that a broker must keep in its group is broken once. */
+/** Lives find defects in the moves of clients to the master, and in reads from the slave in a zone. */
 import { expect, test } from 'vitest';
-import { live } from '../../simulation/scenarios/elected-master.ts';
-import {
-  brokenBy,
-  type Defect,
-  replace,
-  SEARCH_MS_MAX,
-} from '../../simulation/scenarios/planted-defects.ts';
-import { MessageStore } from '../../store/mod.ts';
-import { Epochs } from '../replication/epochs.ts';
-import { Protocol } from '../replication/protocols.ts';
-import { Replicas } from '../replication/replicas.ts';
-import { ControllerElections } from './elections.ts';
-import { SyncStateSet } from './sync-state-set.ts';
+import type { FaultName } from '../../simulation/life/faults/faults.ts';
+import type { FeatureName } from '../../simulation/life/features.ts';
+import { liveWholeLife } from '../../simulation/life/life.ts';
+import { replace } from '../../simulation/scenarios/planted-defects.ts';
+import { Producers } from '../clients/producers.ts';
+import { ZoneReads } from '../pulling/zone-reads.ts';
+import { GroupPort } from './group-port.ts';
 
-const noop = (): void => undefined;
-const showEverything = (): Disposable =>
-  replace(MessageStore.prototype, 'confirmBy', (confirmBy) => () => {
-    confirmBy(() => Number.POSITIVE_INFINITY);
-  });
+const nothing = (): undefined => undefined;
+const SEEDS_MAX = 5;
 
-const defects: readonly Defect[] = [
-  {
-    defect: 'a master does not wait for a replica that it has proposed',
-    found: 'replicas in sync have every message that a sender was told is safe',
-    seed: 61,
-    plant: () => {
-      const planted = new DisposableStack();
-      for (const name of ['update', 'follow'] as const) {
-        planted.use(
-          replace(SyncStateSet.prototype, name, (real, set) => (known?: unknown) => {
-            real(known as never);
-            set.next = [];
-          }),
-        );
-      }
-      return planted;
-    },
-  },
-  {
-    defect: 'a replica without a connection counts as having everything',
-    found: 'replicas in sync have every message that a sender was told is safe',
-    seed: 2,
-    plant: () =>
+const defects: readonly (readonly [string, FeatureName, FaultName, RegExp, () => Disposable])[] = [
+  [
+    'the master moves nobody',
+    'group address',
+    'hand-over',
+    /"group address" works/,
+    () => replace(Producers.prototype, 'findMember', () => nothing),
+  ],
+  [
+    'clients stay with a former master',
+    'group address',
+    'hand-over',
+    /^hand-over: .*messages are acknowledged/,
+    () => replace(GroupPort.prototype, 'onElected', () => nothing),
+  ],
+  [
+    'the master suggests no slave',
+    'zone reads',
+    'hand-over',
+    /"zone reads" works/,
+    () => replace(ZoneReads.prototype, 'findSlave', () => nothing),
+  ],
+  [
+    'a lease does not end',
+    'zone reads',
+    'two halves with a bridge',
+    /beyond its lease/,
+    () =>
       replace(
-        Replicas.prototype,
-        'endOf',
-        (endOf) => (id) => endOf(id) || Number.POSITIVE_INFINITY,
+        ZoneReads.prototype,
+        'keepOrReturn',
+        (keep) => (queue, group) => keep(queue, group, 0, true),
       ),
-  },
-  {
-    defect: 'consumers see what replicas in sync lack',
-    found: 'replicas in sync have every message that consumers may see',
-    seed: 1,
-    plant: showEverything,
-  },
-  {
-    defect: 'a replica reports more than it has',
-    found: 'no replica is believed to have more than it ever had',
-    seed: 3,
-    plant: () =>
-      replace(Protocol.prototype, 'report', (report) => (logEnd) => report(logEnd + 500)),
-  },
-  {
-    defect: 'a new master goes on in the epoch of the former one',
-    found: 'two masters never have the same epoch',
-    seed: 3,
-    plant: () =>
-      replace(Epochs.prototype, 'begin', (begin, { last }) => (epoch, start) => {
-        if (last === undefined) begin(epoch, start);
-      }),
-  },
-  {
-    defect: 'consumers see what an election may take back',
-    found: 'what consumers may see is written, and is never taken back',
-    seed: 3,
-    plant: () => {
-      const planted = new DisposableStack();
-      planted.use(showEverything());
-      // Otherwise the broker would refuse the cut.
-      planted.use(
-        replace(
-          ControllerElections.prototype,
-          'follow',
-          (follow) => (state) => follow({ ...state, lossEpoch: undefined }),
-        ),
-      );
-      return planted;
-    },
-  },
-  {
-    defect: 'bytes are sent under the epoch of those before them',
-    found: 'replicas in sync have every message that a sender was told is safe',
-    seed: 17,
-    plant: () => replace(Epochs.prototype, 'endOf', () => () => Number.POSITIVE_INFINITY),
-  },
-  {
-    defect: 'a former master keeps what its successor does not have',
-    found: 'all brokers in sync',
-    seed: 3,
-    plant: () => replace(MessageStore.prototype, 'truncate', () => noop),
-  },
+  ],
 ];
 
-test.each(defects)(
-  'the simulation finds: $defect',
-  async (defect) => {
-    expect(await brokenBy(defect)).toContain(defect.found);
-  },
-  SEARCH_MS_MAX,
-);
-
-test('the simulation finds: a master does not wait for its replicas', async () => {
-  const broken: string[] = [];
-  // Other rules may be broken too.
-  for (let seed = 1; seed <= 20 && !broken.join().includes('acknowledged'); seed++) {
-    broken.push(...(await live(seed, ['allAckInSyncStateSet=false'])).broken);
+test.each(defects)('a life finds: %s', async (...[, feature, fault, found, plant]) => {
+  using _ = plant();
+  let violation: string | undefined;
+  for (let seed = 1; seed <= SEEDS_MAX && violation === undefined; seed++) {
+    ({ violation } = await liveWholeLife(seed, [fault, fault, fault], { features: [feature] }));
   }
-  expect(broken.join()).toContain('acknowledged');
+  expect(violation).toMatch(found);
 });

@@ -41,6 +41,10 @@ export function brokerProgram(
   };
 }
 
+export function isBrokerSetting(line: string): boolean {
+  return Object.hasOwn(brokerSchema.options, line.slice(0, line.indexOf('=')));
+}
+
 export function nameServerProgram(host: Host, settings: readonly string[] = []): Main {
   const { config } = loadConfig(nameServerSchema, {
     host: identityOf(host),

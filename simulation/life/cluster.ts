@@ -49,7 +49,8 @@ export function quorumOf(brokers: number): Durability {
 }
 
 /** The servers of one version of Gantry. */
-export type Version = Pick<typeof present, 'brokerProgram' | 'controllerProgram'>;
+export type Version = Pick<typeof present, 'brokerProgram' | 'controllerProgram'> &
+  Partial<Pick<typeof present, 'isBrokerSetting'>>;
 
 /** What the simulation reads of a broker's replication, in all versions. */
 interface Replication {
@@ -73,6 +74,8 @@ export class Cluster {
   configuredMaster: Host;
   /** More settings for all brokers of the group. */
   readonly settings: string[] = [];
+  /** The same, but left out for a version that does not know them. */
+  readonly newSettings: string[] = [];
   bucket: MemoryBucket | undefined;
   /** Whether the work of brokers takes time, at the prices of their hosts. */
   isMetered = false;
@@ -208,7 +211,8 @@ export class Cluster {
     };
     const { durability, flushDiskType, flushIntervalCommitLog } = this;
     const chosen = linesOf({ ...durability, flushDiskType, flushIntervalCommitLog });
-    const all = [...settings, ...this.modeOf(host), ...chosen, ...this.settings, ...more];
+    const known = this.newSettings.filter((line) => this.version.isBrokerSetting?.(line));
+    const all = [...settings, ...this.modeOf(host), ...chosen, ...this.settings, ...known, ...more];
     return this.version.brokerProgram(host, all, onStarted, this.bucket);
   }
 

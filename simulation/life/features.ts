@@ -1,5 +1,6 @@
 /** What users do with a group, one row each: its settings, and clients with a model of its promises. */
 import { ACTING } from '../clusters/acting-pair.ts';
+import { GROUP_PORT } from './balanced-path.ts';
 import { AdminModel } from './models/admin-model.ts';
 import { BacklogModel } from './models/backlog-model.ts';
 import { BackupModel } from './models/backup-model.ts';
@@ -9,6 +10,7 @@ import { LiteModel } from './models/lite-model.ts';
 import { LockModel } from './models/lock-model.ts';
 import { MessageModel } from './models/message-model.ts';
 import type { Model } from './models/model.ts';
+import { MoveModel } from './models/move-model.ts';
 import { PopModel } from './models/pop-model.ts';
 import { PriorityModel } from './models/priority-model.ts';
 import { ADMIN_REQUESTS, CLEANUP_REQUESTS, RequestModel } from './models/request-model.ts';
@@ -16,6 +18,7 @@ import { ResetModel } from './models/reset-model.ts';
 import { type Stream, streams } from './models/streams.ts';
 import { TransactionModel } from './models/transaction-model.ts';
 import { UserModel } from './models/user-model.ts';
+import { ZONES, ZoneModel } from './models/zone-model.ts';
 import type { Limit } from './modes.ts';
 import type { Stage } from './stage.ts';
 
@@ -27,6 +30,8 @@ export interface Feature {
   /** One life in so many has it; by default one in five. */
   readonly oneIn?: number;
   readonly settings?: readonly string[];
+  /** Settings that a rollback removes. */
+  readonly newSettings?: readonly string[];
   readonly needs?: Need;
   /** It keeps the log beyond the retention time. */
   readonly holdsLog?: boolean;
@@ -38,6 +43,10 @@ export interface Feature {
 const REPEATS_AN_ELECTION = 2;
 const ALL_HOURS = Array.from({ length: 24 }, (_, hour) => String(hour).padStart(2, '0'));
 const LIGHT = ['enableLmq=true'];
+const WITH_ELECTIONS: Limit = {
+  modes: ['controllers', 'dledger'],
+  reason: 'the option needs elections',
+};
 
 const table = {
   plain: { oneIn: 1, create: messages(streams.plain) },
@@ -102,6 +111,16 @@ const table = {
     oneIn: 14,
     settings: LIGHT,
     create: ({ complain }) => new BacklogModel(complain),
+  },
+  'group address': {
+    only: WITH_ELECTIONS,
+    settings: [`groupListenPort=${GROUP_PORT}`],
+    create: (stage) => new MoveModel(stage),
+  },
+  'zone reads': {
+    only: WITH_ELECTIONS,
+    newSettings: [ZONES],
+    create: (stage) => new ZoneModel(stage),
   },
   'acting master': {
     oneIn: 3,

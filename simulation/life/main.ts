@@ -24,6 +24,7 @@ const campaign = await readArguments().catch((error: unknown) => {
 });
 const coverage = new Coverage(campaign.options.earlier !== undefined);
 const totals = campaign.modes.map((mode) => ({ mode, lives: 0, bad: 0, elections: 0, cpuUs: 0 }));
+const worked = new Map<string, number>();
 for (const seed of campaign.seeds) {
   if (process.uptime() > campaign.seconds) break;
   for (const total of totals) {
@@ -32,6 +33,9 @@ for (const seed of campaign.seeds) {
     const life = await liveWholeLife(seed, campaign.faults, { ...campaign.options, mode });
     const { system, user } = process.cpuUsage(before);
     coverage.add(life);
+    for (const [name, model] of life.models) {
+      worked.set(name, (worked.get(name) ?? 0) + model.worked);
+    }
     total.lives++;
     total.elections += life.elections;
     total.cpuUs += system + user;
@@ -47,6 +51,7 @@ for (const { bad, cpuUs, elections, lives, mode } of totals) {
   const lines = coverage.report(mode);
   console.log(campaign.isBrief ? lines[0] : lines.join('\n'));
 }
+console.log(`worked: ${Array.from(worked, ([name, count]) => `${count} × ${name}`).join(', ')}`);
 
 async function readArguments() {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;

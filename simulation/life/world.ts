@@ -54,16 +54,20 @@ export class World {
     cluster.settings.push('fileReservedTime=1', `deleteWhen=${String(never).padStart(2, '0')}`);
     cluster.flushIntervalCommitLog = cluster.simulation.prng.pick(FLUSH_INTERVALS_MS);
     for (const name of names) {
-      const { create, settings = [] } = features[name];
+      const { create, newSettings = [], settings = [] } = features[name];
       cluster.settings.push(...settings);
+      cluster.newSettings.push(...newSettings);
       if (create !== undefined) this.models.set(name, create(this.stage, this.models));
     }
-    for (const model of this.models.values()) this.#auditors.set(model, this.stage.connect());
+    for (const model of this.models.values()) {
+      model.equip?.(this.#filler);
+      this.#auditors.set(model, this.#connect());
+    }
   }
 
   async begin(): Promise<void> {
     const { cluster, models, stage } = this;
-    const started = Promise.all([...models.values()].map(async (it) => it.start(stage.connect)));
+    const started = Promise.all([...models.values()].map(async (it) => it.start?.(this.#connect)));
     await cluster.begin();
     await stage.complete('all topics are created', started);
     await this.requireWork();
@@ -180,6 +184,12 @@ export class World {
       }
     }
     throw new Violation('old messages are not removed');
+  };
+
+  readonly #connect = (): GroupClient => {
+    const client = this.stage.connect();
+    for (const model of this.models.values()) model.equip?.(client);
+    return client;
   };
 
   async #drain(models: readonly (readonly [string, Model])[]): Promise<void> {

@@ -1,7 +1,8 @@
 /** What operators do to a group, as the guides describe it. */
+import { controllerRequests } from '../../../protocol/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
 import type { Host } from '../../host.ts';
-import { ASYNC, type Cluster, quorumOf } from '../cluster.ts';
+import { ASYNC, type Cluster, GROUP, quorumOf } from '../cluster.ts';
 import { type ModeName, promote, stopClients } from '../modes.ts';
 import type { World } from '../world.ts';
 import { CONFIGURED, CONTROLLERS, DLEDGER, type Faults, roles, servers, wait } from './fault.ts';
@@ -58,7 +59,8 @@ export const operations = {
   'five brokers in a ring, then three again': {
     only: CONTROLLERS,
     elections: 3,
-    async run({ cluster, requireService }) {
+    async run(world) {
+      const { cluster, requireService } = world;
       cluster.grow(5);
       await cluster.heal();
       await cluster.changeDurability(quorumOf(5));
@@ -67,7 +69,7 @@ export const operations = {
       }
       await requireService();
       await cluster.heal();
-      await shrink(cluster);
+      await shrink(world);
     },
   },
 
@@ -101,7 +103,8 @@ export const operations = {
     only: { modes: ['configured', 'dledger'], reason: 'the group has controllers already' },
     elections: 4,
     convertsTo: 'controllers',
-    async run({ cluster }) {
+    async run(world) {
+      const { cluster } = world;
       const order = roles(cluster);
       await convert(
         cluster,
@@ -109,7 +112,7 @@ export const operations = {
         cluster.modeName === 'dledger' ? order.toReversed() : order,
       );
       // The faults of this mode are made for three brokers.
-      await shrink(cluster);
+      await shrink(world);
     },
   },
 
@@ -137,13 +140,22 @@ export const operations = {
   },
 } as const satisfies Faults;
 
-async function shrink(cluster: Cluster): Promise<void> {
+async function shrink({ cluster, models }: World): Promise<void> {
+  const ids = cluster.brokers.slice(3).map((host) => cluster.idOf(host));
   await cluster.changeDurability(quorumOf(3));
   for (const host of cluster.brokers.slice(3)) {
     await cluster.stop(host);
     host.replaceDisk();
   }
   cluster.size = 3;
+  // Other lives forget this step of the guide. No client moves while a known broker is away.
+  if (ids.length === 0 || !models.has('group address')) return;
+  const fields = { brokerName: GROUP, brokerControllerIdsToClean: ids.join(';') };
+  const request = { code: controllerRequests.CLEAN_BROKER_DATA.code, fields };
+  await cluster.require(
+    'the controllers forget the removed brokers',
+    () => cluster.leader !== undefined && cluster.ask(cluster.leader, request),
+  );
 }
 
 /** Stops the brokers in this order, and starts the former master first. */

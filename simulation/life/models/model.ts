@@ -15,8 +15,10 @@ export interface Model {
   readonly isDrained?: boolean;
   /** False while a master without a journal may undo the progress of the last seconds. */
   hasJournal?: boolean;
+  /** Changes how a client of any feature reaches the group. */
+  equip?(client: GroupClient): void;
   /** Resolves when its topics exist. Its clients go on for ever. */
-  start(connect: Connect): Promise<void> | void;
+  start?(connect: Connect): Promise<void> | void;
   /** Compares all that must still hold with what the master shows. */
   audit?(client: GroupClient): Promise<void>;
   /** All that was sent so far becomes older than `fileReservedTime`. */

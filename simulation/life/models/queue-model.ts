@@ -94,7 +94,7 @@ export class QueueModel {
 
   /** Returns false if the broker has not answered. */
   async receive(client: GroupClient): Promise<boolean> {
-    const answer = await client.pull(this.topic, this.next);
+    const answer = await client.pullNext(this.topic, this.next);
     if (answer?.code === responseCodes.SUCCESS) {
       for (const message of messagesIn(answer.body)) {
         if (message.offset !== this.next) this.#complain(`${this.topic}@${this.next} is skipped`);

@@ -38,20 +38,27 @@ export interface ClosedOptions {
 }
 
 export class ClosedCluster {
-  readonly simulation = new Simulation(1, { eventsATurn: 64 });
-  readonly brokerHosts = [this.simulation.host('a'), this.simulation.host('b')];
+  readonly simulation: Simulation;
+  readonly brokerHosts: Host[];
   readonly brokers = new Map<Host, Broker>();
   /** Of all servers. */
   readonly hosts: Host[] = [];
   /** `host:port` of all that a server has listened on. */
   readonly ports = new Set<string>();
   /** Of the host on which clients run, without TLS. */
-  readonly plain = this.simulation.host('clients').boot();
-  #runtime = this.plain;
+  readonly plain: Runtime;
+  #runtime: Runtime;
   readonly #clients = new Map<string, RemotingClient>();
 
+  constructor({ all = [] }: ClosedOptions) {
+    this.simulation = new Simulation(1, { eventsATurn: all.includes('useTLS=true') ? 1 : 64 });
+    this.brokerHosts = [this.simulation.host('a'), this.simulation.host('b')];
+    this.plain = this.simulation.host('clients').boot();
+    this.#runtime = this.plain;
+  }
+
   static run(options: ClosedOptions, body: (it: ClosedCluster) => Promise<void>): Promise<void> {
-    const cluster = new ClosedCluster();
+    const cluster = new ClosedCluster(options);
     const running = cluster.#start(options).then(() => body(cluster));
     return cluster.simulation.settle(running, 3_600_000);
   }

@@ -5,11 +5,8 @@
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { SPARE_PERIOD_MS } from '../../broker/replication/pacing.ts';
 import { RECORD } from '../../protocol/mod.ts';
-import { SliceAllowance } from '../../remoting/limits/tls-writes.ts';
-import { clientTls, serveTls } from '../../remoting/mod.ts';
-import { dialTls } from '../../remoting/tls-client.ts';
+import { clientTls, overTls, serveTls } from '../../remoting/mod.ts';
 import type { Address, Certificates, Connection } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { APPLICATION, BENCH_QUEUES, PULL_MESSAGES, pullFrame, sendFrame } from '../frames.ts';
@@ -29,6 +26,8 @@ const pullOffset = new Field(PULL, 'queueOffset');
 const UNSIGNED_BYTES = 250;
 const OUTER = Buffer.alloc(84);
 const REPORT_BYTES = 8;
+/** As in the broker, the second replica gets larger and rarer batches. */
+const SPARE_PERIOD_MS = 10;
 
 interface Queue {
   /** Where its undelivered records end in the tail of the log. */
@@ -40,9 +39,9 @@ interface Queue {
 export async function serveMaster(logPath: string, replicas: readonly Address[]): Promise<Accept> {
   const master = new Master(`${logPath}.master`);
   const onData = (bytes: Buffer) => master.confirm(bytes.readDoubleBE(bytes.length - REPORT_BYTES));
-  const dial = { events: { ...NO_EVENTS, onData }, timeoutMs: 3000, slices: new SliceAllowance() };
+  const { network } = overTls(runtime, tlsOf(logPath));
   for (const address of replicas) {
-    master.replicas.push(await dialTls(runtime, address, dial, tlsOf(logPath)));
+    master.replicas.push(await network.dial(address, { ...NO_EVENTS, onData }, 3000));
   }
   return withTls(logPath, (connection) => {
     const peer = new Peer(connection, (bytes, start, end) => {

@@ -10,8 +10,10 @@ import { RemotingClient } from '../../remoting/mod.ts';
 import { nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { ASYNC } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
+import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { pullHeader } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
+import { MasterLink } from '../replication/master-link.ts';
 
 const { PULL_NOT_FOUND, PULL_OFFSET_MOVED, SUCCESS } = responseCodes;
 const { PULL_MESSAGE } = brokerRequests;
@@ -66,6 +68,21 @@ test('a reader returns to the master after each lease, and gets a reset only the
   expect(await pull(master, 3)).toEqual([PULL_OFFSET_MOVED, 0, 'master']);
   expect(await pull(master, 0)).toEqual([SUCCESS, 1, 'near']);
   expect(await pull(near, 1)).toEqual([SUCCESS, 2, 'near']);
+});
+
+test('no reader is sent to a slave that was rolled back', async () => {
+  const { group, master, near, pull, simulation } = await startReader();
+  using _ = replace(
+    MasterLink.prototype,
+    'run',
+    (run) =>
+      (connection, { replicaId }) =>
+        run(connection, { replicaId }),
+  );
+  await group.stop(near);
+  await group.heal();
+  await simulation.run(5000);
+  expect(await pull(master, 1)).toEqual([SUCCESS, 2, 'master']);
 });
 
 test('new settings of a group do not prolong its lease', async () => {

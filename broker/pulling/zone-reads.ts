@@ -23,7 +23,7 @@ interface ReplicationPort {
   readonly config: BrokerConfig;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly ownId: number;
-  readonly replicas: { endOf(id: number): number };
+  readonly replicas: { canBeFenced(id: number): boolean };
   /** A slave has no members. */
   readonly core: { readonly caughtUp: { readonly members: readonly number[] } };
 }
@@ -68,8 +68,8 @@ export class ZoneReads {
     const { core, ownId, replicas } = this.#replication;
     if (this.#zoneOf(ownId) === zone) return undefined;
     for (const id of core.caughtUp.members) {
-      // A slave that has stopped does not fall behind while nothing is sent.
-      if (this.#zoneOf(id) !== zone || replicas.endOf(id) === 0) continue;
+      // It must be connected, and know zones: they came in the same version as fencing.
+      if (this.#zoneOf(id) !== zone || !replicas.canBeFenced(id)) continue;
       const leases = this.#leasesOf(queue);
       if (nowMs < (leases.get(group) ?? 0)) return undefined;
       beginLease(leases, group, nowMs);

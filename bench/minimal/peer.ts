@@ -13,12 +13,16 @@ export class Peer {
   output: Buffer = Buffer.allocUnsafeSlow(OUTPUT_BYTES);
   readonly events: ConnectionEvents;
   readonly #connection: Connection;
+  /** Former outputs. TLS reports no write as sent at once. */
+  readonly #lent: Buffer[] = [];
+  readonly #free: Buffer[] = [];
   #end = 0;
 
   constructor(connection: Connection, onFrame: OnFrame) {
     const cutter = new FrameCutter();
     this.#connection = connection;
-    this.events = { ...NO_EVENTS, onData: (bytes) => cutter.push(bytes, onFrame) };
+    const onDrain = (): void => void this.#free.push(...this.#lent.splice(0));
+    this.events = { ...NO_EVENTS, onDrain, onData: (bytes) => cutter.push(bytes, onFrame) };
   }
 
   /** Adds `head` and room for `moreBytes` to the output; returns where `head` begins. */
@@ -33,7 +37,9 @@ export class Peer {
   readonly #flush = (): void => {
     const isSent = this.#connection.write(this.output.subarray(0, this.#end));
     this.#end = 0;
-    if (!isSent) this.output = Buffer.allocUnsafeSlow(OUTPUT_BYTES);
+    if (isSent) return;
+    this.#lent.push(this.output);
+    this.output = this.#free.pop() ?? Buffer.allocUnsafeSlow(OUTPUT_BYTES);
   };
 }
 

@@ -41,6 +41,7 @@ export function brokerProgram(
   };
 }
 
+/** @public Lives ask each version through its module. */
 export function isBrokerSetting(line: string): boolean {
   return Object.hasOwn(brokerSchema.options, line.slice(0, line.indexOf('=')));
 }

@@ -45,6 +45,8 @@ export class GroupClient {
   /** The pull of a running consumer, which need not go to the master. */
   pullNext = (topic: string, offset: number): Promise<Command | undefined> =>
     this.pull(topic, offset);
+  /** Whether the master may cut its commits, because it cannot know from which log they are. */
+  mayBeSetBack: () => boolean = () => false;
 
   constructor(runtime: Runtime, brokers: () => readonly string[]) {
     this.runtime = runtime;

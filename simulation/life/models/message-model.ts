@@ -13,6 +13,7 @@ const REPEAT_MS = 100;
 interface Commit {
   readonly offset: number;
   readonly atMs: number;
+  readonly mayBeCut: boolean;
 }
 
 export class MessageModel implements Model {
@@ -99,14 +100,15 @@ export class MessageModel implements Model {
         ...place,
         commitOffset: offset,
       });
+      const mayBeCut = client.mayBeSetBack();
       if (answer === undefined) hasFailed = true;
-      else this.#commits.push({ offset, atMs: clock.monotonicMs() });
+      else this.#commits.push({ offset, atMs: clock.monotonicMs(), mayBeCut });
     }
   }
 
   #checkCommitted(offset: number): void {
     const commits = this.#commits;
-    const safe = this.hasJournal ? safeOffsetOf(commits) : -1;
+    const safe = this.hasJournal ? safeOffsetOf(commits.filter((one) => !one.mayBeCut)) : -1;
     if (offset > this.queue.next) {
       this.#complain(`${this.queue.topic}: the group skips to ${offset}`);
     }

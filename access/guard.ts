@@ -8,8 +8,10 @@ import { Failure, METADATA_JOURNAL_TOPIC } from '../protocol/mod.ts';
 import { type Address, type Facts, formatAddress } from '../runtime/mod.ts';
 import { Audit, type AuditParts } from './audit.ts';
 import { findUnmetNeed, parsePerson } from './person.ts';
+import type { KnownUser } from './roles.ts';
 import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
 import { type AccessSettings, listOf } from './settings.ts';
+import { describeBounds, withinTenant } from './tenant-bounds.ts';
 
 export interface Attempt {
   /** The name of the request, and the name by which whitelists know it. */
@@ -18,7 +20,7 @@ export interface Attempt {
   readonly remote: Address;
   /** The user that it claims to be; empty if it claims none. */
   readonly userName: string;
-  readonly user: StoredUser | undefined;
+  readonly user: KnownUser | undefined;
   readonly isSignedWith: (password: string) => boolean;
   /** Why this user may not make the request, whatever its rules say. */
   readonly forbidden?: string | undefined;
@@ -40,6 +42,10 @@ export interface GuardParts extends AuditParts {
 
 const NAME_SHOWN_MAX = 128;
 const RESOURCES_SHOWN_MAX = 20;
+const OF_TENANT_ADMINS = {
+  policyType: 'Default',
+  entries: [{ resource: '*', actions: ['All'], decision: 'Allow' }],
+};
 const compiled = new WeakMap<StoredUser, readonly Rule[]>();
 
 /** Rights are checked when a request arrives, so with authentication none may wait for long. */
@@ -158,17 +164,31 @@ export function isEverPermitted(user: StoredUser | undefined, need: Need): boole
   const rules = compiledRulesOf(user)
     .filter(({ isAllowed, sources }) => isAllowed || sources.length === 0)
     .map((rule) => (rule.sources.length === 0 ? rule : { ...rule, sources: [] }));
-  return findRule(rules, need, '')?.isAllowed === true;
+  const open = openPartOf(user, need);
+  return open !== undefined && findRule(rules, open, '')?.isAllowed === true;
 }
 
 /** The rule that decides what a user needs; without one, it is denied. */
-function findRuleOf(user: StoredUser, need: Need, host: string): Rule | undefined {
-  return findRule(compiledRulesOf(user), need, host);
+export function findRuleOf(user: KnownUser, need: Need, host: string): Rule | undefined {
+  const open = openPartOf(user, need);
+  return open && findRule(compiledRulesOf(user), open, host);
+}
+
+function openPartOf({ bounds, tenant }: KnownUser, need: Need): Need | undefined {
+  return tenant === undefined ? need : withinTenant(bounds, need);
+}
+
+export function whyNoRule(user: KnownUser | undefined, need: Need): string {
+  if (user === undefined || openPartOf(user, need)) return 'no matched policies';
+  const expected = user.bounds ? describeBounds(user.bounds) : 'there is no such tenant';
+  return `it is outside of tenant ${user.tenant}: ${expected}`;
 }
 
 function compiledRulesOf(user: StoredUser): readonly Rule[] {
   let rules = compiled.get(user);
-  if (rules === undefined) compiled.set(user, (rules = rulesOf(user.policies)));
+  if (rules !== undefined) return rules;
+  const isAdmin = user.tenant !== undefined && user.isTenantAdmin;
+  compiled.set(user, (rules = rulesOf([...user.policies, ...(isAdmin ? [OF_TENANT_ADMINS] : [])])));
   return rules;
 }
 
@@ -202,7 +222,7 @@ function whyDenied({ userName, user, needs, remote: { host } }: Attempt): string
   for (const need of needs()) {
     const rule = user && findRuleOf(user, need, host);
     if (rule?.isAllowed === true) continue;
-    const why = rule === undefined ? 'no matched policies' : 'the decision is deny';
+    const why = rule === undefined ? whyNoRule(user, need) : 'the decision is deny';
     const resource = need.isUnnamed
       ? 'the topic of this message'
       : `${need.type}:${shown(need.name)}`;

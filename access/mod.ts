@@ -3,10 +3,16 @@ export { type AuditParts, accessMetrics, showAccessMetrics } from './audit.ts';
 export { ConfiguredUsers, ownCredentialsOf } from './configured-users.ts';
 export { ConnectionQuota, type CountedConnection } from './connection-quota.ts';
 export { FastCheck } from './fast-check.ts';
-export { isEverPermitted, isOpenToAll, waitMsMaxOf } from './guard.ts';
+export { findRuleOf, isEverPermitted, isOpenToAll, waitMsMaxOf, whyNoRule } from './guard.ts';
 export { needsOf, type RetryOwnersPort, topicNeed } from './needs.ts';
 export { formatPerson } from './person.ts';
-export { clientFieldsOf, configuredAccess, RemotingGuard } from './remoting-guard.ts';
+export {
+  clientFieldsOf,
+  configuredAccess,
+  findAdministered,
+  RemotingGuard,
+} from './remoting-guard.ts';
 export { hasRole, type KnownUser, mayReadPasswords } from './roles.ts';
 export { choose, findRule, type Need, needOf, policyTypeOf, resourceOf, rulesOf } from './rules.ts';
 export { listOf, proxySendersOf } from './settings.ts';
+export { GRANT_ACTIONS, ownedPartOf, ownsName, whyOutside } from './tenant-bounds.ts';

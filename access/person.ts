@@ -21,15 +21,20 @@ export interface NamedPerson {
 const FIELD_LENGTH_MAX = 262_144;
 const NEEDS_MAX = 100;
 
-/** `allowed` has actions, such as `Get,List`, with their resources. The result is ASCII. */
+/**
+ * `allowed` has actions, such as `Get,List`, with their resources. The person manages the users and
+ * grants of the tenant `administered`, and no others. The result is ASCII.
+ */
 export function formatPerson(
   name: string,
   allowed: Readonly<Record<string, readonly string[]>>,
+  administered?: string,
 ): string {
   const parts = Object.entries(allowed).map(([actions, resources]): [string, string] => [
     actions,
     resources.join(' '),
   ]);
+  if (administered !== undefined) parts.unshift(['tenant', administered]);
   return new URLSearchParams([['name', name], ...parts]).toString();
 }
 
@@ -43,12 +48,16 @@ export function parsePerson(field: string): NamedPerson {
   }
   const parts = new URLSearchParams(field);
   const entries = [...parts].flatMap(([key, resources]) => {
-    if (key === 'name' || resources === '') return [];
+    if (key === 'name' || key === 'tenant' || resources === '') return [];
     // There are eight actions.
     const actions = key.slice(0, 64).split(',', 8);
     return resources.split(' ').map((resource) => ({ resource, actions, decision: 'Allow' }));
   });
   return { name: parts.get('name') ?? '', rules: rulesOf([{ entries }]) };
+}
+
+export function findTenantOfPerson(field = ''): string | undefined {
+  return new URLSearchParams(field.slice(0, FIELD_LENGTH_MAX)).get('tenant') ?? undefined;
 }
 
 /** The first need that the person's rules do not allow. */

@@ -17,7 +17,7 @@ import { showAccessMetrics } from './audit.ts';
 import { ConfiguredUsers } from './configured-users.ts';
 import { type Attempt, Guard, type GuardParts } from './guard.ts';
 import { type NeedContext, needsOf } from './needs.ts';
-import { actionsOfPerson } from './person.ts';
+import { actionsOfPerson, findTenantOfPerson } from './person.ts';
 import { whyForbidden } from './roles.ts';
 
 export interface RemotingGuardParts extends GuardParts, NeedContext {
@@ -29,6 +29,13 @@ type Known = Pick<Attempt, 'request' | 'listedAs' | 'isChange'> & { readonly row
 export type FindUser = (name: string) => StoredUser | undefined;
 
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
+/** Noted at the check, because the caller may be changed or deleted before its request is served. */
+const administered = new WeakMap<Command, string>();
+
+/** The tenant within which the handler of a request with `isForTenants` must stay, if there is one. */
+export function findAdministered(command: Command): string | undefined {
+  return administered.get(command);
+}
 
 export function clientFieldsOf(userName: string, remote: Address): Record<string, string> {
   return { [CLIENT_USER]: userName, [CLIENT_ADDRESS]: formatAddress(remote) };
@@ -107,7 +114,8 @@ export class RemotingGuard {
     }
     const { request, row, listedAs, isChange } = known;
     if (row.actions === undefined) return undefined;
-    const needs = () => needsOf(request, row, command, this.#context);
+    const isByAdmin = row.isForTenants === true && noteAdministered(command, user);
+    const needs = () => (isByAdmin ? [] : needsOf(request, row, command, this.#context));
     return this.guard.check({
       request,
       listedAs,
@@ -128,9 +136,17 @@ export class RemotingGuard {
   #findPerson({ request, row }: Known, command: Command): Attempt['person'] {
     const field = command.fields[PERSON];
     if (field === undefined) return undefined;
+    if (row.isForTenants && findTenantOfPerson(field)) return { field, needs: () => [] };
     const actions = actionsOfPerson(request, row, command);
     return { field, needs: () => needsOf(request, { ...row, actions }, command, this.#context) };
   }
+}
+
+/** Returns whether the user itself administers a tenant. A person can only narrow its rights. */
+function noteAdministered(command: Command, user: StoredUser | undefined): boolean {
+  const tenant = user?.tenant ?? findTenantOfPerson(command.fields[PERSON]);
+  if (tenant !== undefined) administered.set(command, tenant);
+  return user?.tenant !== undefined && user.isTenantAdmin === true;
 }
 
 function subjectOf({ fields }: Command): string | undefined {

@@ -1,5 +1,5 @@
 /** What the servers' own users may do. They are Super users, except for what is stated here. */
-import type { StoredUser } from '../protocol/bodies/mod.ts';
+import type { StoredUser, TenantInfo } from '../protocol/bodies/mod.ts';
 import type { brokerRequests, RequestRow, ServerRole } from '../protocol/mod.ts';
 
 export interface KnownUser extends StoredUser {
@@ -7,6 +7,8 @@ export interface KnownUser extends StoredUser {
   readonly role?: ServerRole | 'any';
   /** The option that defines the user, if no request may change it. */
   readonly fixedBy?: string;
+  /** The tenant that `tenant` names. While this server lacks it, the user reaches nothing. */
+  readonly bounds?: TenantInfo | undefined;
 }
 
 /** What a proxy asks brokers for itself, beside the requests that it passes on. */

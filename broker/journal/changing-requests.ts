@@ -44,6 +44,9 @@ const changes: { readonly [N in keyof BrokerHandlers]: Kind } = {
   AUTH_UPDATE_ACL: 'admin',
   AUTH_DELETE_ACL: 'admin',
   AUTH_FORGET_BROKER_GROUP: 'admin',
+  AUTH_PUT_TENANT: 'admin',
+  AUTH_DELETE_TENANT: 'admin',
+  AUTH_PUT_GRANT: 'admin',
   LOCK_BATCH_MQ: 'lock',
   UPDATE_CONSUMER_OFFSET: 'commit',
 };

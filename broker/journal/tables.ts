@@ -9,11 +9,12 @@ import type { RequestModes } from '../clients/request-modes.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import { Changes } from '../metadata/recent-changes.ts';
+import type { UsersTable } from '../metadata/users-table.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
 import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
-import type { Users, UsersTable } from '../users/users.ts';
+import type { Users } from '../users/users.ts';
 
 export const TIMERS_KEY = 'checkpoint';
 const TIMERS_IDLE_MS = 60_000;
@@ -65,6 +66,7 @@ export function tablesOf(parts: TableParts) {
     },
     offsets,
     locks,
+    tenants: usersTable(users, users.tables.tenants),
     deletedUsers: usersTable(users, users.tables.deletedUsers),
     users: usersTable(users, users.tables.users),
     brokerGroups: usersTable(users, users.tables.brokerGroups),

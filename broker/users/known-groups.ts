@@ -5,7 +5,7 @@
  */
 import type { KnownGroup } from '../../protocol/bodies/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { UsersTable } from './users.ts';
+import type { UsersTable } from '../metadata/users-table.ts';
 
 /** Further groups get the users too, but are not missed when they are down. */
 const GROUPS_MAX = 4096;

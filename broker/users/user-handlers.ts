@@ -1,5 +1,12 @@
 /** Requests about users and their access rules. */
-import { choose, policyTypeOf, resourceOf, rulesOf } from '../../access/mod.ts';
+import {
+  choose,
+  findAdministered,
+  type KnownUser,
+  policyTypeOf,
+  resourceOf,
+  rulesOf,
+} from '../../access/mod.ts';
 import {
   type AclInfo,
   aclInfo,
@@ -19,6 +26,8 @@ import type { Handlers } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
+import { requireAdministered, requireFitsTenant, rulesBytesOf } from '../tenants/members.ts';
+import { tenantHandlers } from '../tenants/tenant-handlers.ts';
 import type { UserSharing } from './user-sharing.ts';
 import type { Users } from './users.ts';
 import {
@@ -66,7 +75,11 @@ export function userHandlers(parts: UserParts): UserHandlers {
           `Cannot create the user: expected ${expected} as its name`,
         );
       }
-      return save(parts, command, username, () => created(parts, username, userInfo.decode(body)));
+      return save(parts, command, username, () => {
+        const settings = userInfo.decode(body);
+        const tenant = settings.tenant ?? findAdministered(command);
+        return created(parts, username, { ...settings, tenant });
+      });
     },
 
     AUTH_UPDATE_USER: ({ header: { username }, body, command }) =>
@@ -81,15 +94,20 @@ export function userHandlers(parts: UserParts): UserHandlers {
       save(parts, command, username, () => ({ user: undefined })),
 
     AUTH_GET_USER: ({ header: { username }, command }) => {
-      const user = users.find(username);
+      const user = findShown(users, command, username);
       if (user === undefined) return {};
       const isTold = users.tellsPassword(parts.config, user, command);
       const { password, otherPassword } = isTold ? user : ({} as UserInfo);
-      return { body: userInfo.encode({ ...infoOf(username, user), password, otherPassword }) };
+      const bounds = user.bounds && { ...user.bounds, given: [] };
+      return {
+        body: userInfo.encode({ ...infoOf(username, user), bounds, password, otherPassword }),
+      };
     },
 
-    AUTH_LIST_USER: ({ header: { filter = '' } }) => ({
-      body: userList.encode(matching(users, filter).map(([name, user]) => infoOf(name, user))),
+    AUTH_LIST_USER: ({ header: { filter = '' }, command }) => ({
+      body: userList.encode(
+        matching(users, command, filter).map(([name, user]) => infoOf(name, user)),
+      ),
     }),
 
     AUTH_LIST_BROKER_GROUPS: () => ({ body: brokerGroupList.encode(sharing.groups.names()) }),
@@ -104,6 +122,7 @@ export function userHandlers(parts: UserParts): UserHandlers {
     COPY_USERS: ({ header }) => ({ body: sharing.answer(header) }),
 
     ...ruleHandlers(parts),
+    ...tenantHandlers(parts),
   };
 }
 
@@ -160,13 +179,13 @@ function ruleHandlers(
       });
     },
 
-    AUTH_GET_ACL: ({ header: { subject } }) => {
-      const policies = users.find(nameIn(subject))?.policies ?? [];
+    AUTH_GET_ACL: ({ header: { subject }, command }) => {
+      const policies = findShown(users, command, nameIn(subject))?.policies ?? [];
       return policies.length === 0 ? {} : { body: aclInfo.encode({ subject, policies }) };
     },
 
-    AUTH_LIST_ACL: ({ header: { subjectFilter = '', resourceFilter = '' } }) => {
-      const all = matching(users, '').map(
+    AUTH_LIST_ACL: ({ header: { subjectFilter = '', resourceFilter = '' }, command }) => {
+      const all = matching(users, command, '').map(
         ([name, { policies }]): AclInfo => ({
           subject: SUBJECT + name,
           policies: filtered(policies, ({ resource }) => resource.includes(resourceFilter)),
@@ -193,7 +212,7 @@ async function save(
     isStored: users.stored.has(name),
   };
   await sharing.catchUp('change');
-  const { user, named = [] } = decide();
+  const { user, named = [] } = decideWithinTenant(users, command, name, decide);
   requireChangeable(parts, atArrival, name, user);
   const stored = users.stateOf(name);
   const initial = stored.user === undefined && stored.deleted === 0 && users.findInitial(name);
@@ -206,6 +225,23 @@ async function save(
   users.set(name, state);
   await metadata.saved();
   return {};
+}
+
+function decideWithinTenant(
+  users: Users,
+  command: Command,
+  name: string,
+  decide: () => Change,
+): Change {
+  const tenant = findAdministered(command);
+  if (tenant !== undefined) requireAdministered(users, tenant, name);
+  const change = decide();
+  if (change.user === undefined) return change;
+  if (tenant !== undefined && change.user.tenant !== tenant) {
+    refuse(`change user ${name}`, `it must stay in tenant ${tenant}`);
+  }
+  requireFitsTenant(users, name, change.user);
+  return change;
 }
 
 function requireChangeable(
@@ -239,6 +275,7 @@ function changed(user: StoredUser, changes: UserInfo): StoredUser {
     refuse('use the password', `expected 1 to ${PASSWORD_LENGTH_MAX} characters`);
   }
   return {
+    ...changedMembership(user, changes),
     otherPassword,
     password,
     policies: user.policies,
@@ -246,6 +283,13 @@ function changed(user: StoredUser, changes: UserInfo): StoredUser {
     userStatus: choose('status', changes.userStatus ?? user.userStatus, ['enable', 'disable']),
     userType: choose('user type', changes.userType ?? user.userType, ['Normal', 'Super']),
   };
+}
+
+/** An administrator that leaves its tenant does not become that of the next one. */
+function changedMembership(user: StoredUser, changes: UserInfo) {
+  const tenant = (changes.tenant ?? user.tenant) || undefined;
+  const staysAdmin = tenant === user.tenant && user.isTenantAdmin;
+  return { tenant, isTenantAdmin: (changes.isTenantAdmin ?? staysAdmin) || undefined };
 }
 
 function changedQuota(quota: Quota | undefined, changes: Quota | undefined): Quota | undefined {
@@ -303,27 +347,32 @@ function requireRoom(users: Users, name: string, policies: readonly Policy[]): v
   const { ofUser, inAll } = RULES_BYTES_MAX;
   const own = JSON.stringify(policies).length;
   let all = own;
-  for (const [other, user] of users.stored) if (other !== name) all += sizeOf(user);
+  for (const [other, user] of users.stored) if (other !== name) all += rulesBytesOf(user);
   if (own <= ofUser && all <= inAll) return;
   const reason = `a user may have ${ofUser} bytes of rules, and all users ${inAll}. Use prefixes`;
   refuse('add the rules', reason);
 }
 
-const sizes = new WeakMap<StoredUser, number>();
-
-function sizeOf(user: StoredUser): number {
-  const size = sizes.get(user) ?? JSON.stringify(user.policies).length;
-  sizes.set(user, size);
-  return size;
+/** The administrators of a tenant see only its users. */
+function findShown(users: Users, command: Command, name: string): KnownUser | undefined {
+  const [user, tenant] = [users.find(name), findAdministered(command)];
+  return tenant === undefined || user?.tenant === tenant ? user : undefined;
 }
 
-function matching(users: Users, filter: string): (readonly [string, StoredUser])[] {
-  const names = users.names().filter((name) => name.includes(filter));
+function matching(
+  users: Users,
+  command: Command,
+  filter: string,
+): (readonly [string, StoredUser])[] {
+  const names = users
+    .names()
+    .filter((one) => one.includes(filter) && findShown(users, command, one));
   return names.map((name) => [name, requireUser(users, name)]);
 }
 
-function infoOf(username: string, { quota, userStatus, userType }: StoredUser): UserInfo {
-  return { username, quota, userStatus, userType };
+function infoOf(username: string, user: StoredUser): UserInfo {
+  const { isTenantAdmin, quota, tenant, userStatus, userType } = user;
+  return { username, isTenantAdmin, quota, tenant, userStatus, userType };
 }
 
 function nameIn(subject: string): string {

@@ -210,10 +210,12 @@ export class UserSharing {
     throw new Failure('NoPermission', `Cannot decrypt its answer: expected the same ${same}`);
   }
 
-  #take(group: string, source: Source, { brokerGroups, states, ...last }: UserChanges): void {
+  #take(group: string, source: Source, changes: UserChanges): void {
+    const { brokerGroups, states, tenants, ...last } = changes;
     const { runtime, users } = this.#parts;
     const differing: string[] = [];
     for (const [name, known] of brokerGroups) this.groups.merge(name, known);
+    if (tenants) users.tenants.merge(tenants);
     for (const [name, theirs] of states) {
       const merged = merge(users.stateOf(name), theirs);
       users.set(name, merged);

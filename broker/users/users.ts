@@ -12,6 +12,8 @@ import {
   knownGroup,
   type StoredUser,
   storedUser,
+  type TenantEntry,
+  tenantEntry,
   type UserChanges,
   type UserState,
   type UserTable,
@@ -23,20 +25,29 @@ import {
   isSignedWith,
   roleCredentials,
 } from '../../protocol/mod.ts';
-import { changeState } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { Changes } from '../metadata/recent-changes.ts';
+import { UsersTable } from '../metadata/users-table.ts';
+import { Tenants } from '../tenants/tenants.ts';
 
 /** The oldest deletion is dropped. A group that was down since before it brings that user back. */
 const DELETIONS_MAX = 10_000;
 /** An answer to another group ends after this. */
 const PAGE_BYTES = 256 * 1024;
+/** Precedes the key of a tenant or grant in the list of changes. No name of a user has it. */
+const TENANT_MARK = '\0';
 
 export class Users {
   isUnsaved = false;
   /** Called when the journal has changed an entry. */
   onJournalChange = (): void => undefined;
+  readonly tenants: Tenants = new Tenants((key) => {
+    this.isUnsaved = true;
+    this.#bounded = new WeakMap();
+    this.#changes.delete(TENANT_MARK + key);
+    if (this.tenants.table.entries.has(key)) this.#changes.set(TENANT_MARK + key, ++this.#position);
+  });
   readonly tables = {
+    tenants: this.tenants.table,
     users: new UsersTable<StoredUser>(
       (user) => storedUser.encode(user).toString(),
       (name) => this.#noteChange(name),
@@ -52,6 +63,7 @@ export class Users {
   /** The position of the last change of each name, in ascending order. */
   readonly #changes = new Map<string, number>();
   #position = 0;
+  #bounded = new WeakMap<StoredUser, KnownUser>();
 
   constructor(configured: ConfiguredUsers) {
     this.#configured = configured;
@@ -66,9 +78,18 @@ export class Users {
     return this.#configured.find(this.#configured.own?.accessKey ?? '')?.role === 'any';
   }
 
+  /** A new object after each change of the user or of its tenant. */
   find(name: string): KnownUser | undefined {
     const configured = this.#configured.find(name);
-    return configured?.fixedBy === undefined ? (this.#stored.get(name) ?? configured) : configured;
+    const stored = configured?.fixedBy === undefined ? this.#stored.get(name) : undefined;
+    if (stored?.tenant === undefined) return stored ?? configured;
+    let user = this.#bounded.get(stored);
+    if (user === undefined) {
+      // Another group may have made it Super while it joined the tenant here.
+      user = { ...stored, userType: 'Normal', bounds: this.tenants.all.get(stored.tenant) };
+      this.#bounded.set(stored, user);
+    }
+    return user;
   }
 
   /** The user of `initAuthenticationUser`, which counts while none of its name is stored. */
@@ -144,33 +165,41 @@ export class Users {
     deletedUsers.set(oldest, undefined);
   }
 
-  changesAfter(start: number): Pick<UserChanges, 'states' | 'position' | 'hasMore'> {
-    const states = new Map<string, UserState>();
+  changesAfter(start: number): Pick<UserChanges, 'states' | 'tenants' | 'position' | 'hasMore'> {
+    const page = { states: new Map<string, UserState>(), tenants: new Map<string, TenantEntry>() };
     let bytes = 0;
     for (const [name, position] of start === this.#position ? [] : this.#changes) {
       if (position <= start) continue;
-      const state = this.stateOf(name);
-      states.set(name, state);
-      bytes += name.length + (state.user === undefined ? 0 : storedUser.encode(state.user).length);
-      if (bytes > PAGE_BYTES) return { states, position, hasMore: true };
+      const entry = name.startsWith(TENANT_MARK) && this.tenants.table.entries.get(name.slice(1));
+      if (entry) {
+        page.tenants.set(name.slice(1), entry);
+        bytes += name.length + tenantEntry.encode(entry).length;
+      } else {
+        const state = this.stateOf(name);
+        page.states.set(name, state);
+        bytes += name.length + (state.user ? storedUser.encode(state.user).length : 0);
+      }
+      if (bytes > PAGE_BYTES) return { ...page, position, hasMore: true };
     }
-    return { states, position: this.#position, hasMore: false };
+    return { ...page, position: this.#position, hasMore: false };
   }
 
-  load({ brokerGroups, deletedUsers, users }: UserTable): void {
+  load({ brokerGroups, deletedUsers, tenants, users }: UserTable): void {
     const { isUnsaved, tables } = this;
     for (const [name, group] of brokerGroups ?? []) tables.brokerGroups.set(name, group);
     for (const [name, version] of deletedUsers ?? []) tables.deletedUsers.set(name, version);
+    for (const [key, entry] of tenants ?? []) tables.tenants.set(key, entry);
     for (const [name, user] of users) tables.users.set(name, user);
     this.isUnsaved = isUnsaved;
   }
 
   toBody(): UserTable {
-    const { brokerGroups, deletedUsers } = this.tables;
+    const { brokerGroups, deletedUsers, tenants } = this.tables;
     // Copies, because a save takes several turns, and a user must not be saved without its deletion.
     return {
       brokerGroups: brokerGroups.entries,
       deletedUsers: new Map(deletedUsers.entries),
+      tenants: tenants.entries.size > 0 ? new Map(tenants.entries) : undefined,
       users: new Map(this.#stored),
     };
   }
@@ -180,36 +209,5 @@ export class Users {
     this.isUnsaved = true;
     this.#changes.delete(name);
     if (user !== undefined || deleted > 0) this.#changes.set(name, ++this.#position);
-  }
-}
-
-/** One of the tables of the file. Each is a table of the journal too. */
-export class UsersTable<V> {
-  readonly changes = new Changes();
-  readonly #entries = new Map<string, V>();
-  readonly #textOf: (value: V) => string;
-  readonly #onSet: (key: string) => void;
-
-  constructor(textOf: (value: V) => string, onSet: (key: string) => void) {
-    this.#textOf = textOf;
-    this.#onSet = onSet;
-  }
-
-  get entries(): ReadonlyMap<string, V> {
-    return this.#entries;
-  }
-
-  /** Undefined removes the key. Returns whether anything has changed. */
-  set(key: string, value: V | undefined): boolean {
-    const old = this.#entries.get(key);
-    const hasBoth = old !== undefined && value !== undefined;
-    if (old === value || (hasBoth && this.#textOf(old) === this.#textOf(value))) return false;
-    changeState(() => {
-      if (value === undefined) this.#entries.delete(key);
-      else this.#entries.set(key, value);
-      this.#onSet(key);
-      this.changes.note(key);
-    });
-    return true;
   }
 }

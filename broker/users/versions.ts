@@ -18,7 +18,15 @@ type Parts = Map<string, unknown>;
 const CREATED = 'created';
 /** The version of a value from `initAuthenticationUser`. It replaces no stored value. */
 const INITIAL = 0;
-const SETTINGS = ['otherPassword', 'password', 'userStatus', 'userType'] as const;
+/** An older broker drops the values of these and keeps their versions, so a value wins a tie. */
+const NEWER_SETTINGS = ['isTenantAdmin', 'tenant'] as const;
+const SETTINGS = [
+  'otherPassword',
+  'password',
+  'userStatus',
+  'userType',
+  ...NEWER_SETTINGS,
+] as const;
 /** For the names of a user's removed rules: twice what its rules may take. The oldest are dropped. */
 const REMOVED_BYTES_MAX = 512 * 1024;
 
@@ -66,12 +74,18 @@ function mergeParts(own: StoredUser | undefined, other: StoredUser): StoredUser 
   const versions = new Map(own?.versions);
   for (const [part, version] of other.versions ?? []) {
     const lead = version - (versions.get(part) ?? 0);
-    const wins = lead === 0 ? textOf(offered, part) < textOf(parts, part) : lead > 0;
+    const wins = lead === 0 ? winsTie(part, offered, parts) : lead > 0;
     if (version === INITIAL ? own !== undefined : !wins) continue;
     versions.set(part, version);
     parts.set(part, offered.get(part));
   }
   return userOf(parts, versions);
+}
+
+function winsTie(part: string, offered: Parts, own: Parts): boolean {
+  const lead = Number(offered.get(part) !== undefined) - Number(own.get(part) !== undefined);
+  if (lead !== 0 && NEWER_SETTINGS.some((name) => name === part)) return lead > 0;
+  return textOf(offered, part) < textOf(own, part);
 }
 
 /** The names of the parts that have a value. */

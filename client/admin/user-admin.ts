@@ -4,8 +4,13 @@ import {
   aclInfo,
   aclList,
   brokerGroupList,
+  type Grant,
   type Policy,
   type StoredUser,
+  type TenantChange,
+  type TenantInfo,
+  tenantChange,
+  tenantList,
   USER_QUOTAS,
   type UserInfo,
   userInfo,
@@ -18,7 +23,7 @@ import { type StartArguments, withRuntime } from '../session/start-arguments.ts'
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
 
 /** Members that are left out keep their values. An empty `otherPassword` or a quota of 0 removes it. */
-export type UserSettings = Omit<UserInfo, 'username'>;
+export type UserSettings = Omit<UserInfo, 'username' | 'bounds'>;
 
 export class UserAdmin implements AsyncDisposable {
   readonly #calls: DirectCalls;
@@ -103,28 +108,39 @@ export class UserAdmin implements AsyncDisposable {
     if (user.body.length === 0) return undefined;
     const header = { subject: `User:${username}` };
     const acl = await this.#calls.ask(address, AUTH_GET_ACL, { what, header });
-    const {
-      password = '',
-      otherPassword,
-      quota,
-      userType = 'Normal',
-      userStatus = 'enable',
-    } = userInfo.decode(user.body);
+    const { bounds: _bounds, username: _name, ...settings } = userInfo.decode(user.body);
+    const { password = '', userType = 'Normal', userStatus = 'enable' } = settings;
     const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
-    return { password, otherPassword, quota, userType, userStatus, policies };
+    return { ...settings, password, userType, userStatus, policies };
   }
 
-  /** Creates or changes a user, so that it has these settings and exactly these rules. */
+  /**
+   * Creates or changes a user, so that it has these settings and exactly these rules. Without `tenant`
+   * it stays in its tenant, and with an empty one it leaves.
+   */
   async putUser(address: string, username: string, user: StoredUser): Promise<void> {
     const { policies, otherPassword = '', ...given } = user;
     const quota = Object.fromEntries(USER_QUOTAS.map((name) => [name, user.quota?.[name] ?? 0]));
     const settings = { ...given, otherPassword, quota };
     const before = await this.findUser(address, username);
-    if (before === undefined) await this.createUser(address, username, settings);
-    else await this.updateUser(address, username, settings);
+    // A user can join a tenant only with rules that fit there.
+    const joins = before !== undefined && Boolean(user.tenant) && user.tenant !== before.tenant;
+    const first = joins ? { ...settings, tenant: '', isTenantAdmin: false } : settings;
+    if (before === undefined) await this.createUser(address, username, first);
+    else await this.updateUser(address, username, first);
+    await this.#replaceRules(address, username, before?.policies ?? [], policies);
+    if (joins) await this.updateUser(address, username, settings);
+  }
+
+  async #replaceRules(
+    address: string,
+    username: string,
+    before: readonly Policy[],
+    policies: readonly Policy[],
+  ): Promise<void> {
     const wanted = keysOf(policies);
     if (wanted.length > 0) await this.putRules(address, username, policies);
-    const removed = keysOf(before?.policies ?? []).filter(
+    const removed = keysOf(before).filter(
       (old) =>
         !wanted.some(
           ({ resource, policyType }) => resource === old.resource && policyType === old.policyType,
@@ -176,21 +192,46 @@ export class UserAdmin implements AsyncDisposable {
 
   async #findBrokerGroups(address: string): Promise<readonly string[] | undefined> {
     const request = { what: 'list the broker groups', header: {} };
-    try {
-      const row = brokerRequests.AUTH_LIST_BROKER_GROUPS;
-      return brokerGroupList.decode((await this.#calls.ask(address, row, request)).body);
-    } catch (error) {
-      if (error instanceof RemoteRefusal && error.failure === 'RequestNotSupported') {
-        return undefined;
-      }
-      throw error;
-    }
+    const asked = this.#calls.ask(address, brokerRequests.AUTH_LIST_BROKER_GROUPS, request);
+    const answer = await asked.catch(ignoreUnsupported);
+    return answer && brokerGroupList.decode(answer.body);
   }
 
   /** For a group that is gone for good. */
   async forgetBrokerGroup(address: string, group: string): Promise<void> {
     const request = { what: `forget broker group "${group}"`, header: { subject: group } };
     await this.#calls.ask(address, brokerRequests.AUTH_FORGET_BROKER_GROUP, request);
+  }
+
+  /** Creates the tenant if it is missing. */
+  async putTenant(address: string, name: string, change: TenantChange): Promise<void> {
+    await this.#calls.ask(address, brokerRequests.AUTH_PUT_TENANT, {
+      what: `save tenant "${name}"`,
+      header: { subject: name },
+      body: tenantChange.encode(change),
+    });
+  }
+
+  /** Its topics and groups stay. */
+  async deleteTenant(address: string, name: string): Promise<void> {
+    const request = { what: `delete tenant "${name}"`, header: { subject: name } };
+    await this.#calls.ask(address, brokerRequests.AUTH_DELETE_TENANT, request);
+  }
+
+  /** RocketMQ's brokers and older ones have none. */
+  async tenants(address: string): Promise<readonly TenantInfo[]> {
+    const request = { what: 'list the tenants', header: {} };
+    const asked = this.#calls.ask(address, brokerRequests.AUTH_LIST_TENANTS, request);
+    const answer = await asked.catch(ignoreUnsupported);
+    return answer ? tenantList.decode(answer.body) : [];
+  }
+
+  /** Without actions, removes the grant. */
+  async putGrant(address: string, { actions, tenant, topic }: Grant): Promise<void> {
+    await this.#calls.ask(address, brokerRequests.AUTH_PUT_GRANT, {
+      what: `change the grant of "${topic}"`,
+      header: { subject: tenant, resource: topic, actions: actions.join(',') || undefined },
+    });
   }
 
   close(): Promise<void> {
@@ -200,6 +241,11 @@ export class UserAdmin implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+function ignoreUnsupported(error: unknown): undefined {
+  if (error instanceof RemoteRefusal && error.failure === 'RequestNotSupported') return undefined;
+  throw error;
 }
 
 function keysOf(policies: readonly Policy[]) {

@@ -11,6 +11,7 @@ import {
   whole,
 } from '../codecs/body.ts';
 import { Failure } from '../failures/failures.ts';
+import { tenantEntry, tenantInfo } from './tenants.ts';
 
 /** Only in Gantry: limits on one server. All but `connections` are for each second. */
 const quota = body({
@@ -32,11 +33,17 @@ export const USER_QUOTAS = ['connections', ...RATE_QUOTAS] as const;
 
 /** In a change, a missing member keeps its value. */
 export const userInfo = body({
+  /** Only in answers about one user: its tenant, without `given`. */
+  bounds: maybe(tenantInfo),
+  /** It has all rights within its tenant, and manages the users there. */
+  isTenantAdmin: maybe(bool),
   /** Only in Gantry: a second password that is valid too, while clients change over. */
   otherPassword: maybe(text),
   password: maybe(text),
   /** In a change, a missing limit stays and 0 removes it. */
   quota: maybe(quota),
+  /** In a change, an empty name takes the user out of its tenant. */
+  tenant: maybe(text),
   userStatus: maybe(text),
   userType: maybe(text),
   username: maybe(text),
@@ -63,10 +70,12 @@ export const aclList = codec(listOf(aclInfo));
 
 /** A user in the metadata journal and in `gantry-users.json`, so this is a disk format. */
 export const storedUser = body({
+  isTenantAdmin: maybe(bool),
   otherPassword: maybe(text),
   password: text,
   policies: listOf(policy),
   quota: maybe(quota),
+  tenant: maybe(text),
   userStatus: text,
   userType: text,
   /** Of each setting and rule; see `broker/users/versions.ts`. */
@@ -92,12 +101,14 @@ export const userChanges = body({
   position: whole,
   process: text,
   states: tableOf(userState),
+  tenants: maybe(tableOf(tenantEntry)),
 });
 export type UserChanges = BodyOf<typeof userChanges>;
 
 const users = body({
   brokerGroups: maybe(tableOf(knownGroup)),
   deletedUsers: maybe(tableOf(whole)),
+  tenants: maybe(tableOf(tenantEntry)),
   users: tableOf(storedUser),
 });
 

@@ -14,6 +14,7 @@ import {
 import { knownGroup, storedUser } from './access.ts';
 import { requestModeSetting } from './clients.ts';
 import { subscriptionGroupConfig } from './groups.ts';
+import { tenantEntry } from './tenants.ts';
 import { topicConfigAndQueueMapping } from './topics.ts';
 
 const groupSettings = body({
@@ -70,6 +71,7 @@ export const journalRecord = body({
   offsets: entriesOf(groupOffsets),
   /** The client that has locked a queue. */
   locks: entriesOf(text),
+  tenants: entriesOf(tenantEntry),
   /** The version of the deletion. */
   deletedUsers: entriesOf(whole),
   users: entriesOf(storedUser),

@@ -13,4 +13,5 @@ export * from './route.ts';
 export * from './shared-types.ts';
 export * from './slave-progress.ts';
 export * from './survey.ts';
+export * from './tenants.ts';
 export * from './topics.ts';

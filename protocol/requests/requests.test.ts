@@ -58,7 +58,7 @@ test('every code of the protocol is in a table', () => {
   ];
   const ours = [
     52_001, 52_002, 52_003, 52_004, 52_005, 52_030, 52_010, 52_011, 52_012, 52_020, 52_021, 52_040,
-    52_050, 52_060, 52_061, 52_062,
+    52_050, 52_060, 52_061, 52_062, 52_063, 52_064, 52_065, 52_066,
   ];
   const ofDledger = [51_001, 51_002];
   const known = new Set(tables.flatMap(([, table]) => [...namesByCode(table).keys()]));

@@ -30,6 +30,8 @@ export interface RequestRow {
   readonly actions?: readonly Action[];
   /** Only servers of this role may send it, not even an administrator. */
   readonly onlyFrom?: 'broker' | 'controller';
+  /** The administrators of a tenant may send it too. Its handler keeps them within that tenant. */
+  readonly isForTenants?: boolean;
   /** Servers send it to each other all the time, so the audit log leaves it out. */
   readonly isRoutine?: boolean;
   /** The sender never wants an answer. */

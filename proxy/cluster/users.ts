@@ -74,17 +74,9 @@ export class Users {
       remoting.request(address, brokerRequests.AUTH_GET_ACL, { ...common, header: { subject } }),
     ]);
     if (user.body.length === 0) return undefined;
-    const {
-      password,
-      otherPassword,
-      quota,
-      userType = '',
-      userStatus = '',
-    } = userInfo.decode(user.body);
+    const { password, userType = '', userStatus = '', ...settings } = userInfo.decode(user.body);
     if (!password) this.#untold.raise({ broker: address, user: username, remedy: REMEDY });
     const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
-    return password
-      ? { password, otherPassword, quota, userType, userStatus, policies }
-      : undefined;
+    return password ? { ...settings, password, userType, userStatus, policies } : undefined;
   }
 }

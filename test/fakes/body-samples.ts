@@ -319,6 +319,22 @@ export const bodySamples = [
     bodies.userChanges,
     '{"brokerGroups":{},"hasMore":false,"isNew":false,"position":1,"process":"p","states":{"u":{"deleted":5}}}',
   ],
+  ['tenantChange', bodies.tenantChange, '{"limits":{"topics":5},"prefixes":["t%"],"weight":2}'],
+  [
+    'tenantInfo',
+    bodies.tenantInfo,
+    '{"given":[],"limits":{},"name":"t","prefixes":["t%"],"received":[{"actions":["Sub"],"tenant":"t","topic":"u%a"}],"weight":1}',
+  ],
+  [
+    'tenantList',
+    bodies.tenantList,
+    '[{"given":[],"limits":{},"name":"t","prefixes":["t%"],"received":[],"weight":1}]',
+  ],
+  [
+    'tenantEntry',
+    bodies.tenantEntry,
+    '{"settings":{"limits":{},"prefixes":["t%"],"weight":1},"version":1}',
+  ],
   ['userTable', bodies.userTable, '{"users":{}}'],
   [
     'coldReadInfo',

@@ -1,0 +1,60 @@
+/**
+ * What the users of a tenant can reach, whatever their rules say: topics and groups with one of its
+ * prefixes, and the topics that were granted to it. Pure.
+ */
+import type { PolicyEntry, TenantInfo } from '../protocol/bodies/mod.ts';
+import { isSystemGroup, isSystemTopic } from '../protocol/mod.ts';
+import { type Need, rulesOf } from './rules.ts';
+
+export type TenantBounds = Pick<TenantInfo, 'name' | 'prefixes' | 'received'>;
+
+export const GRANT_ACTIONS = ['Pub', 'Sub', 'Get'] as const;
+
+/** Retries, dead letters and light queues belong to the tenant of the name after these marks. */
+const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
+
+/** The part of a topic's or group's name that decides its tenant; empty if no tenant can own it. */
+export function ownedPartOf(name: string): string {
+  const part = name.startsWith('%') ? name.replace(MARKS, '') : name;
+  const isShared = isSystemTopic(part) || isSystemGroup(part) || part.endsWith('_REPLY_TOPIC');
+  return isShared ? '' : part;
+}
+
+export function ownsName({ prefixes }: Pick<TenantBounds, 'prefixes'>, name: string): boolean {
+  const part = ownedPartOf(name);
+  return prefixes.some((prefix) => part.startsWith(prefix));
+}
+
+/** The need with those of its actions that are open to the tenant; undefined if none is. */
+export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need | undefined {
+  if (tenant === undefined || (need.type !== 'Topic' && need.type !== 'Group')) return undefined;
+  if (ownsName(tenant, need.name)) return need;
+  const granted = need.type === 'Topic' ? grantedActions(tenant, need.name) : [];
+  const actions = need.actions.filter((one) => granted.includes(one));
+  return actions.length === 0 ? undefined : { ...need, actions };
+}
+
+/** Why a user of the tenant may not get this rule; undefined if it may. Throws a `Failure`. */
+export function whyOutside(tenant: TenantBounds, entry: PolicyEntry): string | undefined {
+  const isInside = rulesOf([{ entries: [entry] }]).every((rule) => {
+    if (!rule.isAllowed) return true;
+    if (rule.type !== 'Topic' && rule.type !== 'Group') return false;
+    if (ownsName(tenant, rule.name)) return true;
+    const granted =
+      rule.type === 'Topic' && !rule.isPrefix ? grantedActions(tenant, rule.name) : [];
+    return rule.actions.every((one) => granted.includes(one));
+  });
+  if (isInside) return undefined;
+  const rule = `${entry.actions.join(',')} on ${entry.resource}`;
+  return `${rule} is outside of tenant ${tenant.name}: ${describeBounds(tenant)}`;
+}
+
+export function describeBounds({ prefixes }: Pick<TenantBounds, 'prefixes'>): string {
+  return `expected a topic or group that starts with ${prefixes.join(' or ')}, or a topic whose owner has granted that`;
+}
+
+function grantedActions({ received }: TenantBounds, name: string): string[] {
+  return (
+    received.find(({ topic }) => topic === name)?.actions.map((one) => one.toLowerCase()) ?? []
+  );
+}

@@ -1,0 +1,33 @@
+/** One of the tables of `gantry-users.json`. Each is a table of the journal too. */
+import { changeState } from '../../runtime/mod.ts';
+import { Changes } from './recent-changes.ts';
+
+export class UsersTable<V> {
+  readonly changes = new Changes();
+  readonly #entries = new Map<string, V>();
+  readonly #textOf: (value: V) => string;
+  readonly #onSet: (key: string) => void;
+
+  constructor(textOf: (value: V) => string, onSet: (key: string) => void) {
+    this.#textOf = textOf;
+    this.#onSet = onSet;
+  }
+
+  get entries(): ReadonlyMap<string, V> {
+    return this.#entries;
+  }
+
+  /** Undefined removes the key. Returns whether anything has changed. */
+  set(key: string, value: V | undefined): boolean {
+    const old = this.#entries.get(key);
+    const hasBoth = old !== undefined && value !== undefined;
+    if (old === value || (hasBoth && this.#textOf(old) === this.#textOf(value))) return false;
+    changeState(() => {
+      if (value === undefined) this.#entries.delete(key);
+      else this.#entries.set(key, value);
+      this.#onSet(key);
+      this.changes.note(key);
+    });
+    return true;
+  }
+}

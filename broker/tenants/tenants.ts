@@ -1,0 +1,112 @@
+/**
+ * The tenants of the cluster and the grants between them. They are stored and shared with the users
+ * (ADR 59). Each tenant and each grant has a version, and the higher one wins.
+ */
+import { ownedPartOf } from '../../access/mod.ts';
+import {
+  type Grant,
+  type TenantEntry,
+  type TenantInfo,
+  tenantEntry,
+} from '../../protocol/bodies/mod.ts';
+import { UsersTable } from '../metadata/users-table.ts';
+
+/** The oldest deletion is dropped. A group that was down since before it brings that entry back. */
+const DELETIONS_MAX = 10_000;
+
+interface Index {
+  readonly byName: ReadonlyMap<string, TenantInfo>;
+  readonly byPrefix: ReadonlyMap<string, TenantInfo>;
+  /** Of all prefixes, the longest first. */
+  readonly lengths: readonly number[];
+}
+
+export class Tenants {
+  readonly table: UsersTable<TenantEntry>;
+  /** Grows with each change, so that others can cache what they have derived. */
+  changes = 0;
+  #built: Index | undefined;
+
+  constructor(onChange: (key: string) => void) {
+    this.table = new UsersTable(textOf, (key) => {
+      this.changes++;
+      this.#built = undefined;
+      onChange(key);
+    });
+  }
+
+  /** After each change, all tenants are new objects. */
+  get all(): ReadonlyMap<string, TenantInfo> {
+    return this.#index.byName;
+  }
+
+  /** The tenant of a topic or group, also of its retries, dead letters and light queues. */
+  findOwner(name: string): TenantInfo | undefined {
+    return findOwnerIn(this.#index, name);
+  }
+
+  /** Without a value, deletes the entry. Without a time, no other group takes the change. */
+  put(key: string, value: Omit<TenantEntry, 'version'>, nowMs: number | undefined): void {
+    const before = this.table.entries.get(key)?.version ?? 0;
+    const version = nowMs === undefined ? 0 : Math.max(Math.floor(nowMs), before + 1);
+    this.table.set(key, { ...value, version });
+    this.#dropOldDeletions();
+  }
+
+  /** Takes what is newer in another broker group. */
+  merge(entries: ReadonlyMap<string, TenantEntry>): void {
+    for (const [key, theirs] of entries) {
+      const ours = this.table.entries.get(key) ?? { version: 0 };
+      const lead = theirs.version - ours.version;
+      const wins = lead === 0 ? textOf(theirs) > textOf(ours) : lead > 0;
+      if (wins && theirs.version > 0) this.table.set(key, theirs);
+    }
+    this.#dropOldDeletions();
+  }
+
+  get #index(): Index {
+    return (this.#built ??= indexOf(this.table.entries));
+  }
+
+  #dropOldDeletions(): void {
+    if (this.table.entries.size <= DELETIONS_MAX) return;
+    const deleted = [...this.table.entries].filter(([, one]) => !one.grant && !one.settings);
+    deleted.sort((one, other) => other[1].version - one[1].version || (one[0] < other[0] ? -1 : 1));
+    for (const [key] of deleted.slice(DELETIONS_MAX)) this.table.set(key, undefined);
+  }
+}
+
+export function grantKeyOf({ tenant, topic }: Omit<Grant, 'actions'>): string {
+  return `${tenant} ${topic}`;
+}
+
+function indexOf(entries: ReadonlyMap<string, TenantEntry>): Index {
+  const sorted = [...entries].sort(([one], [other]) => (one < other ? -1 : 1));
+  const tenants = sorted.flatMap(([name, { settings }]) =>
+    settings ? { ...settings, name, given: [] as Grant[], received: [] as Grant[] } : [],
+  );
+  const byName = new Map(tenants.map((one) => [one.name, one]));
+  const byPrefix = new Map(tenants.flatMap((one) => one.prefixes.map((prefix) => [prefix, one])));
+  const lengths = [...new Set(Array.from(byPrefix.keys(), ({ length }) => length))];
+  const index = { byName, byPrefix, lengths: lengths.sort((one, other) => other - one) };
+  for (const [, { grant }] of sorted) {
+    if (grant === undefined) continue;
+    byName.get(grant.tenant)?.received.push(grant);
+    byName.get(findOwnerIn(index, grant.topic)?.name ?? '')?.given.push(grant);
+  }
+  return index;
+}
+
+function findOwnerIn({ byPrefix, lengths }: Index, name: string): TenantInfo | undefined {
+  if (lengths.length === 0) return undefined;
+  const part = ownedPartOf(name);
+  for (const length of lengths) {
+    const tenant = byPrefix.get(part.slice(0, length));
+    if (tenant !== undefined) return tenant;
+  }
+  return undefined;
+}
+
+function textOf(entry: TenantEntry): string {
+  return tenantEntry.encode(entry).toString();
+}

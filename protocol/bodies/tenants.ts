@@ -1,0 +1,67 @@
+/** Tenants, which exist only in Gantry. */
+import { type BodyOf, body, codec, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
+
+/** What each limit of a tenant counts. */
+export const TENANT_LIMITS = {
+  topics: 'Topics.',
+  queues: 'Queues of its topics.',
+  groups: 'Consumer groups.',
+  liteTopics: 'Lite topics and other light queues.',
+  users: 'Users; 100 when left out.',
+  connections: 'Connections of its users.',
+  locks: 'Locks of queues.',
+  timers: 'Messages that wait for their time.',
+  storedBytes: 'Bytes of its stored messages.',
+  sendMessages: 'Messages that its users send in a second.',
+  sendBytes: 'Bytes that its users send in a second.',
+  receiveMessages: 'Messages that its users receive in a second.',
+  receiveBytes: 'Bytes that its users receive in a second.',
+} as const;
+export type TenantLimit = keyof typeof TENANT_LIMITS;
+
+/** Part of a disk format. */
+const tenantSettings = body({
+  /** By the names in `TENANT_LIMITS`. */
+  limits: tableOf(whole),
+  /** Of the names of its topics, groups and users. */
+  prefixes: listOf(text),
+  /** Its share of a busy broker, relative to other tenants. */
+  weight: whole,
+});
+export type TenantSettings = BodyOf<typeof tenantSettings>;
+
+/** A missing member or limit keeps its value, and the limit 0 removes it. */
+export const tenantChange = body({
+  limits: maybe(tableOf(whole)),
+  prefixes: maybe(listOf(text)),
+  weight: maybe(whole),
+});
+export type TenantChange = BodyOf<typeof tenantChange>;
+
+/** The users of `tenant` may get rules for these actions on a topic that it does not own. */
+const grant = body({ actions: listOf(text), tenant: text, topic: text });
+export type Grant = BodyOf<typeof grant>;
+
+export const tenantInfo = body({
+  /** Of its topics, to other tenants. */
+  given: listOf(grant),
+  limits: tableOf(whole),
+  name: text,
+  prefixes: listOf(text),
+  received: listOf(grant),
+  weight: whole,
+});
+export type TenantInfo = BodyOf<typeof tenantInfo>;
+
+export const tenantList = codec(listOf(tenantInfo));
+
+/**
+ * A disk format. The key of a tenant is its name, and that of a grant is `TENANT TOPIC`. An entry with
+ * only a version was deleted.
+ */
+export const tenantEntry = body({
+  grant: maybe(grant),
+  settings: maybe(tenantSettings),
+  version: whole,
+});
+export type TenantEntry = BodyOf<typeof tenantEntry>;

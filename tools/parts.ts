@@ -26,7 +26,8 @@ export const inside: Readonly<Record<string, Layering>> = {
       'other-brokers.ts': ['name-server-list.ts'],
       clients: ['metadata', 'config.ts', 'topics', 'filters'],
       storing: ['config.ts', 'topics'],
-      users: ['metadata', 'config.ts', 'storing'],
+      tenants: ['metadata', 'config.ts'],
+      users: ['metadata', 'config.ts', 'storing', 'tenants'],
       offsets: ['metadata', 'topics', 'clients'],
       delays: ['metadata', 'topics', 'storing'],
       'static-topics': [

@@ -104,8 +104,10 @@ export class FastCheck {
     return this.#values[CLIENT] ?? this.signerName;
   }
 
+  /** Also true for a user of a tenant. */
   get hasQuota(): boolean {
-    return (this.#signer?.quota ?? this.#client?.quota) !== undefined;
+    const user = this.#client ?? this.#signer;
+    return (this.#signer?.quota ?? user?.quota ?? user?.tenant) !== undefined;
   }
 
   /** False if a value has escapes, or is left to the guard for another reason. */

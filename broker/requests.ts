@@ -24,6 +24,7 @@ import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
 import { withSafeAnswers } from './journal/changing-requests.ts';
 import { withLightQueues } from './light-queues.ts';
+import { useHandlers } from './limits/use-handlers.ts';
 import { LiteLags } from './lite/lite-lag.ts';
 import { offsetHandlers } from './offsets/offset-handlers.ts';
 import { ackHandlers } from './pop/ack-handlers.ts';
@@ -193,6 +194,7 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
       sharing: parts.userSharing,
       metadata,
     }),
+    ...useHandlers(parts.tables.users, topics),
     ...staticTopicHandlers({ clock, config, topics, mappings, metadata, lateMessages, store }),
     ...groupHandlers({
       config,

@@ -4,6 +4,7 @@ export type {
   PopQueueState,
   StoredUser,
 } from '../protocol/bodies/mod.ts';
+export { clusterUseOf, type TenantUse } from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName, roleCredentials } from '../protocol/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';

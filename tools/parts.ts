@@ -28,6 +28,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       storing: ['config.ts', 'topics'],
       tenants: ['metadata', 'config.ts'],
       users: ['metadata', 'config.ts', 'storing', 'tenants'],
+      limits: ['topics', 'users'],
       offsets: ['metadata', 'topics', 'clients'],
       delays: ['metadata', 'topics', 'storing'],
       'static-topics': [

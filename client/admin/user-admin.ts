@@ -9,8 +9,10 @@ import {
   type StoredUser,
   type TenantChange,
   type TenantInfo,
+  type TenantUse,
   tenantChange,
   tenantList,
+  tenantUse,
   USER_QUOTAS,
   type UserInfo,
   userInfo,
@@ -224,6 +226,14 @@ export class UserAdmin implements AsyncDisposable {
     const asked = this.#calls.ask(address, brokerRequests.AUTH_LIST_TENANTS, request);
     const answer = await asked.catch(ignoreUnsupported);
     return answer ? tenantList.decode(answer.body) : [];
+  }
+
+  /** `clusterUseOf` combines the answers of all masters. */
+  async tenantUse(address: string): Promise<TenantUse> {
+    const request = { what: 'read the use of the tenants', header: {} };
+    const asked = this.#calls.ask(address, brokerRequests.GET_TENANT_USE, request);
+    const answer = await asked.catch(ignoreUnsupported);
+    return answer ? tenantUse.decode(answer.body) : new Map();
   }
 
   /** Without actions, removes the grant. */

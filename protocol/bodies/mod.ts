@@ -13,5 +13,6 @@ export * from './route.ts';
 export * from './shared-types.ts';
 export * from './slave-progress.ts';
 export * from './survey.ts';
+export * from './tenant-use.ts';
 export * from './tenants.ts';
 export * from './topics.ts';

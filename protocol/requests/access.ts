@@ -157,6 +157,15 @@ export const accessRequests = {
     request: nothing,
     response: nothing,
   },
+  GET_TENANT_USE: {
+    code: 52_080,
+    doc: 'What each tenant uses of its limits.',
+    servedBy,
+    isForTenants: true,
+    actions: ['get'],
+    request: nothing,
+    response: nothing,
+  },
   AUTH_PUT_GRANT: {
     code: 52_066,
     doc: 'Opens a topic to the users of another tenant; without actions, closes it.',

@@ -335,6 +335,7 @@ export const bodySamples = [
     bodies.tenantEntry,
     '{"settings":{"limits":{},"prefixes":["t%"],"weight":1},"version":1}',
   ],
+  ['tenantUse', bodies.tenantUse, '{"t":{"topics":5}}'],
   ['userTable', bodies.userTable, '{"users":{}}'],
   [
     'coldReadInfo',

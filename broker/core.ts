@@ -33,6 +33,7 @@ import { SendCounts } from './storing/send-counts.ts';
 import { openTables } from './tables.ts';
 import { Timers } from './timers/timers.ts';
 import { predefinedTopics } from './topics/predefined.ts';
+import { Owners } from './users/owners.ts';
 
 export interface CorePorts {
   readonly membershipPorts: MembershipPorts;
@@ -197,7 +198,7 @@ function createClients(
     // Their pulls may wait at a silent former master. A rebalance calls it, and gives that connection up.
     for (const group of consumers.all()) rebalances.changed(group);
   });
-  const producers = new Producers((userName, topic) => users.mayGetChecks(config, userName, topic));
+  const producers = new Producers(new Owners(config, users));
   const bytesMax = bufferBytesMaxOf(disk);
   const memory = new MemberMemory({ bytesMax, consumers, producers, noteRefusal });
   const locksMax = Math.floor(disk.memoryBytes / MEMORY_PER_LOCK);

@@ -271,7 +271,15 @@ async function listen(
     [brokerRequests.SEND_BATCH_MESSAGE.code, fastBatch(sending)],
     [
       brokerRequests.END_TRANSACTION.code,
-      fastEnd({ clock, config, store, role, transactions, metrics }),
+      fastEnd({
+        clock,
+        config,
+        store,
+        role,
+        transactions,
+        metrics,
+        owners: sending.producers.owners,
+      }),
     ],
     ...pullNames.map((name) => [brokerRequests[name].code, fastPull(pulling, name)] as const),
   ]);

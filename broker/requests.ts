@@ -96,11 +96,12 @@ function producerHandlers(parts: BrokerParts): BrokerHandlers {
   const { runtime, config, store, sending } = parts;
   const { role } = parts.group;
   const { transactions } = parts.delivery;
+  const { owners } = sending.producers;
   return {
     ...sendHandlers(sending),
     ...replyHandlers(sending),
     ...recallHandlers(sending),
-    ...endHandlers({ clock: runtime.clock, config, store, role, transactions }),
+    ...endHandlers({ clock: runtime.clock, config, store, role, transactions, owners }),
     ...resumeHandlers({ store, role, transactions }),
   };
 }

@@ -18,7 +18,7 @@ import {
   send,
   TOPIC,
 } from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from './fakes/closed-cluster.ts';
 
 const { SUCCESS, NO_PERMISSION } = responseCodes;
 const QUICK_CHECKS = ['transactionCheckInterval=1000', 'transactionTimeOut=1000'];
@@ -49,11 +49,11 @@ async function join(cluster: ClosedCluster, user: Credentials): Promise<Command[
   return checks;
 }
 
-test('only producers that may send to its topic are asked about a transaction', () =>
+test('only producers that may send to its topic are asked about a transaction without an owner', () =>
   ClosedCluster.run({ brokers: QUICK_CHECKS }, async (cluster) => {
     const other = await join(cluster, await cluster.addUser('other', 'Allow All Topic:bills'));
     const fields = { ...HALF.fields, g: String(cluster.plain.clock.wallMs()) };
-    await cluster.call(ADMIN, { ...HALF, fields });
+    await cluster.call(SERVERS, { ...HALF, fields });
     await cluster.sleep(4000);
     const shop = await join(
       cluster,

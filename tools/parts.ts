@@ -197,7 +197,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['static-topics'],
       ['offsets', 'delays', 'users', 'backup'],
       ['clients', 'storing', 'other-brokers.ts'],
-      ['topics', 'filters', 'name-server-list.ts'],
+      ['topics', 'filters', 'tenants', 'name-server-list.ts'],
       ['metadata', 'config.ts', 'metrics.ts', 'role.ts'],
       ['options'],
     ],

@@ -61,10 +61,7 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
     HEART_BEAT: (request) => heartbeat(parts, request),
 
     UNREGISTER_CLIENT: ({ header: { clientID, producerGroup, consumerGroup }, connection }) => {
-      if (producerGroup !== undefined) {
-        const all = connectionsOfClient(producers.find(producerGroup), connection, clientID);
-        for (const one of all) producers.leave(producerGroup, one);
-      }
+      if (producerGroup !== undefined) producers.unregister(producerGroup, connection, clientID);
       if (consumerGroup === undefined) return {};
       const members = consumers.find(consumerGroup)?.members.values();
       for (const one of connectionsOfClient(members, connection, clientID)) {

@@ -1,26 +1,37 @@
 /** The connected producers by group, for operators, replies and transaction checks. */
+
+import type { PropertyList, PropertyLookup } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
+import { connectionsOfClient } from './client-paths.ts';
 import type { Member } from './consumers.ts';
 
 /** Bounds the topics of transactions that are kept for clients that have left. */
 const LEFT_MAX = { clients: 2000, topics: 64, idLength: 255 };
 
+/** Port to the users. */
+export interface OwnersPort {
+  mark(half: PropertyList, userName: string): void;
+  mayGetCheck(userName: string, half: PropertyLookup): boolean;
+  mayEnd(userName: string, half: PropertyLookup): boolean;
+  findAddressee(sender: string, holders: readonly string[]): string | undefined;
+}
+
 export class Producers {
+  readonly owners: OwnersPort;
   readonly #groups = new Map<string, Map<ServerConnection, Member>>();
   /** The groups of each connection, so that closing one does not search all groups. */
   readonly #joined = new Map<ServerConnection, Set<string>>();
-  /** Connections by client id, to deliver replies. */
-  readonly #clients = new Map<string, ServerConnection>();
+  /** Connections by client id and then by user, the earliest user first, to deliver replies. */
+  readonly #clients = new Map<string, Map<string, ServerConnection>>();
+  readonly #ids = new WeakMap<ServerConnection, Set<string>>();
   readonly #transactionTopics = new WeakMap<ServerConnection, Set<string>>();
-  /** The same by client id, the oldest first. A client that connects again gets them back. */
+  /** The same by user and client id, the oldest first. A client that connects again gets them back. */
   readonly #leftTopics = new Map<string, Set<string>>();
   /** The user of each connection's last heartbeat; empty if it was not verified. */
   readonly #userNames = new WeakMap<ServerConnection, string>();
-  readonly #maySendTo: (userName: string, topic: string) => boolean;
 
-  /** `maySendTo` is a port to the access rules. */
-  constructor(maySendTo: (userName: string, topic: string) => boolean) {
-    this.#maySendTo = maySendTo;
+  constructor(owners: OwnersPort) {
+    this.owners = owners;
   }
 
   noteTransaction(connection: ServerConnection, topic: string): void {
@@ -36,11 +47,14 @@ export class Producers {
   join(group: string, member: Member): void {
     const members = this.#groups.get(group) ?? new Map<ServerConnection, Member>();
     this.#groups.set(group, members);
-    this.#userNames.set(member.connection, member.connection.userName);
+    const { connection } = member;
+    if (this.#userOf(connection) !== connection.userName) this.#releaseIds(connection);
+    this.#userNames.set(connection, connection.userName);
     // A connection belongs to the first client that used it.
-    const known = members.get(member.connection);
-    members.set(member.connection, known ? { ...known, seenMs: member.seenMs } : member);
-    if (known === undefined || !this.#clients.has(known.clientId)) this.#takeId(known ?? member);
+    const known = members.get(connection);
+    members.set(connection, known ? { ...known, seenMs: member.seenMs } : member);
+    const isHeld = known && this.#clients.get(known.clientId)?.has(connection.userName);
+    if (!isHeld) this.#takeId(known ?? member);
     if (known !== undefined) return;
     const joined = this.#joined.get(member.connection);
     if (joined === undefined) this.#joined.set(member.connection, new Set([group]));
@@ -49,18 +63,21 @@ export class Producers {
 
   leave(group: string, connection: ServerConnection): void {
     const members = this.#groups.get(group);
-    const member = members?.get(connection);
-    if (members === undefined || member === undefined) return;
-    members.delete(connection);
+    if (members?.delete(connection) !== true) return;
     if (members.size === 0) this.#groups.delete(group);
     const joined = this.#joined.get(connection);
     joined?.delete(group);
     if (joined !== undefined && joined.size > 0) return;
     this.#joined.delete(connection);
-    if (this.#clients.get(member.clientId) === connection) {
-      this.#clients.delete(member.clientId);
-      this.#keepTopics(member);
-    }
+    this.#releaseIds(connection);
+  }
+
+  /** The client leaves the group, also with the connections that it was sent away from. */
+  unregister(group: string, connection: ServerConnection, clientId: string): void {
+    const own = this.find(group)?.filter(
+      (one) => this.#userOf(one.connection) === connection.userName,
+    );
+    for (const one of connectionsOfClient(own, connection, clientId)) this.leave(group, one);
   }
 
   disconnect(connection: ServerConnection): void {
@@ -81,10 +98,10 @@ export class Producers {
     return members && [...members.values()];
   }
 
-  /** Any user can join any group. Only those that may send to the topic learn of its messages. */
-  findSendersTo(topic: string, group: string): readonly Member[] {
+  /** Any user can join any group. Only the owner of a transaction learns of it. */
+  findDeciders(group: string, half: PropertyLookup): readonly Member[] {
     return (this.find(group) ?? []).filter(({ connection }) =>
-      this.#maySendTo(this.#userNames.get(connection) ?? '', topic),
+      this.owners.mayGetCheck(this.#userOf(connection), half),
     );
   }
 
@@ -93,34 +110,51 @@ export class Producers {
     return this.#groups.get(group)?.get(connection);
   }
 
-  findClient(clientId: string): ServerConnection | undefined {
-    return this.#clients.get(clientId);
+  /** Where a reply of the user `sender` goes. */
+  findClient(clientId: string, sender: string): ServerConnection | undefined {
+    const holders = new Map(
+      [...(this.#clients.get(clientId) ?? [])].filter(([, one]) => !one.closed),
+    );
+    const userName = this.owners.findAddressee(sender, [...holders.keys()]);
+    return userName === undefined ? undefined : holders.get(userName);
   }
 
   all(): Iterable<readonly [string, readonly Member[]]> {
     return [...this.#groups].map(([group, members]) => [group, [...members.values()]] as const);
   }
 
-  /** While a user is connected with an id, no other can take it, and with it the replies. */
-  #takeId(member: Member): void {
-    const { clientId, connection } = member;
-    const holder = this.#clients.get(clientId);
-    const owner = holder === undefined || holder.closed ? '' : this.#userNames.get(holder);
-    if (owner && owner !== connection.userName) return;
-    this.#inheritTopics(member);
-    this.#clients.set(clientId, connection);
+  #userOf(connection: ServerConnection): string {
+    return this.#userNames.get(connection) ?? '';
   }
 
-  /** The former connection of the client may not have ended yet. */
-  #inheritTopics({ clientId, connection }: Member): void {
-    const former = this.#clients.get(clientId);
+  #takeId({ clientId, connection }: Member): void {
+    const { userName } = connection;
+    const holders = this.#clients.get(clientId) ?? new Map<string, ServerConnection>();
+    // The former connection of the client may not have ended yet.
+    const [former, key] = [holders.get(userName), `${userName} ${clientId}`];
     if (former === connection) return;
-    const topics = former ? this.#transactionTopics.get(former) : this.#leftTopics.get(clientId);
-    this.#leftTopics.delete(clientId);
+    const topics = former ? this.#transactionTopics.get(former) : this.#leftTopics.get(key);
+    this.#leftTopics.delete(key);
     for (const topic of topics ?? []) this.noteTransaction(connection, topic);
+    // A client that was not verified owns nothing.
+    holders.delete('');
+    this.#clients.set(clientId, holders.set(userName, connection));
+    this.#ids.set(connection, (this.#ids.get(connection) ?? new Set<string>()).add(clientId));
   }
 
-  #keepTopics({ clientId, connection }: Member): void {
+  #releaseIds(connection: ServerConnection): void {
+    const userName = this.#userOf(connection);
+    for (const clientId of this.#ids.get(connection) ?? []) {
+      const holders = this.#clients.get(clientId);
+      if (holders?.get(userName) !== connection) continue;
+      holders.delete(userName);
+      if (holders.size === 0) this.#clients.delete(clientId);
+      this.#keepTopics(connection, clientId);
+    }
+    this.#ids.delete(connection);
+  }
+
+  #keepTopics(connection: ServerConnection, clientId: string): void {
     const topics = this.#transactionTopics.get(connection);
     if (
       topics === undefined ||
@@ -129,7 +163,7 @@ export class Producers {
     ) {
       return;
     }
-    const left = this.#leftTopics.set(clientId, topics);
+    const left = this.#leftTopics.set(`${this.#userOf(connection)} ${clientId}`, topics);
     if (left.size > LEFT_MAX.clients) left.delete(left.keys().next().value as string);
   }
 }

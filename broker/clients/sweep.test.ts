@@ -12,7 +12,10 @@ const queuesOf = (count: number) =>
 
 test('the search for silent clients visits a few in each turn, and finds all', async () => {
   const turns = new Turns();
-  const [consumers, producers] = [new Consumers(() => undefined), new Producers(() => true)];
+  const [consumers, producers] = [
+    new Consumers(() => undefined),
+    new Producers(undefined as never),
+  ];
   const closed = new Set<number>();
   for (let at = 0; at < 3000; at++) {
     const connection = { close: () => void closed.add(at) } as unknown as ServerConnection;

@@ -30,6 +30,7 @@ import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 import type { TimedDestination } from '../timers/timer-topic.ts';
 import type { Topic } from '../topics/topic.ts';
+import { isHalf } from '../transactions/half-topic.ts';
 import { type RateQuotas, sentBytes } from '../users/rate-quotas.ts';
 import type { AddedProperties } from './added-properties.ts';
 import type { BornHosts } from './born-hosts.ts';
@@ -174,6 +175,10 @@ function appendElsewhere(
 ): Destination | TimedDestination | undefined {
   const { input } = parts.intake;
   const { queueId } = input;
+  const { userName } = connection;
+  if (userName !== '' && isHalf(properties, input.reconsumeTimes)) {
+    parts.producers.owners.mark(properties, userName);
+  }
   const destination = findDestination(parts, topic, properties);
   if (destination === undefined) return undefined;
   if (!destination.topic.isSaved || destination.topic.waitingSends > 0) return undefined;

@@ -75,7 +75,7 @@ async function push(parts: ReplyParts, { header, body, connection }: ReplyReques
     const remark = `reply message properties[${PROPERTY.REPLY_TO_CLIENT}] is null`;
     return { code: responseCodes.SYSTEM_ERROR, remark };
   }
-  const waiting = producers.findClient(clientId);
+  const waiting = producers.findClient(clientId, connection.userName);
   if (waiting === undefined) {
     const remark = `push reply message fail, channel of <${clientId}> not found.`;
     return { code: responseCodes.SYSTEM_ERROR, remark };

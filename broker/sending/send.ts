@@ -36,6 +36,7 @@ import type { TimedDestination } from '../timers/timer-topic.ts';
 import { createForGroup, createForSend } from '../topics/auto-create.ts';
 import { requireNoLightName } from '../topics/light-name.ts';
 import type { Topic } from '../topics/topic.ts';
+import { isHalf } from '../transactions/half-topic.ts';
 import { sentBytes } from '../users/rate-quotas.ts';
 import { destinationOf, recallHandleOf } from './destination.ts';
 import { requireKey } from './required-key.ts';
@@ -51,6 +52,8 @@ import {
 import { logicalTarget, reportedOffset, type SendTarget } from './send-target.ts';
 
 type Table = typeof brokerRequests;
+/** While a send waits, its connection may serve another user. */
+type SignedSend = SendRequest & { readonly userName: string };
 
 /** System flags of topics created by clients in unit mode. */
 const UNIT = 1;
@@ -76,7 +79,7 @@ export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendNa
       parts.quotas.count(topic, userName, messages, bytes);
       return stored;
     };
-    const sent = send(parts, request);
+    const sent = send(parts, { ...request, userName });
     return sent instanceof Promise ? sent.then(count) : count(sent);
   };
   return {
@@ -93,7 +96,7 @@ function isCalledBatch({ header, name }: SendRequest): boolean {
 /** Stores the message of the request; it is answered when it is stored safely. */
 function send(
   parts: SlowSendParts,
-  request: SendRequest,
+  request: SignedSend,
   hasWaited = false,
 ): Answer<Table, SendName> | Promise<Answer<Table, SendName>> {
   parts.intake.makeRoom();
@@ -142,7 +145,7 @@ function mustWait({ isSaved, waitingSends }: Topic, hasWaited: boolean): boolean
 /** The topic must be on disk before its first message is stored. */
 async function sendLater(
   parts: SlowSendParts,
-  request: SendRequest,
+  request: SignedSend,
   topic: Topic,
 ): Promise<Answer<Table, SendName>> {
   topic.waitingSends++;
@@ -160,7 +163,7 @@ async function sendLater(
 
 function sendAfterWait(
   parts: SlowSendParts,
-  request: SendRequest,
+  request: SignedSend,
   hasWaited: boolean,
 ): ReturnType<typeof send> {
   return request.connection.goOn(request.body.length > CHEAP_BYTES_MAX, () =>
@@ -284,7 +287,7 @@ function createTopic(
 /** Like `destinationOf`, but a message without retries left goes to the dead letters. */
 function route(
   parts: SlowSendParts,
-  request: SendRequest,
+  request: SignedSend,
   target: Target,
 ): Destination | TimedDestination {
   const { header } = request;
@@ -292,6 +295,9 @@ function route(
   const properties = sentProperties.read(Buffer.from(header.properties ?? ''));
   if (topic.isCompacted) requireKey(topic, properties);
   if (!isRetryTopic(topic.name) || !isDead(parts, request, groupOf(topic))) {
+    if (isHalf(properties, header.reconsumeTimes ?? 0)) {
+      parts.producers.owners.mark(properties, request.userName);
+    }
     return destinationOf(parts, target, properties, header);
   }
   requireNoBatch(properties);

@@ -11,6 +11,7 @@ import {
 import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { OwnersPort } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../role.ts';
 import { MessageReader } from '../storing/message-reader.ts';
@@ -34,6 +35,7 @@ export interface EndParts {
   readonly store: Pick<MessageStore, 'findRecord'>;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly transactions: Transactions;
+  readonly owners: Pick<OwnersPort, 'mayEnd'>;
 }
 
 /** The value of `commitOrRollback` when the producer does not know yet. */
@@ -46,8 +48,8 @@ const decisions = new Map<number, Decision>([
 export function endHandlers(parts: EndParts): Pick<Handlers<Table>, 'END_TRANSACTION'> {
   const reader = new MessageReader(parts.store);
   return {
-    END_TRANSACTION: ({ header, command }) => {
-      endTransaction(parts, header, reader);
+    END_TRANSACTION: ({ header, command, connection }) => {
+      endTransaction(parts, header, reader, connection.userName);
       return isOneway(command) || header.commitOrRollback === UNDECIDED
         ? NO_ANSWER
         : answerWhenSafe(parts);
@@ -62,7 +64,12 @@ async function answerWhenSafe({ transactions }: EndParts): Promise<Record<string
 }
 
 /** After a `Failure` nothing has changed. */
-export function endTransaction(parts: EndParts, header: Header, reader: MessageReader): void {
+export function endTransaction(
+  parts: EndParts,
+  header: Header,
+  reader: MessageReader,
+  userName: string,
+): void {
   if (!parts.role.isMaster) {
     throw new Failure('SlaveNotAvailable', 'this broker is a slave: its master ends transactions');
   }
@@ -74,6 +81,9 @@ export function endTransaction(parts: EndParts, header: Header, reader: MessageR
     throw new Failure('InternalError', 'Find prepared transaction message failed');
   }
   const { properties } = reader;
+  if (!parts.owners.mayEnd(userName, properties)) {
+    throw new Failure('NoPermission', 'Cannot end the transaction: it belongs to another user');
+  }
   if (properties.get(PROPERTY.PRODUCER_GROUP) !== header.producerGroup) {
     throw new Failure('InternalError', 'The producer group wrong');
   }

@@ -31,7 +31,7 @@ export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): Fa
   const fields = new NamedFields([...Object.keys(FIELDS), ...IGNORED]);
   const reader = new MessageReader(parts.store);
   let times: HistogramSeries | undefined;
-  return (scan, buffer) => {
+  return (scan, buffer, connection) => {
     if ((scan.flag & ONEWAY_FLAG) === 0 || !fields.find(scan, buffer)) return false;
     const header = readHeader(fields, scan, buffer);
     if (header.producerGroup === undefined) return false;
@@ -39,7 +39,7 @@ export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): Fa
     if ((fields.text(scan, buffer, FIELDS.bname) ?? brokerName) !== brokerName) return false;
     const startMs = clock.monotonicMs();
     try {
-      endTransaction(parts, header, reader);
+      endTransaction(parts, header, reader, connection.userName);
     } catch (error) {
       if (refusalOf(error) === undefined) throw error;
       return false;

@@ -4,7 +4,7 @@
  * ended, in RocketMQ's format: `7,8,`.
  *
  * A half message may be stored several times: again with each check of its producer, and when a
- * producer repeats the send. All copies have the same topic and unique key, and end together.
+ * producer repeats the send. All copies have the same topic, key and owner, and end together.
  */
 import {
   formatProperties,
@@ -280,13 +280,14 @@ export class HalfMessages {
   }
 }
 
-/** Identifies all copies of a message. Producers of other topics may use the same unique key. */
+/** Identifies all copies of a message. Other topics and other users may have the same unique key. */
 export function keyOf(
   properties: PropertyLookup,
   logOffset: number,
   topic = topicOf(properties),
+  owner = properties.get(PROPERTY.OWNER) ?? '',
 ): string {
-  return `${topic} ${properties.get(PROPERTY.UNIQUE_KEY) ?? `at ${logOffset}`}`;
+  return `${topic} ${owner}\0${properties.get(PROPERTY.UNIQUE_KEY) ?? `at ${logOffset}`}`;
 }
 
 /** A time far ahead is from a wrong clock. It counts as old, or it would hold up all later checks. */
@@ -296,7 +297,7 @@ export function ageOf({ storeTimestamp }: HalfMessage, nowMs: number): number {
 
 /** For the log. */
 export function factsOf({ key, topic }: HalfMessage) {
-  return { topic, key: key.slice(topic.length + 1) };
+  return { topic, key: key.slice(key.indexOf('\0') + 1) };
 }
 
 /** The topic that the consumers of a half message read. */

@@ -127,7 +127,7 @@ function findBest(
   properties: PropertyLookup,
 ): readonly Member[] {
   const topic = properties.get(PROPERTY.REAL_TOPIC) ?? '';
-  const group = producers.findSendersTo(topic, properties.get(PROPERTY.PRODUCER_GROUP) ?? '');
+  const group = producers.findDeciders(properties.get(PROPERTY.PRODUCER_GROUP) ?? '', properties);
   const isEarly = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES)) <= SENDER_CHECKS_MAX;
   const ofHost = group.filter(
     ({ connection }) => isEarly && parseIp(connection.remote.host).equals(bornHost.address),

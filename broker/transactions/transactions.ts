@@ -328,6 +328,8 @@ export class Transactions implements LogTable {
 
   #committed(half: DecodedRecord, properties: PropertyList): WholeMessage {
     const sysFlag = (half.sysFlag & ~SYS_FLAG.transactionMask) | SYS_FLAG.transactionCommit;
+    properties.delete(PROPERTY.OWNER);
+    properties.delete(PROPERTY.OWNER_TENANT);
     return copyOf(half, this.#destinationOf(properties), sysFlag, half.logOffset);
   }
 

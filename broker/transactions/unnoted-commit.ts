@@ -1,5 +1,5 @@
 /** Finds a committed message at the end of the log: the note that ends its transaction is missing. */
-import { HALF_TOPIC, parseProperties, SYS_FLAG } from '../../protocol/mod.ts';
+import { HALF_TOPIC, PROPERTY, parseProperties, SYS_FLAG } from '../../protocol/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { keyOf, topicOf } from './half-messages.ts';
@@ -24,7 +24,12 @@ export function findUnnotedCommit(
   if (half?.topic !== HALF_TOPIC) return undefined;
   const properties = parseProperties(half.properties);
   const key = keyOf(properties, half.logOffset);
-  const lastKey = keyOf(parseProperties(last.properties), half.logOffset, topicOf(properties));
+  const lastKey = keyOf(
+    parseProperties(last.properties),
+    half.logOffset,
+    topicOf(properties),
+    properties.get(PROPERTY.OWNER),
+  );
   const isCopy = key === lastKey && last.body.equals(half.body);
   const halvesEnd = store.topic(HALF_TOPIC).queue(0).nextOffset;
   return isCopy ? { key, queueOffset: half.queueOffset, halvesEnd } : undefined;

@@ -88,7 +88,7 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
       connection.signingKey = check.signingKey;
       // Quotas of users apply only while others cannot claim their names.
       const isCounted = check.hasQuota && !config.accessLogOnly;
-      connection.userName = isCounted ? check.userName : '';
+      connection.userName = config.accessLogOnly ? '' : check.userName;
       const { signerName } = check;
       return !isCounted || connections.admits(signerName, findUser(signerName), connection);
     },

@@ -1,12 +1,5 @@
 /** The users of a broker group with their access rules, stored in `gantry-users.json`. */
-import {
-  type ConfiguredUsers,
-  isEverPermitted,
-  isOpenToAll,
-  type KnownUser,
-  mayReadPasswords,
-  topicNeed,
-} from '../../access/mod.ts';
+import { type ConfiguredUsers, type KnownUser, mayReadPasswords } from '../../access/mod.ts';
 import {
   type KnownGroup,
   knownGroup,
@@ -18,13 +11,7 @@ import {
   type UserState,
   type UserTable,
 } from '../../protocol/bodies/mod.ts';
-import {
-  ACCESS_KEY,
-  brokerRequests,
-  type Command,
-  isSignedWith,
-  roleCredentials,
-} from '../../protocol/mod.ts';
+import { ACCESS_KEY, type Command, isSignedWith, roleCredentials } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { UsersTable } from '../metadata/users-table.ts';
 import { Tenants } from '../tenants/tenants.ts';
@@ -127,14 +114,6 @@ export class Users {
     if (this.hasServerUser || user.fixedBy !== undefined) return false;
     if (!config.authenticationEnabled) return this.tellsPasswordsToAll(config);
     return caller?.userType === 'Super' && caller.userStatus === 'enable';
-  }
-
-  /** A transaction check shows the message. `name` is empty after a heartbeat that was not verified. */
-  mayGetChecks(config: BrokerConfig, name: string, topic: string): boolean {
-    if (isOpenToAll(config, String(brokerRequests.HEART_BEAT.code))) return true;
-    const user = this.find(name);
-    if (!config.authorizationEnabled) return user?.userStatus === 'enable';
-    return isEverPermitted(user, topicNeed(topic, ['pub']));
   }
 
   /** Sorted. */

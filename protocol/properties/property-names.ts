@@ -67,6 +67,9 @@ export const PROPERTY = {
   DEAD_LETTER_ORIGIN_MESSAGE_ID: 'DLQ_ORIGIN_MESSAGE_ID',
   /** Not RocketMQ's: a client, not a broker, has put the message into a retry or dead-letter topic. */
   ORIGIN_UNCHECKED: 'GANTRY_ORIGIN_UNCHECKED',
+  /** Not RocketMQ's: the user that has sent a half message, and its tenant. A commit removes both. */
+  OWNER: 'GANTRY_OWNER',
+  OWNER_TENANT: 'GANTRY_OWNER_TENANT',
   CRC32: '__CRC32#',
   /** Not RocketMQ's: with the value `true`, a message that is sent again is stored once. */
   IDEMPOTENT: '__IDEMPOTENT',

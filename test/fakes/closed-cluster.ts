@@ -4,7 +4,7 @@ import type { Broker } from '../../broker/mod.ts';
 import { UserAdmin } from '../../client/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import { containerSchema, startContainer } from '../../container/mod.ts';
-import type { PolicyEntry } from '../../protocol/bodies/mod.ts';
+import type { PolicyEntry, TenantChange } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type Credentials } from '../../protocol/mod.ts';
 import { clientTls, type Outgoing, overTls, RemotingClient, signing } from '../../remoting/mod.ts';
 import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
@@ -156,6 +156,15 @@ export class ClosedCluster {
     });
     if (entries.length > 0) await users.putRules(this.master, name, [{ entries }]);
     return { accessKey: name, secretKey };
+  }
+
+  /** Creates the tenant `name` with the prefix `name`, and its administrator of that name. */
+  async addTenant(name: string, change: TenantChange = {}): Promise<Credentials> {
+    const password = `${name}-password`;
+    await using users = this.users;
+    await users.putTenant(this.master, name, { prefixes: [name], ...change });
+    await users.createUser(this.master, name, { password, tenant: name, isTenantAdmin: true });
+    return { accessKey: name, secretKey: password };
   }
 
   call(who: Credentials | undefined, request: Outgoing, address = this.master): Promise<Command> {

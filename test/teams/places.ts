@@ -103,6 +103,8 @@ export const PROPERTIES: Decisions = {
     POP_CHECK_POINT: optional(scoped('receipt')),
     TIMER_DELETE_UNIQUE_KEY: optional(scoped('recallKey')),
     TRANSACTION_PREPARED_QUEUE_OFFSET: optional(scoped('queueOffset')),
+    OWNER: optional(scoped('team')),
+    OWNER_TENANT: optional(scoped('team')),
     INSTANCE_ID: optional(scoped('team')),
   } satisfies Partial<Record<keyof typeof PROPERTY, Place>>),
   ...all('RETRY_TOPIC REAL_TOPIC DEAD_LETTER_ORIGIN_TOPIC', optional(scoped('topic'))),

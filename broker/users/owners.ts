@@ -1,0 +1,87 @@
+/**
+ * Which user a transaction or a client id belongs to (ADR 59). Clients share the names of producer
+ * groups and choose their own ids, so these names count only together with the user.
+ *
+ * The name of a user is empty if its request was not verified.
+ */
+import { isEverPermitted, isOpenToAll, ownedPartOf, topicNeed } from '../../access/mod.ts';
+import {
+  brokerRequests,
+  PROPERTY,
+  type PropertyList,
+  type PropertyLookup,
+} from '../../protocol/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { Users } from './users.ts';
+
+export class Owners {
+  readonly #config: BrokerConfig;
+  readonly #users: Users;
+
+  constructor(config: BrokerConfig, users: Users) {
+    this.#config = config;
+    this.#users = users;
+  }
+
+  /** Writes the sender into a half message. A server only passes on the messages of others. */
+  mark(half: PropertyList, userName: string): void {
+    if (userName === '') return;
+    const user = this.#users.find(userName);
+    if (user?.role !== undefined) return;
+    half.set(PROPERTY.OWNER, userName);
+    if (user?.tenant === undefined) half.delete(PROPERTY.OWNER_TENANT);
+    else half.set(PROPERTY.OWNER_TENANT, user.tenant);
+  }
+
+  /** A check shows the message. */
+  mayGetCheck(userName: string, half: PropertyLookup): boolean {
+    if (isOpenToAll(this.#config, String(brokerRequests.HEART_BEAT.code))) return true;
+    const user = this.#users.find(userName);
+    if (user?.userStatus !== 'enable' || !this.#owns(userName, half)) return false;
+    const topic = half.get(PROPERTY.REAL_TOPIC) ?? '';
+    return !this.#config.authorizationEnabled || isEverPermitted(user, topicNeed(topic, ['pub']));
+  }
+
+  /** The guard has checked that the user may send to the topic. */
+  mayEnd(userName: string, half: PropertyLookup): boolean {
+    if (userName === '' || this.#owns(userName, half)) return true;
+    return this.#users.find(userName)?.userType === 'Super';
+  }
+
+  /**
+   * Of the users that have the client id to which a reply goes, the first in the sender's tenant, or
+   * else the first that can have sent it a request through a granted topic.
+   */
+  findAddressee(sender: string, holders: readonly string[]): string | undefined {
+    const tenantOf = (name: string) => this.#users.find(name)?.tenant;
+    const own = tenantOf(sender);
+    return (
+      holders.find((one) => tenantOf(one) === own) ??
+      holders.find((one) => this.#shareTopic(tenantOf(one), own))
+    );
+  }
+
+  /** The transactions of a user that is deleted or disabled pass to the other users of its tenant. */
+  #owns(userName: string, half: PropertyLookup): boolean {
+    const name = half.get(PROPERTY.OWNER);
+    if (name === undefined || name === userName) return true;
+    const owner = this.#users.find(name);
+    const tenant = owner ? owner.tenant : half.get(PROPERTY.OWNER_TENANT);
+    return owner?.userStatus !== 'enable' && this.#users.find(userName)?.tenant === tenant;
+  }
+
+  #shareTopic(producer: string | undefined, consumer: string | undefined): boolean {
+    // A user without a tenant needs no grant.
+    if (producer === undefined || consumer === undefined) return true;
+    const { tenants } = this.#users;
+    const grantedTo = (tenant: string, action: string): string[] =>
+      (tenants.all.get(tenant)?.received ?? [])
+        .filter(({ actions, topic }) => actions.includes(action) && ownedPartOf(topic) !== '')
+        .map(({ topic }) => topic);
+    const [sent, read] = [grantedTo(producer, 'Pub'), new Set(grantedTo(consumer, 'Sub'))];
+    return (
+      sent.some((topic) => read.has(topic) || tenants.findOwner(topic)?.name === consumer) ||
+      [...read].some((topic) => tenants.findOwner(topic)?.name === producer)
+    );
+  }
+}

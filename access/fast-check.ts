@@ -15,6 +15,7 @@ import {
   ScannedSignature,
   SigningKey,
   TextCache,
+  TOOLS_GROUP,
   ViewCache,
 } from '../protocol/mod.ts';
 import { assert, parseAddress } from '../runtime/mod.ts';
@@ -168,10 +169,10 @@ export class FastCheck {
 
 /**
  * The decoder may take an empty value for a missing one. What a retry topic needs depends on options,
- * which may change.
+ * which may change. Reads in the tools' group are audited.
  */
 function isUsual(value: string): boolean {
-  return value !== '' && !isRetryTopic(value);
+  return value !== '' && value !== TOOLS_GROUP && !isRetryTopic(value);
 }
 
 function prepareKeys(user: StoredUser): readonly SigningKey[] {

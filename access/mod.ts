@@ -5,7 +5,8 @@ export { ConnectionQuota, type CountedConnection } from './connection-quota.ts';
 export { FastCheck } from './fast-check.ts';
 export { findRuleOf, isEverPermitted, isOpenToAll, waitMsMaxOf, whyNoRule } from './guard.ts';
 export { needsOf, type RetryOwnersPort, topicNeed } from './needs.ts';
-export { formatPerson } from './person.ts';
+export { findNameOfPerson, formatPerson } from './person.ts';
+export { ReadAudit, type ReadRanges, showRanges, widenRange } from './read-audit.ts';
 export {
   clientFieldsOf,
   configuredAccess,

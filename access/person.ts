@@ -56,6 +56,10 @@ export function parsePerson(field: string): NamedPerson {
   return { name: parts.get('name') ?? '', rules: rulesOf([{ entries }]) };
 }
 
+export function findNameOfPerson(field = ''): string | undefined {
+  return new URLSearchParams(field.slice(0, FIELD_LENGTH_MAX)).get('name') ?? undefined;
+}
+
 export function findTenantOfPerson(field = ''): string | undefined {
   return new URLSearchParams(field.slice(0, FIELD_LENGTH_MAX)).get('tenant') ?? undefined;
 }

@@ -50,6 +50,7 @@ import { fastSend } from './sending/fast-send.ts';
 import { servicesOf } from './services.ts';
 import { withStoredNames } from './stored-names.ts';
 import { fastEnd } from './transactions/fast-end.ts';
+import { AuditedReads } from './users/audited-reads.ts';
 import { brokerAccess } from './users/broker-access.ts';
 
 export interface BrokerOptions {
@@ -129,11 +130,12 @@ export async function startBroker(
   watchStore(parts, () => schedule());
   const registration: Registration = createRegistration(parts);
   const served = addActingMaster(parts, registration, handlersOf(parts, registration, configFile));
+  const reads = new AuditedReads(runtime, parts.store, parts.tables);
   let server: RemotingServer;
   let groupPort: GroupPort | undefined;
   try {
     await loadTables(parts);
-    const guard = guardOf(parts);
+    const guard = reads.after(guardOf(parts), config);
     await replication.elections.listen?.(furtherPorts(parts, guard));
     server = await listen(parts, served, guard);
     groupPort = await serveGroup(parts, server);
@@ -146,15 +148,13 @@ export async function startBroker(
   schedule();
   const stopServices = startServices(servicesOf(parts, { server, groupPort, registration }));
   const { address } = server;
-  runtime.log.info('Broker started', {
-    address: formatAddress(address),
-    broker: config.brokerName,
-    store: config.storePathRootDir,
-    checksums,
-  });
+  const { brokerName: broker, storePathRootDir: store } = config;
+  runtime.log.info('Broker started', { address: formatAddress(address), broker, store, checksums });
   let closing: Promise<void> | undefined;
   const stop = (): Promise<void> =>
-    (closing ??= stopServices().then(() => runtime.log.info('Broker stopped')));
+    (closing ??= stopServices()
+      .finally(() => reads.flush())
+      .then(() => runtime.log.info('Broker stopped')));
   return {
     address,
     registry,

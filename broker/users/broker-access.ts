@@ -131,7 +131,7 @@ function warnWithoutServerUser({ config, log, users }: AccessParts): void {
 }
 
 /** The topic for which a stored message was sent, even while it waits in an internal one. */
-function topicAt(store: MessageStore, logOffset: number): string | undefined {
+export function topicAt(store: MessageStore, logOffset: number): string | undefined {
   if (!Number.isSafeInteger(logOffset)) return FORBIDDEN;
   const message = findMessage(store, logOffset);
   if (message === undefined) return store.findRecord(logOffset) ? FORBIDDEN : undefined;

@@ -1,0 +1,128 @@
+/**
+ * Logs the allowed requests with which people and tools read messages. It knows what a request asks
+ * for, and never sees the answer. The fast access check leaves these requests to the full one.
+ */
+import {
+  findNameOfPerson,
+  ReadAudit,
+  type ReadRanges,
+  showRanges,
+  widenRange,
+} from '../../access/mod.ts';
+import {
+  brokerRequests,
+  CLIENT_ADDRESS,
+  type Command,
+  isLightName,
+  PERSON,
+  splitLiteQueue,
+  TOOLS_GROUP,
+} from '../../protocol/mod.ts';
+import type { ServerParts } from '../../remoting/mod.ts';
+import { type Address, formatAddress, type Log, type Runtime } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import { topicAt } from './broker-access.ts';
+import type { Users } from './users.ts';
+
+interface Tables {
+  readonly topics: { find(name: string): unknown };
+  readonly users: Users;
+}
+
+const LOOKUPS = ['QUERY_MESSAGE', 'VIEW_MESSAGE_BY_ID', 'PEEK_MESSAGE'] as const;
+/** Applications consume with these, so they count only for a person or in the tools' group. */
+const CONSUMING = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE', 'POP_MESSAGE', 'POP_LITE_MESSAGE'] as const;
+const READS = new Map<number, { readonly request: string; readonly isLookup: boolean }>(
+  [...LOOKUPS, ...CONSUMING].map((request, at) => [
+    brokerRequests[request].code,
+    { request, isLookup: at < LOOKUPS.length },
+  ]),
+);
+const TEXT_LENGTH_MAX = 255;
+
+export class AuditedReads {
+  readonly #parts: Tables & { readonly log: Log; readonly store: MessageStore };
+  readonly #audit: ReadAudit<{ readonly user: string; readonly person: string | undefined }>;
+
+  constructor({ clock, log }: Runtime, store: MessageStore, { topics, users }: Tables) {
+    this.#parts = { log, store, topics, users };
+    this.#audit = new ReadAudit(clock, (reader, topics) =>
+      log.info('Allowed more reads', { audit: true, ...reader, topics }),
+    );
+  }
+
+  /** The same check, which also logs. An open broker does not know who reads. */
+  after<Guard extends Pick<ServerParts, 'access'>>(guard: Guard, config: BrokerConfig): Guard {
+    const { access } = guard;
+    if (access === undefined || !config.authenticationEnabled) return guard;
+    const audited: typeof access = (command, connection) => {
+      const refusal = access(command, connection);
+      const read = refusal === undefined ? READS.get(command.code) : undefined;
+      if (read === undefined) return refusal;
+      const { fields } = command;
+      if (
+        read.isLookup ||
+        fields[PERSON] !== undefined ||
+        fields['consumerGroup'] === TOOLS_GROUP
+      ) {
+        this.#note(read.request, command, connection.userName, connection.remote);
+      }
+      return undefined;
+    };
+    return { ...guard, access: audited };
+  }
+
+  flush(): void {
+    this.#audit.flush();
+  }
+
+  #note(request: string, { fields }: Command, user: string, remote: Address): void {
+    const { log, store, topics, users } = this.#parts;
+    const { role, userType } = users.find(user) ?? {};
+    const isByOffset = request === 'VIEW_MESSAGE_BY_ID';
+    const topic = shown(isByOffset ? topicAt(store, Number(fields['offset'])) : fields['topic']);
+    // Replicas compare their logs by offset.
+    if (topic === undefined || (isByOffset && role === 'broker')) return;
+    const person = shown(findNameOfPerson(fields[PERSON]));
+    // Names that a caller makes up must not earn it more records.
+    const reader = { user, person: userType === 'Super' ? person : undefined };
+    const ranges = rangesOf(request, fields);
+    if (!this.#audit.note(reader, isByOffset ? topic : summedAs(topics, topic), ranges)) return;
+    log.info('Allowed a read', {
+      audit: true,
+      request,
+      user,
+      person,
+      remote: formatAddress(remote),
+      client: shown(fields[CLIENT_ADDRESS]),
+      topic,
+      group: shown(fields['consumerGroup']),
+      key: shown(fields['key']),
+      offsets: showRanges(ranges),
+    });
+  }
+}
+
+function summedAs(topics: Tables['topics'], topic: string): string {
+  const parent = splitLiteQueue(topic)?.[0] ?? topic;
+  return isLightName(parent) || topics.find(parent) === undefined ? '*' : parent;
+}
+
+/** Empty if the request names no offset. */
+function rangesOf(request: string, fields: Command['fields']): ReadRanges {
+  const ranges: ReadRanges = new Map();
+  const numberOf = (key: string): number => Number(fields[key]) || 0;
+  if (request === 'VIEW_MESSAGE_BY_ID') widenRange(ranges, 'log', numberOf('offset'));
+  if (request.endsWith('PULL_MESSAGE')) {
+    const topic = shown(fields['topic']) ?? '';
+    const place = isLightName(topic) ? topic : `queue ${numberOf('queueId')}`;
+    const first = numberOf('queueOffset');
+    widenRange(ranges, place, first, first + Math.max(1, numberOf('maxMsgNums')) - 1);
+  }
+  return ranges;
+}
+
+function shown(text: string | undefined): string | undefined {
+  return text?.slice(0, TEXT_LENGTH_MAX);
+}

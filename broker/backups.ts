@@ -3,6 +3,7 @@ import type { Bucket, BucketSettings } from '../bucket/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
 import type { Manifest, Origin } from './backup/catalog.ts';
+import { encryptedBucket } from './backup/encrypted-bucket.ts';
 import { LogFiles } from './backup/log-files.ts';
 import { markLog } from './backup/marked-log.ts';
 import { observeBackups } from './backup/reporting.ts';
@@ -13,6 +14,7 @@ import type { MetadataJournal } from './journal/journal.ts';
 import type { BrokerMeter } from './metrics.ts';
 import { parseTime } from './options/times.ts';
 import type { ReplicaGroup } from './replication-mode.ts';
+import type { Users } from './users/users.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -28,12 +30,13 @@ interface Sources {
 interface Group {
   readonly group: ReplicaGroup;
   readonly journal: MetadataJournal;
+  readonly users: Users;
 }
 
 /** Undefined if the broker takes no backups. */
 export function createBackups(
   sources: Sources,
-  { group, journal }: Group,
+  { group, journal, users }: Group,
   open: OpenBucket,
 ): ScheduledBackups | undefined {
   const { runtime, config, store, metrics } = sources;
@@ -45,9 +48,14 @@ export function createBackups(
     config,
     origin: originOf(config),
     cutoffMs: (ageMs) => store.expiry.cutoffMs(ageMs),
-    open: (signal) => open(bucketOf(config, 'backup'), signal),
+    open: async (signal) =>
+      encryptedBucket(
+        runtime,
+        await open(bucketOf(config, 'backup'), signal),
+        users.passwords.keys,
+      ),
     isChosen: () => isChosen(group),
-    take: takeFrom(sources, { group, journal }),
+    take: takeFrom(sources, { group, journal, users }),
   });
   store.keepFor({ name: 'the next backup', neededFrom: () => backups.neededFrom() });
   observeBackups(metrics, runtime.clock, backups);
@@ -92,7 +100,7 @@ function isChosen({ replication }: ReplicaGroup): Promise<boolean> {
 
 function takeFrom(
   { runtime, config, store, metrics }: Sources,
-  { group, journal }: Group,
+  { group, journal, users }: Group,
 ): ScheduleParts['take'] {
   const { role, replication } = group;
   const { mappedFileSizeCommitLog, timerPrecisionMs } = config;
@@ -104,10 +112,14 @@ function takeFrom(
       ? (await journal.writeSnapshot())?.snapshotEnd
       : replication.follower.askForSnapshot();
   return async (bucket, backups, signal) => {
+    const keyIdsBefore = users.keyIds;
     const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });
     // The master of a new group has waited for a replica, which is the better choice now.
     if (!(await isChosen(group))) return undefined;
+    const key = users.passwords.keys.current;
+    const passwordKeyIds = [...new Set([...keyIdsBefore, ...users.keyIds])];
     const files = new LogFiles({
+      key,
       runtime,
       pathOf: (start) => store.rawLog.pathOf(start),
       fileBytes: mappedFileSizeCommitLog,
@@ -120,6 +132,7 @@ function takeFrom(
       role: role.isMaster ? 'master' : 'replica',
     };
     const [origin, transfer] = [originOf(config), store.compactedTransfer];
-    return upload({ bucket, origin, files, manifest, transfer, onWritten }, log, backups);
+    const named = { bucket, origin, key, passwordKeyIds, files, manifest, transfer, onWritten };
+    return upload(named, log, backups);
   };
 }

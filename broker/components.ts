@@ -26,6 +26,7 @@ import {
 } from './core.ts';
 import { DelayService } from './delays/delay-service.ts';
 import { Duplicates } from './idempotence/duplicates.ts';
+import { KeyRotation } from './key-rotation.ts';
 import { openLight } from './light-queues.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
@@ -110,13 +111,22 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       pulling,
       light,
       statistics: new Statistics(clock, (key) => totals(counted, key)),
-      backups: options.openBucket && createBackups(base, core, options.openBucket),
+      ...createKeyUsers(base, core, options),
       largeBodies: new LargeBodies(clock, noteRefusal),
     };
   } catch (error) {
     await store.decline();
     throw error;
   }
+}
+
+function createKeyUsers(base: Base, core: Core, { openBucket }: PartsOptions) {
+  const { runtime, metrics, store, schedule } = base;
+  const { group, journal } = core;
+  const { users } = core.tables;
+  const backups = openBucket && createBackups(base, { group, journal, users }, openBucket);
+  const parts = { runtime, metrics, store, schedule, users, role: group.role, journal, backups };
+  return { backups, keyRotation: new KeyRotation(parts) };
 }
 
 function createUserSharing({ runtime, config, store }: Base, core: Core): UserSharing {

@@ -162,11 +162,15 @@ export async function startBroker(
     role,
     store: parts.store,
     replication,
-    ready: () => closing === undefined && replication.hasRole && registration.isKnown,
+    ready: () => closing === undefined && isReady(parts, registration),
     follow: (changes) => takeOverSettings(parts, registration, changes),
     close: stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+function isReady({ group, keyRotation }: BrokerParts, registration: Registration): boolean {
+  return group.replication.hasRole && registration.isKnown && keyRotation.isReady;
 }
 
 async function loadTables(parts: BrokerParts): Promise<void> {

@@ -221,6 +221,14 @@ export const brokerMetrics = {
   gantry_backup_overdue_seconds: gauge('For how long the next backup of the group has been due.'),
   gantry_backup_failures_total: counter('Failed attempts to read the bucket or to take a backup.'),
   gantry_backup_written_bytes_total: counter('Bytes of the log that were copied to the bucket.'),
+  gantry_encryption_key_position: gauge(
+    'The position of a key in the key file. The one at 1 encrypts; `none` is plain text.',
+    ['key'],
+  ),
+  gantry_encryption_key_needed: gauge(
+    '1 if the `passwords` of this broker or the `backups` of its group need the key. Drop a key only when it is 0 on all brokers.',
+    ['key', 'data'],
+  ),
   ...limitMetrics,
   ...accessMetrics,
   ...internalErrorMetrics,

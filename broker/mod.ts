@@ -1,9 +1,12 @@
 export { findUnsupportedParts, hasRocketmqCrashed } from '../store/mod.ts';
 export { backUp } from './backup/back-up.ts';
-export { listBackups } from './backup/catalog.ts';
+export { listBackups, neededKeyIds } from './backup/catalog.ts';
 export { windowsOf } from './backup/coverage.ts';
+export { decryptArchive, encryptArchive } from './backup/encrypted-archive.ts';
+export { removeExpired, removeWithKey } from './backup/pruning.ts';
 export { restore } from './backup/restore.ts';
 export { type BrokerConfig, brokerSchema } from './config.ts';
+export { KeyFile, makeKeyLine } from './keys/key-file.ts';
 export { type Broker, type BrokerOptions, FAST_PORT_BELOW, startBroker } from './main.ts';
 export { peersOf } from './options/dledger.ts';
 export { logFoldersOf } from './options/storing.ts';

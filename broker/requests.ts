@@ -305,7 +305,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     intake,
     transactions,
     pop,
-    backups: parts.backups && backupInfo(parts.backups),
+    backups: { ...(parts.backups && backupInfo(parts.backups)), ...parts.keyRotation.runtimeInfo },
     group: parts.group.replication.runtimeInfo,
   });
 }

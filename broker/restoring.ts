@@ -14,8 +14,10 @@ import { type Backup, listBackups, requireManifest } from './backup/catalog.ts';
 import { type Chosen, choose, findRestart, type Wish } from './backup/choice.ts';
 import { offerOf } from './backup/compacted.ts';
 import { download, isSameLog } from './backup/download.ts';
+import { encryptedBucket } from './backup/encrypted-bucket.ts';
 import { bucketOf, type OpenBucket, originOf } from './backups.ts';
 import type { BrokerConfig } from './config.ts';
+import { KeyFile } from './keys/key-file.ts';
 import { showTime } from './options/times.ts';
 import { storeOptions } from './store-options.ts';
 
@@ -37,7 +39,8 @@ export async function restoreFromBucket(
   const { restoreCluster: cluster, restoreGroup: group, restoreUntil: until } = config;
   try {
     requireRoom(runtime, config);
-    const bucket = await open(bucketOf(config, 'restore'));
+    const keys = new KeyFile(runtime.disk, config.encryptionKeyPath);
+    const bucket = encryptedBucket(runtime, await open(bucketOf(config, 'restore')), keys);
     const setGroups = config.restoreSetGroups.split(';').filter((name) => name !== '');
     const wish = { cluster, id: config.restoreId, group, until, setGroups };
     const chosen = await chooseIn(bucket, wish);
@@ -82,8 +85,10 @@ async function chooseIn(bucket: Bucket, wish: Wish): Promise<Chosen> {
 async function requireFittingOptions(
   bucket: Bucket,
   config: BrokerConfig,
-  { top }: Chosen,
+  { base, top }: Chosen,
 ): Promise<void> {
+  // A missing key must be noticed before the long download.
+  if (base.keyId !== top.keyId) await requireManifest(bucket, base);
   const manifest = await requireManifest(bucket, top);
   for (const name of ['mappedFileSizeCommitLog', 'timerPrecisionMs'] as const) {
     if (config[name] === manifest[name]) continue;

@@ -29,7 +29,7 @@ export interface Endpoints {
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
   const { config, store, journal, otherBrokers, backups, userSharing: users } = parts;
   const { role, replication } = parts.group;
-  const { logTables, statistics: counts } = parts;
+  const { logTables, keyRotation: keys, statistics: counts } = parts;
   const [{ metadata }, { admission, intake }] = [parts.tables, parts.storing];
   const { polling, coldReads, zoneReads } = parts.pulling;
   const { delayService, timers, transactions, pop } = parts.delivery;
@@ -49,10 +49,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
         metadata.settle();
         metadata.start(config.flushConsumerOffsetInterval);
       },
-      stop: () => {
-        // An older version applies the journal again only after a crash.
-        if (!metadata.stop() && journal.isOn) store.requireRecovery();
-      },
+      stop: () => saveMetadata(parts),
     },
     journal: { after: ['metadata'], start: () => journal.start(), stop: () => journal.stop() },
     // Their last save waits until the store has synced the delivered messages.
@@ -95,7 +92,8 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     timerDelivery: { after: ['registration'], stop: () => timers?.beginClose() },
     delayLevels: { after: ['registration'], stop: () => delayService.stop() },
     backups: { after: ['membership'], start: () => backups?.start(), stop: () => backups?.stop() },
-    gauges: { after: ['role', 'backups'], start: () => observe(parts, server) },
+    keys: { after: ['membership'], start: () => keys.start(), stop: () => keys.stop() },
+    gauges: { after: ['role', 'backups', 'keys'], start: () => observe(parts, server) },
     clientSweep: {
       after: ['registration'],
       start: () => void (clientSweep = watchClients(parts.clients)),
@@ -114,6 +112,11 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
 /** Lets the compiler check that `after` names only rows of the table. */
 function table<Name extends string>(services: Services<Name>): Services<Name> {
   return services;
+}
+
+function saveMetadata({ journal, store, tables }: BrokerParts): void {
+  // An older version applies the journal again only after a crash.
+  if (!tables.metadata.stop() && journal.isOn) store.requireRecovery();
 }
 
 /**

@@ -11,6 +11,7 @@ import { type BrokerConfig, hasElections } from './config.ts';
 import { delayLevelsOf } from './delays/delay-levels.ts';
 import { DelayProgress } from './delays/delay-progress.ts';
 import { DelayTopic } from './delays/delay-topic.ts';
+import { KeyFile } from './keys/key-file.ts';
 import { HeapGuard } from './metadata/heap-guard.ts';
 import { Metadata } from './metadata/metadata.ts';
 import { queueLimit, tableLimit } from './metadata/table-limit.ts';
@@ -26,6 +27,7 @@ import { restoreTopics } from './topics/restore-topics.ts';
 import { Topics } from './topics/topics.ts';
 import { warnOfJavaUsers } from './users/java-users.ts';
 import { RateQuotas } from './users/rate-quotas.ts';
+import { StoredPasswords } from './users/stored-passwords.ts';
 import { Users } from './users/users.ts';
 
 interface TablesParts {
@@ -59,7 +61,8 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   const locks = new QueueLocks(clock);
   // An elected master inherits the locks. With configured roles, each broker grants its own.
   const groupLocks = hasElections(config) ? locks : undefined;
-  const users = new Users(new ConfiguredUsers(runtime, config));
+  const keys = new KeyFile(runtime.disk, config.encryptionKeyPath);
+  const users = new Users(new ConfiguredUsers(runtime, config), new StoredPasswords(runtime, keys));
   const saved = { users, topics, mappings, groups, offsets, delays, timerCounts, modes, orders };
   const metadata = new Metadata(
     { runtime, folder: `${config.storePathRootDir}/config`, schedule },

@@ -17,7 +17,16 @@ export function addBackups(gantry: Command, outputOption: Option): void {
     .description('make the store of a broker from the backups of a group')
     .option('--id <id>', 'the id of the cluster; needed if several had that name')
     .option('--until <time>', 'such as 2030-01-31T12:00:00Z; the whole last backup when left out')
+    .option('--keys <file>', 'the key file; encryptionKeyPath of the broker when left out')
     .action(async (flags) => (await import('./commands/backups.ts')).restore(flags));
+  withBucket(backups.command('prune'), {})
+    .description('remove old backups, for brokers that may not; the last one of each group stays')
+    .option('--id <id>', 'the id of the cluster; needed if several had that name')
+    .option('--group <name>', 'only this group')
+    .option('--days <count>', 'keep what restores so many days before the last backup')
+    .option('--key-id <id>', 'instead remove the backups that need this key; "none" for plain ones')
+    .option('--dry-run', 'only say what would be removed')
+    .action(async (flags) => (await import('./commands/backups.ts')).prune(flags));
 }
 
 /** `more` has the meanings of further options that are needed. */

@@ -194,10 +194,21 @@ function addStores(gantry: Command): void {
     .command('backup')
     .description('copy the store of a broker, which may be running, to standard output (tar)')
     .argument('<store>', "the store's folder, as storePathRootDir of the broker")
-    .action(async (store: string) => (await import('./commands/backup.ts')).backup(store));
+    .option(
+      '--keys <file>',
+      'encrypt with the first key of this file; in a pod, that of its broker',
+    )
+    .action(async (store, flags) => (await import('./commands/backup.ts')).backup(store, flags));
   gantry
     .command('restore')
     .description('make a store of a backup from standard input')
     .argument('<store>', 'a new or empty folder, the storePathRootDir of the broker to start')
-    .action(async (store: string) => (await import('./commands/backup.ts')).restoreStore(store));
+    .option('--keys <file>', 'the key file for an encrypted backup; in a pod, that of its broker')
+    .action(async (store, flags) =>
+      (await import('./commands/backup.ts')).restoreStore(store, flags),
+    );
+  gantry
+    .command('keygen')
+    .description('print a new key for stored passwords and backups, as a line of a key file')
+    .action(async () => (await import('./commands/backup.ts')).printKey());
 }

@@ -22,7 +22,7 @@ const HARMLESS: ReadonlySet<string> = new Set(
   configManagerVersion configStorePath controllerAddr controllerDLegerGroup controllerDLegerPeers
   controllerDLegerSelfId controllerStorePath controllerType dLegerGroup dLegerPeers dLegerSelfId
   defaultMessageRequestMode deleteWhen externalBrokerAddresses flushDiskType groupAddress
-  jRaftControllerRPCAddr jRaftInitConf jRaftServerId
+  encryptionKeyPath jRaftControllerRPCAddr jRaftInitConf jRaftServerId
   haMasterAddress kvConfigPath localServeAddr managementAddress managementCertPath
   managementKeyPath managementTlsMode managementTrustCertPath messageDelayLevel messageStorePlugIn
   metricCollectorAddress metricCollectorMode metricsExporterType metricsLabel

@@ -689,6 +689,17 @@ spec:
                       description: "Makes the Services even if `auth` refuses nobody: whoever reaches them may send, read and delete everything."
                   required:
                     - type
+                encryption:
+                  type: object
+                  description: Brokers encrypt stored passwords and backups. Left out, they do not.
+                  properties:
+                    secretName:
+                      type: string
+                      description: "A Secret whose `keys` has one key in each line, as from `gantry keygen`. The first encrypts. Keep a copy: a restore needs it."
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
                 backup:
                   type: object
                   description: Scheduled backups of every broker group. Left out, there are none.
@@ -784,6 +795,9 @@ spec:
                       description: For how many days before the last backup a restore stays possible; 30 when left out.
                       minimum: 1
                       maximum: 3650
+                    prune:
+                      type: boolean
+                      description: Whether brokers remove expired backups; true when left out. With false they need no right to delete.
                     suspend:
                       type: boolean
                       description: Whether `schedule` is ignored.
@@ -2856,6 +2870,15 @@ spec:
                             description: Percent above which sends are refused.
                             minimum: 35
                             maximum: 100
+                      encryption:
+                        type: object
+                        description: Brokers encrypt stored passwords and backups. Left out, they do not.
+                        properties:
+                          secretName:
+                            type: string
+                            description: "A Secret whose `keys` has one key in each line, as from `gantry keygen`. The first encrypts. Keep a copy: a restore needs it."
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
                       backup:
                         type: object
                         description: Scheduled backups of every broker group. Left out, there are none.
@@ -2943,6 +2966,9 @@ spec:
                             description: For how many days before the last backup a restore stays possible; 30 when left out.
                             minimum: 1
                             maximum: 3650
+                          prune:
+                            type: boolean
+                            description: Whether brokers remove expired backups; true when left out. With false they need no right to delete.
                           suspend:
                             type: boolean
                             description: Whether `schedule` is ignored.
@@ -5976,6 +6002,17 @@ spec:
                       default: 90
                       minimum: 35
                       maximum: 100
+                encryption:
+                  type: object
+                  description: Brokers encrypt stored passwords and backups. Left out, they do not.
+                  properties:
+                    secretName:
+                      type: string
+                      description: "A Secret whose `keys` has one key in each line, as from `gantry keygen`. The first encrypts. Keep a copy: a restore needs it."
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
                 backup:
                   type: object
                   description: Scheduled backups of every broker group. Left out, there are none.
@@ -6071,6 +6108,9 @@ spec:
                       description: For how many days before the last backup a restore stays possible; 30 when left out.
                       minimum: 1
                       maximum: 3650
+                    prune:
+                      type: boolean
+                      description: Whether brokers remove expired backups; true when left out. With false they need no right to delete.
                     suspend:
                       type: boolean
                       description: Whether `schedule` is ignored.

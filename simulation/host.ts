@@ -38,6 +38,7 @@ export interface World {
   readonly prng: Prng;
   readonly history: History;
   readonly network: SharedNetwork;
+  readonly mounted: ReadonlyMap<string, (host: Host) => string>;
   fail(error: unknown): void;
 }
 
@@ -204,7 +205,7 @@ export class Host {
   }
 
   #boot(): { runtime: Runtime; process: Process } {
-    const { scheduler, network, history } = this.#world;
+    const { scheduler, network, history, mounted } = this.#world;
     const life = ++this.#startCount;
     const prng = this.#prng.stream(`life ${life}`);
     const process = new Process(life, scheduler, prng);
@@ -221,7 +222,7 @@ export class Host {
         bytes: (count) => Buffer.from(Array.from({ length: count }, () => random.below(256))),
       },
       network: new SimulatedNetwork(network, { machine, process }),
-      disk: new SimulatedDisk(this.#disk, process),
+      disk: new SimulatedDisk(this.#disk, process, (path) => mounted.get(path)?.(this)),
       log,
       internalErrors: new InternalErrors({
         error: (sentence, facts) => {

@@ -28,6 +28,8 @@ export class Simulation {
   /** For what a test itself draws. */
   readonly prng: Prng;
   readonly network: SharedNetwork;
+  /** Files from Secrets, by their paths. No fault of a disk reaches them. */
+  readonly mounted = new Map<string, (host: Host) => string>();
   readonly #scheduler: Scheduler;
   readonly #root: Prng;
   readonly #failures: unknown[] = [];
@@ -55,6 +57,7 @@ export class Simulation {
       prng: this.#root,
       history: this.history,
       network: this.network,
+      mounted: this.mounted,
       fail: (error: unknown) => this.#failures.push(error),
     };
     return new Host(world, name, options);

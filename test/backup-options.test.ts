@@ -26,7 +26,14 @@ function optionsOf(source: object) {
     metadata: { name: 'it' },
     spec: {
       nameServers: { ref: { name: 'it' } },
-      backup: { s3, schedule: '@daily', retentionDays: 7, suspend: true, requestedAt: time },
+      backup: {
+        s3,
+        schedule: '@daily',
+        retentionDays: 7,
+        prune: false,
+        suspend: true,
+        requestedAt: time,
+      },
       restore: { s3, cluster: 'shop', id: 'one', until: time },
     },
   });

@@ -15,7 +15,8 @@ export const inside: Readonly<Record<string, Layering>> = {
   broker: {
     mayImport: {
       options: [],
-      backup: ['options', 'config.ts', 'metrics.ts', 'storing'],
+      keys: [],
+      backup: ['keys', 'options', 'config.ts', 'metrics.ts', 'storing'],
       metadata: [],
       'config.ts': ['options'],
       'metrics.ts': [],
@@ -27,7 +28,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       clients: ['metadata', 'config.ts', 'topics', 'filters'],
       storing: ['config.ts', 'topics'],
       tenants: ['metadata', 'config.ts'],
-      users: ['metadata', 'config.ts', 'storing', 'tenants'],
+      users: ['keys', 'metadata', 'config.ts', 'storing', 'tenants'],
       limits: ['topics', 'users'],
       offsets: ['metadata', 'topics', 'clients'],
       delays: ['metadata', 'topics', 'storing'],
@@ -199,7 +200,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['clients', 'storing', 'other-brokers.ts'],
       ['topics', 'filters', 'tenants', 'name-server-list.ts'],
       ['metadata', 'config.ts', 'metrics.ts', 'role.ts'],
-      ['options'],
+      ['options', 'keys'],
     ],
   },
   proxy: {

@@ -9,12 +9,17 @@
  * that has lost its tail and gone on makes a branch. A key always names the same bytes.
  *
  * A manifest is written last. Its key has all that schedule and retention need, so they only list.
+ *
+ * An encrypted object has `.KEY` after its SUM, the id of its encryption key. The SUM of such a part is
+ * hidden by that key, so each key has chains of its own. A manifest also has `-KEY` there for each
+ * other key that its passwords need.
  */
 import { createHash, type Hash } from 'node:crypto';
 import type { Bucket } from '../../bucket/mod.ts';
 import { backupManifest } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { type CompactedOffer, StoreError } from '../../store/mod.ts';
+import { KEY_ID, NO_KEY } from '../keys/key.ts';
 
 /** Whose backups they are. */
 export interface Origin {
@@ -30,6 +35,8 @@ export interface Part {
   /** The link of the part before it, or `NO_LINK`. */
   readonly previous: string;
   readonly sum: string;
+  /** Absent for plain text. */
+  readonly keyId?: string | undefined;
 }
 
 export interface StoredPart extends Part {
@@ -54,6 +61,10 @@ export interface Backup extends Origin {
   readonly addedBytes: number;
   /** By the clock of the bucket; absent until that has listed it. */
   readonly writtenMs?: number;
+  /** Of its objects; absent for plain text. */
+  readonly keyId?: string | undefined;
+  /** The keys that only its passwords need. */
+  readonly otherKeyIds?: readonly string[] | undefined;
   readonly sum: string;
 }
 
@@ -75,9 +86,14 @@ export type CompactedQueue = CompactedOffer['queues'][number] & {
 
 export const NO_LINK = '0'.repeat(16);
 const FORMAT_VERSION = 1;
-const PART_NAME = /^(\d{20})_(\d{20})_([\da-f]{16})_([\da-f]{64})$/;
-const BACKUP_KEY =
-  /^([^/]+)\/backups\/([^/]+)\/([^/]+)\/(\d{1,15})_(\d{1,15})_(\d+)_(\d+)_([\da-f]{16})_(\d+)_([\da-f]{16})\.json$/;
+const KEY_OF_OBJECT = new RegExp(String.raw`\.(${KEY_ID})`);
+export const KEY_SUFFIX = `(?:${KEY_OF_OBJECT.source})?`;
+const PART_NAME = new RegExp(
+  String.raw`^(\d{20})_(\d{20})_([\da-f]{16})_([\da-f]{64})${KEY_SUFFIX}$`,
+);
+const BACKUP_KEY = new RegExp(
+  String.raw`^([^/]+)/backups/([^/]+)/([^/]+)/(\d{1,15})_(\d{1,15})_(\d+)_(\d+)_([\da-f]{16})_(\d+)_([\da-f]{16})${KEY_SUFFIX}((?:-${KEY_ID})+)?\.json$`,
+);
 
 export function linkOf({ sum }: Part): string {
   return sum.slice(0, NO_LINK.length);
@@ -93,23 +109,48 @@ export function offsetName(offset: number): string {
   return String(offset).padStart(20, '0');
 }
 
-export function partKey(origin: Origin, { start, end, previous, sum }: Part): string {
-  return `${folderOf('log', origin)}${offsetName(start)}_${offsetName(end)}_${previous}_${sum}`;
+export function partKey(origin: Origin, { start, end, previous, sum, keyId }: Part): string {
+  const name = [offsetName(start), offsetName(end), previous, sum].join('_');
+  return `${folderOf('log', origin)}${name}${keySuffix(keyId)}`;
 }
 
 export function backupKey(backup: Backup): string {
-  return `${folderOf('backups', backup)}${factsOf(backup)}_${backup.sum}.json`;
+  const keys = [keySuffix(backup.keyId), ...(backup.otherKeyIds ?? [])].join('-');
+  return `${folderOf('backups', backup)}${factsOf(backup)}_${backup.sum}${keys}.json`;
+}
+
+export function keySuffix(keyId: string | undefined): string {
+  return keyId === undefined ? '' : `.${keyId}`;
+}
+
+export function keyIdOfObject(name: string): string {
+  return KEY_OF_OBJECT.exec(name.slice(name.lastIndexOf('/')))?.[1] ?? NO_KEY;
+}
+
+export function neededKeyIds({ keyId = NO_KEY, otherKeyIds = [] }: Backup): string[] {
+  return [keyId, ...otherKeyIds];
 }
 
 /** By their start. Other objects are ignored. */
-export async function listParts(bucket: Bucket, origin: Origin): Promise<StoredPart[]> {
+export async function listParts(
+  bucket: Pick<Bucket, 'list'>,
+  origin: Origin,
+): Promise<StoredPart[]> {
   const folder = folderOf('log', origin);
   const parts: StoredPart[] = [];
   for await (const page of bucket.list(folder)) {
     for (const { key, bytes, writtenMs } of page) {
-      const [, start, end, previous, sum] = PART_NAME.exec(key.slice(folder.length)) ?? [];
+      const [, start, end, previous, sum, keyId] = PART_NAME.exec(key.slice(folder.length)) ?? [];
       if (previous === undefined || sum === undefined) continue;
-      parts.push({ start: Number(start), end: Number(end), previous, sum, bytes, writtenMs });
+      parts.push({
+        start: Number(start),
+        end: Number(end),
+        previous,
+        sum,
+        keyId,
+        bytes,
+        writtenMs,
+      });
     }
   }
   return parts.sort((one, other) => one.start - other.start);
@@ -165,10 +206,16 @@ function decodeManifest(key: string, bytes: Buffer): Manifest & { readonly forma
 export async function requirePart(bucket: Bucket, origin: Origin, part: Part): Promise<Buffer> {
   const key = partKey(origin, part);
   const bytes = await bucket.find(key);
-  if (bytes !== undefined && beginSum(part.previous).update(bytes).digest('hex') === part.sum) {
-    return bytes;
-  }
+  if (bytes !== undefined && isIntact(part, bytes)) return bytes;
   throw unusableObject(key, bytes);
+}
+
+/** Decryption has already checked an encrypted object against its name. */
+export function isIntact(
+  { keyId, previous, sum }: Omit<Part, 'start' | 'end'>,
+  bytes: Buffer,
+): boolean {
+  return keyId !== undefined || beginSum(previous).update(bytes).digest('hex') === sum;
 }
 
 export function unusableObject(key: string, bytes: Buffer | undefined): StoreError {
@@ -210,6 +257,8 @@ function parseBackup(key: string, writtenMs: number): Backup | undefined {
     head: text(8),
     addedBytes: number(9),
     sum: text(10),
+    keyId: match[11],
+    otherKeyIds: match[12]?.split('-').slice(1),
     writtenMs,
   };
 }

@@ -5,6 +5,7 @@
  *
  * START is the offset at which the log of the backup begins, and SUM the SHA-256 of the bytes. The
  * manifest lists them. Backups with the same START share them; another START uploads all again.
+ * So does another encryption key, which is named and hides the SUM as in `catalog.ts`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Bucket } from '../../bucket/mod.ts';
@@ -15,22 +16,28 @@ import {
   type OfferSource,
   StoreError,
 } from '../../store/mod.ts';
+import type { Key } from '../keys/key.ts';
 import {
   type Backup,
   beginSum,
   type CompactedQueue,
   folderOf,
+  isIntact,
+  KEY_SUFFIX,
+  keySuffix,
   type Origin,
   offsetName,
   requireManifest,
   unusableObject,
 } from './catalog.ts';
 
+const NAME = new RegExp(String.raw`^(\d{20})_[\da-f]{64}${KEY_SUFFIX}$`);
 const OBJECT_BYTES = 2 * 1024 * 1024;
 
 export interface CompactedParts {
   readonly bucket: Bucket;
   readonly origin: Origin;
+  readonly key: Key | undefined;
   readonly transfer: Pick<CompactedTransfer, 'offer' | 'read'>;
   readonly onWritten: (bytes: number) => void;
 }
@@ -41,11 +48,11 @@ export async function uploadCompacted(
   { start, end }: Pick<Backup, 'start' | 'end'>,
   before: Backup | undefined,
 ): Promise<CompactedQueue[]> {
-  const { bucket, transfer } = parts;
+  const { transfer } = parts;
   const offered = transfer.offer(start).queues.filter(({ logStart }) => logStart > 0);
   if (offered.length === 0) return [];
-  const former = before?.start === start ? (await requireManifest(bucket, before)).compacted : [];
-  if (isDeepStrictEqual(placesOf(former ?? []), placesOf(offered))) return [...(former ?? [])];
+  const former = await findShared(parts, start, before);
+  if (isDeepStrictEqual(placesOf(former), placesOf(offered))) return [...former];
   const queues: CompactedQueue[] = [];
   for (const queue of offered) {
     if (queue.copiedEnd < queue.logStart) throw notNow(queue.topic);
@@ -67,9 +74,12 @@ export function offerOf(
   const fetch: OfferSource['fetch'] = async ({ topic, queueId }, offset) => {
     const object = byPlace.get(`${topic} ${queueId}`)?.objects.find(({ end }) => end > offset);
     if (object === undefined) return Buffer.alloc(0);
-    const key = keyOf(backup, backup.start, object.sum);
+    const [{ keyId }, { sum }] = [backup, object];
+    const key = keyOf(backup, backup.start, sum, keyId);
     const bytes = await bucket.find(key);
-    if (bytes === undefined || sumOf(bytes) !== object.sum) throw unusableObject(key, bytes);
+    if (bytes === undefined || !isIntact({ keyId, previous: '', sum }, bytes)) {
+      throw unusableObject(key, bytes);
+    }
     return bytes;
   };
   return [
@@ -78,27 +88,39 @@ export function offerOf(
   ];
 }
 
-/** Objects with a later start than all backups may belong to one that is being taken. */
+/** Objects with a later start than all backups, or new ones with another key, may belong to one that is being taken. */
 export async function removeUnusedCompacted(
-  bucket: Bucket,
+  bucket: Pick<Bucket, 'list' | 'remove'>,
   origin: Origin,
   backups: readonly Backup[],
 ): Promise<void> {
   const folder = folderOf('compacted', origin);
-  const starts = new Set(backups.map(({ start }) => start));
-  const lastStart = backups.at(-1)?.start ?? 0;
+  const used = new Set(backups.map(({ keyId, start }) => `${start} ${keyId}`));
+  const [lastStart, firstMs] = [backups.at(-1)?.start ?? 0, backups[0]?.writtenMs ?? 0];
   const unused: string[] = [];
   for await (const page of bucket.list(folder)) {
-    for (const { key } of page) {
-      const start = Number(/^(\d{20})_[\da-f]{64}$/.exec(key.slice(folder.length))?.[1]);
-      if (start < lastStart && !starts.has(start)) unused.push(key);
-    }
+    const old = page.filter(({ key, writtenMs }) => {
+      const [, digits, keyId] = NAME.exec(key.slice(folder.length)) ?? [];
+      const start = Number(digits);
+      const isPast = start < lastStart || (start === lastStart && writtenMs < firstMs);
+      return isPast && !used.has(`${start} ${keyId}`);
+    });
+    unused.push(...old.map(({ key }) => key));
   }
   for (const key of unused) await bucket.remove(key);
 }
 
+async function findShared(
+  { bucket, key }: CompactedParts,
+  start: number,
+  before: Backup | undefined,
+): Promise<readonly CompactedQueue[]> {
+  if (before?.start !== start || before.keyId !== key?.id) return [];
+  return (await requireManifest(bucket, before)).compacted ?? [];
+}
+
 async function uploadQueue(
-  { bucket, onWritten, origin, transfer }: CompactedParts,
+  { bucket, key, onWritten, origin, transfer }: CompactedParts,
   start: number,
   { logStart, queueId, topic }: CompactedOffer['queues'][number],
 ): Promise<CompactedQueue['objects']> {
@@ -113,8 +135,8 @@ async function uploadQueue(
     const size = runs.reduce((sum, { length }) => sum + length, 0);
     if (size < (isDone ? 1 : OBJECT_BYTES)) continue;
     const bytes = Buffer.concat(runs);
-    const sum = sumOf(bytes);
-    await bucket.write(keyOf(origin, start, sum), bytes);
+    const sum = sumOf(bytes, key);
+    await bucket.write(keyOf(origin, start, sum, key?.id), bytes);
     onWritten(size);
     objects.push({ end, sum });
     runs = [];
@@ -126,12 +148,13 @@ function placesOf(queues: CompactedOffer['queues']): string[] {
   return queues.map((one) => `${one.topic} ${one.queueId} ${one.logStart} ${one.lacksKeys}`).sort();
 }
 
-function keyOf(origin: Origin, start: number, sum: string): string {
-  return `${folderOf('compacted', origin)}${offsetName(start)}_${sum}`;
+function keyOf(origin: Origin, start: number, sum: string, keyId: string | undefined): string {
+  return `${folderOf('compacted', origin)}${offsetName(start)}_${sum}${keySuffix(keyId)}`;
 }
 
-function sumOf(bytes: Buffer): string {
-  return beginSum('').update(bytes).digest('hex');
+function sumOf(bytes: Buffer, key: Key | undefined): string {
+  const sum = beginSum('').update(bytes).digest('hex');
+  return key?.hide(sum) ?? sum;
 }
 
 function notNow(topic: string): StoreError {

@@ -72,12 +72,13 @@ export function findExpired(
   // After a gap no recent backup needs the last older one, but it may be all that is left of a log.
   bases.add(backups.findLast(({ timeMs }) => timeMs <= limitMs)?.timeMs ?? 0);
   const isKept = ({ timeMs }: Backup): boolean => timeMs > limitMs || bases.has(timeMs);
-  const needed = joinRanges(backups.filter(isKept));
+  const byKey = Map.groupBy(backups.filter(isKept), ({ keyId }) => keyId);
+  const needed = new Map(Array.from(byKey, ([keyId, kept]) => [keyId, joinRanges(kept)]));
   const isNeeded = (part: StoredPart): boolean =>
-    needed.some(({ start, end }) => part.start < end && start < part.end);
-  // A new part after the end may belong to a backup that another broker is taking.
+    (needed.get(part.keyId) ?? []).some(({ start, end }) => part.start < end && start < part.end);
+  // A new part after the end, or with another key, may belong to a backup that is being taken.
   const isUnderWay = (part: StoredPart): boolean =>
-    part.end > last.end && part.writtenMs > abandonedMs;
+    (part.end > last.end || part.keyId !== last.keyId) && part.writtenMs > abandonedMs;
   return {
     backups: backups.filter((backup) => !isKept(backup)),
     parts: parts.filter((part) => !isNeeded(part) && !isUnderWay(part)),

@@ -57,13 +57,20 @@ export async function isSameLog(bucket: Bucket, { base, top }: Span): Promise<bo
   for await (const [{ start }, bytes] of readAll(bucket, top, around)) {
     hash.update(bytes.subarray(Math.max(0, last.start - start), last.end - start));
   }
-  return hash.digest('hex') === last.sum;
+  if (last.keyId === undefined) return hash.digest('hex') === last.sum;
+  const expected = beginSum(last.previous).update(await requirePart(bucket, top, last));
+  return hash.digest().equals(expected.digest());
 }
 
 const WHOLE = { recordBytes: 0, isCut: false };
 
 /** The parts from the start of `base` to the end of `top`. */
 function chainOf(stored: readonly Part[], { base, top }: Span): Part[] {
+  if (base.keyId !== top.keyId) {
+    // The chain of a new key begins with a file of the log, and so at the end of a part.
+    const older = top.start > base.start ? chainOf(stored, { base, top: base }) : [];
+    return [...older.filter(({ end }) => end <= top.start), ...chainOf(stored, { base: top, top })];
+  }
   const byLink = new Map(stored.map((part) => [linkOf(part), part]));
   const chain: Part[] = [];
   for (let [link, end] = [top.head, top.end]; end > base.start; ) {

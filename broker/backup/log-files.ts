@@ -14,6 +14,7 @@ import {
   StoreError,
   sizeAt,
 } from '../../store/mod.ts';
+import type { Key } from '../keys/key.ts';
 import { beginSum, type Part, type StoredPart } from './catalog.ts';
 
 const PART_BYTES = 8 * 1024 * 1024;
@@ -28,6 +29,8 @@ export interface LogFilesParts {
   readonly onDamage: (offset: number, bytes?: number) => boolean;
   /** The size at which a part ends, unless it has only one record. */
   readonly partBytes?: number;
+  /** The key for which parts are named. */
+  readonly key?: Key | undefined;
 }
 
 export class LogFiles {
@@ -97,7 +100,8 @@ export class LogFiles {
       hash.update(bytes.subarray(at, at + SLICE_BYTES));
       await endOfTurn(this.#parts.runtime.clock);
     }
-    return hash.digest('hex');
+    const sum = hash.digest('hex');
+    return this.#parts.key?.hide(sum) ?? sum;
   }
 
   async #read(start: number, bytes: number): Promise<Buffer> {

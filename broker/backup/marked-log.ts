@@ -41,7 +41,18 @@ export async function markLog(parts: MarkParts): Promise<MarkedLog> {
     throw unmarked('the group got another master meanwhile');
   };
   const timeMs = requireTime();
-  return { start: store.minOffset, end, timeMs, requireUnchanged: () => void requireTime(timeMs) };
+  return {
+    start: store.minOffset,
+    end,
+    timeMs,
+    requireUnchanged: () => void requireTime(timeMs),
+    hasEndOf(backup) {
+      const record = lastJournalRecordBefore(store, backup.end);
+      // After a wrong clock, a backup has a later time than its snapshot.
+      const storeMs = findSnapshotTime(store, record, backup.end);
+      return backup.end <= end && storeMs !== undefined && storeMs <= backup.timeMs;
+    },
+  };
 }
 
 function lastJournalRecordBefore(store: MessageStore, end: number): number {

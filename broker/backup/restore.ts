@@ -88,7 +88,7 @@ async function unpackFile(disk: Disk, path: string, { input, bytes }: Content): 
 }
 
 /** The bytes of the archive, in the pieces that its reader needs. */
-class Input {
+export class Input {
   readonly #chunks: AsyncIterator<Buffer>;
   #left: Buffer = Buffer.alloc(0);
 

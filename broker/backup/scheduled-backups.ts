@@ -10,9 +10,9 @@ import { type Clock, DiskError, type Log, NetworkError, type Timer } from '../..
 import { StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { nextScheduled, parseTime, showTime } from '../options/times.ts';
-import { type Backup, listBackups, type Origin } from './catalog.ts';
+import { type Backup, listBackups, neededKeyIds, type Origin } from './catalog.ts';
 import { type Window, windowsOf } from './coverage.ts';
-import { removeExpired } from './upload.ts';
+import { removeExpired } from './pruning.ts';
 
 const TICK_MS = 1000;
 /** The pause between two attempts doubles up to this, while they fail or a backup stays due. */
@@ -27,7 +27,11 @@ export interface ScheduleParts {
   readonly log: Log;
   readonly config: Pick<
     BrokerConfig,
-    'backupRequestedAt' | 'backupRetentionDays' | 'backupSchedule' | 'backupSuspended'
+    | 'backupPruning'
+    | 'backupRequestedAt'
+    | 'backupRetentionDays'
+    | 'backupSchedule'
+    | 'backupSuspended'
   >;
   readonly origin: Origin;
   /** What has a time before the result is older than `ageMs`. */
@@ -47,6 +51,7 @@ export interface ScheduleParts {
 export interface Known {
   readonly last: Backup | undefined;
   readonly windows: readonly Window[];
+  readonly keyIds: readonly string[];
 }
 
 export class ScheduledBackups {
@@ -148,7 +153,7 @@ export class ScheduledBackups {
   }
 
   async #attempt(): Promise<void> {
-    const { config, cutoffMs, isChosen, open, origin, take } = this.#parts;
+    const { config, isChosen, open, origin, take } = this.#parts;
     const { signal } = this.#stopping;
     const bucket = await open(signal);
     const backups = await listBackups(bucket, origin);
@@ -162,8 +167,19 @@ export class ScheduledBackups {
       backups.push(backup);
       this.#note(backups);
     }
+    if (config.backupPruning) await this.#prune(bucket, backups);
+  }
+
+  async #prune(bucket: Bucket, backups: readonly Backup[]): Promise<void> {
+    const { config, cutoffMs, origin } = this.#parts;
     const days = config.backupRetentionDays;
-    this.#note(await removeExpired(bucket, origin, { backups, days }, cutoffMs));
+    try {
+      this.#note(await removeExpired(bucket, origin, { backups, days }, cutoffMs));
+    } catch (error) {
+      if (!(error instanceof BucketError)) throw error;
+      const remedy = 'If brokers may not delete, switch off backupPruning (`backup.prune`)';
+      throw new BucketError(`${error.message}. ${remedy}`, { cause: error });
+    }
   }
 
   #note(backups: readonly Backup[]): void {
@@ -172,7 +188,8 @@ export class ScheduledBackups {
     // Only the bucket knows the age of a backup from before this process.
     const ageMs = this.known ? 0 : Math.max(0, clock.wallMs() - (last?.writtenMs ?? NEVER));
     if (last?.sum !== this.known?.last?.sum) this.#seenMs = clock.monotonicMs() - ageMs;
-    this.known = { last, windows: windowsOf(backups) };
+    const keyIds = [...new Set(backups.flatMap(neededKeyIds))];
+    this.known = { last, windows: windowsOf(backups), keyIds };
   }
 
   #report({ timeMs, followsMs, start, end, addedBytes }: Backup, before: Backup | undefined): void {

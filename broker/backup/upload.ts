@@ -2,12 +2,13 @@
  * Takes one backup: adds the parts of the log that the bucket lacks, then the manifest.
  *
  * Where to go on follows only from the bucket and this log. So any broker of the group continues the
- * backups of another one, and uses the parts that an interrupted backup has left.
+ * backups of another one, and uses the parts that an interrupted backup has left. It uses only
+ * parts with its own key, so the first backup with a new key copies the whole log.
  */
 import type { Bucket } from '../../bucket/mod.ts';
+import { type Key, NO_KEY } from '../keys/key.ts';
 import {
   type Backup,
-  backupKey,
   linkOf,
   listBackups,
   listParts,
@@ -18,8 +19,7 @@ import {
   type StoredPart,
   writeManifest,
 } from './catalog.ts';
-import { type CompactedParts, removeUnusedCompacted, uploadCompacted } from './compacted.ts';
-import { findExpired } from './coverage.ts';
+import { type CompactedParts, uploadCompacted } from './compacted.ts';
 import type { LogFiles } from './log-files.ts';
 
 /** A confirmed log that ends with a snapshot of the metadata. */
@@ -30,11 +30,15 @@ export interface MarkedLog {
   readonly timeMs: number;
   /** Throws if the log has been cut before `end` since. */
   readonly requireUnchanged: () => void;
+  /** Whether the log has the snapshot with which this backup ends. That needs no key. */
+  readonly hasEndOf: (backup: Backup) => boolean;
 }
 
 export interface UploadParts {
   readonly bucket: Bucket;
   readonly origin: Origin;
+  readonly key: Key | undefined;
+  readonly passwordKeyIds: readonly string[];
   readonly files: LogFiles;
   readonly manifest: Manifest;
   readonly transfer: CompactedParts['transfer'];
@@ -59,10 +63,12 @@ export async function upload(
 ): Promise<Backup | undefined> {
   const { bucket, origin, files, manifest, onWritten } = parts;
   const { end } = log;
+  const keyId = parts.key?.id;
   const before = backups.at(-1);
   const timeMs = Math.max(log.timeMs, (before?.timeMs ?? 0) + 1);
-  const stored = (await listParts(bucket, origin)).filter((part) => part.end <= end);
-  const { start, followsMs, last } = await findBeginning(files, stored, { log, before });
+  const all = await listParts(bucket, origin);
+  const stored = all.filter((part) => part.end <= end && part.keyId === keyId);
+  const { start, followsMs, last } = await findBeginning(parts, stored, { log, before });
   const compacted = await uploadCompacted(
     parts,
     { start, end },
@@ -71,7 +77,7 @@ export async function upload(
   let [at, head, addedBytes] = [last?.end ?? start, last ? linkOf(last) : NO_LINK, 0];
   while (at < end) {
     const { part, bytes } = await files.readPart({ start: at, previous: head }, end);
-    await bucket.write(partKey(origin, part), bytes);
+    await bucket.write(partKey(origin, { ...part, keyId }), bytes);
     onWritten(bytes.length);
     [at, head] = [part.end, linkOf(part)];
     addedBytes += bytes.length;
@@ -79,7 +85,8 @@ export async function upload(
   const known = new Set(backups.map(({ sum }) => sum));
   if ((await listBackups(bucket, origin)).some(({ sum }) => !known.has(sum))) return undefined;
   log.requireUnchanged();
-  const facts = { ...origin, timeMs, followsMs, start, end, head, addedBytes };
+  const otherKeyIds = parts.passwordKeyIds.filter((id) => id !== keyId && id !== NO_KEY);
+  const facts = { ...origin, timeMs, followsMs, start, end, head, addedBytes, keyId, otherKeyIds };
   return writeManifest(
     bucket,
     facts,
@@ -87,24 +94,8 @@ export async function upload(
   );
 }
 
-/** Applies the retention. Manifests go first, so that an interruption leaves none without its parts. */
-export async function removeExpired(
-  bucket: Bucket,
-  origin: Origin,
-  { backups, days }: { readonly backups: readonly Backup[]; readonly days: number },
-  cutoffMs: (ageMs: number) => number,
-): Promise<Backup[]> {
-  const expired = findExpired(backups, await listParts(bucket, origin), days, cutoffMs);
-  for (const backup of expired.backups) await bucket.remove(backupKey(backup));
-  for (const part of expired.parts) await bucket.remove(partKey(origin, part));
-  const removed = new Set(expired.backups);
-  const kept = backups.filter((backup) => !removed.has(backup));
-  if (removed.size > 0) await removeUnusedCompacted(bucket, origin, kept);
-  return kept;
-}
-
 async function findBeginning(
-  files: LogFiles,
+  { files, key }: UploadParts,
   stored: readonly StoredPart[],
   { log, before }: { readonly log: MarkedLog; readonly before: Backup | undefined },
 ): Promise<Beginning> {
@@ -112,6 +103,9 @@ async function findBeginning(
     // This broker may keep older files than the one that took the last backup.
     const start = Math.max(log.start, before.start);
     const whole = chainsFrom(stored, (part) => part.start === start);
+    if (before.keyId !== key?.id && log.hasEndOf(before)) {
+      return { start, followsMs: before.timeMs, last: await findLastShared(files, whole) };
+    }
     const following = chainsFrom(whole, (part) => linkOf(part) === before.head);
     const last = await findLastShared(files, following);
     if (last !== undefined) return { start, followsMs: before.timeMs, last };

@@ -1,5 +1,5 @@
 /**
- * Options of backups in a bucket, and of a restore from there. RocketMQ has none of them.
+ * Options of backups in a bucket, of a restore, and of encryption. RocketMQ has none of them.
  *
  * The texts of a restore are checked when it begins: the operator leaves out an option that is
  * refused here, and the broker would then restore something else.
@@ -74,6 +74,16 @@ export const backingUp = {
     max: 3650,
     outside: 'refused',
     doc: 'For how many days before the last backup a restore stays possible.',
+  }),
+  backupPruning: flag({
+    fallback: true,
+    doc: 'Whether brokers remove expired backups. Without it they need no right to delete, and `gantry backups prune` does that.',
+  }),
+  encryptionKeyPath: text({
+    fallback: '',
+    pattern: /^(?:\/.*)?$/,
+    expected: 'an absolute path',
+    doc: 'A file with the keys for stored passwords and backups, one in each line, as from `gantry keygen`. The first encrypts. Changes apply within a second. Empty for no encryption.',
   }),
 };
 

@@ -41,7 +41,7 @@ function tablesWith(given: Partial<TableParts> = {}) {
     offsets: new ConsumerOffsets(() => 0),
     delays: new DelayProgress(() => 0),
     modes: new RequestModes(),
-    users: new Users({} as never),
+    users: new Users({} as never, {} as never),
     ...given,
   } as TableParts);
   return () => tables;

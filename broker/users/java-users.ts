@@ -5,7 +5,12 @@ import type { Users } from './users.ts';
 /** The broker may start all the same: with authentication, it refuses users that it lacks. */
 export function warnOfJavaUsers({ disk, log }: Runtime, storeFolder: string, users: Users): void {
   const path = `${storeFolder}/config/users`;
-  if (users.stored.size > 0 || !disk.exists(`${path}/CURRENT`)) return;
+  if (!disk.exists(`${path}/CURRENT`)) return;
+  if (users.passwords.keys.path !== '') {
+    const remedy = 'Remove this folder when its users are imported';
+    log.warn('The passwords that RocketMQ has stored are not encrypted', { path, remedy });
+  }
+  if (users.stored.size > 0) return;
   log.warn('The store has users in RocksDB, which this broker cannot read', {
     path,
     remedy:

@@ -97,7 +97,7 @@ export function userHandlers(parts: UserParts): UserHandlers {
       const user = findShown(users, command, username);
       if (user === undefined) return {};
       const isTold = users.tellsPassword(parts.config, user, command);
-      const { password, otherPassword } = isTold ? user : ({} as UserInfo);
+      const { password, otherPassword } = isTold ? users.passwordsFor(command, username, user) : {};
       const bounds = user.bounds && { ...user.bounds, given: [] };
       return {
         body: userInfo.encode({ ...infoOf(username, user), bounds, password, otherPassword }),
@@ -128,7 +128,7 @@ export function userHandlers(parts: UserParts): UserHandlers {
 
 function created(parts: UserParts, name: string, settings: UserInfo): Change {
   const { users } = parts;
-  const copy = users.stored.get(name);
+  const copy = users.stateOf(name).user;
   const isRepeated =
     copy !== undefined && mayHaveCopies(parts) && copy.password === settings.password;
   if (isRepeated && isSameUser(copy, changed(copy, settings))) return { user: copy };

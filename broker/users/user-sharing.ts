@@ -27,6 +27,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import { decrypt, encrypt, keyOf } from './encryption.ts';
 import { KnownGroups } from './known-groups.ts';
+import { isEncrypted } from './stored-passwords.ts';
 import type { Users } from './users.ts';
 import { isOlder, isSameUser, merge } from './versions.ts';
 
@@ -216,7 +217,9 @@ export class UserSharing {
     const differing: string[] = [];
     for (const [name, known] of brokerGroups) this.groups.merge(name, known);
     if (tenants) users.tenants.merge(tenants);
-    for (const [name, theirs] of states) {
+    // Only an older broker passes on the form on disk.
+    const plain = [...states].filter(([, { user }]) => !(user && isEncrypted(user)));
+    for (const [name, theirs] of plain) {
       const merged = merge(users.stateOf(name), theirs);
       users.set(name, merged);
       source.older.delete(name);

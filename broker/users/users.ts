@@ -1,4 +1,7 @@
-/** The users of a broker group with their access rules, stored in `gantry-users.json`. */
+/**
+ * The users of a broker group with their access rules, stored in `gantry-users.json`. The tables have
+ * the form on disk, so a broker keeps and passes on even those passwords that it cannot decrypt.
+ */
 import { type ConfiguredUsers, type KnownUser, mayReadPasswords } from '../../access/mod.ts';
 import {
   type KnownGroup,
@@ -8,13 +11,21 @@ import {
   type TenantEntry,
   tenantEntry,
   type UserChanges,
+  type UserInfo,
   type UserState,
   type UserTable,
 } from '../../protocol/bodies/mod.ts';
-import { ACCESS_KEY, type Command, isSignedWith, roleCredentials } from '../../protocol/mod.ts';
+import {
+  ACCESS_KEY,
+  type Command,
+  Failure,
+  isSignedWith,
+  roleCredentials,
+} from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { UsersTable } from '../metadata/users-table.ts';
 import { Tenants } from '../tenants/tenants.ts';
+import { keyIdsOf, type StoredPasswords } from './stored-passwords.ts';
 
 /** The oldest deletion is dropped. A group that was down since before it brings that user back. */
 const DELETIONS_MAX = 10_000;
@@ -45,17 +56,30 @@ export class Users {
       () => void (this.isUnsaved = true),
     ),
   };
+  readonly passwords: StoredPasswords;
+  /** The keys of the passwords in the file, and in its spare copy. */
+  savedKeyIds: readonly (readonly string[])[] = [];
+  #keyIds: readonly string[] | undefined;
   readonly #configured: ConfiguredUsers;
   readonly #stored = this.tables.users.entries;
   /** The position of the last change of each name, in ascending order. */
   readonly #changes = new Map<string, number>();
+  /** Users that another group did not get, because a password could not be decrypted. */
+  readonly #withheld = new Set<string>();
   #position = 0;
   #bounded = new WeakMap<StoredUser, KnownUser>();
 
-  constructor(configured: ConfiguredUsers) {
+  constructor(configured: ConfiguredUsers, passwords: StoredPasswords) {
+    this.passwords = passwords;
     this.#configured = configured;
   }
 
+  /** The keys of the stored passwords, sorted. */
+  get keyIds(): readonly string[] {
+    return (this.#keyIds ??= [...new Set([...this.#stored.values()].flatMap(keyIdsOf))].sort());
+  }
+
+  /** Passwords and status are in their form on disk. */
   get stored(): ReadonlyMap<string, StoredUser> {
     return this.#stored;
   }
@@ -68,7 +92,7 @@ export class Users {
   /** A new object after each change of the user or of its tenant. */
   find(name: string): KnownUser | undefined {
     const configured = this.#configured.find(name);
-    const stored = configured?.fixedBy === undefined ? this.#stored.get(name) : undefined;
+    const stored = configured?.fixedBy === undefined ? this.#findDecrypted(name) : undefined;
     if (stored?.tenant === undefined) return stored ?? configured;
     let user = this.#bounded.get(stored);
     if (user === undefined) {
@@ -116,6 +140,18 @@ export class Users {
     return caller?.userType === 'Super' && caller.userStatus === 'enable';
   }
 
+  /**
+   * Throws if a password cannot be decrypted, so that a proxy keeps the one that it knows. The operator
+   * gets none, and sets it again.
+   */
+  passwordsFor(command: Command, name: string, user: KnownUser): UserInfo {
+    const stored = this.#stored.get(name);
+    if (stored === undefined || !this.passwords.isUnreadable(user)) return user;
+    if (this.findSigner(command)?.role === 'operator') return {};
+    const reason = this.passwords.explain(stored);
+    throw new Failure('ServiceNotAvailable', `Cannot read the password of ${name}: ${reason}`);
+  }
+
   /** Sorted. */
   names(): string[] {
     return [...new Set([...this.#configured.names(), ...this.#stored.keys()])].sort();
@@ -130,18 +166,29 @@ export class Users {
 
   stateOf(name: string): UserState {
     const deleted = this.tables.deletedUsers.entries.get(name) ?? 0;
-    return { deleted, user: this.#stored.get(name) };
+    return { deleted, user: this.#findDecrypted(name) };
   }
 
   set(name: string, { deleted, user }: UserState): void {
     const { deletedUsers, users } = this.tables;
     deletedUsers.set(name, deleted === 0 ? undefined : deleted);
-    users.set(name, user);
+    users.set(name, user && this.passwords.encrypt(name, user, this.#stored.get(name)));
     if (deletedUsers.entries.size <= DELETIONS_MAX) return;
     const [oldest] = [...deletedUsers.entries].reduce((one, other) =>
       (one[1] === other[1] ? one[0] < other[0] : one[1] < other[1]) ? one : other,
     );
     deletedUsers.set(oldest, undefined);
+  }
+
+  /** Returns whether the user has got the current key now. */
+  encryptAgain(name: string): boolean {
+    const stored = this.#stored.get(name);
+    return this.tables.users.set(name, stored && this.passwords.encryptAgain(name, stored));
+  }
+
+  onKeysChanged(): void {
+    this.passwords.onKeysChanged();
+    for (const name of this.#withheld) this.#noteChange(name);
   }
 
   changesAfter(start: number): Pick<UserChanges, 'states' | 'tenants' | 'position' | 'hasMore'> {
@@ -154,7 +201,7 @@ export class Users {
         page.tenants.set(name.slice(1), entry);
         bytes += name.length + tenantEntry.encode(entry).length;
       } else {
-        const state = this.stateOf(name);
+        const state = this.#offer(name);
         page.states.set(name, state);
         bytes += name.length + (state.user ? storedUser.encode(state.user).length : 0);
       }
@@ -169,7 +216,19 @@ export class Users {
     for (const [name, version] of deletedUsers ?? []) tables.deletedUsers.set(name, version);
     for (const [key, entry] of tenants ?? []) tables.tenants.set(key, entry);
     for (const [name, user] of users) tables.users.set(name, user);
-    this.isUnsaved = isUnsaved;
+    this.savedKeyIds = [this.keyIds];
+    // The spare copy may have plain text or an older key.
+    this.isUnsaved = isUnsaved || this.passwords.keys.path !== '';
+  }
+
+  /** The former version becomes the spare copy. If it has another key, a second save replaces it. */
+  saving(): () => void {
+    const { keyIds } = this;
+    return () => {
+      const [spare = []] = this.savedKeyIds;
+      this.savedKeyIds = [keyIds, spare];
+      this.isUnsaved ||= spare.some((id) => !keyIds.includes(id));
+    };
   }
 
   toBody(): UserTable {
@@ -183,10 +242,24 @@ export class Users {
     };
   }
 
+  #findDecrypted(name: string): StoredUser | undefined {
+    const stored = this.#stored.get(name);
+    return stored && this.passwords.decrypt(name, stored);
+  }
+
+  #offer(name: string): UserState {
+    const state = this.stateOf(name);
+    if (state.user === undefined || !this.passwords.isUnreadable(state.user)) return state;
+    this.#withheld.add(name);
+    return { deleted: state.deleted };
+  }
+
   #noteChange(name: string): void {
-    const { deleted, user } = this.stateOf(name);
+    const isKnown = this.#stored.has(name) || this.tables.deletedUsers.entries.has(name);
+    this.#keyIds = undefined;
+    this.#withheld.delete(name);
     this.isUnsaved = true;
     this.#changes.delete(name);
-    if (user !== undefined || deleted > 0) this.#changes.set(name, ++this.#position);
+    if (isKnown) this.#changes.set(name, ++this.#position);
   }
 }

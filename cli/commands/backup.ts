@@ -1,27 +1,57 @@
-/** `gantry backup STORE > FILE` and `gantry restore STORE < FILE`. */
+/** `gantry backup STORE > FILE`, `gantry restore STORE < FILE` and `gantry keygen`. */
 import { resolve } from 'node:path';
-import { backUp, restore } from '../../broker/mod.ts';
+import {
+  backUp,
+  decryptArchive,
+  encryptArchive,
+  KeyFile,
+  makeKeyLine,
+  restore,
+} from '../../broker/mod.ts';
+import type { Disk } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { CommandError } from '../command-error.ts';
+import { print } from '../output.ts';
 
-export async function backup(store: string): Promise<void> {
+/** As in `manifest/role-files/security.ts`, which is too much to load beside a running broker. */
+export const KEYS_OF_POD = '/etc/gantry-encryption/keys';
+
+interface KeyFlags {
+  readonly keys?: string;
+}
+
+export async function backup(store: string, flags: KeyFlags): Promise<void> {
   if (process.stdout.isTTY) {
     throw new CommandError('Usage', 'Cannot write a backup to a terminal: add `> backup.tar`');
   }
   // If the reader closes the pipe early, `written` rejects with the error.
   process.stdout.on('error', () => undefined);
-  const { disk } = nodeRuntime();
+  const { disk, random } = nodeRuntime();
+  const key = keysOf(disk, flags).current;
   // The shell has made the file, and a backup has the passwords.
   disk.makePrivate?.('/dev/stdout');
-  for (const part of backUp(disk, resolve(store))) await written(part);
+  const archive = backUp(disk, resolve(store));
+  for (const part of key ? encryptArchive(archive, key, random) : archive) await written(part);
 }
 
-export async function restoreStore(store: string): Promise<void> {
+export async function restoreStore(store: string, flags: KeyFlags): Promise<void> {
   if (process.stdin.isTTY) {
     throw new CommandError('Usage', 'Cannot read a backup from a terminal: add `< backup.tar`');
   }
-  await restore(nodeRuntime().disk, resolve(store), process.stdin);
+  const { disk } = nodeRuntime();
+  await restore(disk, resolve(store), decryptArchive(process.stdin, keysOf(disk, flags)));
   process.stderr.write(`${store} is restored\n`);
+}
+
+export function printKey(): void {
+  const { disk, random } = nodeRuntime();
+  if (!process.stdout.isTTY) disk.makePrivate?.('/dev/stdout');
+  print(makeKeyLine(random));
+}
+
+function keysOf(disk: Disk, { keys }: KeyFlags): KeyFile {
+  if (keys !== undefined) return new KeyFile(disk, resolve(keys));
+  return new KeyFile(disk, disk.exists(KEYS_OF_POD) ? KEYS_OF_POD : '');
 }
 
 /** Resolves when the buffer `part` may be reused. */

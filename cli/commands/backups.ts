@@ -1,8 +1,17 @@
-/** `gantry backups list` and `gantry backups restore`: the backups in a bucket. */
+/** `gantry backups list`, `restore` and `prune`: the backups in a bucket. */
 import { resolve } from 'node:path';
-import { brokerSchema, listBackups, restoreFromBucket, windowsOf } from '../../broker/mod.ts';
-import { type BucketSettings, openBucket } from '../../bucket/mod.ts';
+import {
+  brokerSchema,
+  listBackups,
+  neededKeyIds,
+  removeExpired,
+  removeWithKey,
+  restoreFromBucket,
+  windowsOf,
+} from '../../broker/mod.ts';
+import { type Bucket, type BucketSettings, openBucket } from '../../bucket/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { CommandError } from '../command-error.ts';
 import { configuration } from '../configuration.ts';
 import { type OutputForm, print, printRows } from '../output.ts';
 
@@ -26,6 +35,15 @@ interface RestoreFlags extends BucketFlags {
   readonly group: string;
   readonly id?: string;
   readonly until?: string;
+  readonly keys?: string;
+}
+
+interface PruneFlags extends BucketFlags {
+  readonly id?: string;
+  readonly group?: string;
+  readonly days?: string;
+  readonly keyId?: string;
+  readonly dryRun?: boolean;
 }
 
 export async function list(flags: BucketFlags & { readonly output: OutputForm }): Promise<void> {
@@ -35,7 +53,8 @@ export async function list(flags: BucketFlags & { readonly output: OutputForm })
   const rows = [...byGroup.keys()].sort().flatMap((key) => {
     const backups = byGroup.get(key) ?? [];
     const windows = windowsOf(backups);
-    return backups.map(({ id, group, timeMs, start, end, addedBytes }) => ({
+    const keys = backups.map(neededKeyIds);
+    return backups.map(({ id, group, timeMs, start, end, addedBytes }, index) => ({
       id,
       group,
       time: new Date(timeMs).toISOString(),
@@ -44,6 +63,7 @@ export async function list(flags: BucketFlags & { readonly output: OutputForm })
       ).toISOString(),
       logBytes: end - start,
       addedBytes,
+      keys: keys[index] ?? [],
     }));
   });
   printRows(flags.output, rows, {
@@ -53,6 +73,7 @@ export async function list(flags: BucketFlags & { readonly output: OutputForm })
     'RESTORABLE FROM': ({ restorableFrom }) => restorableFrom,
     'LOG BYTES': ({ logBytes }) => String(logBytes),
     'ADDED BYTES': ({ addedBytes }) => String(addedBytes),
+    KEYS: ({ keys }) => keys.join(),
   });
 }
 
@@ -63,13 +84,60 @@ export async function restore(flags: RestoreFlags): Promise<void> {
   const { config } = configuration(brokerSchema, { file, assignments: [] });
   const runtime = nodeRuntime();
   const open = () => openBucket(runtime, settings);
-  const restoredUntil = await restoreFromBucket(runtime, { ...config, ...wish }, open);
+  const keys = flags.keys !== undefined && { encryptionKeyPath: resolve(flags.keys) };
+  const restoredUntil = await restoreFromBucket(runtime, { ...config, ...wish, ...keys }, open);
   print(`${config.storePathRootDir} has the messages of ${group} until ${restoredUntil}.`);
   if (config.retentionStartsAt !== '') return;
   const now = new Date(runtime.clock.wallMs()).toISOString();
   print(
     `They have the age that they had then, and expire at ${config.fileReservedTime} hours. To keep them that long from now, set retentionStartsAt=${now} on all brokers of the group.`,
   );
+}
+
+export async function prune(flags: PruneFlags): Promise<void> {
+  const { cluster, days, dryRun, keyId } = flags;
+  requireOneRule(flags);
+  const runtime = nodeRuntime();
+  const real = await openBucket(runtime, settingsOf(flags));
+  const cutoffMs = (ageMs: number): number => runtime.clock.wallMs() - ageMs;
+  const { id, all } = await chooseBackups(real, flags);
+  for (const [group, backups] of Map.groupBy(all, (backup) => backup.group)) {
+    let objects = 0;
+    const bucket: Pick<Bucket, 'list' | 'remove'> = {
+      list: (prefix) => real.list(prefix),
+      async remove(name) {
+        if (!dryRun) await real.remove(name);
+        objects++;
+      },
+    };
+    const origin = { cluster, id, group };
+    const kept = await (keyId === undefined
+      ? removeExpired(bucket, origin, { backups, days: Number(days) }, cutoffMs)
+      : removeWithKey(bucket, origin, backups, keyId));
+    const counts = `${backups.length - kept.length} of ${backups.length} backups, ${objects} objects`;
+    print(`${group}: ${dryRun ? 'would remove' : 'removed'} ${counts}`);
+  }
+}
+
+function requireOneRule({ days, keyId }: PruneFlags): void {
+  const isByDays = /^[1-9]\d{0,3}$/.test(days ?? '') && keyId === undefined;
+  if (isByDays || (/^(?:none|[\da-f]{12})$/.test(keyId ?? '') && days === undefined)) return;
+  const expected = 'either --days from 1 to 9999, or --key-id as in `gantry backups list`';
+  throw new CommandError('Usage', `Cannot prune: expected ${expected}`);
+}
+
+async function chooseBackups(bucket: Bucket, { cluster, group, id }: PruneFlags) {
+  const all = (await listBackups(bucket, cluster)).filter(
+    (one) => one.id === (id ?? one.id) && one.group === (group ?? one.group),
+  );
+  const [first, ...others] = new Set(all.map((one) => one.id));
+  if (first === undefined) {
+    const reason = 'there is no such backup. Check prefix, cluster, id and group';
+    throw new CommandError('NotFound', `Cannot prune: ${reason}`);
+  }
+  if (others.length === 0) return { id: first, all };
+  const ids = [first, ...others].join(', ');
+  throw new CommandError('Usage', `Cannot prune: expected --id with one of ${ids}`);
 }
 
 function settingsOf(flags: BucketFlags): BucketSettings {

@@ -14,6 +14,8 @@ export interface LocalSecrets {
   readonly server: KeyPair;
   readonly serverPassword: string;
   readonly adminPassword: string;
+  /** Absent if an earlier version has made them. */
+  readonly encryptionKey?: string;
 }
 
 const VALID_DAYS = 3650;
@@ -34,7 +36,10 @@ export function localSecrets(
     ...proxies.flatMap(({ spec }) => spec.brokerTls?.serverName ?? []),
   ];
   const names = [...new Set(wanted)];
-  if (before !== undefined && names.every((name) => before.names.includes(name))) return before;
+  const encryptionKey = before?.encryptionKey ?? randomBytes(32).toString('base64');
+  if (before !== undefined && names.every((name) => before.names.includes(name))) {
+    return { ...before, encryptionKey };
+  }
   const times = { nowMs: Date.now(), validDays: VALID_DAYS };
   const authority =
     before?.authority ?? makeCertificate({ commonName: 'Gantry local authority', ...times });
@@ -42,6 +47,7 @@ export function localSecrets(
     serverPassword: randomBytes(20).toString('hex'),
     adminPassword: randomBytes(20).toString('hex'),
     ...before,
+    encryptionKey,
     authority,
     names,
     server: makeCertificate({ commonName: 'Gantry servers', names, issuer: authority, ...times }),
@@ -61,6 +67,7 @@ export function filesOf(
     'broker-tls': tls,
     'server-user': { username: 'gantry-servers', password: serverPassword },
     'admin-user': { username: 'admin', password: adminPassword },
+    encryption: { keys: secrets.encryptionKey ?? '' },
   };
   return Object.hasOwn(all, volume) ? all[volume as SecretVolume] : undefined;
 }

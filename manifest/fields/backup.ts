@@ -7,7 +7,7 @@ import { dnsLabel, integer, oneOf } from '../schema/scalars.ts';
 const text = (pattern: string, expected: string, description: string, maxLength = 253) =>
   Type.String({ pattern, expected, description, maxLength });
 
-const secretName = (description: string) =>
+export const secretName = (description: string) =>
   text('^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', 'the name of a Secret', description);
 
 const time = (description: string) =>
@@ -113,6 +113,12 @@ export const backupBlock = () =>
               'For how many days before the last backup a restore stays possible; 30 when left out.',
           }),
         ),
+        prune: Type.Optional(
+          Type.Boolean({
+            description:
+              'Whether brokers remove expired backups; true when left out. With false they need no right to delete.',
+          }),
+        ),
         suspend: Type.Optional(Type.Boolean({ description: 'Whether `schedule` is ignored.' })),
         requestedAt: Type.Optional(
           time('A backup is taken at this time, or at once if it is past and no backup is newer.'),
@@ -209,12 +215,13 @@ export const backupsUnimplemented: readonly UnimplementedField[] = [
 
 /** The fields that a set of a RocketMQCluster gets, unless it has its own. */
 export function inheritedBackupFields(
-  { backup, restore }: Pick<BackupSpecs, 'backup' | 'restore'>,
-  set: { readonly name: string; readonly backup?: unknown; readonly restore?: unknown },
+  { backup, encryption, restore }: BackupSpecs & { readonly encryption?: unknown },
+  set: { readonly name: string } & Partial<Record<keyof BackupSpecs | 'encryption', unknown>>,
 ): Readonly<Record<string, unknown>> {
   const wanted = (set.restore ?? restore) as BackupSpecs['restore'];
   return {
     ...(set.backup === undefined && backup !== undefined && { backup }),
+    ...(set.encryption === undefined && encryption !== undefined && { encryption }),
     ...(wanted && { restore: { groupPrefix: `${wanted.cluster}-${set.name}`, ...wanted } }),
   };
 }

@@ -5,6 +5,7 @@
 import Type, { type Static } from 'typebox';
 import { authBlock, networkPolicyBlock } from '../fields/access.ts';
 import { backupBlock, restoreBlock } from '../fields/backup.ts';
+import { encryptionBlock } from '../fields/encryption.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { drainBlock, recoveryBlock, updateBlock } from '../fields/operations.ts';
@@ -90,6 +91,7 @@ export const brokerSetSpec = block({
     },
     { default: {}, description: 'Thresholds for a volume that fills up.' },
   ),
+  encryption: encryptionBlock(),
   backup: backupBlock(),
   restore: restoreBlock(),
   config: configField(),

@@ -111,7 +111,8 @@ function child(
     },
     placeOf: (field) => {
       const [top = ''] = field.split(/[.[]/, 1);
-      const isShared = (top === 'backup' || top === 'restore') && given[top] === undefined;
+      const isShared =
+        ['backup', 'encryption', 'restore'].includes(top) && given[top] === undefined;
       return inherited.has(top) || isShared
         ? `spec.${field}`
         : `${path}${field === '' ? '' : `.${field}`}`;

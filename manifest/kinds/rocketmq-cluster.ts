@@ -7,6 +7,7 @@ import Type, { type Static } from 'typebox';
 import { clusterAuthBlock, clusterNetworkPolicyBlock, monitoringBlock } from '../fields/access.ts';
 import { backupBlock, bucketRules, clusterRestoreBlock } from '../fields/backup.ts';
 import { dashboardBlock, dashboardRules } from '../fields/dashboard.ts';
+import { encryptionBlock } from '../fields/encryption.ts';
 import { clusterExternalBlock, externalRules } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
@@ -59,6 +60,7 @@ const clusterSpec = block({
   ),
   auth: template(clusterAuthBlock(), 'Authentication and authorization at all components.'),
   external: Type.Optional(clusterExternalBlock()),
+  encryption: encryptionBlock(),
   backup: backupBlock(),
   restore: clusterRestoreBlock(),
   monitoring: monitoringBlock(),

@@ -17,6 +17,7 @@ export function backupProperties({ backup }: BackupSpecs, id: string): Propertie
     backupId: id,
     backupSchedule: backup.schedule,
     backupRetentionDays: backup.retentionDays,
+    backupPruning: backup.prune,
     backupSuspended: backup.suspend,
     backupRequestedAt: backup.requestedAt,
   });

@@ -7,6 +7,7 @@ export interface SecuritySpec {
   readonly tls: ServerTlsSpec;
   readonly brokerTls?: BrokerTlsSpec;
   readonly auth: AuthSpec;
+  readonly encryption?: { readonly secretName: string };
   readonly config?: Properties;
 }
 
@@ -16,17 +17,24 @@ export const SECRET_FOLDERS = {
   'broker-tls': '/etc/gantry-broker-tls',
   'server-user': '/etc/gantry-server-user',
   'admin-user': '/etc/gantry-admin-user',
+  encryption: '/etc/gantry-encryption',
 } as const;
 
 export type SecretVolume = keyof typeof SECRET_FOLDERS;
 
 /** The Secrets that its pods mount. */
-export function secretsOf({ tls, brokerTls, auth }: SecuritySpec): [SecretVolume, string][] {
+export function secretsOf({
+  tls,
+  brokerTls,
+  auth,
+  encryption,
+}: SecuritySpec): [SecretVolume, string][] {
   const all: [SecretVolume, string | undefined][] = [
     ['tls', tls.mode === 'Disabled' ? undefined : tls.issuer.secretName],
     ['broker-tls', brokerTls?.secretName],
     ['server-user', auth.enabled ? auth.serverSecretName : undefined],
     ['admin-user', auth.enabled ? auth.adminSecretName : undefined],
+    ['encryption', encryption?.secretName],
   ];
   return all.filter((one): one is [SecretVolume, string] => one[1] !== undefined);
 }
@@ -51,6 +59,7 @@ export function securityProperties(spec: SecuritySpec): Properties {
       ...managementProperties(spec, calls, SECRET_FOLDERS.tls),
     }),
     ...authProperties(spec.auth),
+    ...(spec.encryption && { encryptionKeyPath: `${SECRET_FOLDERS.encryption}/keys` }),
   };
 }
 

@@ -6,6 +6,7 @@ import {
   type DiskSpace,
   type FolderEntry,
   type FolderLock,
+  type OpenFile,
 } from '../../runtime/mod.ts';
 import type { Process } from '../core/process.ts';
 import { SimulatedBackground } from './background.ts';
@@ -23,8 +24,14 @@ export class SimulatedDisk implements Disk {
   readonly openFilesMax: number = Number.POSITIVE_INFINITY;
   readonly #stored: StoredDisk;
   readonly #process: Process;
+  readonly #findMounted: (path: string) => string | undefined;
 
-  constructor(stored: StoredDisk, process: Process) {
+  constructor(
+    stored: StoredDisk,
+    process: Process,
+    findMounted: (path: string) => string | undefined,
+  ) {
+    this.#findMounted = findMounted;
     this.#stored = stored;
     this.#process = process;
   }
@@ -37,8 +44,10 @@ export class SimulatedDisk implements Disk {
     return Buffer.allocUnsafeSlow(bytes);
   }
 
-  open(path: string, mode: 'create' | 'existing'): SimulatedFile {
+  open(path: string, mode: 'create' | 'existing'): OpenFile {
     this.#process.assertAlive();
+    const mounted = this.#findMounted(path);
+    if (mounted !== undefined) return readOnly(Buffer.from(mounted));
     const action = `open ${path}`;
     const { folder, name } = this.#stored.requireParent(path, action);
     let node = folder.find(name);
@@ -158,4 +167,13 @@ export class SimulatedDisk implements Disk {
       resolve({ release: () => locks.get(node) === this.#process && locks.delete(node) });
     });
   }
+}
+
+function readOnly(bytes: Buffer): OpenFile {
+  const file: Partial<OpenFile> = {
+    read: (into, position) => bytes.copy(into, 0, position),
+    size: () => bytes.length,
+    close: () => undefined,
+  };
+  return file as OpenFile;
 }

@@ -35,6 +35,8 @@ export interface ClosedOptions {
   readonly all?: readonly string[];
   readonly brokers?: readonly string[];
   readonly nameServer?: readonly string[];
+  /** See `Simulation`. */
+  readonly mounted?: Readonly<Record<string, (host: Host) => string>>;
 }
 
 export class ClosedCluster {
@@ -50,8 +52,9 @@ export class ClosedCluster {
   #runtime: Runtime;
   readonly #clients = new Map<string, RemotingClient>();
 
-  constructor({ all = [] }: ClosedOptions) {
+  constructor({ all = [], mounted = {} }: ClosedOptions) {
     this.simulation = new Simulation(1, { eventsATurn: all.includes('useTLS=true') ? 1 : 64 });
+    for (const entry of Object.entries(mounted)) this.simulation.mounted.set(...entry);
     this.brokerHosts = [this.simulation.host('a'), this.simulation.host('b')];
     this.plain = this.simulation.host('clients').boot();
     this.#runtime = this.plain;

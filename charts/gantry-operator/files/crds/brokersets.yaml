@@ -308,6 +308,17 @@ spec:
                       default: 90
                       minimum: 35
                       maximum: 100
+                encryption:
+                  type: object
+                  description: Brokers encrypt stored passwords and backups. Left out, they do not.
+                  properties:
+                    secretName:
+                      type: string
+                      description: "A Secret whose `keys` has one key in each line, as from `gantry keygen`. The first encrypts. Keep a copy: a restore needs it."
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
                 backup:
                   type: object
                   description: Scheduled backups of every broker group. Left out, there are none.
@@ -403,6 +414,9 @@ spec:
                       description: For how many days before the last backup a restore stays possible; 30 when left out.
                       minimum: 1
                       maximum: 3650
+                    prune:
+                      type: boolean
+                      description: Whether brokers remove expired backups; true when left out. With false they need no right to delete.
                     suspend:
                       type: boolean
                       description: Whether `schedule` is ignored.

@@ -1,0 +1,56 @@
+/**
+ * A bucket whose objects are encrypted with the key that their names have (`catalog.ts`). Callers see
+ * plain bytes and their sizes. An object is valid only under its whole name.
+ */
+import { type Bucket, BucketError } from '../../bucket/mod.ts';
+import { type Clock, endOfTurn, type Runtime } from '../../runtime/mod.ts';
+import { ADDED_BYTES, NO_KEY, type Steps } from '../keys/key.ts';
+import type { KeyFile } from '../keys/key-file.ts';
+import { keyIdOfObject, unusableObject } from './catalog.ts';
+
+export function encryptedBucket(
+  { clock, random }: Pick<Runtime, 'clock' | 'random'>,
+  bucket: Bucket,
+  keys: KeyFile,
+): Bucket {
+  const requireKey = (name: string) => keys.require(keyIdOfObject(name), `the object ${name}`);
+  const find: Bucket['find'] = async (name) => {
+    const key = requireKey(name);
+    const bytes = await bucket.find(name);
+    if (key === undefined || bytes === undefined) return bytes;
+    const plain = await inTurns(clock, key.decrypt(`object ${name}`, bytes));
+    if (plain === undefined) throw unusableObject(name, bytes);
+    return plain;
+  };
+  return {
+    find,
+    async *list(prefix) {
+      for await (const page of bucket.list(prefix)) {
+        yield page.map((one) =>
+          keyIdOfObject(one.key) === NO_KEY
+            ? one
+            : { ...one, bytes: Math.max(0, one.bytes - ADDED_BYTES) },
+        );
+      }
+    },
+    async write(name, plain) {
+      const steps = requireKey(name)?.encrypt(`object ${name}`, plain, random);
+      try {
+        await bucket.write(name, steps ? await inTurns(clock, steps) : plain);
+      } catch (error) {
+        // A bucket with locks refuses to replace what an interrupted backup has left.
+        const found = error instanceof BucketError && (await find(name).catch(() => undefined));
+        if (!(found && found.equals(plain))) throw error;
+      }
+    },
+    remove: (name) => bucket.remove(name),
+  };
+}
+
+async function inTurns<T>(clock: Clock, steps: Steps<T>): Promise<T> {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    await endOfTurn(clock);
+  }
+}

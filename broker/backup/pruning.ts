@@ -1,0 +1,60 @@
+/**
+ * Removes backups. It only lists and removes, so it needs no encryption key. Manifests go first, so
+ * that an interruption leaves none without its parts.
+ */
+import type { Bucket } from '../../bucket/mod.ts';
+import { StoreError } from '../../store/mod.ts';
+import {
+  type Backup,
+  backupKey,
+  folderOf,
+  keyIdOfObject,
+  listParts,
+  neededKeyIds,
+  type Origin,
+  partKey,
+} from './catalog.ts';
+import { removeUnusedCompacted } from './compacted.ts';
+import { findExpired } from './coverage.ts';
+
+/** Applies the retention. Resolves with the backups that stay. */
+export async function removeExpired(
+  bucket: Pick<Bucket, 'list' | 'remove'>,
+  origin: Origin,
+  { backups, days }: { readonly backups: readonly Backup[]; readonly days: number },
+  cutoffMs: (ageMs: number) => number,
+): Promise<Backup[]> {
+  const expired = findExpired(backups, await listParts(bucket, origin), days, cutoffMs);
+  for (const backup of expired.backups) await bucket.remove(backupKey(backup));
+  // The oldest first, so that one which is still locked holds up none that is free.
+  const parts = expired.parts.toSorted((one, other) => one.writtenMs - other.writtenMs);
+  for (const part of parts) await bucket.remove(partKey(origin, part));
+  const removed = new Set(expired.backups);
+  const kept = backups.filter((backup) => !removed.has(backup));
+  if (removed.size > 0) await removeUnusedCompacted(bucket, origin, kept);
+  return kept;
+}
+
+/** Removes all that needs this key, or all plain text for `none`. Resolves with the backups that stay. */
+export async function removeWithKey(
+  bucket: Pick<Bucket, 'list' | 'remove'>,
+  origin: Origin,
+  backups: readonly Backup[],
+  keyId: string,
+): Promise<Backup[]> {
+  const needsKey = (backup: Backup): boolean => neededKeyIds(backup).includes(keyId);
+  if (backups.slice(-1).every(needsKey)) {
+    throw new StoreError(
+      'Backup',
+      `Cannot remove the backups of ${origin.group} (id ${origin.id}) with the key ${keyId}: the last one needs it. Wait for a backup with another key`,
+    );
+  }
+  const names = backups.filter(needsKey).map(backupKey);
+  for (const kind of ['log', 'compacted'] as const) {
+    for await (const page of bucket.list(folderOf(kind, origin))) {
+      for (const { key } of page) if (keyIdOfObject(key) === keyId) names.push(key);
+    }
+  }
+  for (const name of names) await bucket.remove(name);
+  return backups.filter((backup) => !needsKey(backup));
+}

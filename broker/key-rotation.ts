@@ -1,0 +1,164 @@
+/**
+ * Follows the key file, encrypts the passwords again when its first key changes, and shows which keys
+ * are still needed (ADR 61). A replica leaves the passwords as its master has written them.
+ */
+import {
+  type Runtime,
+  SampledWarning,
+  SlicedJob,
+  type Slices,
+  type Timer,
+  visitInSlices,
+} from '../runtime/mod.ts';
+import { type MessageStore, StoreError } from '../store/mod.ts';
+import type { ScheduledBackups } from './backup/scheduled-backups.ts';
+import { NO_KEY } from './keys/key.ts';
+import type { KeyFile } from './keys/key-file.ts';
+import type { BrokerMeter } from './metrics.ts';
+import type { BrokerRole } from './role.ts';
+import type { Users } from './users/users.ts';
+
+const PERIOD_MS = 1000;
+const USERS_PER_SLICE = 16;
+
+interface RotationParts {
+  readonly runtime: Runtime;
+  readonly metrics: BrokerMeter;
+  readonly store: MessageStore;
+  readonly users: Users;
+  readonly role: BrokerRole;
+  readonly journal: { readonly isOn: boolean };
+  readonly backups: ScheduledBackups | undefined;
+  readonly schedule: () => void;
+}
+
+export class KeyRotation {
+  readonly #parts: RotationParts;
+  readonly #keys: KeyFile;
+  readonly #job: SlicedJob;
+  readonly #unusable: SampledWarning;
+  #timer: Timer | undefined;
+  #hasHadKeys = false;
+  #reportedIds = '';
+
+  constructor(parts: RotationParts) {
+    this.#parts = parts;
+    this.#keys = parts.users.passwords.keys;
+    this.#job = new SlicedJob(parts.runtime.clock);
+    this.#unusable = new SampledWarning(parts.runtime, 'Goes on with the old encryption keys');
+  }
+
+  start(): void {
+    this.#observe();
+    this.#reportMissing();
+    if (this.#keys.path === '') return;
+    this.#timer = this.#parts.runtime.clock.every(PERIOD_MS, () => this.#tick());
+    this.#logKeys();
+    this.#tick();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#job.cancel();
+  }
+
+  /** False from a start with a wrong file until it is mended, which stops a rolling update. */
+  get isReady(): boolean {
+    return (this.#hasHadKeys ||= this.#missingIds().length === 0);
+  }
+
+  /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. */
+  get runtimeInfo(): Record<string, string> {
+    if (!this.#isShown) return {};
+    const { backups, passwords } = this.#needs();
+    return {
+      encryptionKeys: this.#keys.ids.join(),
+      encryptionKeysOfPasswords: passwords.join(),
+      encryptionKeysOfBackups: backups.join(),
+    };
+  }
+
+  get #isShown(): boolean {
+    return this.#keys.path !== '' || this.#missingIds().length > 0;
+  }
+
+  get #mayWrite(): boolean {
+    return this.#parts.role.isMaster || !this.#parts.journal.isOn;
+  }
+
+  /** Until the bucket has answered, its backups may need any key. */
+  #needs(): Record<'backups' | 'passwords', string[]> {
+    const { backups, users } = this.#parts;
+    return {
+      backups: backups === undefined ? [] : (backups.known?.keyIds ?? this.#keys.ids).toSorted(),
+      passwords: [...new Set([...users.keyIds, ...users.savedKeyIds.flat()])].sort(),
+    };
+  }
+
+  #observe(): void {
+    const { metrics } = this.#parts;
+    metrics.gantry_encryption_key_position.observe(() =>
+      (this.#isShown ? this.#keys.ids : []).map((key, at) => ({ labels: { key }, value: at + 1 })),
+    );
+    metrics.gantry_encryption_key_needed.observe(() =>
+      Object.entries<string[]>(this.#isShown ? this.#needs() : {}).flatMap(([data, needed]) =>
+        Array.from(new Set([...this.#keys.ids, ...needed]), (key) => ({
+          labels: { key, data },
+          value: Number(needed.includes(key)),
+        })),
+      ),
+    );
+  }
+
+  #tick(): void {
+    const { users } = this.#parts;
+    try {
+      if (this.#keys.reload()) {
+        users.onKeysChanged();
+        this.#logKeys();
+      }
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      this.#unusable.raise({ reason: error.message });
+    }
+    this.#reportMissing();
+    const isOld = (id: string): boolean => id !== this.#keys.ids[0] && this.#canRead(id);
+    if (this.#mayWrite && users.keyIds.some(isOld)) this.#job.start(this.#encryptAgain());
+  }
+
+  *#encryptAgain(): Slices {
+    const { runtime, schedule, store, users } = this.#parts;
+    let count = 0;
+    const visit = (name: string): void => {
+      if (!this.#mayWrite || !users.encryptAgain(name)) return;
+      count++;
+      schedule();
+    };
+    yield* visitInSlices(users.stored.keys(), visit, USERS_PER_SLICE);
+    const facts = { key: this.#keys.ids[0], users: count, logOffset: store.appendedEnd };
+    if (count > 0) runtime.log.info('Stored the passwords with another key', facts);
+  }
+
+  #canRead(id: string): boolean {
+    return id === NO_KEY || this.#keys.find(id) !== undefined;
+  }
+
+  #missingIds(): string[] {
+    const { lostIds } = this.#keys;
+    return this.#parts.users.keyIds.filter((id) => !this.#canRead(id) && !lostIds.includes(id));
+  }
+
+  #reportMissing(): void {
+    const ids = this.#missingIds().join(', ');
+    if (ids !== '' && ids !== this.#reportedIds) {
+      this.#parts.runtime.log.error('A key is missing: its passwords are kept, but refused', {
+        reason: `they are encrypted with ${ids}, ${this.#keys.remedy}`,
+      });
+    }
+    this.#reportedIds = ids;
+  }
+
+  #logKeys(): void {
+    this.#parts.runtime.log.info('Read the encryption keys', { ids: this.#keys.ids });
+  }
+}

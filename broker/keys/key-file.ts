@@ -1,0 +1,110 @@
+/**
+ * The file of `encryptionKeyPath`: one key in each line, in base64. The first encrypts, and all
+ * decrypt. `none` stands for plain text, `lost ID` gives a key up, and `#` begins a comment. It is one
+ * file, so that a reader never sees half of a rotation.
+ */
+import { type Disk, DiskError, type Random } from '../../runtime/mod.ts';
+import { StoreError } from '../../store/mod.ts';
+import { KEY_BYTES, KEY_ID, Key, NO_KEY } from './key.ts';
+
+const FILE_BYTES_MAX = 16 * 1024;
+const KEY_LINE = /^[A-Za-z\d+/]{43}=$/;
+const LOST_LINE = new RegExp(`^lost (${KEY_ID})$`);
+const EXPECTED = `expected ${KEY_BYTES} bytes in base64, as from \`gantry keygen\`, or "${NO_KEY}"`;
+
+export class KeyFile {
+  /** Empty if there is no file. That is like a file with only `none`. */
+  readonly path: string;
+  /** In the order of the file. */
+  ids: readonly string[] = [NO_KEY];
+  lostIds: readonly string[] = [];
+  readonly #disk: Disk;
+  /** Also those that have left the file, so that a key which is dropped too early loses nothing. */
+  readonly #known = new Map<string, Key>();
+  #text: string | undefined;
+
+  /** Throws as `reload`. */
+  constructor(disk: Disk, path: string) {
+    this.#disk = disk;
+    this.path = path;
+    if (path !== '') this.reload();
+  }
+
+  /** Undefined if plain text is written. */
+  get current(): Key | undefined {
+    return this.find(this.ids[0] ?? NO_KEY);
+  }
+
+  find(id: string): Key | undefined {
+    return this.#known.get(id);
+  }
+
+  /** For reading a backup. Anybody can make a plain one, so that needs `none`. Throws `StoreError`. */
+  require(id: string, what: string): Key | undefined {
+    const key = this.find(id);
+    if (key !== undefined || this.ids.includes(id)) return key;
+    const reason =
+      id === NO_KEY
+        ? `is not encrypted. If you expect that, add the line "${NO_KEY}" at the end of ${this.path}`
+        : `is encrypted with the key ${id}, ${this.remedy}`;
+    throw new StoreError('Backup', `${what} ${reason}`);
+  }
+
+  /** Follows the id of a missing key in a message. */
+  get remedy(): string {
+    return this.path === ''
+      ? 'but no key file is named (encryptionKeyPath, or --keys)'
+      : `but ${this.path} has only ${this.ids.join(', ')}. Add that key to it`;
+  }
+
+  /** Returns whether the file has changed. After a `StoreError`, which quotes no line, the keys stay. */
+  reload(): boolean {
+    const text = this.#read();
+    if (text === this.#text) return false;
+    const keys: (Key | undefined)[] = [];
+    const lostIds: string[] = [];
+    for (const [index, whole] of text.split('\n').entries()) {
+      const line = (whole.split('#', 1)[0] ?? '').trim();
+      const lostId = LOST_LINE.exec(line)?.[1];
+      if (lostId !== undefined) lostIds.push(lostId);
+      else if (line === NO_KEY) keys.push(undefined);
+      else if (KEY_LINE.test(line)) keys.push(new Key(Buffer.from(line, 'base64')));
+      else if (line !== '') throw this.#unusable(`line ${index + 1} is no key, ${EXPECTED}`);
+    }
+    if (keys.length === 0) throw this.#unusable(`it has no key, ${EXPECTED}`);
+    this.#take(keys);
+    [this.#text, this.lostIds] = [text, lostIds];
+    return true;
+  }
+
+  #take(keys: readonly (Key | undefined)[]): void {
+    for (const key of keys) if (key !== undefined) this.#known.set(key.id, key);
+    this.ids = [...new Set(keys.map((key) => key?.id ?? NO_KEY))];
+  }
+
+  #read(): string {
+    if (KEY_LINE.test(this.path.slice(-44))) {
+      throw new StoreError('BadOption', 'Cannot use the key file: expected its path, not a key');
+    }
+    const bytes = Buffer.alloc(FILE_BYTES_MAX + 1);
+    try {
+      const file = this.#disk.open(this.path, 'read');
+      using _ = { [Symbol.dispose]: () => file.close() };
+      const size = file.read(bytes, 0);
+      if (size <= FILE_BYTES_MAX) return bytes.toString('utf8', 0, size);
+    } catch (error) {
+      throw error instanceof DiskError ? this.#unusable(error.message) : error;
+    }
+    throw this.#unusable(`expected at most ${FILE_BYTES_MAX} bytes`);
+  }
+
+  #unusable(reason: string): StoreError {
+    return new StoreError('BadOption', `Cannot use the key file ${this.path}: ${reason}`);
+  }
+}
+
+/** A line with a new key, and its id as a comment. */
+export function makeKeyLine(random: Random): string {
+  const secret = random.bytes(KEY_BYTES);
+  return `${secret.toString('base64')} # ${new Key(secret).id}`;
+}

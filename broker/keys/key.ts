@@ -1,0 +1,96 @@
+/**
+ * A key for data at rest (ADR 61). This is a storage format.
+ *
+ * An encrypted text is a random salt of 16 bytes, the text in AES-256-GCM, and its tag of 16 bytes.
+ * HKDF-SHA256 gives each text its own key and nonce, so a key may encrypt any number of them. The tag
+ * also covers the `place` of the text, so that it is valid nowhere else.
+ */
+import { createCipheriv, createDecipheriv, createHmac, hkdfSync } from 'node:crypto';
+import type { Random } from '../../runtime/mod.ts';
+
+export const KEY_BYTES = 32;
+/** Stands for plain text where keys are listed. */
+export const NO_KEY = 'none';
+export const KEY_ID_LENGTH = 12;
+/** The source of a regular expression. */
+export const KEY_ID = `[\\da-f]{${KEY_ID_LENGTH}}`;
+
+const CIPHER = 'aes-256-gcm';
+const NONCE_BYTES = 12;
+const SALT_BYTES = 16;
+const TAG_BYTES = 16;
+const SLICE_BYTES = 256 * 1024;
+
+export const ADDED_BYTES = SALT_BYTES + TAG_BYTES;
+
+/** Pauses after each slice, so that the caller can let other work in. */
+export type Steps<T> = Generator<'pause', T>;
+
+export class Key {
+  /** Follows from the key, so a wrong key is a missing one. It is no secret. */
+  readonly id: string;
+  readonly #secret: Buffer;
+
+  constructor(secret: Buffer) {
+    this.#secret = secret;
+    this.id = this.#derive('id', KEY_ID_LENGTH / 2).toString('hex');
+  }
+
+  /** A checksum of plain text would let its reader test guesses of that text. */
+  hide(sum: string): string {
+    return createHmac('sha256', this.#derive('sums', KEY_BYTES)).update(sum).digest('hex');
+  }
+
+  *encrypt(place: string, plain: Buffer, random: Random): Steps<Buffer> {
+    const salt = random.bytes(SALT_BYTES);
+    const cipher = createCipheriv(CIPHER, ...this.#keyAndNonce(salt)).setAAD(Buffer.from(place));
+    const bytes = Buffer.alloc(plain.length + ADDED_BYTES);
+    salt.copy(bytes);
+    yield* convert(cipher, plain, bytes.subarray(SALT_BYTES));
+    cipher.final();
+    cipher.getAuthTag().copy(bytes, SALT_BYTES + plain.length);
+    return bytes;
+  }
+
+  /** Undefined unless this key has made exactly these bytes for this place. */
+  *decrypt(place: string, bytes: Buffer): Steps<Buffer | undefined> {
+    if (bytes.length < ADDED_BYTES) return undefined;
+    const cipher = createDecipheriv(CIPHER, ...this.#keyAndNonce(bytes.subarray(0, SALT_BYTES)));
+    cipher.setAAD(Buffer.from(place)).setAuthTag(bytes.subarray(-TAG_BYTES));
+    const plain = Buffer.alloc(bytes.length - ADDED_BYTES);
+    yield* convert(cipher, bytes.subarray(SALT_BYTES, -TAG_BYTES), plain);
+    try {
+      cipher.final();
+      return plain;
+    } catch {
+      return undefined;
+    }
+  }
+
+  #keyAndNonce(salt: Buffer): [Buffer, Buffer] {
+    const both = this.#derive('text', KEY_BYTES + NONCE_BYTES, salt);
+    return [both.subarray(0, KEY_BYTES), both.subarray(KEY_BYTES)];
+  }
+
+  #derive(purpose: string, bytes: number, salt: Buffer | string = ''): Buffer {
+    return Buffer.from(hkdfSync('sha256', this.#secret, salt, `gantry ${purpose}`, bytes));
+  }
+}
+
+export function withoutPauses<T>(steps: Steps<T>): T {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
+
+function* convert(
+  cipher: { update(bytes: Buffer): Buffer },
+  from: Buffer,
+  to: Buffer,
+): Steps<void> {
+  for (let at = 0; at < from.length; at += SLICE_BYTES) {
+    if (at > 0) yield 'pause';
+    cipher.update(from.subarray(at, at + SLICE_BYTES)).copy(to, at);
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * Converts users between plain text and their form in the journal and in `gantry-users.json`. This is
+ * a storage format (ADR 61). An encrypted password is `~~~encrypted:KEY:BASE64`, and its user's status
+ * has a `!` in front.
+ *
+ * An older broker keeps both texts, and must not take the first for the password. It admits only the
+ * status `enable`, and changes no user whose password is longer than 256 characters. When it merges
+ * equal versions, the lower text wins: so the mark stays, and a real password replaces the text.
+ */
+import type { StoredUser } from '../../protocol/bodies/mod.ts';
+import { type Runtime, SampledWarning } from '../../runtime/mod.ts';
+import { KEY_ID, NO_KEY, withoutPauses } from '../keys/key.ts';
+import type { KeyFile } from '../keys/key-file.ts';
+
+const FIELDS = ['password', 'otherPassword'] as const;
+type Field = (typeof FIELDS)[number];
+
+const PREFIX = '~~~encrypted:';
+/** No request can set a password of this length. */
+const ENCRYPTED = new RegExp(`^${PREFIX}(${KEY_ID}):.{256}`);
+/** Gives that length, and hides the length of the password. */
+const PADDED_LENGTH = 160;
+const STATUS_MARK = '!';
+
+export class StoredPasswords {
+  readonly keys: KeyFile;
+  readonly #runtime: Pick<Runtime, 'random'>;
+  readonly #warning: SampledWarning;
+  #decrypted = new WeakMap<StoredUser, StoredUser>();
+  /** Stands for a password that cannot be decrypted. Nobody can guess it, and it never leaves. */
+  #unreadable: string | undefined;
+
+  constructor(runtime: Pick<Runtime, 'clock' | 'log' | 'random'>, keys: KeyFile) {
+    this.keys = keys;
+    this.#runtime = runtime;
+    this.#warning = new SampledWarning(runtime, 'Cannot decrypt a password, which is refused');
+  }
+
+  onKeysChanged(): void {
+    this.#decrypted = new WeakMap();
+  }
+
+  /** The same object, until the user or the keys change. */
+  decrypt(name: string, stored: StoredUser): StoredUser {
+    if (!isEncrypted(stored)) return stored;
+    let user = this.#decrypted.get(stored);
+    if (user !== undefined) return user;
+    user = converted(stored, (field, text) => this.#decryptText(name, field, text));
+    this.#decrypted.set(stored, user);
+    return user;
+  }
+
+  /** A password that has not changed keeps its text of `before`, also if it is unreadable here. */
+  encrypt(name: string, user: StoredUser, before: StoredUser | undefined): StoredUser {
+    const old = before && this.decrypt(name, before);
+    return converted(user, (field, plain) => {
+      const kept = old?.[field] === plain ? before?.[field] : undefined;
+      return kept ?? this.#encryptText(name, field, plain);
+    });
+  }
+
+  /** With the current key, as far as it can be read. */
+  encryptAgain(name: string, stored: StoredUser): StoredUser {
+    const [currentId] = this.keys.ids;
+    if (keyIdsOf(stored).every((id) => id === currentId)) return stored;
+    return converted(this.decrypt(name, stored), (field, plain) => {
+      const text = stored[field] ?? '';
+      const stays = plain === this.#unreadable || keyIdOf(text) === currentId;
+      return stays ? text : this.#encryptText(name, field, plain);
+    });
+  }
+
+  /** For a result of `decrypt`. */
+  isUnreadable(user: StoredUser): boolean {
+    return this.#unreadable !== undefined && FIELDS.some((one) => user[one] === this.#unreadable);
+  }
+
+  explain(stored: StoredUser): string {
+    return this.#explain(keyIdsOf(stored).find((id) => id !== NO_KEY && !this.keys.find(id)));
+  }
+
+  #explain(missingId: string | undefined): string {
+    return missingId === undefined
+      ? 'it is damaged, or was encrypted for another user. Set it again'
+      : `it is encrypted with the key ${missingId}, ${this.keys.remedy}`;
+  }
+
+  #encryptText(name: string, field: Field, plain: string): string {
+    const key = this.keys.current;
+    if (key === undefined) return plain;
+    const padded = Buffer.from(JSON.stringify(plain).padEnd(PADDED_LENGTH));
+    const bytes = withoutPauses(key.encrypt(`${field} ${name}`, padded, this.#runtime.random));
+    return `${PREFIX}${key.id}:${bytes.toString('base64')}`;
+  }
+
+  #decryptText(name: string, field: Field, text: string): string {
+    const id = keyIdOf(text);
+    if (id === NO_KEY) return text;
+    const key = this.keys.find(id);
+    const bytes = Buffer.from(text.slice(`${PREFIX}${id}:`.length), 'base64');
+    const padded = key && withoutPauses(key.decrypt(`${field} ${name}`, bytes));
+    if (padded !== undefined) return JSON.parse(padded.toString()) as string;
+    this.#warning.raise({ user: name, reason: this.#explain(key ? undefined : id) });
+    // Sorts last, so the same version from another group replaces it.
+    return (this.#unreadable ??= `\uffff${this.#runtime.random.bytes(32).toString('hex')}`);
+  }
+}
+
+/** One for each of its passwords. */
+export function keyIdsOf(stored: StoredUser): string[] {
+  return FIELDS.flatMap((field) => stored[field] ?? []).map(keyIdOf);
+}
+
+/** An older broker may have replaced some of the texts. */
+export function isEncrypted(user: StoredUser): boolean {
+  return user.userStatus.startsWith(STATUS_MARK) || hasEncryptedText(user);
+}
+
+function hasEncryptedText({ otherPassword = '', password }: StoredUser): boolean {
+  return keyIdOf(password) !== NO_KEY || keyIdOf(otherPassword) !== NO_KEY;
+}
+
+function keyIdOf(text: string): string {
+  return (text.startsWith(PREFIX) ? ENCRYPTED.exec(text)?.[1] : undefined) ?? NO_KEY;
+}
+
+function converted(user: StoredUser, convert: (field: Field, text: string) => string): StoredUser {
+  const result = { ...user };
+  for (const field of FIELDS) {
+    const text = user[field];
+    if (text !== undefined) result[field] = convert(field, text);
+  }
+  const mark = hasEncryptedText(result) ? STATUS_MARK : '';
+  return { ...result, userStatus: mark + user.userStatus.replace(STATUS_MARK, '') };
+}

@@ -1,0 +1,16 @@
+/** `encryption`: the keys for passwords at rest and for backups. */
+import Type from 'typebox';
+import { block } from '../schema/block.ts';
+import { secretName } from './backup.ts';
+
+export const encryptionBlock = () =>
+  Type.Optional(
+    block(
+      {
+        secretName: secretName(
+          'A Secret whose `keys` has one key in each line, as from `gantry keygen`. The first encrypts. Keep a copy: a restore needs it.',
+        ),
+      },
+      { description: 'Brokers encrypt stored passwords and backups. Left out, they do not.' },
+    ),
+  );

@@ -1,7 +1,7 @@
 /** Creates the parts that all others are built on: tables, replication, intake, journal and clients. */
 import { type Host, METADATA_JOURNAL_TOPIC, parseIp } from '../protocol/mod.ts';
 import { bufferBytesMaxOf, type NoteRefusal } from '../remoting/mod.ts';
-import type { Address, Runtime } from '../runtime/mod.ts';
+import { type Address, type FairShares, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
 import type { TakenEscapes } from './acting/escapes.ts';
 import type { ClientParts } from './clients/client-handlers.ts';
@@ -26,6 +26,7 @@ import { Removals } from './removals.ts';
 import type { MembershipPorts, Replication } from './replication/replication.ts';
 import { openGroup, type ReplicaGroup } from './replication-mode.ts';
 import { timeSends } from './request-times.ts';
+import { chargeCopy, createShares } from './shares.ts';
 import { Admission } from './storing/admission.ts';
 import { Intake } from './storing/intake.ts';
 import { SendAnswer } from './storing/send-answer.ts';
@@ -60,6 +61,7 @@ export interface Storing {
   readonly answer: SendAnswer;
   readonly sent: SendCounts;
   readonly intake: Intake;
+  readonly shares: FairShares;
 }
 
 /** What the parts that serve requests are built on. */
@@ -96,7 +98,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     ports: ports.membershipPorts,
   });
   const { replication } = group;
-  const storing = createStoring(base, admission, replication);
+  const storing = createStoring(base, admission, replication, tables);
   const { intake } = storing;
   const timers = config.timerWheelEnable
     ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics, escaped })
@@ -156,7 +158,9 @@ function createStoring(
   { runtime, config, store, metrics, schedule }: Base,
   admission: Admission,
   replication: Replication,
+  { users }: Tables,
 ): Storing {
+  const shares = createShares(runtime.clock, config, store, () => replication.safeEnd);
   const answer = new SendAnswer({
     storeHost: hostBytes(storeHostOf(config)),
     region: config.regionId,
@@ -169,6 +173,8 @@ function createStoring(
     answer,
     counts: sent,
     onAnswered: timeSends(metrics),
+    isShared: () => shares.isShared,
+    onCopy: (topic, bytes) => chargeCopy(shares, users.tenants, topic, bytes),
     isAccepting: runtime.network.isAccepting,
     // `inSyncReplicas` and `allAckInSyncStateSet` can be changed while the broker runs.
     waitsForSafety:
@@ -178,7 +184,7 @@ function createStoring(
     sendTimeout: () => replication.sendTimeout,
     schedule,
   });
-  return { admission, answer, sent, intake };
+  return { admission, answer, sent, intake, shares };
 }
 
 /** The limit is one lock for this much memory. A lock needs far less. */

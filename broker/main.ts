@@ -48,6 +48,7 @@ import type { BrokerRole } from './role.ts';
 import { fastBatch } from './sending/fast-batch.ts';
 import { fastSend } from './sending/fast-send.ts';
 import { servicesOf } from './services.ts';
+import { withAccounts } from './shares.ts';
 import { withStoredNames } from './stored-names.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 import { AuditedReads } from './users/audited-reads.ts';
@@ -299,7 +300,7 @@ async function listen(
       isProxySender: proxySendersOf(config),
     },
     {
-      ...guard,
+      ...withAccounts(guard, parts.storing.shares, parts.tables.users),
       dispatcher: dispatcher(runtime, brokerRequests, served, {
         onDone: timeOthers(metrics),
         waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), noteRefusal),

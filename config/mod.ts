@@ -56,6 +56,7 @@ export { toMarkdown } from './reference.ts';
 export { logNotes, type Note } from './remarks.ts';
 export { type Elsewhere, environmentName, type Missing, type Schema } from './schema.ts';
 export { readSettingsFile } from './settings-file.ts';
+export { shareOptions } from './share-options.ts';
 export { HIDDEN, shownValue, withoutPasswords } from './shown-values.ts';
 export { checkTls, tlsOptions } from './tls-options.ts';
 export { printConfig } from './update.ts';

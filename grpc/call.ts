@@ -1,7 +1,7 @@
 /**
  * The gRPC interface that a service implements: methods and their calls. Messages are plain bytes.
  */
-import type { Address } from '../runtime/mod.ts';
+import { type Account, type Address } from '../runtime/mod.ts';
 
 export const GRPC_STATUS = {
   OK: 0,
@@ -29,8 +29,8 @@ export interface Method {
 export interface Call {
   /** The client, or the address that a PROXY header gives for it. */
   readonly remote: Address;
-  /** The same object for all calls of a connection. */
-  readonly connection: { readonly closed: boolean };
+  /** The same object for all calls of a connection. Its account pays for their input. */
+  readonly connection: { readonly closed: boolean; account?: Account | undefined };
   /** The values of the server's `metadataNames`, in their order. */
   readonly metadata: readonly (string | undefined)[];
   /** The time that the client allowed when the call began; `Infinity` without a deadline. */

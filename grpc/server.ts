@@ -4,6 +4,7 @@
  * connections.
  */
 import {
+  type Account,
   type Address,
   type Connection,
   type ConnectionEvents,
@@ -48,6 +49,8 @@ export interface GrpcServerOptions {
   ) => void;
   /** The size of each memory budget. By default 256 MiB, or two of the largest messages. */
   readonly budgetBytes?: number;
+  /** Pays for a connection until a method gives it another account. */
+  readonly firstAccount?: Account | undefined;
 }
 
 export class GrpcServer {
@@ -77,6 +80,7 @@ export class GrpcServer {
       receiver: new Receiver(runtime.clock, messageBytesMax, { freeBytes }, (remote) =>
         options.onDropped?.('grpcRequests', remote),
       ),
+      firstAccount: options.firstAccount,
       freeBuffers: [],
       outputBudget: new OutputBudget(runtime.clock, freeBytes),
       turns: new CallTurns(runtime.clock),

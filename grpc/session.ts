@@ -62,6 +62,7 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
     this.#owner = owner;
     this.#writer = new FrameWriter(connection, parts, () => this.#advance());
     this.#streams = new Streams(parts, this.#writer, remote);
+    this.#streams.account = parts.firstAccount;
     this.#writer.writeFrame(FRAME.SETTINGS, 0, 0, SERVER_SETTINGS);
     this.#writer.writeNumber(FRAME.WINDOW_UPDATE, 0, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
   }
@@ -96,6 +97,21 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
 
   onFrame(frame: Frame): void {
     if (this.#hasEnded) return;
+    const payer = this.#streams.account;
+    this.#serve(frame);
+    if (payer?.isLimited === true) payer.shares.endStep(payer);
+    if (this.#streams.account !== payer) this.#begin();
+    else if (payer?.shares.mayGoOn(payer) === false) this.mustWait = true;
+  }
+
+  #begin(): void {
+    const { account } = this.#streams;
+    if (account?.shares.begin(account, this.#parts.clock.monotonicMs()) === false) {
+      this.mustWait = true;
+    }
+  }
+
+  #serve(frame: Frame): void {
     switch (frame.type) {
       case FRAME.DATA:
         if (frame.payloadBytes >= CALL_BYTES) this.#countCalls(frame.payloadBytes / CALL_BYTES);
@@ -169,12 +185,15 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
     this.#unread = NO_BYTES;
     this.#callsOfRead = 0;
     this.mustWait = false;
+    this.#begin();
     try {
       const taken = this.#reader.push(bytes);
       if (taken < bytes.length) {
         const rest = bytes.subarray(taken);
         this.#unread = isBorrowed ? Buffer.from(rest) : rest;
-        this.#parts.turns.wait(this);
+        const { account } = this.#streams;
+        if (account?.isLimited === true) account.shares.wait(account, this);
+        else this.#parts.turns.wait(this);
       }
     } catch (error) {
       if (error instanceof ConnectionError) {

@@ -5,7 +5,7 @@
  * ignored, because the client may have sent them before it knew. Input is used up as it arrives,
  * so receive windows are refilled at once and a client cannot overrun them.
  */
-import { type Address, type Clock, type InternalErrors } from '../runtime/mod.ts';
+import { type Account, type Address, type Clock, type InternalErrors } from '../runtime/mod.ts';
 import { GRPC_STATUS, type Method } from './call.ts';
 import type { CallTurns } from './call-turns.ts';
 import { Deadlines } from './deadlines.ts';
@@ -37,6 +37,7 @@ export interface SharedParts {
   readonly receiver: Receiver;
   readonly outputBudget: OutputBudget;
   readonly freeBuffers: Buffer[];
+  readonly firstAccount: Account | undefined;
   readonly turns: CallTurns;
   readonly counts: { openCalls: number };
   readonly onEvicted: (remote: Address) => void;
@@ -46,6 +47,7 @@ export interface SharedParts {
 export class Streams implements StreamOwner {
   readonly remote: Address;
   closed = false;
+  account: Account | undefined;
   readonly sender: Sender;
   readonly open = new Map<number, Stream>();
   lastAcceptedId = 0;

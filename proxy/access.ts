@@ -3,6 +3,7 @@ import {
   ConnectionQuota,
   type CountedConnection,
   clientFieldsOf,
+  findAccount,
   type Need,
   RemotingGuard,
   topicNeed,
@@ -21,7 +22,7 @@ import {
   nameServerRequests,
 } from '../protocol/mod.ts';
 import type { NoteRefusal, ServerConnection } from '../remoting/mod.ts';
-import type { Address, Runtime } from '../runtime/mod.ts';
+import { type Address, type FairShares, type Runtime } from '../runtime/mod.ts';
 import type { CallName, Request } from './api/calls.ts';
 import { ignoreFailure, StatusError } from './api/status.ts';
 import type { Cluster } from './cluster/cluster.ts';
@@ -85,18 +86,21 @@ interface AccessParts {
   readonly cluster: Cluster;
   readonly metrics: ProxyMeter;
   readonly noteRefusal: NoteRefusal;
+  readonly shares: FairShares;
 }
 
 export class ProxyAccess {
   readonly #guard: RemotingGuard;
+  readonly #shares: FairShares;
   readonly #users: Users;
   readonly #config: ProxyConfig;
   readonly #connections: ConnectionQuota;
 
-  constructor({ runtime, config, cluster, metrics, noteRefusal }: AccessParts) {
+  constructor({ runtime, config, cluster, metrics, noteRefusal, shares }: AccessParts) {
     const { clock, log } = runtime;
     this.#connections = new ConnectionQuota(clock, noteRefusal);
     this.#config = config;
+    this.#shares = shares;
     this.#users = new Users(runtime, config, cluster);
     this.#guard = new RemotingGuard({
       clock,
@@ -171,9 +175,10 @@ export class ProxyAccess {
   #admit(
     name: string,
     user: StoredUser | undefined,
-    connection: CountedConnection,
+    connection: CountedConnection & Call['connection'],
     remote: Address,
   ): Fields {
+    connection.account = findAccount(this.#shares, user);
     const refusal = this.#connections.check(name, user, connection);
     if (refusal !== undefined) throw refusal;
     return clientFieldsOf(name, remote);

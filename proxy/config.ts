@@ -18,6 +18,7 @@ import {
   port,
   proxyElsewhere,
   type Schema,
+  shareOptions,
   text,
   tlsOptions,
 } from '../config/mod.ts';
@@ -151,6 +152,7 @@ const sending = {
   grpcClientProducerBackoffInitialMillis: millis(10, 'The first pause of a throttled producer.'),
   grpcClientProducerBackoffMaxMillis: millis(1000, 'The longest pause of a throttled producer.'),
   grpcClientProducerBackoffMultiplier: count(2, 'The factor from one such pause to the next.'),
+  ...shareOptions,
   grpcProducerThreadQueueCapacity: count(
     10_000,
     'Messages that may wait for brokers. More are refused with TOO_MANY_REQUESTS.',

@@ -18,7 +18,14 @@ import {
   serverTlsOf,
   tlsConnectionsMaxOf,
 } from '../remoting/mod.ts';
-import { type Address, DueSteps, formatAddress, type Runtime, sleep } from '../runtime/mod.ts';
+import {
+  type Address,
+  DueSteps,
+  FairShares,
+  formatAddress,
+  type Runtime,
+  sleep,
+} from '../runtime/mod.ts';
 import { ACCESS_METADATA_NAMES, ProxyAccess } from './access.ts';
 import { CallLimit } from './api/call-limit.ts';
 import { ignoreFailure } from './api/status.ts';
@@ -125,6 +132,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
       silenceMsMax: config.channelExpiredTimeout,
       bytesMax: Math.floor(memoryBytes * CLIENTS_MEMORY_SHARE),
     }),
+    shares: new FairShares({ clock, percent: () => config.fairSharePercent }),
     sender: new Sender(clock, cluster),
     sendLimit: new CallLimit(
       'grpcSends',
@@ -143,7 +151,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
   const access = config.authenticationEnabled
-    ? new ProxyAccess({ runtime, config, cluster, metrics, noteRefusal: parts.noteRefusal })
+    ? new ProxyAccess({ ...parts, runtime, metrics })
     : undefined;
   const service = new Service(runtime, handlersOf(parts), parts.callLog, access);
   const health = new Health();
@@ -153,6 +161,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     // A message is copied once, when it is decoded.
     messageBytesMax: Math.min(config.grpcMaxInboundMessageSize, Math.floor(bufferBytes / 2)),
     budgetBytes: bufferBytes,
+    firstAccount: parts.shares.newcomers,
     ...limits.grpc,
     onDropped: (limit, remote) => noteRefusal(limit, { remote: formatAddress(remote) }),
     idleMs: config.grpcClientIdleTimeMills,
@@ -193,7 +202,7 @@ function handlersOf(
 }
 
 /** One server accepts on both ports, and hands connections that speak HTTP/2 to gRPC. */
-async function listen({ runtime, config, relay, grpc, limits }: Parts) {
+async function listen({ runtime, config, relay, grpc, limits, shares }: Parts) {
   const host = config.bindAddress;
   const address = { host, port: config.remotingListenPort };
   const server = await RemotingServer.listen(
@@ -205,7 +214,7 @@ async function listen({ runtime, config, relay, grpc, limits }: Parts) {
       tls: serverTlsOf(runtime, config),
       isProxySender: proxySendersOf(config),
     },
-    { dispatcher: relay, http2: (...accepted) => grpc.accept(...accepted) },
+    { dispatcher: relay, shares, http2: (...accepted) => grpc.accept(...accepted) },
   );
   try {
     const grpcOnly = { address: { host, port: config.grpcServerPort }, codes: new Set<number>() };
@@ -267,7 +276,11 @@ async function closeParts({ clients, cluster, grpc, leases, sender }: Parts): Pr
   leases.close();
   grpc.close();
   await sender.close();
-  await Promise.all([cluster.remoting.close(), cluster.perMessage.close()]);
+  await Promise.all([
+    cluster.remoting.close(),
+    cluster.perMessage.close(),
+    cluster.ofUsers.close(),
+  ]);
 }
 
 function observe(parts: Parts, server: RemotingServer): void {

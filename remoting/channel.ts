@@ -14,6 +14,7 @@ import {
   ONEWAY_FLAG,
 } from '../protocol/mod.ts';
 import {
+  type Account,
   type Address,
   type Clock,
   type Connection,
@@ -67,6 +68,8 @@ export abstract class Channel extends Outbox implements PausedInput {
   /** Sweeps since something was read or written: counting them needs no clock on the hot path. */
   quietSweeps = 0;
   isSingle = false;
+  /** Pays for its input. Without one, it never waits for the sake of tenants. */
+  account: Account | undefined;
 
   readonly #limits: ChannelLimits;
   protected readonly cutter: FrameCutter;
@@ -105,9 +108,13 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.cutter = new FrameCutter(parts.limits.frameBytesMax);
     this.#calls = new PendingCalls(parts.clock);
     this.#onFrame = (buffer, start, end) => {
+      const payer = this.account;
       this.onFrame(buffer, start, end);
+      if (payer?.isLimited === true) payer.shares.endStep(payer);
       const hasShareLeft = ++this.#shareFrames < FRAMES_A_SHARE && !this.#isShareUsed;
-      return this.#mayReadOn() && (hasShareLeft || this.#takeNextShare());
+      if (!this.#mayReadOn() || !(hasShareLeft || this.#takeNextShare())) return false;
+      if (this.account !== payer) return this.#mayAccountBegin(this.#clock.monotonicMs());
+      return end === buffer.length || this.#mayAccountGoOn();
     };
   }
 
@@ -131,6 +138,10 @@ export abstract class Channel extends Outbox implements PausedInput {
     if (this.#ending) return;
     if (this.#paused) this.cutter.holdBack();
     this.#cut(bytes);
+  }
+
+  protected get waitsForMemory(): boolean {
+    return false;
   }
 
   protected get outputBytesMax(): number {
@@ -287,9 +298,8 @@ export abstract class Channel extends Outbox implements PausedInput {
    */
   goOn<T>(mayBeCostly: boolean, rest: () => T | Promise<T>): T | Promise<T> {
     this.turn.schedule();
-    if (this.#resumed === undefined && !this.turn.isLongAt(this.#clock.monotonicMs())) {
-      return rest();
-    }
+    const mustWait = this.#resumed !== undefined || this.account?.isLimited === true;
+    if (!mustWait && !this.turn.isLongAt(this.#clock.monotonicMs())) return rest();
     return new Promise((resolve) => {
       // The inner promise turns an error into a rejection.
       (this.#resumed ??= []).push(() => resolve(new Promise<T>((done) => done(rest()))));
@@ -301,13 +311,14 @@ export abstract class Channel extends Outbox implements PausedInput {
   }
 
   readOn(): void {
+    if (this.#paused && !this.#mayAccountBegin(this.#clock.monotonicMs())) return;
     if (this.#resumed !== undefined && !this.#runResumed(this.#resumed)) return;
     if (this.#ending || !this.#paused) return;
     this.#paused = false;
     this.#hasWaited = true;
     this.#cut(undefined);
     // The frames that were held back may have paused it again. TLS reads on after each `resume`.
-    if (!(this.#paused as boolean)) this.connection.resume();
+    if (!(this.#paused as boolean) && !this.waitsForMemory) this.connection.resume();
     this.#mayReadOn();
   }
 
@@ -354,13 +365,17 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.turn.schedule();
     this.#shareStartMs = this.#clock.monotonicMs();
     try {
-      if (bytes === undefined) this.cutter.resume(this.#onFrame);
-      else {
+      if (bytes === undefined) {
+        this.cutter.resume(this.#onFrame);
+        // A tenant waits again soon, and new buffers would cause full garbage collections.
+        if (this.account?.isLimited !== true) this.cutter.trim();
+      } else {
         this.#putOffIfBacklog(bytes);
-        this.#putOffIfLate(bytes);
+        if (this.#mayAccountBegin(this.#shareStartMs)) this.#putOffIfLate(bytes);
         this.cutter.push(bytes, this.#onFrame);
       }
       if (this.#shareFrames > 0) this.#endShare();
+      else this.#endStep();
       this.onRead(bytes?.length ?? 0);
     } catch (error) {
       this.#closeAfter(error);
@@ -385,8 +400,11 @@ export abstract class Channel extends Outbox implements PausedInput {
 
   /** Returns whether none is left. */
   #runResumed(resumed: (() => void)[]): boolean {
-    do resumed.shift()?.();
-    while (resumed.length > 0 && !this.turn.isLongAt(this.#clock.monotonicMs()));
+    do {
+      resumed.shift()?.();
+      this.#endStep();
+      if (resumed.length > 0 && !this.#mayAccountGoOn()) return false;
+    } while (resumed.length > 0 && !this.turn.isLongAt(this.#clock.monotonicMs()));
     if (resumed.length > 0) this.turn.readOn(this);
     else [this.#resumed, this.#isResumingCostly] = [undefined, false];
     return resumed.length === 0;
@@ -436,6 +454,23 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.#nextKind = NO_KIND;
     this.#isShareUsed = false;
     return nowMs;
+  }
+
+  #mayAccountBegin(nowMs: number): boolean {
+    return this.account?.shares.begin(this.account, nowMs) !== false || this.#mayAccountGoOn();
+  }
+
+  #mayAccountGoOn(): boolean {
+    const { account } = this;
+    if (account === undefined || account.shares.mayGoOn(account)) return true;
+    this.cutter.holdBack();
+    this.pause();
+    if (!this.turn.backlog.has(this)) account.shares.wait(account, this);
+    return false;
+  }
+
+  #endStep(): void {
+    if (this.account?.isLimited === true) this.account.shares.endStep(this.account);
   }
 
   #waitInLine(): void {

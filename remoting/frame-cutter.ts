@@ -109,7 +109,7 @@ export class FrameCutter {
     if (!this.#heldBack) return;
     this.#heldBack = false;
     const waiting = this.#side.subarray(0, this.#sideBytes);
-    this.#side = NOTHING;
+    // What is held back again moves to the start of the same buffer.
     this.#sideBytes = 0;
     this.push(waiting, onFrame);
   }

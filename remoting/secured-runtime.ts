@@ -78,6 +78,7 @@ function changed(runtime: Runtime, changes: Partial<SecuredNetwork>): Runtime {
     plain: plainOf(runtime).network,
     credentials: credentialsOf(runtime),
     isAccepting: before.isAccepting,
+    noteShortTurns: before.noteShortTurns,
     lookUp: before.lookUp,
     listen: (address, accept) => before.listen(address, accept),
     dial: (address, events, timeoutMs) => before.dial(address, events, timeoutMs),

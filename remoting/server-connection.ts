@@ -110,6 +110,12 @@ export class ServerConnection extends BudgetedChannel {
     if (!this.#isHeld) super.readOn();
   }
 
+  /** Runs the rest of a request that has waited for the disk, in the turn of its tenant. */
+  runInShare(rest: () => void): void {
+    if (this.account === undefined) rest();
+    else this.account.shares.run(this.account, rest);
+  }
+
   /** Whether its listener serves `code`. */
   serves(code: number): boolean {
     const { codes } = this.listener;
@@ -146,6 +152,10 @@ export class ServerConnection extends BudgetedChannel {
   protected override divertInput(bytes: Buffer): boolean {
     const input = this.#signatures?.input;
     if (input === undefined) return false;
+    if (this.account?.isLimited === true) {
+      input.serve(this);
+      return false;
+    }
     this.turn.schedule();
     input.add(this, bytes);
     return true;

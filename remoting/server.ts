@@ -25,6 +25,7 @@ import {
   type Connection,
   type ConnectionEvents,
   ConnectionLimit,
+  type FairShares,
   type Listener,
   type Runtime,
   SampledWarning,
@@ -113,6 +114,8 @@ export interface ServerParts {
   readonly access?: AccessCheck | undefined;
   /** Asked before a fast handler. `access` decides if this or that handler returns false. */
   readonly fastAccess?: FastAccess | undefined;
+  /** Whoever checks the users gives each connection its account. */
+  readonly shares?: FairShares | undefined;
   readonly fast?: ReadonlyMap<number, FastHandler>;
   /** Runs once a turn, when all input has been handled and before anything is written. */
   readonly beforeAnswers?: () => void;
@@ -182,7 +185,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       clock: runtime.clock,
       tls: options.tls,
       tlsLimits: {
-        handshakes: new HandshakeTurns(runtime.clock, runtime.network.isAccepting),
+        handshakes: new HandshakeTurns(runtime.clock, runtime.network.isAccepting, parts.shares),
         slices: new SliceAllowance(),
       },
       isProxySender: options.isProxySender ?? (() => true),
@@ -249,9 +252,12 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       client.destroy();
       return client.events;
     }
+    const { shares } = this.#parts;
+    client.account = shares?.newcomers;
+    if (shares?.isShared) this.#runtime.network.noteShortTurns?.();
     this.#count(client, false);
     // A full server closes silent connections, so it must see who is silent.
-    if (this.#connectionLimit.hasRoom) this.#bursts?.add(connection);
+    if (this.#connectionLimit.hasRoom && shares?.isShared !== true) this.#bursts?.add(connection);
     else this.#bursts?.resumeAll();
     this.counts.connectionsAccepted++;
     this.#connections.add(client);

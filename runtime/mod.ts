@@ -26,6 +26,7 @@ export { freeBuffer, prepareToFreeBuffers } from './free-buffer.ts';
 export { findFirst, flatMap, hasAny, take } from './iterables.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';
+export { type Account, FairShares } from './limits/fair-shares.ts';
 export { Holders } from './limits/holders.ts';
 export { Lanes } from './limits/lanes.ts';
 export { Shares } from './limits/shares.ts';

@@ -82,6 +82,8 @@ export interface ListenAddress extends Address {
 export interface Network {
   /** Whether turns of the event loop should be short now, because connections wait to be accepted. */
   readonly isAccepting?: (() => boolean) | undefined;
+  /** Call it while accepting, if turns are short anyway: no other connection is then held for it. */
+  readonly noteShortTurns?: (() => void) | undefined;
   /** All addresses of a host name; rejects with a `NetworkError`. If absent, names are addresses. */
   readonly lookUp?: ((host: string) => Promise<readonly string[]>) | undefined;
   /** Rejects with a `NetworkError`, for instance when the address is in use. */

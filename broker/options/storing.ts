@@ -1,5 +1,5 @@
 /** Options of the store: its files, how safely it keeps messages, and when it removes them. */
-import { bytes, flag, integer, oneOf, path, paths, text } from '../../config/mod.ts';
+import { bytes, flag, integer, oneOf, path, paths, shareOptions, text } from '../../config/mod.ts';
 
 const INT_MAX = 2 ** 31 - 1;
 const milliseconds = { min: 1, max: INT_MAX };
@@ -53,6 +53,7 @@ export const storing = {
     fallback: 'ASYNC_FLUSH',
     doc: 'Whether a send is answered only when the message is on disk (SYNC_FLUSH).',
   }),
+  ...shareOptions,
   requestGatheringMicros: integer({
     fallback: 0,
     min: 0,

@@ -273,7 +273,9 @@ export class ActivePull extends HeldPull {
     if (this.#isLoaded || read.messages === 0) return false;
     return this.#parts.store.readAhead(read, () => {
       this.#isLoaded = true;
-      if (!this.isAbandoned) this.giveUp();
+      this.connection.runInShare(() => {
+        if (!this.isAbandoned) this.giveUp();
+      });
     });
   }
 

@@ -211,10 +211,14 @@ export class Replication<Source extends Elections = Elections> {
 
   /** The log offset up to which senders may be answered. The caller must answer them all. */
   takeSafeEnd(): number {
-    const end = Math.min(this.#storedEnd, this.#replicatedEnd);
+    const end = this.safeEnd;
     assert(end <= this.store.writtenEnd, 'acknowledgements only of what is written');
     this.acknowledgedEnd = Math.max(this.acknowledgedEnd, end);
     return end;
+  }
+
+  get safeEnd(): number {
+    return Math.min(this.#storedEnd, this.#replicatedEnd);
   }
 
   /** How long senders wait at present, and the answer that they get after that time. */

@@ -61,6 +61,9 @@ export interface IntakeParts {
   readonly sendTimeout: () => SendTimeout;
   /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
+  /** Ports to the fair shares: whether several tenants are active, and who pays for a copy. */
+  readonly isShared?: () => boolean;
+  readonly onCopy?: (topic: string, bytes: number) => void;
   /** Whether connections wait to be accepted. */
   readonly isAccepting?: (() => boolean) | undefined;
 }
@@ -116,6 +119,10 @@ export class Intake {
     return this.#parts.isAccepting?.() === true;
   }
 
+  get isShared(): boolean {
+    return this.#parts.isShared?.() === true;
+  }
+
   /** Whether so much waits for the disk or for slaves that larger sends should stay unread. */
   get hasBacklog(): boolean {
     return this.#safe !== this.#written && this.#safe.waitingBytes > BACKLOG_BYTES;
@@ -155,7 +162,8 @@ export class Intake {
     if (output.status !== 'stored') return output.status;
     const bytes = output.logEnd - output.logOffset;
     this.#counts.stored(topic, bytes);
-    if (!this.input.isCopy) this.#counts.sent(topic, bytes, output.isSharded);
+    if (this.input.isCopy) this.#parts.onCopy?.(topic.name, bytes);
+    else this.#counts.sent(topic, bytes, output.isSharded);
     if (!this.#isTurnOpen) this.#openTurn();
     return 'stored';
   }

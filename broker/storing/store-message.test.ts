@@ -23,8 +23,8 @@ test('no field of an append keeps the value of the message before', () => {
 });
 
 test('a turn copies few due messages while connections wait to be accepted, but never none', () => {
-  expect(copiesOfTurn({ mustTurnBeShort: false })).toBe(COPIES_PER_TURN.messages);
-  expect(copiesOfTurn({ mustTurnBeShort: true })).toSatisfy(
+  expect(copiesOfTurn({ isShared: false, mustTurnBeShort: false })).toBe(COPIES_PER_TURN.messages);
+  expect(copiesOfTurn({ isShared: false, mustTurnBeShort: true })).toSatisfy(
     (count: number) => count > 0 && count < 10,
   );
 });

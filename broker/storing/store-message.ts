@@ -31,9 +31,13 @@ export interface WholeMessage
  */
 export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
 
+/** While several tenants are active. It is more than their requests can add in a turn. */
+const SHARED_COPIES = 32;
+
 /** The most copies in this turn: few while connections wait, because a turn accepts only one. */
-export function copiesOfTurn(intake: Pick<Intake, 'mustTurnBeShort'>): number {
-  return intake.mustTurnBeShort ? 4 : COPIES_PER_TURN.messages;
+export function copiesOfTurn(intake: Pick<Intake, 'isShared' | 'mustTurnBeShort'>): number {
+  if (intake.mustTurnBeShort) return 4;
+  return intake.isShared ? SHARED_COPIES : COPIES_PER_TURN.messages;
 }
 
 const NOTHING = Buffer.alloc(0);

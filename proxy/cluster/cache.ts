@@ -46,6 +46,11 @@ export class Cache<T> {
     return entry.value;
   }
 
+  /** The known value, however old. */
+  findLast(name: string): T | undefined {
+    return this.#entries.get(name)?.value;
+  }
+
   async require(name: string): Promise<T> {
     return this.find(name) ?? this.fresh(name);
   }

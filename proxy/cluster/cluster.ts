@@ -5,7 +5,7 @@ import {
   subscriptionGroupConfig,
   topicConfig,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests } from '../../protocol/mod.ts';
+import { brokerRequests, CLIENT_USER } from '../../protocol/mod.ts';
 import {
   NameServerClient,
   RemotingClient,
@@ -19,6 +19,7 @@ import { formatAddress, type InternalErrors, type Runtime } from '../../runtime/
 import { ignoreFailure, StatusError } from '../api/status.ts';
 import type { MessageType } from '../api/stored-message.ts';
 import type { ProxyConfig } from '../config.ts';
+import { ByTenant, type TenantsPort } from './by-tenant.ts';
 import { Cache } from './cache.ts';
 import { LargeTopics } from './large-topics.ts';
 import { isUnavailable, Masters, noBroker } from './masters.ts';
@@ -32,6 +33,10 @@ export class Cluster {
   readonly remoting: RemotingClient;
   /** For requests about single messages. They come in floods, which must not delay other calls. */
   readonly perMessage: RemotingClient;
+  /** Instead of these two, for requests that name a user. */
+  readonly ofUsers: ByTenant<RemotingClient> = new ByTenant(this, () => this.newRemoting());
+  /** Port to the access check. */
+  findTenant: TenantsPort['findTenant'] = () => undefined;
   readonly nameServers: NameServerClient;
   readonly masters: Masters;
   readonly topics: Cache<Topic>;
@@ -87,7 +92,8 @@ export class Cluster {
     row: TypedRow<Q, A>,
     request: TypedRequest<Q>,
   ): Promise<Reply<A>> {
-    return this.masters.call(brokerName, (address) => this.remoting.request(address, row, request));
+    const remoting = this.#findOfUser(request) ?? this.remoting;
+    return this.masters.call(brokerName, (address) => remoting.request(address, row, request));
   }
 
   /** Asks the broker that serves the consumers of a broker group. */
@@ -95,8 +101,9 @@ export class Cluster {
     brokerName: string,
     row: TypedRow<Q, A>,
     request: TypedRequest<Q>,
-    remoting = this.remoting,
+    shared = this.remoting,
   ): Promise<Reply<A>> {
+    const remoting = this.#findOfUser(request) ?? shared;
     const call = (address: string) => remoting.request(address, row, request);
     return this.masters.call(brokerName, call, 'reader');
   }
@@ -129,6 +136,10 @@ export class Cluster {
 
   async brokersOf(topic: string): Promise<string[]> {
     return (await this.topics.require(topic)).brokers.map(({ brokerName }) => brokerName);
+  }
+
+  #findOfUser({ fields }: TypedRequest<unknown>): RemotingClient | undefined {
+    return fields?.[CLIENT_USER] === undefined ? undefined : this.ofUsers.of(fields);
   }
 
   async #loadTopic(name: string, previous: Topic | undefined): Promise<Topic> {

@@ -30,6 +30,7 @@ export class Users {
   constructor(runtime: Runtime, config: ProxyConfig, cluster: Cluster) {
     const { clock } = runtime;
     this.#cluster = cluster;
+    cluster.findTenant = (name) => this.#cache.findLast(name)?.user?.tenant;
     this.#cache = new Cache(clock, REFRESH_MS, (name, before) => this.#load(name, before));
     this.#configured = new ConfiguredUsers(runtime, config);
     this.#untold = new SampledWarning(runtime, 'A broker does not tell the password of a user');

@@ -10,6 +10,7 @@ import type { CallContext } from '../api/calls.ts';
 import type { Status } from '../api/messages.ts';
 import { OK, StatusError, statusOf } from '../api/status.ts';
 import { formatTransactionId } from '../api/transaction-id.ts';
+import { ByTenant } from '../cluster/by-tenant.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { isUnavailable } from '../cluster/masters.ts';
 import type { Queue, Topic } from '../cluster/topic.ts';
@@ -38,20 +39,20 @@ const SMALL_BYTES_MAX = 256 * 1024;
 export class Sender {
   readonly #clock: Clock;
   readonly #cluster: Cluster;
-  readonly #forSmall: SendConnections;
-  readonly #forLarge: SendConnections;
+  readonly #forSmall: ByTenant<SendConnections>;
+  readonly #forLarge: ByTenant<SendConnections>;
 
   constructor(clock: Clock, cluster: Cluster) {
     this.#clock = clock;
     this.#cluster = cluster;
-    this.#forSmall = new SendConnections(clock, cluster);
-    this.#forLarge = new SendConnections(clock, cluster);
+    this.#forSmall = new ByTenant(cluster, () => new SendConnections(clock, cluster));
+    this.#forLarge = new ByTenant(cluster, () => new SendConnections(clock, cluster));
   }
 
   /** A failure is the status of the result. */
   async send(known: Topic, message: OutgoingMessage, caller: CallContext): Promise<SendResult> {
     const { masters, topics } = this.#cluster;
-    const connections = this.#connectionsFor(message);
+    const connections = this.#connectionsFor(message).of(caller.clientFields);
     for (let failedMs: number | undefined; ; ) {
       let queue: Queue | undefined;
       try {
@@ -82,7 +83,7 @@ export class Sender {
   }
 
   /** The messages of a message group share one connection, which keeps their order. */
-  #connectionsFor({ body, group }: OutgoingMessage): SendConnections {
+  #connectionsFor({ body, group }: OutgoingMessage): ByTenant<SendConnections> {
     return body.length > SMALL_BYTES_MAX && group === '' ? this.#forLarge : this.#forSmall;
   }
 

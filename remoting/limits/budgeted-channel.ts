@@ -94,6 +94,10 @@ export abstract class BudgetedChannel extends Channel implements Holder {
     this.budget?.recount(this);
   }
 
+  protected override get waitsForMemory(): boolean {
+    return this.#largeFrame === 'waiting';
+  }
+
   protected override drained(): void {
     super.drained();
     this.budget?.update(this, true);

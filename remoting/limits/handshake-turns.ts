@@ -4,7 +4,13 @@
  *
  * Once TLS has the socket, it reads by itself, so only the first step of such a handshake is paced.
  */
-import { type Clock, type Connection, type ConnectionEvents, DueWork } from '../../runtime/mod.ts';
+import {
+  type Clock,
+  type Connection,
+  type ConnectionEvents,
+  DueWork,
+  type FairShares,
+} from '../../runtime/mod.ts';
 
 /** A step only passes the bytes on, and Node may do the work after it. */
 const STEP_MS = 0.5;
@@ -23,8 +29,14 @@ export class HandshakeTurns {
   #unpaced = 0;
 
   /** While `isAccepting`, handshakes wait: each turn accepts only one connection. */
-  constructor(clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>, isAccepting?: () => boolean) {
-    this.#due = new DueWork(clock, (step) => step(), STEP_MS, isAccepting);
+  constructor(
+    clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>,
+    isAccepting?: () => boolean,
+    shares?: FairShares,
+  ) {
+    const run = (step: () => void) =>
+      shares?.isShared ? shares.run(shares.newcomers, step) : step();
+    this.#due = new DueWork(clock, run, STEP_MS, isAccepting);
   }
 
   get mayRunUnpaced(): boolean {
@@ -55,6 +67,7 @@ export class HandshakeTurns {
       onDrain: () => tls.onDrain(),
       onClose: (error) => {
         this.#due.delete(step, host);
+        unread.length = 0;
         tls.onClose(error);
       },
       end: () => {

@@ -44,6 +44,10 @@ export class AcceptTurns {
     this.#clock.endOfTurn(this.#endTurn);
   }
 
+  readonly noteShortTurns = (): void => {
+    this.#hasAccepted = false;
+  };
+
   readonly isAccepting = (): boolean => this.#state === 'accepting';
 
   noteInput(connection: Holdable, bytes: number): void {

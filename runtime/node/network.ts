@@ -56,6 +56,7 @@ export function nodeNetwork(log: Log): Network {
     listen: (address, accept) => listen(address, accept, log, turns),
     dial: (address, events, timeoutMs) => dial(address, events, timeoutMs, turns),
     isAccepting: turns.isAccepting,
+    noteShortTurns: turns.noteShortTurns,
     lookUp,
   };
 }

@@ -1,0 +1,76 @@
+/** Charges the work of a broker to the tenants that cause it, for fair shares (ADR 63). */
+import { findAccount, type KnownUser } from '../access/mod.ts';
+import type { ServerConnection, ServerParts } from '../remoting/mod.ts';
+import { type Clock, FairShares } from '../runtime/mod.ts';
+import type { MessageStore } from '../store/mod.ts';
+import type { BrokerConfig } from './config.ts';
+import type { Tenants } from './tenants/tenants.ts';
+
+/** Twice this much of one tenant may wait for its acknowledgement, or for a sync. */
+export const WINDOW_BYTES = { unsafe: 128 * 1024, unflushed: 2 * 1024 * 1024 } as const;
+/** The time to find, read and store a due message, estimated. */
+const COPY = { ms: 0.01, bytesPerMs: 500_000 };
+
+type Guard = Pick<ServerParts, 'access' | 'fastAccess'>;
+
+interface UsersPort {
+  readonly tenants: Tenants;
+  find(name: string): KnownUser | undefined;
+}
+
+export function createShares(
+  clock: Clock,
+  config: BrokerConfig,
+  store: MessageStore,
+  safeEnd: () => number,
+): FairShares {
+  const followers = [
+    { end: safeEnd, windowBytes: WINDOW_BYTES.unsafe },
+    { end: () => store.flushedEnd, windowBytes: WINDOW_BYTES.unflushed },
+  ];
+  const log = { end: () => store.appendedEnd, followers };
+  return new FairShares({ clock, log, percent: () => config.fairSharePercent });
+}
+
+/** A connection gets the account of its last verified user, so nobody can run up another's debt. */
+export function withAccounts(
+  guard: Guard,
+  shares: FairShares,
+  users: UsersPort,
+): Guard & Pick<ServerParts, 'shares'> {
+  const { access, fastAccess } = guard;
+  if (access === undefined || fastAccess === undefined) return guard;
+  const assign = (connection: ServerConnection): void => {
+    if (connection.userName === '') return;
+    connection.account =
+      users.tenants.all.size === 0
+        ? undefined
+        : findAccount(shares, users.find(connection.userName));
+  };
+  return {
+    ...guard,
+    shares,
+    access(command, connection) {
+      const refusal = access(command, connection);
+      if (refusal && connection.account === shares.newcomers) connection.account = shares.refused;
+      assign(connection);
+      return refusal;
+    },
+    fastAccess(scan, buffer, connection, verifiedKey) {
+      const isAllowed = fastAccess(scan, buffer, connection, verifiedKey);
+      if (isAllowed) assign(connection);
+      return isAllowed;
+    },
+  };
+}
+
+/** For a message that the broker has stored again, such as a due timer or retry. */
+export function chargeCopy(
+  shares: FairShares,
+  tenants: Tenants,
+  topic: string,
+  bytes: number,
+): void {
+  const owner = shares.activeCount === 0 ? undefined : tenants.findOwner(topic);
+  if (owner) shares.chargeLater(shares.activate(owner), COPY.ms + bytes / COPY.bytesPerMs);
+}

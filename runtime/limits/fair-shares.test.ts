@@ -1,0 +1,137 @@
+import { expect, test } from 'vitest';
+import { ACTIVE_MS, DEBT_MS_MAX, FairShares, SLICE_MS } from './fair-shares.ts';
+import { WINDOW_WAIT_MS_MAX } from './log-windows.ts';
+
+const REQUEST_MS = 0.05;
+const WINDOW_BYTES = 10_000;
+
+/** A server whose time passes only with work, or while it has none. */
+class World {
+  nowMs = 0;
+  logEnd = 0;
+  safeEnd = Infinity;
+  longestTurnMs = 0;
+  readonly served: Record<string, number> = {};
+  readonly shares: FairShares;
+  readonly #ends: (() => void)[] = [];
+  readonly #timers: (() => void)[] = [];
+
+  constructor(percent = 50) {
+    const clock = {
+      monotonicMs: () => this.nowMs,
+      endOfTurn: (run: () => void) => void this.#ends.push(run),
+      after: (_: number, run: () => void) => {
+        this.#timers.push(run);
+        return { cancel() {} };
+      },
+    };
+    const followers = [{ end: () => this.safeEnd, windowBytes: WINDOW_BYTES }];
+    const log = { end: () => this.logEnd, followers };
+    this.shares = new FairShares({ clock, log, percent: () => percent });
+  }
+
+  /** A connection brings so many requests. Returns how many were served at once. */
+  bring(name: string, count: number, { weight = 1, bytes = 0, laterMs = 0 } = {}): number {
+    const { shares, served } = this;
+    const account = shares.activate({ name, weight });
+    let left = count;
+    const readOn = (): void => {
+      for (let may = shares.begin(account, this.nowMs); may && left > 0; left--) {
+        shares.activate({ name, weight });
+        this.nowMs += REQUEST_MS;
+        this.logEnd += bytes;
+        served[name] = (served[name] ?? 0) + 1;
+        if (account.isLimited) shares.endStep(account);
+        shares.chargeLater(account, laterMs);
+        may = shares.mayGoOn(account);
+      }
+      if (left > 0) shares.wait(account, { readOn });
+    };
+    readOn();
+    return count - left;
+  }
+
+  pass(ms: number, otherMsOfTurn = 0): void {
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
+      const isIdle = this.#ends.length === 0;
+      this.nowMs += isIdle ? 1 : otherMsOfTurn;
+      const startMs = this.nowMs;
+      for (const run of (isIdle ? this.#timers : this.#ends).splice(0)) run();
+      this.longestTurnMs = Math.max(this.longestTurnMs, this.nowMs - startMs);
+    }
+  }
+
+  msOf(name: string): number {
+    return (this.served[name] ?? 0) * REQUEST_MS;
+  }
+}
+
+function besideQuiet(percent?: number): World {
+  const world = new World(percent);
+  world.bring('quiet', 1);
+  return world;
+}
+
+test('a tenant is not slowed while it is alone, when the others have left, or without shares', () => {
+  expect(new World().bring('loud', 10_000)).toBe(10_000);
+  expect(besideQuiet(0).bring('loud', 10_000)).toBe(10_000);
+  const world = besideQuiet();
+  expect(world.bring('loud', 10)).toBeLessThan(10);
+  world.pass(ACTIVE_MS + 1000);
+  world.bring('loud', 1);
+  expect(world.bring('loud', 10_000)).toBe(10_000);
+});
+
+test.each([
+  [1, 1, 200],
+  [3, 1, 50],
+  [1, 9, 1],
+])('weights of %i and %i divide the time, also against %i connections', (one, other, count) => {
+  const world = besideQuiet();
+  world.bring('one', 1e6, { weight: one });
+  for (let n = 0; n < count; n++) world.bring('other', 1e6, { weight: other });
+  world.pass(4000);
+  const partOf = (name: string) => (world.msOf(name) - DEBT_MS_MAX) / 2000;
+  expect(partOf('one')).toBeCloseTo(one / (one + other), 1);
+  expect(partOf('other')).toBeCloseTo(other / (one + other), 1);
+  expect(world.longestTurnMs).toBeLessThan(SLICE_MS + 2 * REQUEST_MS);
+});
+
+test('a tenant within its share is served at once, and its burst goes before all floods', () => {
+  const world = besideQuiet();
+  for (let n = 0; n < 5; n++) world.bring(`loud${n}`, 1e6);
+  world.pass(1000);
+  expect(world.bring('quiet', 1)).toBe(1);
+  world.bring('quiet', 200);
+  world.pass(201 * REQUEST_MS);
+  expect(world.served['quiet']).toBe(202);
+});
+
+test('work in the background slows its tenant, but does not stop it', () => {
+  const world = besideQuiet();
+  world.bring('plain', 1e6);
+  world.bring('timed', 1e6, { laterMs: 1000 });
+  world.pass(2000);
+  expect(world.msOf('plain') / world.msOf('timed')).toBeCloseTo(4, 0);
+});
+
+test('tenants keep a part of the time while other work makes each turn long', () => {
+  const world = besideQuiet();
+  world.bring('loud', 1e6);
+  world.pass(2000, 50);
+  expect(world.msOf('loud')).toBeGreaterThan(200);
+});
+
+test('only the tenant that is ahead of the disk waits for it, and not for ever', () => {
+  const world = besideQuiet();
+  world.safeEnd = 0;
+  world.bring('loud', 1e6, { bytes: 1000 });
+  world.pass(100);
+  expect(world.logEnd).toBe(2 * WINDOW_BYTES);
+  expect(world.bring('quiet', 1, { bytes: 1000 })).toBe(1);
+  world.safeEnd = WINDOW_BYTES;
+  world.pass(100);
+  expect(world.served['loud']).toBe(30);
+  world.pass(WINDOW_WAIT_MS_MAX);
+  expect(world.served['loud']).toBe(40);
+});

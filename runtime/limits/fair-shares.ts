@@ -1,0 +1,293 @@
+/**
+ * Divides the time of the event loop between tenants (ADR 63). Nothing is measured while a tenant is
+ * alone. Otherwise each has an account, whose debt is the time that it has used.
+ *
+ * - An account gets one slice of each turn. Its further work waits in its line, and after each turn
+ *   the lines get one more slice, that with the least debt first.
+ * - The time that passes pays the debts, by weight. An account with too much debt waits, and so does
+ *   one that is too far ahead of the disk or the replicas.
+ *
+ * Bound: a line holds each waiting connection or open request once.
+ */
+import type { Clock } from '../clock.ts';
+import { LogWindows, type SharedLog } from './log-windows.ts';
+
+export const SLICE_MS = 0.15;
+/** A burst of this much work is not slowed. It also covers a pause of the process in a request. */
+export const DEBT_MS_MAX = 50;
+/** A tenant counts for this long after its last request. */
+export const ACTIVE_MS = 10_000;
+/** A step costs at least this, also where it takes no time, as in a simulation. */
+export const STEP_MS = 0.005;
+/** Bounds what one long step, or work in the background, adds to a debt. */
+const CHARGE_MS_MAX = 250;
+/** Time that was not measured for an account is charged up to this multiple of what was. */
+const INDIRECT_FACTOR = 3;
+/** The lines get at least this part of turns that other work makes long. */
+const PART_OF_LONG_TURNS = 1 / 4;
+const CHECK_MS = 1;
+const SWEEP_MS = 1000;
+
+export interface WaitingWork {
+  readOn(): void;
+}
+
+export interface FairSharesParts {
+  readonly clock: Pick<Clock, 'after' | 'endOfTurn' | 'monotonicMs'>;
+  /** How much of the time all accounts may use together; 0: there are no shares. */
+  readonly percent: () => number;
+  readonly log?: SharedLog;
+}
+
+/** Only `FairShares` changes it. */
+export class Account {
+  readonly shares: FairShares;
+  readonly line = new Set<WaitingWork>();
+  readonly windows: LogWindows;
+  /** Undefined: the mean of the active tenants. */
+  weight: number | undefined;
+  isActive = false;
+  activeMs = 0;
+  debtMs = 0;
+  /** Work in the background, which is added to the debt with the next requests. */
+  owedMs = 0;
+  turnMs = 0;
+  /** Since the start, for metrics. */
+  usedMs = 0;
+
+  constructor(shares: FairShares, log: SharedLog | undefined) {
+    this.shares = shares;
+    this.windows = new LogWindows(log);
+  }
+
+  /** Whether another tenant is active. */
+  get isLimited(): boolean {
+    return this.shares.activeCount > (this.isActive ? 1 : 0);
+  }
+}
+
+export class FairShares {
+  /** For connections before their first allowed request, and for those that had only refused ones. */
+  readonly newcomers: Account;
+  readonly refused: Account;
+  readonly tenants = new Map<string, Account>();
+  activeCount = 0;
+  readonly #parts: FairSharesParts;
+  /** Those with a debt or with waiting work, in the order of their turns. */
+  readonly #busy = new Set<Account>();
+  #meanWeight = 1;
+  /** The time and the end of the log when the running step began. */
+  #nowMs = 0;
+  #logEnd = 0;
+  #paidMs = 0;
+  #sweptMs = 0;
+  /** Undefined until an account has work in this turn. */
+  #turnStartMs: number | undefined;
+  #lastOtherMs = 0;
+  #served: Account | undefined;
+  #leftMs = 0;
+  #isCheckPlanned = false;
+
+  constructor(parts: FairSharesParts) {
+    this.#parts = parts;
+    this.newcomers = new Account(this, parts.log);
+    this.refused = new Account(this, parts.log);
+  }
+
+  /** Whether several tenants are active, so that work in the background should take short steps. */
+  get isShared(): boolean {
+    if (this.activeCount > 1) this.#setTime(this.#parts.clock.monotonicMs());
+    return this.activeCount > 1;
+  }
+
+  /** The account of a tenant that has work now. Users without a tenant have one together. */
+  activate(tenant: { readonly name: string; readonly weight: number } | undefined): Account {
+    const name = tenant?.name ?? '';
+    let account = this.tenants.get(name);
+    if (account === undefined) {
+      account = new Account(this, this.#parts.log);
+      this.tenants.set(name, account);
+    }
+    account.weight = tenant?.weight;
+    account.activeMs = this.#nowMs;
+    if (!account.isActive && this.#parts.percent() > 0) {
+      account.isActive = true;
+      account.activeMs = this.#parts.clock.monotonicMs();
+      this.#sweep();
+    }
+    return account;
+  }
+
+  /** Call it before a series of steps. False: they must `wait`. */
+  begin(account: Account, nowMs: number): boolean {
+    this.#setTime(nowMs);
+    this.#logEnd = this.#parts.log?.end() ?? 0;
+    if (!account.isLimited || account === this.#served) return true;
+    if (this.#turnStartMs === undefined) this.#payDebts();
+    return this.mayGoOn(account);
+  }
+
+  /** Charges the time and the bytes of the log since `begin`, or since the step before. */
+  endStep(account: Account): void {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const ms = Math.min(Math.max(STEP_MS, nowMs - this.#nowMs), CHARGE_MS_MAX);
+    const logEnd = this.#parts.log?.end() ?? 0;
+    account.windows.add(((logEnd - this.#logEnd) * this.#meanWeight) / this.#weightOf(account));
+    if (account.turnMs === 0) this.#enter(account);
+    account.turnMs += ms;
+    this.#leftMs -= ms;
+    this.#nowMs = nowMs;
+    this.#logEnd = logEnd;
+  }
+
+  mayGoOn(account: Account): boolean {
+    if (!account.isLimited) return true;
+    const hasTime =
+      account === this.#served
+        ? this.#leftMs > 0
+        : account.turnMs < SLICE_MS && account.line.size === 0;
+    return hasTime && this.#isWithinShare(account);
+  }
+
+  wait(account: Account, work: WaitingWork): void {
+    account.line.add(work);
+    this.#enter(account);
+  }
+
+  /** Runs a single step in the line of its account. It must not throw. */
+  run(account: Account, step: () => void): void {
+    const readOn = (): void => {
+      this.begin(account, this.#parts.clock.monotonicMs());
+      step();
+      this.endStep(account);
+    };
+    if (account.isLimited) this.wait(account, { readOn });
+    else step();
+  }
+
+  /** For work that cannot wait for its tenant. It slows the tenant's requests, but never stops them. */
+  chargeLater(account: Account, ms: number): void {
+    if (account.isLimited) account.owedMs = Math.min(account.owedMs + ms, CHARGE_MS_MAX);
+  }
+
+  #isWithinShare(account: Account): boolean {
+    return account.debtMs <= DEBT_MS_MAX && account.windows.hasRoom(this.#nowMs);
+  }
+
+  #weightOf({ weight }: Account): number {
+    return weight ?? this.#meanWeight;
+  }
+
+  #setTime(nowMs: number): void {
+    this.#nowMs = nowMs;
+    if (nowMs - this.#sweptMs >= SWEEP_MS) this.#sweep();
+  }
+
+  #sweep(): void {
+    this.#sweptMs = this.#nowMs;
+    const sinceMs = this.#parts.percent() > 0 ? this.#nowMs - ACTIVE_MS : Infinity;
+    for (const account of this.tenants.values()) account.isActive &&= account.activeMs > sinceMs;
+    const active = [...this.tenants.values()].filter(({ isActive }) => isActive);
+    const weights = active.flatMap(({ weight }) => weight ?? []);
+    this.activeCount = active.length;
+    this.#meanWeight = weights.reduce((sum, one) => sum + one / weights.length, 0) || 1;
+  }
+
+  #enter(account: Account): void {
+    this.#busy.add(account);
+    this.#planTurn();
+  }
+
+  #planTurn(): void {
+    if (this.#turnStartMs !== undefined) return;
+    this.#turnStartMs = this.#nowMs;
+    this.#parts.clock.endOfTurn(this.#endTurn);
+  }
+
+  readonly #endTurn = (): void => {
+    this.#setTime(this.#parts.clock.monotonicMs());
+    const otherMs = this.#chargeTurn(this.#nowMs - (this.#turnStartMs ?? 0));
+    this.#turnStartMs = undefined;
+    // One long turn may be a pause of the process.
+    this.#leftMs = Math.max(SLICE_MS, Math.min(otherMs, this.#lastOtherMs) * PART_OF_LONG_TURNS);
+    this.#lastOtherMs = otherMs;
+    this.#payDebts();
+    this.#serveLines();
+  };
+
+  /** Also divides what steps have caused, such as writes and answers. Returns all time beside steps. */
+  #chargeTurn(elapsedMs: number): number {
+    let stepsMs = 0;
+    for (const { turnMs } of this.#busy) stepsMs += turnMs;
+    const otherMs = Math.max(0, elapsedMs - stepsMs);
+    const factor = 1 + Math.min(INDIRECT_FACTOR, otherMs / Math.max(stepsMs, STEP_MS));
+    for (const account of this.#busy) {
+      const laterMs = Math.min(account.owedMs, account.turnMs * INDIRECT_FACTOR);
+      const ms = account.turnMs * factor + laterMs;
+      account.owedMs -= laterMs;
+      account.debtMs += ms;
+      account.usedMs += ms;
+      account.turnMs = 0;
+    }
+    return otherMs;
+  }
+
+  /** What one account does not need goes to the others. */
+  #payDebts(): void {
+    let leftMs = ((this.#nowMs - this.#paidMs) * this.#parts.percent()) / 100;
+    this.#paidMs = this.#nowMs;
+    while (leftMs > 0) {
+      let weights = 0;
+      for (const account of this.#busy) if (account.debtMs > 0) weights += this.#weightOf(account);
+      const eachMs = leftMs / weights;
+      leftMs = 0;
+      for (const account of this.#busy) leftMs += this.#pay(account, eachMs);
+    }
+  }
+
+  /** Returns what is left over. */
+  #pay(account: Account, msPerWeight: number): number {
+    const restMs =
+      account.debtMs === 0 ? 0 : account.debtMs - msPerWeight * this.#weightOf(account);
+    account.debtMs = Math.max(0, restMs);
+    if (account.debtMs === 0 && account.line.size === 0) this.#busy.delete(account);
+    return Math.max(0, -restMs);
+  }
+
+  #serveLines(): void {
+    for (let account = this.#findNext(); account !== undefined; account = this.#findNext()) {
+      if (this.#leftMs <= 0) {
+        this.#planTurn();
+        return;
+      }
+      const work = account.line.values().next().value as WaitingWork;
+      account.line.delete(work);
+      this.#busy.delete(account);
+      this.#busy.add(account);
+      this.#served = account;
+      work.readOn();
+      this.#served = undefined;
+      this.#leftMs -= STEP_MS;
+    }
+    for (const { line } of this.#busy) {
+      if (line.size === 0 || this.#isCheckPlanned) continue;
+      this.#isCheckPlanned = true;
+      this.#parts.clock.after(CHECK_MS, this.#checkLines);
+    }
+  }
+
+  #findNext(): Account | undefined {
+    let next: Account | undefined;
+    for (const account of this.#busy) {
+      if (account.line.size === 0 || account.debtMs >= (next?.debtMs ?? Infinity)) continue;
+      if (!account.isLimited || this.#isWithinShare(account)) next = account;
+    }
+    return next;
+  }
+
+  readonly #checkLines = (): void => {
+    this.#isCheckPlanned = false;
+    this.#setTime(this.#parts.clock.monotonicMs());
+    this.#planTurn();
+  };
+}

@@ -20,7 +20,7 @@ const longClusters = [
   'broker/failover/{full-disks,mistakes,recovery}.test.ts',
   'controller/containment.test.ts',
   'dashboard/teams.test.ts',
-  'test/{closed-cluster,closed-teams,closed-retries,counted-requests,shared-users}.test.ts',
+  'test/{closed-cluster,closed-teams,closed-tenants,closed-retries,counted-requests,shared-users}.test.ts',
   'test/servers/*.test.ts',
 ];
 

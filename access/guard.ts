@@ -178,8 +178,9 @@ function openPartOf({ bounds, tenant }: KnownUser, need: Need): Need | undefined
   return tenant === undefined ? need : withinTenant(bounds, need);
 }
 
-export function whyNoRule(user: KnownUser | undefined, need: Need): string {
-  if (user === undefined || openPartOf(user, need)) return 'no matched policies';
+/** Undefined if a rule could allow it. */
+export function whyNoRule(user: KnownUser | undefined, need: Need): string | undefined {
+  if (user === undefined || openPartOf(user, need)) return undefined;
   const expected = user.bounds ? describeBounds(user.bounds) : 'there is no such tenant';
   return `it is outside of tenant ${user.tenant}: ${expected}`;
 }
@@ -222,7 +223,10 @@ function whyDenied({ userName, user, needs, remote: { host } }: Attempt): string
   for (const need of needs()) {
     const rule = user && findRuleOf(user, need, host);
     if (rule?.isAllowed === true) continue;
-    const why = rule === undefined ? whyNoRule(user, need) : 'the decision is deny';
+    const why =
+      rule === undefined
+        ? (whyNoRule(user, need) ?? 'no matched policies')
+        : 'the decision is deny';
     const resource = need.isUnnamed
       ? 'the topic of this message'
       : `${need.type}:${shown(need.name)}`;

@@ -192,6 +192,7 @@ export {
   readUsers,
   requireAllGroups,
 } from './users/take-over.ts';
+export { listTenants, type TenantRow } from './users/tenants.ts';
 export {
   type AccessVerdict,
   checkAccess,

@@ -228,6 +228,7 @@ function createRegistration({
     nameServers,
     role,
     topics: tables.topics,
+    hasTenant: (topic) => tables.users.tenants.findOwner(topic) !== undefined,
     isHeld: () => escaped.isAwaited,
     // Not with elections: a name server may still know a former master.
     onMaster: (master) => configured?.elections.onRegistered(master),

@@ -80,6 +80,7 @@ function register(parts: NameServerParts, request: Request<Table, 'REGISTER_BROK
       timeoutMs: header.heartbeatTimeoutMillis,
       enableActingMaster: header.enableActingMaster,
       isPart: header.isPart,
+      deletedTopics: header.deletedTopics,
       channel: connection,
     },
     clock.monotonicMs(),

@@ -46,6 +46,8 @@ export interface BrokerRegistration extends BrokerIdentity {
   readonly dataVersion: DataVersion;
   /** True if the broker says that it has more topics. */
   readonly isPart: boolean | undefined;
+  /** With commas. */
+  readonly deletedTopics?: string | undefined;
   readonly topics: ReadonlyMap<string, TopicQueues>;
   readonly mappings: readonly TopicQueueMappingInfo[];
   readonly filterServers: readonly string[];
@@ -286,7 +288,8 @@ export class Routes {
    * Some registrations contain only new topics, and do not always say so. A complete table is
    * recognized by the topic that each broker keeps under its own name.
    */
-  #dropMissing({ brokerName, topics, mappings, isPart }: BrokerRegistration): void {
+  #dropMissing({ brokerName, topics, mappings, isPart, deletedTopics }: BrokerRegistration): void {
+    for (const topic of deletedTopics?.split(',') ?? []) this.#dropTopic(topic, brokerName);
     if (!this.#rules.deleteTopicWithBrokerRegistration || mappings.length > 0) return;
     if (isPart || !topics.has(brokerName)) return;
     for (const topic of this.topics.keys()) {

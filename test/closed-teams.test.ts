@@ -7,7 +7,7 @@ import { ClosedCluster } from './fakes/closed-cluster.ts';
 import { byForm, form } from './form.ts';
 import { OF_GROUPS, OF_TOPICS } from './teams/places.ts';
 import { decide, remotingTemplate, requireDecidedMembers } from './teams/requests.ts';
-import { BROKER_SETTINGS, FEATURES } from './teams/team.ts';
+import { addTeam, BROKER_SETTINGS, FEATURES } from './teams/team.ts';
 import { Trial } from './teams/trial.ts';
 
 const ALL = Object.keys(FEATURES);
@@ -28,23 +28,32 @@ test('a new field without a decision is noticed', () => {
   expect(() => remotingTemplate('NEW', grown)).toThrow('what NEW.copyTo names');
 });
 
-test('a team neither sees nor changes what another has, wherever it names it', ({ annotate }) =>
-  ClosedCluster.run(OPTIONS, async (cluster) => {
-    const trial = new Trial(cluster);
-    await trial.run(
-      byForm({ quick: ['plain'], gate: ALL, long: ALL }),
-      byForm({ quick: [], gate: ['plain', 'recall'], long: ALL }),
-    );
-    const { attempts, findings, listings, places, unserved } = trial;
-    void annotate(JSON.stringify({ attempts, places: places.size, ownRequests: unserved.size }));
-    expect.soft([...findings]).toEqual([]);
-    // Name servers know no teams.
-    expect.soft([...listings]).toEqual(['GET_ALL_TOPIC_LIST_FROM_NAMESERVER']);
-    // Some requests are served only with a feature that the quick form leaves out.
-    const isExpected = (name: string) =>
-      form !== 'quick' || !/lite|parent|recall|transaction|half/i.test(name);
-    expect([...unserved].filter(([name, refusal]) => refusal && isExpected(name))).toEqual([]);
-  }));
+/** The administrator of a tenant has a rule for everything, so only its tenant stops it. */
+const TEAMS: [string, typeof addTeam][] = [
+  ['team', addTeam],
+  ['tenant', (cluster, name) => cluster.addTenant(name)],
+];
+
+test.for(TEAMS)(
+  'a %s neither sees nor changes what another has, wherever it names it',
+  ([, add], { annotate }) =>
+    ClosedCluster.run(OPTIONS, async (cluster) => {
+      const trial = new Trial(cluster, add);
+      await trial.run(
+        byForm({ quick: ['plain'], gate: ALL, long: ALL }),
+        byForm({ quick: [], gate: ['plain', 'recall'], long: ALL }),
+      );
+      const { attempts, findings, listings, places, unserved } = trial;
+      void annotate(JSON.stringify({ attempts, places: places.size, ownRequests: unserved.size }));
+      expect.soft([...findings]).toEqual([]);
+      // Name servers know no teams.
+      expect.soft([...listings]).toEqual(['GET_ALL_TOPIC_LIST_FROM_NAMESERVER']);
+      // Some requests are served only with a feature that the quick form leaves out.
+      const isExpected = (name: string) =>
+        form !== 'quick' || !/lite|parent|recall|transaction|half/i.test(name);
+      expect([...unserved].filter(([name, refusal]) => refusal && isExpected(name))).toEqual([]);
+    }),
+);
 
 test('the trial notices a team that has too many rights, and a secret in the log', () =>
   ClosedCluster.run(OPTIONS, async (cluster) => {

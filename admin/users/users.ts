@@ -1,5 +1,5 @@
 /** Users and access rules, as each master has them. */
-import { findRule, needOf, rulesOf } from '../../access/mod.ts';
+import { findRuleOf, needOf, whyNoRule } from '../../access/mod.ts';
 import type { UserSettings } from '../../client/mod.ts';
 import type { Policy, PolicyEntry, Quota } from '../../protocol/bodies/mod.ts';
 import { AdminError } from '../admin-error.ts';
@@ -10,6 +10,8 @@ export interface UserRow {
   readonly user: string;
   readonly type: string;
   readonly status: string;
+  readonly tenant?: string | undefined;
+  readonly isTenantAdmin?: boolean | undefined;
   readonly quota?: Quota | undefined;
   /** The broker groups that have the user with these settings. */
   readonly brokers: readonly string[];
@@ -39,10 +41,12 @@ export interface AccessVerdict {
 export async function listUsers(masters: Masters): Promise<UserRow[]> {
   return gather(masters, async (address) =>
     (await masters.users.users(address)).map(
-      ({ username = '', userType = '', userStatus = '', quota }) => ({
+      ({ username = '', userType = '', userStatus = '', tenant, isTenantAdmin, quota }) => ({
         user: username,
         type: userType,
         status: userStatus,
+        tenant,
+        isTenantAdmin,
         quota,
       }),
     ),
@@ -97,8 +101,11 @@ export function checkAccess(masters: Masters, question: AccessQuestion): Promise
     const acls = await masters.users.rules(address);
     const policies: readonly Policy[] =
       acls.find(({ subject }) => subject === `User:${question.user}`)?.policies ?? [];
-    const rule = findRule(rulesOf(policies), need, question.source);
-    if (rule === undefined) return verdict(false, 'no rule matches');
+    const tenants = user.tenant === undefined ? [] : await masters.users.tenants(address);
+    const bounds = tenants.find(({ name }) => name === user.tenant);
+    const known = { ...user, password: '', userStatus: '', userType: '', policies, bounds };
+    const rule = findRuleOf(known, need, question.source);
+    if (rule === undefined) return verdict(false, whyNoRule(known, need) ?? 'no rule matches');
     const { decision, actions, resource } = rule.entry;
     const kind = rule.isDefault ? 'default rule' : 'rule';
     return verdict(rule.isAllowed, `the ${kind} ${decision} ${actions.join(',')} on ${resource}`);
@@ -106,7 +113,7 @@ export function checkAccess(masters: Masters, question: AccessQuestion): Promise
 }
 
 /** Joins the equal rows of all masters. */
-async function gather<T extends object>(
+export async function gather<T extends object>(
   masters: Masters,
   read: (address: string) => Promise<T[]>,
 ): Promise<(T & { readonly brokers: string[] })[]> {

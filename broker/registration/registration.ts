@@ -38,6 +38,8 @@ const UNREGISTER_TIMEOUT_MS = 1000;
 const MEMBERS_TIMEOUT_MS = 1000;
 /** Maximum number of topics in a request, about a mebibyte. */
 const TOPICS_A_REQUEST = 5000;
+/** Further deleted topics stay in the routes of a name server that does not answer. */
+const DELETED_MAX = { aRequest: 100, waiting: 10_000 };
 const READ_WRITE = PERMISSION.read | PERMISSION.write;
 
 export interface MasterAddresses {
@@ -65,6 +67,8 @@ export interface RegistrationParts {
   readonly onMaster?: (master: MasterAddresses) => void;
   /** While it is true, the broker stays out of the routes. Call `refresh` afterwards. */
   readonly isHeld?: () => boolean;
+  /** Name servers know no tenants, so the broker takes their deleted topics out of the routes. */
+  readonly hasTenant?: (topic: string) => boolean;
   /** The address at which clients reach this broker. */
   readonly address: Address;
 }
@@ -77,6 +81,8 @@ export class Registration {
   readonly #links = new Map<string, NameServerLink>();
   /** For each name server that may know this broker by its own address: that identity. */
   readonly #knownAs = new Map<string, Identity>();
+  /** The deleted topics that a name server has not been told. */
+  readonly #deleted = new WeakMap<Address, Set<string>>();
   #watch: Timer | undefined;
   #heartbeats: Timer | undefined;
   #hasRegistered = false;
@@ -87,9 +93,17 @@ export class Registration {
     this.#bodies = new LargeBodies(parts.runtime.clock);
     this.#client = new RemotingClient(parts.runtime);
     for (const address of parts.nameServers.addresses) this.#add(address);
-    parts.topics.listen((changed) => {
+    parts.topics.listen((changed, removed) => {
       const names = changed.map(({ name }) => name);
-      if (names.length > 0) for (const link of this.#links.values()) link.changed(names);
+      const gone = removed.filter(({ name }) => parts.role.isMaster && parts.hasTenant?.(name));
+      if (names.length + gone.length === 0) return;
+      for (const link of this.#links.values()) {
+        const deleted = this.#deleted.get(link.address) ?? new Set<string>();
+        for (const { name } of gone) if (deleted.size < DELETED_MAX.waiting) deleted.add(name);
+        for (const name of names) deleted.delete(name);
+        this.#deleted.set(link.address, deleted);
+        link.changed(names);
+      }
     });
   }
 
@@ -255,12 +269,19 @@ export class Registration {
       const left = parts.length - 1 - index;
       await this.#register(nameServer, part, { ...version, timestamp: timestamp - left });
     }
+    const deleted = this.#deleted.get(nameServer);
+    if (!deleted?.size) return;
+    const names = [...deleted].slice(0, DELETED_MAX.aRequest);
+    await this.#register(nameServer, [], version, names.join());
+    for (const name of names) deleted.delete(name);
+    if (deleted.size > 0) this.#links.get(formatAddress(nameServer))?.changed([]);
   }
 
   async #register(
     nameServer: Address,
     topics: readonly Topic[],
     version: DataVersion,
+    deletedTopics?: string,
   ): Promise<void> {
     const { address, config } = this.#parts;
     // Attempts to reach an absent name server are frequent, so they encode no topics.
@@ -280,6 +301,7 @@ export class Registration {
           heartbeatTimeoutMillis: heartbeatTimeoutMs(config, 'brokerNotActiveTimeoutMillis'),
         }),
         compressed: false,
+        deletedTopics,
         bodyCrc32: crc32(body, 0, body.length),
         isPart: topics.length < this.#parts.topics.size,
       },

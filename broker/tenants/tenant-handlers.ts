@@ -60,6 +60,9 @@ export function tenantHandlers(
   return {
     AUTH_PUT_TENANT: ({ header: { subject }, body }) =>
       save((nowMs) => {
+        if (!config.authorizationEnabled) {
+          refuse('save the tenant', 'it needs authenticationEnabled and authorizationEnabled');
+        }
         const settings = changed(tenants, subject, tenantChange.decode(body));
         // The next owner of a prefix has not agreed to these.
         for (const grant of tenants.all.get(subject)?.given ?? []) {

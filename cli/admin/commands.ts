@@ -12,6 +12,7 @@ import { producerCommands } from './producers/commands.ts';
 import { topicCommands } from './topics/commands.ts';
 import { transactionCommands } from './transactions/commands.ts';
 import { aclCommands, userCommands } from './users/commands.ts';
+import { tenantCommands } from './users/tenant-commands.ts';
 
 const doctor = command({
   doc: 'check a running cluster and list its problems, the worst first',
@@ -50,6 +51,7 @@ export const adminCommands: CommandTable = {
     commands: userCommands,
   },
   acl: { doc: 'access rules of users', commands: aclCommands },
+  tenant: { doc: 'teams with their own names, users and limits', commands: tenantCommands },
 };
 
 export function addAdmin(gantry: Command): void {

@@ -22,7 +22,8 @@ import {
   requireTopicName,
   responseCodes,
 } from '../../protocol/mod.ts';
-import type { Runtime } from '../../runtime/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { MASTER_ID, mastersOf, type TopicRoute } from '../session/route.ts';
 import { Session } from '../session/session.ts';
@@ -55,6 +56,8 @@ import {
 import { readPages } from './pages.ts';
 import { parseSettings, printSettings } from './settings.ts';
 import { type AttributeChanges, topicHeader } from './topic-header.ts';
+
+const ROUTE_WAIT = { looks: 30, pauseMs: 100 };
 
 /** At most 13 MiB. */
 const NAMES_PER_PAGE = 50_000;
@@ -415,10 +418,19 @@ export class Admin implements AsyncDisposable {
   }
 
   async #deleteRoute(topic: string, cluster: string | undefined): Promise<void> {
-    await this.#session.nameServers.requestAll(nameServerRequests.DELETE_TOPIC_IN_NAMESRV, {
-      header: { topic, clusterName: cluster },
-      what: `delete topic "${topic}" from the routes`,
-    });
+    try {
+      await this.#session.nameServers.requestAll(nameServerRequests.DELETE_TOPIC_IN_NAMESRV, {
+        header: { topic, clusterName: cluster },
+        what: `delete topic "${topic}" from the routes`,
+      });
+    } catch (error) {
+      if (!(error instanceof RemoteRefusal) || error.failure !== 'NoPermission') throw error;
+      // Name servers know no users of tenants. Brokers take their topics out of the routes.
+      for (let looks = 0; await this.findRoute(topic); looks++) {
+        if (looks === ROUTE_WAIT.looks) throw error;
+        await sleep(this.#session.runtime.clock, ROUTE_WAIT.pauseMs);
+      }
+    }
   }
 
   async #targets({ topic, cluster, broker }: TopicRequest): Promise<string[]> {

@@ -49,6 +49,8 @@ export const nameServerRequests = {
       bodyCrc32: optional(int),
       /** Only in Gantry: the broker has more topics than this registration contains. */
       isPart: optional(flag),
+      /** Only in Gantry: topics that the group no longer has, with commas. */
+      deletedTopics: optional(text),
       __ZONE_NAME: optional(text),
     }),
     response: header({ haServerAddr: optional(text), masterAddr: optional(text) }),

@@ -2,7 +2,8 @@
 import type { Broker, Epoch } from '../../broker/mod.ts';
 import type { BrokerGroup, Controller } from '../../controller/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
+import { type Outgoing, RemotingClient, signing } from '../../remoting/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
 import type { MemoryBucket } from '../../test/s3/memory-bucket.ts';
 import { unmetDemands } from '../checks/liveness.ts';
 import { meterBroker } from '../clusters/metering.ts';
@@ -52,6 +53,8 @@ export function quorumOf(brokers: number): Durability {
 export type Version = Pick<typeof present, 'brokerProgram' | 'controllerProgram'> &
   Partial<Pick<typeof present, 'isBrokerSetting'>>;
 
+const ADMIN = { accessKey: 'admin', secretKey: 'of-admin' };
+
 /** What the simulation reads of a broker's replication, in all versions. */
 interface Replication {
   readonly ownId?: number;
@@ -86,7 +89,10 @@ export class Cluster {
   flushIntervalCommitLog = 10;
   readonly #brokers = new Map<Host, { readonly life: number; readonly broker: Broker }>();
   readonly #controllers = new Map<Host, { readonly life: number; readonly server: Controller }>();
-  readonly #operator: RemotingClient;
+  /** The user of all clients, if brokers check users. */
+  admin: typeof ADMIN | undefined;
+  readonly #ofOperator: Runtime;
+  #operator: RemotingClient;
   readonly #hosts: Host[] = [];
   #configuredStarts = 0;
 
@@ -96,8 +102,21 @@ export class Cluster {
     this.controllers = controllers.map((name) => this.addHost(name));
     this.machines = ['a', 'b', 'c', 'd', 'e'].map((name) => this.addHost(name));
     this.configuredMaster = this.machines[0] as Host;
-    this.#operator = new RemotingClient(this.addHost('operator').boot());
+    this.#ofOperator = this.addHost('operator').boot();
+    this.#operator = new RemotingClient(this.#ofOperator);
     for (const host of this.controllers) this.startController(host);
+  }
+
+  /** Call it before a broker starts. */
+  requireUsers(): void {
+    this.admin = ADMIN;
+    this.#operator = new RemotingClient(signing(this.#ofOperator, ADMIN));
+    this.settings.push(
+      'authenticationEnabled=true',
+      'authorizationEnabled=true',
+      `initAuthenticationUser={"username":"${ADMIN.accessKey}","password":"${ADMIN.secretKey}"}`,
+      'innerClientAuthenticationCredentials={"accessKey":"servers","secretKey":"of-servers"}',
+    );
   }
 
   addHost(name: string): Host {

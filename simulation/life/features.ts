@@ -16,6 +16,7 @@ import { PriorityModel } from './models/priority-model.ts';
 import { ADMIN_REQUESTS, CLEANUP_REQUESTS, RequestModel } from './models/request-model.ts';
 import { ResetModel } from './models/reset-model.ts';
 import { type Stream, streams } from './models/streams.ts';
+import { TenantModel } from './models/tenant-model.ts';
 import { TransactionModel } from './models/transaction-model.ts';
 import { UserModel } from './models/user-model.ts';
 import { ZONES, ZoneModel } from './models/zone-model.ts';
@@ -33,6 +34,8 @@ export interface Feature {
   /** Settings that a rollback removes. */
   readonly newSettings?: readonly string[];
   readonly needs?: Need;
+  /** The brokers check users, and all clients sign. */
+  readonly isClosed?: boolean;
   /** It keeps the log beyond the retention time. */
   readonly holdsLog?: boolean;
   /** `earlier` has the models of the rows above. Without a model, it works when plain messages do. */
@@ -134,6 +137,7 @@ const table = {
       return new EscapeModel(complain, sources, () => connectTo(() => [other]));
     },
   },
+  tenants: { isClosed: true, needs: 'present version', create: (stage) => new TenantModel(stage) },
 } as const satisfies Readonly<Record<string, Feature>>;
 
 export type FeatureName = keyof typeof table;

@@ -2,6 +2,8 @@
  * Where the clients of a life run. Their requests cost most of its processor time, so they are busy
  * only around faults and while somebody waits for them. Otherwise each acts once a second.
  */
+
+import { signing } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { Host } from '../host.ts';
 import type { Cluster } from './cluster.ts';
@@ -31,7 +33,7 @@ export class Stage {
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
-    this.runtime = cluster.addHost('clients').boot();
+    this.runtime = signing(cluster.addHost('clients').boot(), cluster.admin);
     this.runtime.clock.every(TICK_MS, () => this.#tick());
     cluster.simulation.watch(() => {
       if (this.#complaint !== undefined) throw new Violation(this.#complaint);

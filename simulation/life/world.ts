@@ -45,6 +45,7 @@ export class World {
   constructor(cluster: Cluster, names: readonly FeatureName[], earlier?: Release) {
     this.cluster = cluster;
     this.earlier = earlier;
+    if (names.some((name) => features[name].isClosed)) cluster.requireUsers();
     this.stage = new Stage(cluster);
     this.stage.trustsTimeouts = names.includes('timeouts taken for success');
     this.holdsLog = names.some((name) => features[name].holdsLog);

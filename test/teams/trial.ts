@@ -52,10 +52,12 @@ export class Trial {
   readonly places = new Set<string>();
   readonly attempts = { broker: 0, proxy: 0, nameserver: 0, grpc: 0 };
   readonly #cluster: ClosedCluster;
+  readonly #addTeam: typeof addTeam;
   /** Names that alpha has put into its own messages and settings. */
   readonly #stored = new Set<string>();
 
-  constructor(cluster: ClosedCluster) {
+  constructor(cluster: ClosedCluster, addOne: typeof addTeam = addTeam) {
+    this.#addTeam = addOne;
     this.#cluster = cluster;
     const { history } = cluster.simulation;
     const add = history.add.bind(history);
@@ -74,8 +76,8 @@ export class Trial {
   ): Promise<void> {
     const cluster = this.#cluster;
     const [alpha, bravo] = [
-      await addTeam(cluster, 'alpha', ...moreRules),
-      await addTeam(cluster, 'bravo'),
+      await this.#addTeam(cluster, 'alpha', ...moreRules),
+      await this.#addTeam(cluster, 'bravo'),
     ];
     const pairs = await Promise.all(
       features.map(async (name) => {
@@ -134,7 +136,8 @@ export class Trial {
     };
     const variants = variantsOf(remotingTemplate(name, row), alpha.own, bravo.own, triesAll);
     for (const way of ['broker', 'proxy', 'nameserver'] as const) {
-      if (!row.servedBy.includes(way)) continue;
+      // `closed-tenants.test.ts` tries these with the names of users.
+      if (!row.servedBy.includes(way) || (row.isForTenants && this.#addTeam !== addTeam)) continue;
       const isOpen =
         way === 'nameserver' && (row.actions === undefined || row.servedBy.includes('proxy'));
       const isAllowed = way !== 'nameserver' && isForTeams(name, row);

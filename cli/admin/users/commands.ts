@@ -23,6 +23,14 @@ const quota = option(
   `a limit on each server, or 0 for none; repeat the option for more: ${USER_QUOTAS.join(', ')}`,
   namedLimit(USER_QUOTAS),
 );
+const membership = {
+  tenant: word('--tenant <tenant>', 'the tenant that it belongs to, or "" for none'),
+  tenantAdmin: flag(
+    '--tenant-admin',
+    'it has all rights in its tenant, and manages the users there',
+    'it has only the rights of its rules',
+  ),
+};
 const resource = argument('<resource>', 'such as Topic:orders, Group:billing*, Cluster:* or *');
 const isDefault = flag('--default', 'a default rule, which counts only if no other rule matches');
 
@@ -39,6 +47,7 @@ export const userCommands: CommandTable = {
       cluster,
       type,
       quota,
+      ...membership,
       passwordFile: word(
         '--password-file <file>',
         'its password; without it, one is generated and printed',
@@ -53,6 +62,7 @@ export const userCommands: CommandTable = {
       cluster,
       type,
       quota,
+      ...membership,
       status: choice('--status <status>', 'whether it may sign in', ['enable', 'disable']),
       passwordFile: word('--password-file <file>', 'its new password'),
       otherPasswordFile: word(

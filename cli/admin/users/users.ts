@@ -7,7 +7,7 @@ import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { type Columns, jsonText, rowsText, showYesOrNo } from '../rows.ts';
 
-interface Selection {
+export interface Selection {
   readonly cluster?: string | undefined;
 }
 
@@ -15,6 +15,8 @@ interface UserOptions extends Selection {
   readonly user: string;
   readonly type?: string | undefined;
   readonly quota?: admin.UserRow['quota'];
+  readonly tenant?: string | undefined;
+  readonly tenantAdmin?: boolean | undefined;
   readonly status?: string | undefined;
   readonly passwordFile?: string | undefined;
   readonly otherPasswordFile?: string | undefined;
@@ -34,11 +36,12 @@ const userColumns: Columns<admin.UserRow> = {
   USER: ({ user }) => user,
   TYPE: ({ type }) => type,
   STATUS: ({ status }) => status,
-  QUOTA: ({ quota = {} }) =>
-    Object.entries(quota)
-      .map((limit) => limit.join('='))
-      .join(',') || 'none',
+  QUOTA: ({ quota = {} }) => showLimits(quota),
   BROKERS: ({ brokers }) => brokers.join(','),
+};
+
+const memberColumns: Columns<admin.UserRow> = {
+  TENANT: ({ isTenantAdmin, tenant = '-' }) => (isTenantAdmin ? `${tenant} (admin)` : tenant),
 };
 
 const ruleColumns: Columns<admin.RuleRow> = {
@@ -59,7 +62,8 @@ const verdictColumns: Columns<admin.AccessVerdict> = {
 
 export async function showUsers(invocation: Invocation, selection: Selection): Promise<void> {
   const users = await withMasters(invocation, selection, admin.listUsers);
-  invocation.print(rowsText(invocation.form, users, userColumns));
+  const more = users.some(({ tenant }) => tenant !== undefined) ? memberColumns : {};
+  invocation.print(rowsText(invocation.form, users, { ...userColumns, ...more }));
 }
 
 export async function create(invocation: Invocation, options: UserOptions): Promise<void> {
@@ -79,7 +83,12 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
       throw new CommandError('Failed', `User "${user}" exists already. ${advice}`);
     }
     try {
-      return await admin.createUser(masters, user, { password, userType, quota });
+      return await admin.createUser(masters, user, {
+        ...membershipOf(options),
+        password,
+        userType,
+        quota,
+      });
     } catch (error) {
       // After any other failure, such as a timeout, the user may exist with this password.
       const exists = error instanceof admin.AdminError && error.code === 'UserExists';
@@ -97,7 +106,7 @@ export async function update(invocation: Invocation, options: UserOptions): Prom
   const otherPassword = dropOtherPassword === true ? '' : readPassword(options.otherPasswordFile);
   const settings = { userType, userStatus, password, otherPassword, quota: options.quota };
   const reached = await onAll(invocation, options, (users, address) =>
-    users.updateUser(address, user, settings),
+    users.updateUser(address, user, { ...settings, ...membershipOf(options) }),
   );
   invocation.note(`Changed user ${user} on ${reached.join(', ')}`);
 }
@@ -186,11 +195,23 @@ export async function check(
   invocation.print(rowsText(invocation.form, verdicts, verdictColumns));
 }
 
+export function showLimits(limits: object): string {
+  return (
+    Object.entries(limits)
+      .map((limit) => limit.join('='))
+      .join(',') || 'none'
+  );
+}
+
+function membershipOf({ tenant, tenantAdmin }: UserOptions) {
+  return { tenant, isTenantAdmin: tenantAdmin };
+}
+
 function policyTypeOf(options: RuleOptions): string {
   return options.default === true ? 'Default' : 'Custom';
 }
 
-function withMasters<T>(
+export function withMasters<T>(
   invocation: Invocation,
   selection: Selection,
   body: (masters: admin.Masters) => Promise<T>,
@@ -198,7 +219,7 @@ function withMasters<T>(
   return withConnection(invocation, async (it) => body(await admin.lookUpMasters(it, selection)));
 }
 
-function onAll(
+export function onAll(
   invocation: Invocation,
   selection: Selection,
   change: (users: admin.Masters['users'], address: string) => Promise<void>,

@@ -1,0 +1,132 @@
+/** `gantry admin tenant …`. */
+import * as admin from '../../../admin/mod.ts';
+import { type Grant, TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
+import { CommandError } from '../../command-error.ts';
+import type { Consent } from '../command-table.ts';
+import type { Invocation } from '../invocation.ts';
+import { type Columns, jsonText, rowsText } from '../rows.ts';
+import { onAll, type Selection, showLimits, withMasters } from './users.ts';
+
+interface TenantOptions extends Selection {
+  readonly tenant: string;
+  readonly prefix?: readonly string[] | undefined;
+  readonly limit?: Readonly<Record<string, number>> | undefined;
+  readonly weight?: number | undefined;
+}
+
+type GrantOptions = TenantOptions & { readonly topic: string };
+
+const tenantColumns: Columns<admin.TenantRow> = {
+  TENANT: ({ name }) => name,
+  PREFIXES: ({ prefixes }) => prefixes.join(','),
+  WEIGHT: ({ weight }) => String(weight),
+  LIMITS: ({ limits }) => showLimits(limits),
+  BROKERS: ({ brokers }) => brokers.join(','),
+};
+
+const grantColumns: Columns<Grant> = {
+  TOPIC: ({ topic }) => topic,
+  'GRANTED TO': ({ tenant }) => tenant,
+  ACTIONS: ({ actions }) => actions.join(','),
+};
+
+export async function showTenants(invocation: Invocation, selection: Selection): Promise<void> {
+  const tenants = await withMasters(invocation, selection, admin.listTenants);
+  invocation.print(rowsText(invocation.form, tenants, tenantColumns));
+}
+
+export async function describe(invocation: Invocation, options: TenantOptions): Promise<void> {
+  const { form } = invocation;
+  const tenant = await requireTenant(invocation, options);
+  if (form === 'json') return invocation.print(jsonText(tenant));
+  const grants = [...tenant.given, ...tenant.received];
+  const tables = [
+    rowsText(form, [tenant], tenantColumns),
+    rowsText(
+      form,
+      TENANT_LIMIT_NAMES.map((name) => ({ name })),
+      {
+        WHAT: ({ name }) => name,
+        USE: ({ name }) => String(tenant.use[name] ?? 0),
+        LIMIT: ({ name }) => String(tenant.limits[name] ?? 'not set'),
+      },
+    ),
+    ...(grants.length > 0 ? [rowsText(form, grants, grantColumns)] : []),
+  ];
+  invocation.print(tables.join('\n\n'));
+}
+
+export async function create(invocation: Invocation, options: TenantOptions): Promise<void> {
+  const { tenant } = options;
+  if (await findTenant(invocation, options)) {
+    const advice = `\`${invocation.gantry} admin tenant update ${tenant}\` changes it`;
+    throw new CommandError('Failed', `Tenant "${tenant}" exists already: ${advice}`);
+  }
+  invocation.note(`Created tenant ${tenant} on ${await put(invocation, options)}`);
+}
+
+export async function update(invocation: Invocation, options: TenantOptions): Promise<void> {
+  await requireTenant(invocation, options);
+  invocation.note(`Changed tenant ${options.tenant} on ${await put(invocation, options)}`);
+}
+
+export async function remove(
+  invocation: Invocation,
+  options: TenantOptions,
+  consent: Consent,
+): Promise<void> {
+  const { name } = await requireTenant(invocation, options);
+  await consent(`Delete tenant ${name} and its grants`);
+  const reached = await onAll(invocation, options, (users, address) =>
+    users.deleteTenant(address, name),
+  );
+  invocation.note(`Deleted tenant ${name} on ${reached.join(', ')}`);
+}
+
+export async function grant(
+  invocation: Invocation,
+  options: GrantOptions & { readonly actions: string },
+): Promise<void> {
+  const { tenant, topic } = options;
+  const actions = options.actions.split(/[\s,;]+/).filter((one) => one !== '');
+  if (actions.length === 0) throw new CommandError('Usage', 'Expected the actions Pub, Sub or Get');
+  const reached = await onAll(invocation, options, (users, address) =>
+    users.putGrant(address, { actions, tenant, topic }),
+  );
+  invocation.note(`Opened ${topic} to tenant ${tenant} on ${reached.join(', ')}`);
+}
+
+export async function revoke(invocation: Invocation, options: GrantOptions): Promise<void> {
+  const { tenant, topic } = options;
+  const tenants = await withMasters(invocation, options, admin.listTenants);
+  const grants = tenants.flatMap(({ given, received }) => given.concat(received));
+  if (!grants.some((one) => one.tenant === tenant && one.topic === topic)) {
+    throw new CommandError('NotFound', `Tenant "${tenant}" has no grant for "${topic}"`);
+  }
+  const reached = await onAll(invocation, options, (users, address) =>
+    users.putGrant(address, { actions: [], tenant, topic }),
+  );
+  invocation.note(`Closed ${topic} to tenant ${tenant} on ${reached.join(', ')}`);
+}
+
+/** Returns the broker groups that have the change. */
+async function put(invocation: Invocation, options: TenantOptions): Promise<string> {
+  const { limit = {}, prefix: prefixes, tenant, weight } = options;
+  const change = { limits: new Map(Object.entries(limit)), prefixes, weight };
+  const reached = await onAll(invocation, options, (users, address) =>
+    users.putTenant(address, tenant, change),
+  );
+  return reached.join(', ');
+}
+
+async function findTenant(invocation: Invocation, options: TenantOptions) {
+  const tenants = await withMasters(invocation, options, admin.listTenants);
+  return tenants.find(({ name }) => name === options.tenant);
+}
+
+async function requireTenant(invocation: Invocation, options: TenantOptions) {
+  const tenant = await findTenant(invocation, options);
+  if (tenant !== undefined) return tenant;
+  const advice = `\`${invocation.gantry} admin tenant list\` shows the tenants`;
+  throw new CommandError('NotFound', `There is no tenant "${options.tenant}": ${advice}`);
+}

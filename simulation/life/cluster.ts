@@ -54,6 +54,12 @@ export type Version = Pick<typeof present, 'brokerProgram' | 'controllerProgram'
   Partial<Pick<typeof present, 'isBrokerSetting'>>;
 
 const ADMIN = { accessKey: 'admin', secretKey: 'of-admin' };
+const CLOSED = [
+  'authenticationEnabled=true',
+  'authorizationEnabled=true',
+  `initAuthenticationUser={"username":"${ADMIN.accessKey}","password":"${ADMIN.secretKey}"}`,
+  'innerClientAuthenticationCredentials={"accessKey":"servers","secretKey":"of-servers"}',
+];
 
 /** What the simulation reads of a broker's replication, in all versions. */
 interface Replication {
@@ -111,12 +117,11 @@ export class Cluster {
   requireUsers(): void {
     this.admin = ADMIN;
     this.#operator = new RemotingClient(signing(this.#ofOperator, ADMIN));
-    this.settings.push(
-      'authenticationEnabled=true',
-      'authorizationEnabled=true',
-      `initAuthenticationUser={"username":"${ADMIN.accessKey}","password":"${ADMIN.secretKey}"}`,
-      'innerClientAuthenticationCredentials={"accessKey":"servers","secretKey":"of-servers"}',
-    );
+    this.settings.push(...CLOSED);
+    for (const host of this.controllers.filter(({ isRunning }) => isRunning)) {
+      host.kill();
+      this.startController(host);
+    }
   }
 
   addHost(name: string): Host {
@@ -265,7 +270,8 @@ export class Cluster {
   startController(host: Host): void {
     const onStarted = (server: Controller) =>
       this.#controllers.set(host, { life: host.lives, server });
-    host.start(this.version.controllerProgram(host, this.controllers, onStarted));
+    const access = this.admin && CLOSED;
+    host.start(this.version.controllerProgram(host, this.controllers, onStarted, access));
   }
 
   /** As SIGTERM does. */

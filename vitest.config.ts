@@ -47,7 +47,7 @@ const leftOut = byForm({
     'manifest/{kinds/every-field,objects/components}.test.ts',
     'operator/admin/replicated-access.test.ts',
     'operator/brokerset/scaling/{delivery-model,returning-groups}.test.ts',
-    'operator/cluster/security-steps.test.ts',
+    'operator/{cluster/security-steps,tenants}.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
     'simulation/life/{acting-master,models,versions}.test.ts',

@@ -17,4 +17,12 @@ export {
 export { hasRole, type KnownUser, mayReadPasswords } from './roles.ts';
 export { choose, findRule, type Need, needOf, policyTypeOf, resourceOf, rulesOf } from './rules.ts';
 export { listOf, proxySendersOf } from './settings.ts';
-export { GRANT_ACTIONS, ownedPartOf, ownsName, whyOutside } from './tenant-bounds.ts';
+export {
+  describeBounds,
+  GRANT_ACTIONS,
+  ownedPartOf,
+  ownsName,
+  startsOfNames,
+  whyOutside,
+  withinTenant,
+} from './tenant-bounds.ts';

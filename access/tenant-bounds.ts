@@ -25,6 +25,16 @@ export function ownsName({ prefixes }: Pick<TenantBounds, 'prefixes'>, name: str
   return prefixes.some((prefix) => part.startsWith(prefix));
 }
 
+/** How the tenant's names begin in rules. Those for a group also decide about its retry topics. */
+export function startsOfNames(
+  { prefixes }: Pick<TenantBounds, 'prefixes'>,
+  type: 'Topic' | 'Group',
+): string[] {
+  const light = ['', '%LMQ%', '%LMQ%$'];
+  const marks = type === 'Group' ? light : [...light, ...light.map((mark) => `%DLQ%${mark}`)];
+  return prefixes.flatMap((prefix) => marks.map((mark) => mark + prefix));
+}
+
 /** The need with those of its actions that are open to the tenant; undefined if none is. */
 export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need | undefined {
   if (tenant === undefined || (need.type !== 'Topic' && need.type !== 'Group')) return undefined;

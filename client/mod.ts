@@ -1,8 +1,12 @@
 export type {
+  Grant,
   LightBacklog,
+  PolicyEntry,
   PopGroupState,
   PopQueueState,
   StoredUser,
+  TenantChange,
+  TenantInfo,
 } from '../protocol/bodies/mod.ts';
 export { clusterUseOf, type TenantUse } from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';

@@ -75,7 +75,7 @@ spec:
                       maxLength: 40
                     namespace:
                       type: string
-                      description: Its namespace, when it is another one; it must list ours as allowed.
+                      description: Its namespace, when it is another one; ours must be in its `allowedNamespaces` or in one of its Tenants.
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       maxLength: 63
                   required:

@@ -944,7 +944,7 @@ spec:
                       description: Whether only peers and clients may connect.
                     clients:
                       type: array
-                      description: Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace and of `allowedNamespaces`.
+                      description: Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace, of `allowedNamespaces` and of its Tenants.
                       maxItems: 256
                       items:
                         type: object

@@ -42,6 +42,10 @@ spec:
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
           priority: 1
+        - name: Tenant
+          type: string
+          jsonPath: .status.tenant
+          priority: 1
       subresources:
         status: {}
       schema:
@@ -77,7 +81,7 @@ spec:
                       maxLength: 40
                     namespace:
                       type: string
-                      description: Its namespace, when it is another one; it must list ours as allowed.
+                      description: Its namespace, when it is another one; ours must be in its `allowedNamespaces` or in one of its Tenants.
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       maxLength: 63
                   required:
@@ -89,11 +93,17 @@ spec:
                   maxLength: 128
                 type:
                   type: string
-                  description: A Super user may do everything.
+                  description: A Super user may do everything. A TenantAdmin may do everything within its tenant, and manages the users there.
                   default: Normal
                   enum:
                     - Normal
                     - Super
+                    - TenantAdmin
+                tenant:
+                  type: string
+                  description: Its tenant, for a User in the namespace of the cluster. Elsewhere the namespace decides.
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 63
                 enabled:
                   type: boolean
                   description: Whether it may sign in.
@@ -207,6 +217,10 @@ spec:
                   message: a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out
                   reason: FieldValueForbidden
                   fieldPath: .type
+                - rule: "!has(self.tenant) || self.type != 'Super'"
+                  message: "a user of a tenant cannot be Super; use `type: TenantAdmin`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tenant
                 - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
                   message: "it cannot change: the other cluster would keep what is there"
                   reason: FieldValueForbidden
@@ -291,6 +305,10 @@ spec:
                 userName:
                   type: string
                   description: The access key of its clients.
+                  maxLength: 253
+                tenant:
+                  type: string
+                  description: The tenant that it has joined.
                   maxLength: 253
                 secretName:
                   type: string

@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart ce69fa026be31c28
-# text 882eb6ad6bc4a418
+# chart 022802c0806ecbf7
+# text fbd66cd6a0c2dec8
 ---
 apiVersion: v1
 kind: Namespace
@@ -39,6 +39,7 @@ rules:
     resources:
       - consumergroups
       - rocketmqclusters
+      - tenants
       - topics
       - users
     verbs:
@@ -55,6 +56,7 @@ rules:
       - nameservers/status
       - proxies/status
       - rocketmqclusters/status
+      - tenants/status
       - topics/status
       - users/status
     verbs:

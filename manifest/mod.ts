@@ -49,6 +49,7 @@ export {
   servedListeners,
 } from './kinds/proxy.ts';
 export { clusterManifest, type RocketMQCluster } from './kinds/rocketmq-cluster.ts';
+export { type Tenant, tenantName, tenantPrefixes } from './kinds/tenant.ts';
 export { TOPIC_ATTRIBUTE_FIELDS, type Topic, topicName } from './kinds/topic.ts';
 export { type User, userName } from './kinds/user.ts';
 export {

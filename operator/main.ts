@@ -28,6 +28,7 @@ import { operatorMeter, timeCalls } from './metrics.ts';
 import { nameServerReconciler } from './nameserver/reconciler.ts';
 import type { OperatorConfig } from './options.ts';
 import { proxyReconciler } from './proxy/reconciler.ts';
+import { tenantReconciler } from './tenant/reconciler.ts';
 import { topicReconciler } from './topic/reconciler.ts';
 import { userReconciler } from './user/reconciler.ts';
 
@@ -125,6 +126,7 @@ function allReconcilers(keys: RoleKeys, config: OperatorConfig): readonly Reconc
     topicReconciler(),
     consumerGroupReconciler(),
     userReconciler(),
+    tenantReconciler(),
   ] as Reconciler[];
 }
 

@@ -31,7 +31,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   proxy: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'grpc'],
   client: ['runtime', 'protocol', 'remoting'],
   manifest: ['runtime', 'config'],
-  operator: ['runtime', 'config', 'metrics', 'client', 'manifest'],
+  operator: ['runtime', 'config', 'metrics', 'access', 'client', 'manifest'],
   admin: ['runtime', 'protocol', 'config', 'access', 'client'],
   dashboard: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'client', 'admin'],
   cli: [

@@ -260,9 +260,18 @@ export const inside: Readonly<Record<string, Layering>> = {
       brokerset: ['admin', 'kube', 'workload', 'backup'],
       topic: ['admin', 'kube', 'topics-and-groups'],
       consumergroup: ['admin', 'kube', 'topics-and-groups'],
+      tenant: ['admin', 'kube', 'topics-and-groups'],
       user: ['admin', 'kube', 'secrets', 'topics-and-groups'],
       dashboard: ['kube', 'secrets', 'workload', 'topics-and-groups'],
-      cluster: ['kube', 'monitoring', 'secrets', 'workload', 'backup', 'dashboard'],
+      cluster: [
+        'kube',
+        'monitoring',
+        'secrets',
+        'workload',
+        'topics-and-groups',
+        'backup',
+        'dashboard',
+      ],
     },
     layers: [
       [
@@ -274,6 +283,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'topic',
         'consumergroup',
         'user',
+        'tenant',
       ],
       ['dashboard'],
       ['topics-and-groups', 'backup'],

@@ -157,8 +157,8 @@ export class UserAdmin implements AsyncDisposable {
   }
 
   /**
-   * Copies users with their passwords and rules, and returns their names. It leaves out users whose
-   * password `from` does not tell, and Super users that `to` has already. May be repeated.
+   * Copies users with their passwords, rules and tenants, and returns their names. It leaves out users
+   * whose password `from` does not tell, and Super users that `to` has already. May be repeated.
    */
   async copyUsers(
     from: string,
@@ -166,6 +166,7 @@ export class UserAdmin implements AsyncDisposable {
     signal?: AbortSignal,
     onlyAdds = false,
   ): Promise<string[]> {
+    await this.#copyTenants(from, to);
     const copied: string[] = [];
     for (const { username = '' } of await this.users(from)) {
       signal?.throwIfAborted();
@@ -179,6 +180,16 @@ export class UserAdmin implements AsyncDisposable {
       copied.push(username);
     }
     return copied;
+  }
+
+  /** Only adds. A group that shares users has newer grants perhaps, so those of its tenants stay. */
+  async #copyTenants(from: string, to: string): Promise<void> {
+    const present = new Set((await this.tenants(to)).map(({ name }) => name));
+    for (const tenant of await this.tenants(from)) {
+      if (present.has(tenant.name)) continue;
+      await this.putTenant(to, tenant.name, tenant);
+      for (const grant of tenant.received) await this.putGrant(to, grant);
+    }
   }
 
   /** The other groups that this one knows, also those that are down. RocketMQ's brokers know none. */

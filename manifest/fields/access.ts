@@ -72,7 +72,7 @@ export const clusterNetworkPolicyBlock = () =>
     ...networkPolicyBlock().properties,
     clients: opaqueList({
       description:
-        'Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace and of `allowedNamespaces`.',
+        'Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace, of `allowedNamespaces` and of its Tenants.',
     }),
     dashboard: opaqueList({
       description:

@@ -11,7 +11,8 @@ export const clusterReference = () =>
       name: dnsLabel({ maxLength: 40, description: 'Name of the RocketMQCluster.' }),
       namespace: Type.Optional(
         dnsLabel({
-          description: 'Its namespace, when it is another one; it must list ours as allowed.',
+          description:
+            'Its namespace, when it is another one; ours must be in its `allowedNamespaces` or in one of its Tenants.',
         }),
       ),
     },

@@ -1,4 +1,4 @@
-/** The quotas of a User and of a Topic. */
+/** The quotas of a User and of a Topic, and the limits of a Tenant. */
 import Type from 'typebox';
 import { block } from '../schema/block.ts';
 import { requireBytes } from '../schema/quantity.ts';
@@ -24,6 +24,25 @@ export const userQuota = () =>
     block(
       { ...rates(), connections: count('Connections to each broker and each proxy.') },
       { description: 'Limits for all its clients together, on each broker group.' },
+    ),
+  );
+
+export const tenantLimits = () =>
+  Type.Optional(
+    block(
+      {
+        topics: count('Topics.'),
+        queues: count('Queues of its topics, on each broker group.'),
+        groups: count('Consumer groups.'),
+        liteTopics: count('Lite topics and other light queues.'),
+        users: count('Users; 100 when left out.'),
+        connections: count('Connections of its users, to each broker and each proxy.'),
+        locks: count('Locks of queues, on each broker group.'),
+        timers: count('Messages that wait for their time.'),
+        storedBytes: size('Size of its stored messages, such as 100Gi.'),
+        ...rates(),
+      },
+      { description: 'What it may use of the whole cluster.' },
     ),
   );
 

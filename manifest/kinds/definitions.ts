@@ -187,6 +187,22 @@ export const definitions: Readonly<Record<KindName, Definition>> = {
       ready,
       age,
       reason,
+      { name: 'Tenant', type: 'string', jsonPath: '.status.tenant', priority: 1 },
+    ],
+  },
+  Tenant: {
+    plural: 'tenants',
+    shortName: 'rmqtn',
+    doc: 'A team on a shared cluster: its names, its namespaces and its limits.',
+    columns: [
+      { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterRef.name' },
+      { name: 'Prefixes', type: 'string', jsonPath: '.status.prefixes' },
+      { name: 'Topics', type: 'integer', jsonPath: '.status.use.topics' },
+      { name: 'Users', type: 'integer', jsonPath: '.status.use.users' },
+      ready,
+      age,
+      reason,
+      { name: 'Namespaces', type: 'string', jsonPath: '.spec.namespaces', priority: 1 },
     ],
   },
 };

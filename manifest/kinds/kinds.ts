@@ -21,6 +21,7 @@ import { nameServerStatus } from '../status/name-server.ts';
 import { clusterStatus } from '../status/rocketmq-cluster.ts';
 import {
   consumerGroupStatus,
+  tenantStatus,
   topicStatus,
   userStatus,
 } from '../status/topic-and-consumer-group.ts';
@@ -61,6 +62,7 @@ import {
   proxyUnimplemented,
 } from './proxy.ts';
 import { clusterManifest, clusterRules, clusterUnimplemented } from './rocketmq-cluster.ts';
+import { tenantManifest, tenantRules, tenantTransitions } from './tenant.ts';
 import { topicManifest, topicRules, topicTransitions } from './topic.ts';
 import { userManifest, userRules, userTransitions } from './user.ts';
 
@@ -185,6 +187,13 @@ export const kinds = {
     status: userStatus,
     rules: userRules,
     transitions: userTransitions,
+    unimplemented: [],
+  }),
+  Tenant: kind({
+    schema: tenantManifest,
+    status: tenantStatus,
+    rules: tenantRules,
+    transitions: tenantTransitions,
     unimplemented: [],
   }),
 };

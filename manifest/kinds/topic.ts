@@ -1,6 +1,7 @@
 /** `Topic`: a topic of a cluster, on all of its broker groups or on those of some broker sets. */
 import Type, { type Static } from 'typebox';
 import { clusterReference, clusterReferenceTransition } from '../fields/cluster-reference.ts';
+import { grantsOfTopic } from '../fields/grants.ts';
 import { entityManifestOf } from '../fields/metadata.ts';
 import { topicQuota } from '../fields/quota.ts';
 import {
@@ -61,6 +62,7 @@ const topicSpec = block({
     description: 'What clients may do with it.',
   }),
   quota: topicQuota(),
+  grants: grantsOfTopic(),
   brokerSets: Type.Array(dnsLabel(), {
     default: [],
     maxItems: 32,

@@ -6,7 +6,7 @@ import { userQuota } from '../fields/quota.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
 import type { Named, Rule, TransitionRule } from '../schema/rule.ts';
-import { duration, listMap, oneOf } from '../schema/scalars.ts';
+import { dnsLabel, duration, listMap, oneOf } from '../schema/scalars.ts';
 
 const NAME_LENGTH_MAX = 128;
 
@@ -44,10 +44,17 @@ const userSpec = block({
       description: 'The access key of its clients; `metadata.name` when left out.',
     }),
   ),
-  type: oneOf(['Normal', 'Super'], {
+  type: oneOf(['Normal', 'Super', 'TenantAdmin'], {
     default: 'Normal',
-    description: 'A Super user may do everything.',
+    description:
+      'A Super user may do everything. A TenantAdmin may do everything within its tenant, and manages the users there.',
   }),
+  tenant: Type.Optional(
+    dnsLabel({
+      description:
+        'Its tenant, for a User in the namespace of the cluster. Elsewhere the namespace decides.',
+    }),
+  ),
   enabled: Type.Boolean({ default: true, description: 'Whether it may sign in.' }),
   password: block(
     {
@@ -101,6 +108,12 @@ export const userRules: readonly Rule<UserSpec>[] = [
     holds: ({ spec }) => spec.type !== 'Super' || spec.clusterRef.namespace === undefined,
     message:
       'a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out',
+  },
+  {
+    path: 'spec.tenant',
+    cel: "!has(self.tenant) || self.type != 'Super'",
+    holds: ({ spec }) => spec.tenant === undefined || spec.type !== 'Super',
+    message: 'a user of a tenant cannot be Super; use `type: TenantAdmin`',
   },
 ];
 

@@ -27,12 +27,14 @@ const OPERATORS = {
 export function networkPolicy(
   cluster: RocketMQCluster,
   outerPorts: readonly number[],
+  tenantNamespaces: readonly string[] = [],
 ): KubernetesObject & { readonly spec: object } {
   const { metadata, spec } = cluster;
   const podSelector = {
     matchLabels: { [labels.name.name]: 'gantry', [labels.cluster.name]: metadata.name },
   };
-  const { clients = namespacesOf(cluster), monitoring } = spec.networkPolicy ?? {};
+  const { clients = namespacesOf(cluster, tenantNamespaces), monitoring } =
+    spec.networkPolicy ?? {};
   const published = (['grpc', 'remoting'] as const)
     .filter((name) => {
       const { service, route } = spec.proxy?.listeners?.[name] ?? {};
@@ -75,8 +77,8 @@ function allow(ports: readonly number[], from: readonly object[] | undefined): o
   return [{ ...(from && { from }), ports: ports.map((port) => ({ protocol: 'TCP', port })) }];
 }
 
-function namespacesOf({ metadata, spec }: RocketMQCluster): object[] {
-  const values = [metadata.namespace, ...spec.allowedNamespaces];
+function namespacesOf({ metadata, spec }: RocketMQCluster, more: readonly string[]): object[] {
+  const values = [...new Set([metadata.namespace, ...spec.allowedNamespaces, ...more.toSorted()])];
   const byName = { key: 'kubernetes.io/metadata.name', operator: 'In', values };
   return [{ namespaceSelector: { matchExpressions: [byName] } }];
 }

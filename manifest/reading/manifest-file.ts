@@ -174,6 +174,7 @@ const NOT_LOCAL: Readonly<Record<string, string>> = {
   Topic: `for the operator: ${RUNS}; create topics with \`gantry admin topic create\``,
   ConsumerGroup: `for the operator: ${RUNS}; a group is made when its first consumer connects`,
   User: `for the operator: ${RUNS}; create users with \`gantry admin user create\``,
+  Tenant: `for the operator: ${RUNS}; create tenants with \`gantry admin tenant\``,
 };
 
 /** Checks the whole file: names must be unique, and references must exist. */

@@ -1,4 +1,4 @@
-/** The status of a `Topic`, a `ConsumerGroup` and a `User`. */
+/** The status of a `Topic`, a `ConsumerGroup`, a `User` and a `Tenant`. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { integer, listMap, oneOf, time } from '../schema/scalars.ts';
@@ -75,6 +75,26 @@ export type ConsumerGroupStatus = Static<typeof consumerGroupStatus>;
 export const userStatus = block({
   ...entityFields,
   userName: text('The access key of its clients.'),
+  tenant: text('The tenant that it has joined.'),
   secretName: text('The Secret with its password.'),
   rotation: rotation('Its password is being replaced.'),
+});
+
+const texts = (description: string) =>
+  Type.Optional(Type.Array(Type.String({ maxLength: 253 }), { maxItems: 500, description }));
+
+export const tenantStatus = block({
+  ...entityFields,
+  tenantName: text('Name on the brokers.'),
+  prefixes: texts('The prefixes that the brokers have accepted.'),
+  granted: texts('What it may do on the topics of others; the first 500.'),
+  use: Type.Optional(
+    Type.Unsafe<Readonly<Record<string, number>>>({
+      type: 'object',
+      additionalProperties: { type: 'integer' },
+      maxProperties: 64,
+      description:
+        'What it uses, by the names in `limits`. Read every 30 seconds, while all broker groups answer.',
+    }),
+  ),
 });

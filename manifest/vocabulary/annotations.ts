@@ -52,12 +52,12 @@ export const annotations = {
   adopt: {
     name: 'gantrymq.io/adopt',
     by: 'person',
-    doc: '`"true"` on a Topic, ConsumerGroup or User: one that exists with other settings is changed.',
+    doc: '`"true"` on a Topic, ConsumerGroup, User or Tenant: one that exists with other settings is changed.',
   },
   managed: {
     name: 'gantrymq.io/managed',
     by: 'person',
-    doc: '`"false"` on a Topic, ConsumerGroup or User: the brokers are left as they are.',
+    doc: '`"false"` on a Topic, ConsumerGroup, User or Tenant: the brokers are left as they are.',
   },
   replaceAuthority: {
     name: 'gantrymq.io/replace-authority',

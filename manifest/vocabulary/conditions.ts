@@ -29,6 +29,7 @@ export const conditionTypes = {
       Synced: 'All brokers have the topic or group as the spec says.',
       ClusterNotFound: 'The cluster that `clusterRef` names does not exist.',
       ClusterNotReady: 'The cluster that `clusterRef` names does not serve yet.',
+      TenantNotReady: 'The brokers do not have its tenant yet.',
       BrokersUnreachable: 'Not every broker answered; the message names those that did not.',
       Unmanaged: 'An annotation keeps the operator from changing it.',
     },
@@ -65,10 +66,11 @@ export const conditionTypes = {
     isAsked: true,
     reasons: {
       InvalidSpec: 'The spec contradicts itself; the message names the field.',
-      InvalidConfig: 'A broker refused a key of `config`; the others were applied.',
+      InvalidConfig:
+        'A broker refused the object, as for a limit, or a key of `config`; the other keys were applied.',
       InvalidPodOptions: 'The API server refuses the pods that `pod` and `overrides` make.',
       InvalidSecret: 'A Secret that the spec names is missing or unusable; the message says why.',
-      AuthDisabled: 'A user needs a cluster with `auth.enabled`.',
+      AuthDisabled: 'A user or tenant needs a cluster with `auth.enabled`.',
       NotImplemented: 'The spec asks for what this version does not have; the message names it.',
       PodRefused:
         'The cluster admits no such pod: a limit range, a policy, a missing service account; the message says which.',
@@ -88,6 +90,9 @@ export const conditionTypes = {
       Conflict: 'The topic or group exists with other settings and may not be adopted.',
       Duplicate: 'An older object names the same topic or group.',
       NamespaceNotAllowed: 'The cluster does not allow objects of this namespace to point at it.',
+      NamespaceConflict: 'Two Tenants list one namespace, or one lists that of its cluster.',
+      OutsideTenant: 'A name or rule leads out of its tenant, or into another one.',
+      InvalidGrant: 'Only the owner of a topic grants it, and only to a tenant that exists.',
       LastBrokerSet:
         'The last broker set of a cluster is deleted only with `deletionPolicy: Delete`.',
     },

@@ -20,6 +20,7 @@ export const fieldManagers = {
     doc: 'Status and finalizer of ConsumerGroups.',
   },
   User: { name: 'gantry-user', doc: 'Status, finalizer and Secret of Users.' },
+  Tenant: { name: 'gantry-tenant', doc: 'Status and finalizer of Tenants.' },
 } as const satisfies Readonly<Record<string, FieldManagerRow>>;
 
 export type FieldManager = (typeof fieldManagers)[keyof typeof fieldManagers]['name'];

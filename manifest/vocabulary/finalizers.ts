@@ -32,6 +32,11 @@ export const finalizers = {
     kind: 'User',
     doc: 'Removes the user from the brokers, with `deletionPolicy: Delete`.',
   },
+  tenant: {
+    name: 'gantrymq.io/tenant',
+    kind: 'Tenant',
+    doc: 'Removes the tenant from the brokers, with `deletionPolicy: Delete`.',
+  },
 } as const satisfies Readonly<Record<string, FinalizerRow>>;
 
 export type FinalizerName = (typeof finalizers)[keyof typeof finalizers]['name'];

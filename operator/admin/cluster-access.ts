@@ -9,8 +9,12 @@
 import type {
   Credentials,
   ElectionLoss,
+  Grant,
   LightBacklog,
   StoredUser,
+  TenantChange,
+  TenantInfo,
+  TenantUse,
   TlsOptions,
 } from '../../client/mod.ts';
 import type { BackupFacts } from './backup-facts.ts';
@@ -140,6 +144,22 @@ export interface ClusterAccess extends AsyncDisposable {
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined>;
 
+  /** Older brokers have none. */
+  tenants(address: string, signal?: AbortSignal): Promise<readonly TenantInfo[] | undefined>;
+  tenantUse(address: string, signal?: AbortSignal): Promise<TenantUse | undefined>;
+  putTenant(
+    address: string,
+    tenant: NamedTenant,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined>;
+  removeTenant(
+    address: string,
+    name: string,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined>;
+  /** Without actions, removes the grant. */
+  putGrant(address: string, grant: Grant, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
+
   /** Everything stored on a broker: the proof that it is empty, or what is on it. */
   contents(address: string, signal?: AbortSignal): Promise<readonly TopicContents[] | undefined>;
   inventory(address: string, signal?: AbortSignal): Promise<Inventory | undefined>;
@@ -159,6 +179,8 @@ export interface Caller {
   readonly tls?: TlsOptions;
   readonly credentials?: Credentials;
 }
+
+export type NamedTenant = TenantChange & { readonly name: string };
 
 export interface NamedUser {
   readonly name: string;

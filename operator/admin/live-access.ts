@@ -8,11 +8,14 @@ import {
   BrokerInspector,
   DirectAdmin,
   Failure,
+  type Grant,
   isOwnGroup,
   lossOfElection,
   newGroupConfig,
   RemoteRefusal,
   type StoredUser,
+  type TenantInfo,
+  type TenantUse,
   topicKind,
   UserAdmin,
 } from '../../client/mod.ts';
@@ -40,6 +43,7 @@ import type {
   GroupSettings,
   Inventory,
   Leftovers,
+  NamedTenant,
   NamedUser,
   ReadersRoute,
   Refused,
@@ -334,6 +338,34 @@ class LiveAccess implements ClusterAccess {
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined> {
     return change(signal, () => this.#users.deleteUser(address, name));
+  }
+
+  tenants(address: string, signal?: AbortSignal): Promise<readonly TenantInfo[] | undefined> {
+    return ask(signal, () => this.#users.tenants(address));
+  }
+
+  tenantUse(address: string, signal?: AbortSignal): Promise<TenantUse | undefined> {
+    return ask(signal, () => this.#users.tenantUse(address));
+  }
+
+  putTenant(
+    address: string,
+    tenant: NamedTenant,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined> {
+    return change(signal, () => this.#users.putTenant(address, tenant.name, tenant));
+  }
+
+  removeTenant(
+    address: string,
+    name: string,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined> {
+    return change(signal, () => this.#users.deleteTenant(address, name));
+  }
+
+  putGrant(address: string, grant: Grant, signal?: AbortSignal): Promise<ChangeAnswer | undefined> {
+    return change(signal, () => this.#users.putGrant(address, grant));
   }
 
   contents(address: string, signal?: AbortSignal): Promise<readonly TopicContents[] | undefined> {

@@ -47,7 +47,7 @@ export async function mayDeleteAtOnce(
   if (!hasCluster(object, brokerSet, context)) return true;
   // The ConfigMap of a group is deleted last: without a ConfigMap, either nothing was created or
   // everything is deleted.
-  if (context.caches.of(resources.configMaps).ownedBy(metadata.uid).length === 0) return true;
+  if (context.caches.of(resources.configMaps).ownedBy(metadata).length === 0) return true;
   return isTerminating(metadata.namespace ?? '', context);
 }
 

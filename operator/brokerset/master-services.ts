@@ -15,7 +15,7 @@ export async function widenOtherServices(
   applied: ReadonlySet<string>,
   { caches, client }: Context,
 ): Promise<void> {
-  const services = caches.of<LiveService>(resources.services).ownedBy(set.metadata.uid);
+  const services = caches.of<LiveService>(resources.services).ownedBy(set.metadata);
   for (const { metadata, spec } of services) {
     const { name, namespace, uid } = metadata;
     if (spec?.selector?.[POD_NAME_LABEL] === undefined || applied.has(name)) continue;

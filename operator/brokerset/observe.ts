@@ -101,10 +101,9 @@ export async function observe(
 
 /** Indexes of all groups that are wanted, or that have any object besides a claim. */
 function indexesOf({ object, brokerSet, context: { caches } }: QueriedSet): number[] {
-  const { uid } = object.metadata;
   const prefix = `${groupPrefix(brokerSet)}-`;
   const owned = [resources.statefulSets, resources.configMaps, resources.services]
-    .flatMap((resource) => caches.of(resource).ownedBy(uid))
+    .flatMap((resource) => caches.of(resource).ownedBy(object.metadata))
     .map(({ metadata }) => metadata.name);
   const named = [...owned, ...(object.status?.groupStatus ?? []).map(({ name }) => name)]
     .filter((name) => name.startsWith(prefix))

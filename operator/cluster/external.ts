@@ -36,12 +36,12 @@ export async function expose(
 ): Promise<Exposure> {
   const { metadata, spec } = wanted;
   const { external } = spec;
-  const sets = context.caches.of<LiveSet>(resources.brokerSets).ownedBy(object.metadata.uid);
+  const sets = context.caches.of<LiveSet>(resources.brokerSets).ownedBy(object.metadata);
   const services = context.caches.of<LiveService>(resources.services);
   const { name: ofDashboard } = dashboardNames(metadata);
   if (external === undefined) {
     await sweep(context, object, resources.services, [ofDashboard]);
-    if (services.ownedBy(object.metadata.uid).every((one) => one.metadata.name === ofDashboard)) {
+    if (services.ownedBy(object.metadata).every((one) => one.metadata.name === ofDashboard)) {
       return { cluster: wanted, podPorts: [] };
     }
     const pending = 'external waits until its Services are gone';

@@ -16,6 +16,7 @@ import {
   resources,
   writeStatus,
 } from '../kube/mod.ts';
+import { followTenants } from '../topics-and-groups/tenancy.ts';
 import { hasFinalizer } from '../workload/deletion.ts';
 import { outcomeOf } from '../workload/reconciler.ts';
 import { ServedKinds } from '../workload/served-kinds.ts';
@@ -68,7 +69,7 @@ export function clusterReconciler(turns: TurnOptions, images = 'gantry'): Reconc
       resources.deployments,
       resources.serviceAccounts,
     ],
-    follows: managedFollows,
+    follows: [...managedFollows, followTenants((cluster) => [cluster])],
     reconcile: (object, context) => reconcile(object, { served, turns, images }, context),
   };
 }
@@ -167,9 +168,9 @@ function turnOf(
   { caches, clock, version: newest }: Context,
 ): Pick<Observed, 'version' | 'renewed'> & { readonly wait: Wait | undefined } {
   const all = caches.of<LiveCluster>(resources.rocketMQClusters).all();
-  const renewal = ({ metadata: { uid } }: LiveCluster): TemplateRollout =>
+  const renewal = ({ metadata }: LiveCluster): TemplateRollout =>
     templateRolloutOf(
-      COMPONENTS.flatMap((resource) => caches.of<LiveComponent>(resource).ownedBy(uid)),
+      COMPONENTS.flatMap((resource) => caches.of<LiveComponent>(resource).ownedBy(metadata)),
       newest,
     );
   const now = { ...turns, version: newest, nowMs: clock.wallMs(), renewalOf: renewal };

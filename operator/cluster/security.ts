@@ -13,6 +13,7 @@ import { applyChild, resources, sweep } from '../kube/mod.ts';
 import { nextPasswords, passwordsIn } from '../secrets/passwords.ts';
 import { msUntilNextStep, type RotationFacts, rotationStatus } from '../secrets/rotation.ts';
 import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
+import { tenantsOf } from '../topics-and-groups/tenancy.ts';
 import { findApiProblem } from '../workload/refusals.ts';
 import { areReady, type Kept, keepCertificate, type Securing } from './cluster-certificate.ts';
 import type { Stalled } from './plan.ts';
@@ -115,7 +116,8 @@ async function keepNetworkPolicy({
   context,
 }: Securing): Promise<Kept<never>> {
   if (cluster.spec.networkPolicy?.enabled === true) {
-    await applyChild(context, object, networkPolicy(cluster, outerPorts));
+    const teams = tenantsOf(context.caches, cluster.metadata).flatMap((one) => one.namespaces);
+    await applyChild(context, object, networkPolicy(cluster, outerPorts, teams));
   } else await sweep(context, object, resources.networkPolicies, []);
   return UNUSED;
 }

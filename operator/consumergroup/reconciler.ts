@@ -20,6 +20,7 @@ import { followsOf } from '../topics-and-groups/duplicates.ts';
 import { type EntityKind, isClaimed, type LiveEntity } from '../topics-and-groups/kind.ts';
 import { observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
+import { type Scope, whyForeign, whyUnreadable } from '../topics-and-groups/scope.ts';
 import { entityStatus, syncedBrokers, withRefusals } from '../topics-and-groups/status.ts';
 import { differences, settingsOf } from './settings.ts';
 
@@ -45,7 +46,7 @@ export function consumerGroupReconciler(): Reconciler<LiveEntity> {
 
 async function reconcile(object: LiveEntity, context: Context): Promise<Outcome> {
   const read = readObject('ConsumerGroup', object);
-  const wanted: Wanted = 'manifest' in read ? wantedOf(read.manifest) : { unusable: read };
+  const wanted: Wanted = 'manifest' in read ? wantedOf(object, read.manifest) : { unusable: read };
   const name = 'name' in wanted ? wanted.name : object.metadata.name;
   const { observed, cluster } = await observeEntity(kind, object, wanted, context);
   const plan = planEntity(observed, {
@@ -67,9 +68,14 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
   return requeueAfterMs === undefined ? {} : { requeueAfterMs };
 }
 
-function wantedOf(group: ConsumerGroup): Wanted {
-  const { clusterRef, deletionPolicy } = group.spec;
-  return { name: consumerGroupName(group), clusterRef, brokerSets: [], deletionPolicy };
+function wantedOf({ metadata }: LiveEntity, group: ConsumerGroup): Wanted {
+  const { clusterRef, deletionPolicy, lite } = group.spec;
+  const name = consumerGroupName(group);
+  // A group can still be deleted after the grant of its topic has ended.
+  const bound = metadata.deletionTimestamp === undefined ? lite : undefined;
+  const whyOutside = (scope: Scope) =>
+    whyForeign(scope, name) ?? (bound && whyUnreadable(scope, 'spec.lite.topic', bound.topic));
+  return { name, clusterRef, brokerSets: [], deletionPolicy, whyOutside };
 }
 
 function requireManifest(read: ReturnType<typeof readObject<'ConsumerGroup'>>): ConsumerGroup {

@@ -136,7 +136,7 @@ async function remove(routing: Routing): Promise<Progress> {
   const left = CACHED_KINDS.flatMap((resource) =>
     context.caches
       .of(resource)
-      .ownedBy(object.metadata.uid)
+      .ownedBy(object.metadata)
       .filter(({ metadata }) => metadata.labels?.[labels.component.name] === 'dashboard')
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
       .map((child) => ({ resource, child })),

@@ -58,7 +58,7 @@ export async function observe(
   const { caches, clock, version } = context;
   const { metadata, spec } = manifest;
   const { namespace } = metadata;
-  const { uid } = object.metadata;
+  const owner = object.metadata;
   const pods = podsOfComponent('proxy', metadata, context)
     .filter(
       (pod) => pod.metadata.deletionTimestamp === undefined && !ENDED.includes(pod.status?.phase),
@@ -71,9 +71,13 @@ export async function observe(
   return {
     manifest,
     nameServers: findNameServers(proxyNameServers(spec), namespace, context),
-    deployment: caches.of<LiveDeployment>(resources.deployments).ownedBy(uid)[0],
+    deployment: caches.of<LiveDeployment>(resources.deployments).ownedBy(owner)[0],
     file: propertiesIn(configMap, PROXY_FILE),
-    endpoints: endpointsOf(manifest, caches.of<LiveService>(resources.services).ownedBy(uid), node),
+    endpoints: endpointsOf(
+      manifest,
+      caches.of<LiveService>(resources.services).ownedBy(owner),
+      node,
+    ),
     pods: await Promise.all(pods.map((pod) => withWarning(context, namespace, podFacts(pod)))),
     was: object.status,
     nowMs: clock.wallMs(),

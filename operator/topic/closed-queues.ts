@@ -32,23 +32,28 @@ export function brokersWithoutAnswer(
     .map(([broker]) => `${broker} does not say who reads the topic`);
 }
 
+/** Whether the status may have the name and the lag of this consumer group. */
+export type IsShown = ((group: string) => boolean) | undefined;
+
 interface Place {
   /** The broker group. */
   readonly broker: string;
   /** The first queue to check. */
   readonly fromQueue: number;
+  readonly isShown?: IsShown;
 }
 
 /** The unread queues of a broker, each described for a person. */
 export function unreadOf(
-  { broker, fromQueue }: Place,
+  { broker, fromQueue, isShown }: Place,
   contents: Found<TopicContents>,
   readers: readonly string[],
   ofAllBrokers: readonly Found<TopicContents>[] = [],
 ): string[] {
   if (typeof contents !== 'object') return [`${broker} does not say what is in its queues`];
   // Lite topics go only with the whole topic.
-  const light = fromQueue === 0 ? unreadLiteTopics(broker, contents, ofAllBrokers) : [];
+  const light =
+    fromQueue === 0 ? unreadLiteTopics({ broker, isShown }, contents, ofAllBrokers) : [];
   if (readers.length === 0 && unclaimedIn(contents) === 0) return light;
   return contents.queues
     .filter(({ queueId }) => queueId >= fromQueue)
@@ -66,14 +71,14 @@ export function unreadOf(
       }
       return readers.flatMap((group) => {
         const left = unreadBy(group, queue);
-        return left > 0 ? [`${group} has ${left} messages to read in ${place}`] : [];
+        return left > 0 ? [`${lagOf(group, left, isShown)} to read in ${place}`] : [];
       });
     })
     .concat(light);
 }
 
 function unreadLiteTopics(
-  broker: string,
+  { broker, isShown }: Omit<Place, 'fromQueue'>,
   { light }: TopicContents,
   ofAllBrokers: readonly Found<TopicContents>[],
 ): string[] {
@@ -83,10 +88,16 @@ function unreadLiteTopics(
   return [
     ...Array.from(
       unreadInLight(light, elsewhere),
-      ([group, left]) => `${group} has ${left} messages to read in ${place}`,
+      ([group, left]) => `${lagOf(group, left, isShown)} to read in ${place}`,
     ),
     ...(light.unclaimed > 0 ? [`nobody has read ${light.unclaimed} messages in ${place}`] : []),
   ];
+}
+
+function lagOf(group: string, left: number, isShown: IsShown): string {
+  return isShown?.(group) === false
+    ? 'a group of another team has messages'
+    : `${group} has ${left} messages`;
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   brokersWithoutAnswer,
   closedSinceMs,
   consumerGroupsOf,
+  type IsShown,
   isSettled,
   unreadOf,
 } from './closed-queues.ts';
@@ -51,6 +52,7 @@ export interface LeavingFacts {
   readonly contents: ReadonlyMap<string, Found<TopicContents>>;
   readonly before: readonly Leaving[];
   readonly nowMs: number;
+  readonly isShown?: IsShown;
 }
 
 export interface LeavingPlan {
@@ -124,14 +126,14 @@ function reading(
   { group }: LeavingBroker,
   found: TopicSettings,
   was: Leaving | undefined,
-  { contents, nowMs }: LeavingFacts,
+  { contents, nowMs, isShown }: LeavingFacts,
 ): Step {
   const closed = { name: group, step: 'Reading', since: timeText(nowMs) } as const;
   if (found.perm !== READ) return { put: { ...found, perm: READ }, left: closed };
   const sinceMs = closedSinceMs(was?.step === 'Reading' ? was.since : undefined, nowMs);
   const readers = consumerGroupsOf(contents.values());
   const blockers = [
-    ...unreadOf({ broker: group, fromQueue: 0 }, contents.get(group), readers, [
+    ...unreadOf({ broker: group, fromQueue: 0, isShown }, contents.get(group), readers, [
       ...contents.values(),
     ]),
     ...brokersWithoutAnswer(contents, group),

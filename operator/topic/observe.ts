@@ -8,6 +8,7 @@ import type { Context } from '../kube/mod.ts';
 import type { GroupPlace } from '../topics-and-groups/cluster-view.ts';
 import type { LiveEntity } from '../topics-and-groups/kind.ts';
 import type { BrokerView, Seen } from '../topics-and-groups/observe.ts';
+import { whyForeign } from '../topics-and-groups/scope.ts';
 import { type LeavingBroker, type LeavingPlan, NOTHING_LEFT, planLeaving } from './leaving.ts';
 import { settingsOf } from './settings.ts';
 import { planShrink, type Shrink, shrinking } from './shrink.ts';
@@ -38,12 +39,13 @@ export async function observeRemovals(
   const contents = isAsking
     ? await contentsOf([...brokers, ...leavers], wanted.topic, context)
     : new Map();
+  const isShown = (group: string) => whyForeign(seen.scope, group) === undefined;
   const nowMs = context.clock.wallMs();
   const { deletionPolicy } = topic.spec;
   return {
-    shrink: planShrink({ wanted, brokers, contents, before: shrunk, nowMs }),
+    shrink: planShrink({ wanted, brokers, contents, before: shrunk, nowMs, isShown }),
     leaving: isManaging(seen)
-      ? planLeaving({ deletionPolicy, wanted, brokers: leavers, contents, before, nowMs })
+      ? planLeaving({ deletionPolicy, wanted, brokers: leavers, contents, before, nowMs, isShown })
       : { ...NOTHING_LEFT, status: before },
   };
 }
@@ -68,8 +70,9 @@ export function listedGroups({ status }: LiveTopic): readonly string[] {
 }
 
 /** Whether the object may change anything on brokers. */
-export function isManaging({ observed }: Seen<TopicSettings>): boolean {
+export function isManaging({ observed, scope }: Seen<TopicSettings>): boolean {
   const { cluster, olderDuplicate, deletedForMs, isManaged, isClaimed } = observed;
+  if (scope.isUnknown || (observed.unusable ?? observed.awaited) !== undefined) return false;
   const isFree = olderDuplicate === undefined && deletedForMs === undefined;
   return isFree && isManaged && isClaimed && cluster.state === 'there';
 }

@@ -16,9 +16,12 @@ import {
   signedInFor,
 } from '../topics-and-groups/cluster-view.ts';
 import { followsOf } from '../topics-and-groups/duplicates.ts';
+import { NO_GRANTS, withGrants } from '../topics-and-groups/grants.ts';
 import { type EntityKind, isClaimed } from '../topics-and-groups/kind.ts';
 import { observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
+import { type Scope, whyForeign } from '../topics-and-groups/scope.ts';
 import { withRefusals } from '../topics-and-groups/status.ts';
+import { keepGrants } from './grants.ts';
 import { NOTHING_LEFT } from './leaving.ts';
 import { type LiveTopic, leavingPlaces, observeRemovals, type Removals } from './observe.ts';
 import { planTopic } from './plan.ts';
@@ -59,15 +62,16 @@ async function reconcile(object: LiveTopic, context: Context): Promise<Outcome> 
   const wanted: Wanted = 'manifest' in read ? wantedOf(object, read.manifest) : { unusable: read };
   const name = 'name' in wanted ? wanted.name : object.metadata.name;
   const seen = await observeEntity(kind, object, wanted, context);
-  const removals =
-    'manifest' in read
-      ? await observeRemovals(object, read.manifest, seen, context)
-      : unknownRemovals(object);
+  const topic = 'manifest' in read ? read.manifest : undefined;
+  const removals = topic
+    ? await observeRemovals(object, topic, seen, context)
+    : unknownRemovals(object);
   const plan = planTopic(seen.observed, removals);
   const put = putWithReaders(object, seen);
   const acting = { kind: { ...kind, put }, object, name, cluster: seen.cluster, context };
+  const grants = topic ? await keepGrants(topic, seen, plan, context) : NO_GRANTS;
   const refusals = await act(acting, plan.actions);
-  const said = { ...plan, ...withRefusals(plan, refusals) };
+  const said = { ...plan, ...withGrants(withRefusals(plan, refusals), grants) };
   const facts = { object, name, seen, isClaimed: isClaimed(object, kind) };
   if (said.conditions.length > 0) {
     const status = topicStatus(facts, said, context.clock.wallMs());
@@ -81,7 +85,9 @@ function wantedOf(object: LiveTopic, topic: Topic): Wanted {
   const { clusterRef, brokerSets, deletionPolicy } = topic.spec;
   const left = (cluster: ClusterView): readonly GroupPlace[] =>
     leavingPlaces(object, topic, { cluster });
-  return { name: topicName(topic), clusterRef, brokerSets, deletionPolicy, left };
+  const name = topicName(topic);
+  const whyOutside = (scope: Scope) => whyForeign(scope, name);
+  return { name, clusterRef, brokerSets, deletionPolicy, left, whyOutside };
 }
 
 /** With an invalid spec, no broker is queried. */

@@ -13,6 +13,7 @@ import {
   brokersWithoutAnswer,
   closedSinceMs,
   consumerGroupsOf,
+  type IsShown,
   isSettled,
   unreadOf,
 } from './closed-queues.ts';
@@ -28,6 +29,7 @@ export interface ShrinkFacts {
   readonly contents: ReadonlyMap<string, Found<TopicContents>>;
   readonly before: TopicStatus['shrink'];
   readonly nowMs: number;
+  readonly isShown?: IsShown;
 }
 
 export interface Shrink {
@@ -61,7 +63,7 @@ export function planShrink(facts: ShrinkFacts): Shrink {
   const unheard = brokersWithoutAnswer(contents, ...large.map(({ group }) => group));
   const blockers = new Map(
     large.map(({ group }) => {
-      const place = { broker: group, fromQueue: wanted.readQueues };
+      const place = { broker: group, fromQueue: wanted.readQueues, isShown: facts.isShown };
       const unread = unreadOf(place, contents.get(group), readers);
       return [group, [...unread, ...unheard]] as const;
     }),

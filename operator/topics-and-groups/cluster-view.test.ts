@@ -38,7 +38,7 @@ function cachesOf(objects: readonly KubeObject[]): Caches {
       find: ({ namespace, name }) =>
         held.find(({ metadata }) => metadata.name === name && metadata.namespace === namespace),
       all: () => held,
-      ownedBy: (uid) =>
+      ownedBy: ({ uid }) =>
         held.filter(({ metadata }) => metadata.ownerReferences?.some((one) => one.uid === uid)),
       labelled: (label, value) => held.filter(({ metadata }) => metadata.labels?.[label] === value),
       hasSynced: true,

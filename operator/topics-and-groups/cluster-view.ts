@@ -27,6 +27,7 @@ import {
 } from '../kube/mod.ts';
 import { signedIn } from '../secrets/signed-in.ts';
 import type { LivePod } from '../workload/pod-facts.ts';
+import { tenantsOf, tenantsWith } from './tenancy.ts';
 
 export interface GroupPlace {
   /** Name of its broker set in the cluster. */
@@ -81,10 +82,11 @@ export function clusterView(
   };
   if (cluster === undefined) return { ...view, state: 'missing' };
   if (cluster.metadata.deletionTimestamp !== undefined) return { ...view, state: 'deleting' };
-  const allowed = cluster.spec.allowedNamespaces ?? [];
-  if (key.namespace !== namespace && !allowed.includes(namespace)) {
-    return { ...view, state: 'notAllowed' };
-  }
+  const isAllowed =
+    key.namespace === namespace ||
+    cluster.spec.allowedNamespaces?.includes(namespace) === true ||
+    tenantsWith(tenantsOf(caches, key), namespace).length > 0;
+  if (!isAllowed) return { ...view, state: 'notAllowed' };
   return {
     ...view,
     state: 'there',
@@ -109,7 +111,7 @@ export function signedInFor(
 }
 
 function securityOf(caches: Caches, { metadata }: LiveCluster): SecuritySpec | undefined {
-  for (const set of caches.of(resources.brokerSets).ownedBy(metadata.uid)) {
+  for (const set of caches.of(resources.brokerSets).ownedBy(metadata)) {
     const read = readObject('BrokerSet', set);
     if ('manifest' in read && set.metadata.deletionTimestamp === undefined) {
       return read.manifest.spec;
@@ -122,7 +124,7 @@ function groupsOf(caches: Caches, cluster: LiveCluster): GroupPlace[] {
   const { name, uid } = cluster.metadata;
   return caches
     .of<LiveBrokerSet>(resources.brokerSets)
-    .ownedBy(uid)
+    .ownedBy(cluster.metadata)
     .filter((set) => controllerOf(set)?.uid === uid)
     .flatMap((set) => {
       const pods = podsWith(caches, labels.brokerSet.name, set);
@@ -158,10 +160,9 @@ function masterOf(pods: readonly LivePod[], { name, master }: GroupStatus): Live
 }
 
 function nameServersOf(caches: Caches, cluster: LiveCluster): string[] {
-  const { uid } = cluster.metadata;
   return caches
     .of(resources.nameServers)
-    .ownedBy(uid)
+    .ownedBy(cluster.metadata)
     .flatMap((nameServer) => podsWith(caches, labels.instance.name, nameServer))
     .filter(({ metadata }) => metadata.labels?.[labels.component.name] === 'nameserver')
     .flatMap((pod) => addressOf(pod, NAME_SERVER_PORT) ?? []);

@@ -1,4 +1,5 @@
 /** Finds objects that describe the same topic or group, and objects of the same cluster. Pure. */
+import { ownsName } from '../../access/mod.ts';
 import type { GroupStatus } from '../../manifest/mod.ts';
 import {
   type Caches,
@@ -12,6 +13,7 @@ import {
   resources,
 } from '../kube/mod.ts';
 import { isServingGroup } from './cluster-view.ts';
+import { followTenants, tenantsOf, tenantsWith } from './tenancy.ts';
 
 /** The fields that are read of a Topic or ConsumerGroup whose spec may otherwise be invalid. */
 export interface EntityObject extends KubeObject {
@@ -20,7 +22,9 @@ export interface EntityObject extends KubeObject {
     readonly topicName?: string;
     readonly groupName?: string;
     readonly userName?: string;
+    readonly tenantName?: string;
   };
+  readonly status?: { readonly userName?: string; readonly tenant?: string };
 }
 
 interface LiveCluster extends KubeObject {
@@ -32,7 +36,7 @@ export function clusterKeyOf({ metadata, spec }: EntityObject): Key {
 }
 
 export function nameForClients({ metadata, spec }: EntityObject): string {
-  return spec.topicName ?? spec.groupName ?? spec.userName ?? metadata.name;
+  return spec.topicName ?? spec.groupName ?? spec.userName ?? spec.tenantName ?? metadata.name;
 }
 
 /** Whether both objects describe the same topic or group. */
@@ -43,17 +47,18 @@ function isSame(one: EntityObject, other: EntityObject): boolean {
   );
 }
 
-/** `namespace/name` of an older object for the same topic or group. */
+/** `namespace/name` of another object for the same topic or group that counts instead. */
 export function findOlderDuplicate(
   caches: Caches,
   resource: Resource,
   object: EntityObject,
 ): string | undefined {
+  const mayManage = managersOf(caches, clusterKeyOf(object));
   const olderDuplicate = caches
     .of<EntityObject>(resource)
     .all()
     .filter((other) => other.metadata.uid !== object.metadata.uid && isSame(other, object))
-    .filter((other) => mayPoint(caches, other) && isOlder(other, object))
+    .filter((other) => mayManage(other) && (isOlder(other, object) || !mayManage(object)))
     .toSorted((left, right) => (isOlder(left, right) ? -1 : 1))[0];
   return olderDuplicate === undefined ? undefined : keyText(keyOf(olderDuplicate));
 }
@@ -64,31 +69,49 @@ export function entitiesOf(
   resource: Resource,
   cluster: Key,
 ): Map<string, EntityObject> {
+  const mayManage = managersOf(caches, cluster);
   const byName = new Map<string, EntityObject>();
   for (const object of caches.of<EntityObject>(resource).all()) {
     const { namespace, name } = clusterKeyOf(object);
     if (name !== cluster.name || namespace !== cluster.namespace) continue;
     const other = byName.get(nameForClients(object));
-    const counts = mayPoint(caches, object) && (other === undefined || isOlder(object, other));
+    const counts = mayManage(object) && (other === undefined || isOlder(object, other));
     if (counts) byName.set(nameForClients(object), object);
   }
   return byName;
 }
 
-/** Older first; objects of the same second are ordered by name. */
-function isOlder({ metadata: one }: EntityObject, { metadata: other }: EntityObject): boolean {
+/**
+ * Older first; objects of the same second are ordered by name. A user of a tenant may have any name,
+ * so its object comes before all that have not made the user.
+ */
+function isOlder(left: EntityObject, right: EntityObject): boolean {
+  if (left.status?.tenant && !right.status?.userName) return true;
+  if (right.status?.tenant && !left.status?.userName) return false;
+  const [one, other] = [left.metadata, right.metadata];
   if (one.creationTimestamp !== other.creationTimestamp) {
     return Date.parse(one.creationTimestamp) < Date.parse(other.creationTimestamp);
   }
   return `${one.namespace}/${one.name}` < `${other.namespace}/${other.name}`;
 }
 
-function mayPoint(caches: Caches, object: EntityObject): boolean {
-  const key = clusterKeyOf(object);
-  const { namespace = '' } = object.metadata;
-  if (key.namespace === namespace) return true;
+/** An object that may not have its name must not keep the name from its owner. */
+function managersOf(caches: Caches, key: Key): (object: EntityObject) => boolean {
   const cluster = caches.of<LiveCluster>(resources.rocketMQClusters).find(key);
-  return cluster?.spec.allowedNamespaces?.includes(namespace) === true;
+  const allowed = cluster?.spec.allowedNamespaces ?? [];
+  const tenants = tenantsOf(caches, key);
+  return (object) => {
+    const { namespace = '' } = object.metadata;
+    if (key.namespace === namespace) return true;
+    const own = tenantsWith(tenants, namespace);
+    if (own.length === 0 && !allowed.includes(namespace)) return false;
+    const { tenant, userName } = object.status ?? {};
+    if (tenant !== undefined) return own.some(({ name }) => name === tenant);
+    // A user that was made before the tenants keeps its name.
+    if (userName !== undefined) return true;
+    const owners = tenants.filter((one) => ownsName(one, nameForClients(object)));
+    return own.length === 0 ? owners.length === 0 : own.some((one) => owners.includes(one));
+  };
 }
 
 /**
@@ -107,8 +130,8 @@ function placesOf({ metadata, status }: KubeObject): unknown {
 }
 
 /**
- * The objects whose changes matter to those of `resource`: their cluster, its broker sets, and
- * duplicates.
+ * The objects whose changes matter to those of `resource`: their cluster, its broker sets and
+ * tenants, and duplicates.
  */
 export function followsOf(resource: Resource): Follow[] {
   const keysWhere = (caches: Caches, holds: (object: EntityObject) => boolean): Key[] =>
@@ -140,5 +163,6 @@ export function followsOf(resource: Resource): Follow[] {
         return keysWhere(caches, (one) => one.metadata.uid !== uid && isSame(one, double));
       },
     },
+    followTenants((cluster, caches) => ofCluster(caches, cluster)),
   ];
 }

@@ -1,6 +1,6 @@
 /**
- * The differences between topics, consumer groups and users, which are called entities here: each
- * has one `EntityKind`, and all other code is shared.
+ * The differences between topics, consumer groups, users and tenants, which are called entities
+ * here: each has one `EntityKind`, and all other code is shared.
  */
 import type { ClusterReference, FinalizerName, Metadata } from '../../manifest/mod.ts';
 import type { ChangeAnswer, ClusterAccess, Found } from '../admin/mod.ts';
@@ -23,6 +23,9 @@ export interface EntityStatus {
   readonly topicName?: string;
   readonly groupName?: string;
   readonly userName?: string;
+  readonly tenantName?: string;
+  /** Of a user. */
+  readonly tenant?: string;
 }
 
 export interface LiveEntity extends EntityObject {
@@ -38,11 +41,11 @@ export interface CallTarget {
 }
 
 export interface EntityKind<Settings> {
-  readonly noun: 'topic' | 'consumer group' | 'user';
+  readonly noun: 'topic' | 'consumer group' | 'user' | 'tenant';
   readonly resource: Resource;
   readonly finalizer: FinalizerName;
   /** The status field with the name of the managed topic or group. */
-  readonly claimField: 'topicName' | 'groupName' | 'userName';
+  readonly claimField: 'topicName' | 'groupName' | 'userName' | 'tenantName';
   readonly find: (access: ClusterAccess, asked: CallTarget) => Promise<Found<Settings>>;
   readonly put: (
     access: ClusterAccess,

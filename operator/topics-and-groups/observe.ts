@@ -1,11 +1,12 @@
 /** Observes a topic or consumer group: in the caches, and on the brokers. */
 import { annotations, type ClusterReference, type StalledReason } from '../../manifest/mod.ts';
 import type { Found } from '../admin/mod.ts';
-import type { Context } from '../kube/mod.ts';
+import type { Context, Stall } from '../kube/mod.ts';
 import { hasFinalizer, isTerminating } from '../workload/deletion.ts';
 import { type ClusterView, clusterView, type GroupPlace } from './cluster-view.ts';
 import { findOlderDuplicate } from './duplicates.ts';
 import { annotationOf, type EntityKind, isClaimed, type LiveEntity } from './kind.ts';
+import { NO_SCOPE, observeScope, type Scope } from './scope.ts';
 
 /** The wanted state, or why the spec is invalid. */
 export type Wanted =
@@ -17,12 +18,17 @@ export type Wanted =
       readonly deletionPolicy: 'Retain' | 'Delete';
       /** Further broker groups that have it, from which it is deleted together with the object. */
       readonly left?: (cluster: ClusterView) => readonly GroupPlace[];
+      /** The tenant that the spec names. */
+      readonly tenant?: string | undefined;
+      /** Why the spec reaches further than its namespace may. */
+      readonly whyOutside?: (scope: Scope) => Stall | undefined;
     }
   | { readonly unusable: { readonly reason: StalledReason; readonly message: string } };
 
 export interface Seen<Settings> {
   readonly observed: Observed<Settings>;
   readonly cluster: ClusterView;
+  readonly scope: Scope;
 }
 
 export async function observeEntity<Settings>(
@@ -51,29 +57,40 @@ export async function observeEntity<Settings>(
   if ('unusable' in wanted) {
     const { unusable } = wanted;
     const nothing = { wantsFinalizer: false, missingSets: [], brokers: [] };
-    return { cluster, observed: { ...facts, ...nothing, unusable } };
+    return { cluster, scope: NO_SCOPE, observed: { ...facts, ...nothing, unusable } };
   }
-  const isDeleting = deletedForMs !== undefined;
+  const scope = await observeScope(cluster, { namespace, tenant: wanted.tenant }, context);
+  const { awaited } = scope;
+  const unusable = refusalOf(scope, wanted);
+  const { places, missingSets } = placesOf(cluster, wanted, deletedForMs !== undefined);
+  const asksBrokers =
+    facts.isManaged && (facts.olderDuplicate ?? unusable ?? awaited) === undefined;
+  const asked = scope.isUnknown ? { find: () => Promise.resolve(undefined) } : kind;
+  const brokers = asksBrokers ? await askAll(asked, places, wanted.name, context) : [];
+  const wantsFinalizer = wanted.deletionPolicy === 'Delete';
+  const observed = { ...facts, unusable, awaited, wantsFinalizer, missingSets, brokers };
+  return { cluster, scope, observed };
+}
+
+type Usable = Extract<Wanted, { readonly name: string }>;
+
+function refusalOf(scope: Scope, { whyOutside }: Usable): Stall | undefined {
+  return scope.refusal ?? (scope.isUnknown || scope.awaited ? undefined : whyOutside?.(scope));
+}
+
+function placesOf(cluster: ClusterView, { brokerSets, left }: Usable, isDeleting: boolean) {
   const places = cluster.groups.filter(
     ({ set, isServing }) =>
-      (isServing || isDeleting) &&
-      (wanted.brokerSets.length === 0 || wanted.brokerSets.includes(set)),
+      (isServing || isDeleting) && (brokerSets.length === 0 || brokerSets.includes(set)),
   );
-  const left = isDeleting ? (wanted.left?.(cluster) ?? []) : [];
-  const asksBrokers = facts.isManaged && facts.olderDuplicate === undefined;
   return {
-    cluster,
-    observed: {
-      ...facts,
-      wantsFinalizer: wanted.deletionPolicy === 'Delete',
-      missingSets: wanted.brokerSets.filter((name) => !places.some(({ set }) => set === name)),
-      brokers: asksBrokers ? await askAll(kind, [...places, ...left], wanted.name, context) : [],
-    },
+    places: [...places, ...((isDeleting && left?.(cluster)) || [])],
+    missingSets: brokerSets.filter((name) => !places.some(({ set }) => set === name)),
   };
 }
 
-function askAll<Settings>(
-  { find }: EntityKind<Settings>,
+export function askAll<Settings>(
+  { find }: Pick<EntityKind<Settings>, 'find'>,
   places: readonly GroupPlace[],
   name: string,
   { access, signal }: Context,
@@ -100,6 +117,8 @@ export interface Observed<Settings> {
   };
   /** Why its spec is invalid. */
   readonly unusable?: { readonly reason: StalledReason; readonly message: string } | undefined;
+  /** Why it has to wait for its tenant. */
+  readonly awaited?: string | undefined;
   /** An older object with the same name for clients. */
   readonly olderDuplicate?: string | undefined;
   readonly isManaged: boolean;

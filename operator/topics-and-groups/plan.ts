@@ -38,6 +38,7 @@ export function planEntity<Settings>(
     const message = `cluster ${cluster.shown} ${isMissing ? 'does not exist' : 'is being deleted'}`;
     return waiting('Pending', isMissing ? 'ClusterNotFound' : 'ClusterNotReady', message);
   }
+  if (observed.awaited !== undefined) return waiting('Pending', 'TenantNotReady', observed.awaited);
   if (!isManaged) {
     const message = `the brokers are left as they are: annotation ${annotations.managed.name}`;
     return { ...waiting('Ready', 'Unmanaged', message, 'Unknown'), actions: finalizer(observed) };
@@ -48,7 +49,7 @@ export function planEntity<Settings>(
 function refusalOf({ unusable, olderDuplicate, cluster }: Observed<unknown>) {
   if (unusable !== undefined) return unusable;
   if (cluster.state === 'notAllowed') {
-    const message = `cluster ${cluster.shown} does not list this namespace in allowedNamespaces`;
+    const message = `cluster ${cluster.shown} does not list this namespace in allowedNamespaces, and none of its Tenants does`;
     return { reason: 'NamespaceNotAllowed', message } as const;
   }
   if (olderDuplicate === undefined) return undefined;

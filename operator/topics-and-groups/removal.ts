@@ -59,6 +59,7 @@ function whyReleased(observed: Observed<unknown>): string | undefined {
   const { cluster, olderDuplicate, unusable } = observed;
   if (!observed.wantsFinalizer) return 'deletionPolicy is not Delete';
   if (unusable !== undefined) return 'its spec cannot be used';
+  if (observed.awaited !== undefined) return 'the brokers do not have its tenant';
   if (cluster.state === 'missing') return `cluster ${cluster.shown} is gone`;
   if (cluster.state === 'deleting') return `cluster ${cluster.shown} is being deleted`;
   if (cluster.state === 'notAllowed') return `cluster ${cluster.shown} does not allow it`;

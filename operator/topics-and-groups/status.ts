@@ -1,12 +1,13 @@
 /** The status fields that topics and consumer groups share, from the plan. Pure. */
 import type { StatedCondition } from '../../manifest/mod.ts';
-import { stampConditions, timeText } from '../kube/mod.ts';
+import { type Stall, stampConditions, timeText } from '../kube/mod.ts';
 import type { EntityPlan } from './actions.ts';
 import type { EntityStatus, LiveEntity } from './kind.ts';
 import type { Observed } from './observe.ts';
 import { stalled } from './plan.ts';
 
-const REFUSED_REMOVAL_MS = 30_000;
+const REFUSED_MS = 30_000;
+const SHOWN_MAX = 3;
 
 /** A refusal of a broker makes the object `Stalled`. */
 export function withRefusals<Settings>(
@@ -17,7 +18,23 @@ export function withRefusals<Settings>(
   const why = refusals.join('; ');
   if (plan.phase !== 'Deleting') return stalled('InvalidConfig', `a broker refused it: ${why}`);
   const message = `a broker refused to delete it: ${why}. To delete only this object, set deletionPolicy to Retain`;
-  return { ...stalled<Settings>('InvalidConfig', message), requeueAfterMs: REFUSED_REMOVAL_MS };
+  return { ...stalled<Settings>('InvalidConfig', message), requeueAfterMs: REFUSED_MS };
+}
+
+/** For a part of the spec that is refused, while the rest is carried out. */
+export function withProblem<Settings>(
+  plan: EntityPlan<Settings>,
+  problem: Stall | undefined,
+): EntityPlan<Settings> {
+  if (problem === undefined || plan.phase === 'Failed' || plan.phase === 'Deleting') return plan;
+  const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REFUSED_MS);
+  return { ...stalled(problem.reason, problem.message), actions: plan.actions, requeueAfterMs };
+}
+
+/** As many problems as fit into a message. */
+export function firstOf(problems: readonly string[]): string {
+  const more = problems.length > SHOWN_MAX ? [`and ${problems.length - SHOWN_MAX} more`] : [];
+  return [...problems.slice(0, SHOWN_MAX), ...more].join('; ');
 }
 
 /** `extra` are conditions that only one of the kinds has. */

@@ -1,18 +1,22 @@
 /** `User`: the same user, with the same passwords and rules, on every broker group of its cluster. */
 import type { StoredUser } from '../../client/mod.ts';
-import { finalizers, readObject, type User, userName } from '../../manifest/mod.ts';
+import { finalizers, readObject, type Tenant, type User, userName } from '../../manifest/mod.ts';
 import { assert } from '../../runtime/mod.ts';
 import {
   type Context,
+  type Follow,
+  keyOf,
   type Outcome,
   type Reconciler,
   resources,
+  type Stall,
   writeStatus,
 } from '../kube/mod.ts';
 import { act } from '../topics-and-groups/act.ts';
+import type { EntityPlan } from '../topics-and-groups/actions.ts';
 import { clusterView, signedInFor } from '../topics-and-groups/cluster-view.ts';
-import { followsOf } from '../topics-and-groups/duplicates.ts';
-import { type EntityKind, isClaimed, type LiveEntity } from '../topics-and-groups/kind.ts';
+import { followsOf, nameForClients } from '../topics-and-groups/duplicates.ts';
+import { type EntityKind, type LiveEntity } from '../topics-and-groups/kind.ts';
 import {
   type Observed,
   observeEntity,
@@ -20,10 +24,19 @@ import {
   type Wanted,
 } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
-import { entityStatus, syncedBrokers, withRefusals } from '../topics-and-groups/status.ts';
+import { hasAuth, NO_AUTH } from '../topics-and-groups/scope.ts';
+import {
+  entityStatus,
+  syncedBrokers,
+  withProblem,
+  withRefusals,
+} from '../topics-and-groups/status.ts';
+import type { LiveTenant } from '../topics-and-groups/tenancy.ts';
 import { credentialsOf, type UserCredentials } from './credentials.ts';
+import { membershipOf, usersOn } from './membership.ts';
 import { findReservation } from './reserved-names.ts';
 import { differences, settingsOf } from './settings.ts';
+import { suspend } from './suspension.ts';
 
 const kind: EntityKind<StoredUser> = {
   noun: 'user',
@@ -35,21 +48,22 @@ const kind: EntityKind<StoredUser> = {
   remove: (access, { address, name, signal }) => access.removeUser(address, name, signal),
 };
 
-const NO_AUTH = {
-  problem: {
-    reason: 'AuthDisabled',
-    message:
-      'its cluster checks no passwords: set `auth.enabled` there, at first with `auth.logOnly`',
-  },
-  requeueAfterMs: 30_000,
-} as const;
+/** A new grant makes rules possible, and its end takes them away. */
+const GRANTS: Follow = {
+  resource: resources.tenants,
+  matter: (tenant) => (tenant as LiveTenant).status?.granted ?? [],
+  keysOf: ({ metadata, spec }, caches) =>
+    [metadata.namespace, ...((spec as Partial<Tenant['spec']>).namespaces ?? [])]
+      .flatMap((namespace) => caches.of(resources.users).all(namespace))
+      .map(keyOf),
+};
 
 export function userReconciler(): Reconciler<LiveEntity> {
   return {
     name: 'user',
     resource: resources.users,
     owns: [resources.secrets],
-    follows: followsOf(resources.users),
+    follows: [...followsOf(resources.users), GRANTS],
     reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
   };
 }
@@ -59,32 +73,67 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
   const user = 'manifest' in read ? read.manifest : undefined;
   const wanted: Wanted =
     'manifest' in read ? await wantedOf(read.manifest, context) : { unusable: read };
-  const name = user === undefined ? object.metadata.name : userName(user);
   const seen = await observeEntity(kind, object, wanted, context);
-  const credentials = user && (await findCredentials(object, user, seen, context));
-  const observed = restricted(object, seen, credentials);
+  const suspended = user && (await suspend({ kind, object, user, seen }, context));
+  const { said, status } = suspended
+    ? { said: suspended, status: {} }
+    : await sync(object, user, seen, context);
+  if (said.conditions.length > 0) {
+    const { userName: claimed, tenant } = object.status ?? {};
+    const fields = Object.entries({ userName: claimed, tenant, ...status });
+    await writeStatus(context, resources.users, object, {
+      ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
+      ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)),
+    });
+  }
+  return earliestOf(said.requeueAfterMs);
+}
+
+async function sync(
+  object: LiveEntity,
+  user: User | undefined,
+  seen: Seen<StoredUser>,
+  context: Context,
+) {
+  const name = nameForClients(object);
+  const membership = user && membershipOf(object, user, seen);
+  const refusal = membership?.refusal;
+  const credentials = refusal ? undefined : await findCredentials(object, user, seen, context);
+  const observed = restricted(seen, refusal ?? credentials?.problem);
   const plan = planEntity(observed, {
     settingsFor: () => {
       assert(
-        user !== undefined && credentials?.passwords !== undefined,
+        user !== undefined && membership !== undefined && credentials?.passwords !== undefined,
         'a password, to compare a broker with',
       );
-      return settingsOf(user, credentials.passwords);
+      return settingsOf(user, credentials.passwords, membership);
     },
     differences,
   });
   const refusals = await act({ kind, object, name, cluster: seen.cluster, context }, plan.actions);
-  const said = withRefusals(plan, refusals);
-  if (said.conditions.length > 0) {
-    const isOurs = isClaimed(object, kind) || plan.actions.some((one) => one.kind === 'Claim');
-    await writeStatus(context, resources.users, object, {
-      ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
-      ...(isOurs && { userName: name }),
+  const said = withProblem(withRefusals(plan, refusals), membership?.problem);
+  return {
+    said: { ...said, ...earliestOf(said.requeueAfterMs, credentials?.requeueAfterMs) },
+    status: {
+      ...claimOf(name, seen, plan),
       ...credentials?.status,
       brokers: syncedBrokers(observed, plan),
-    });
-  }
-  return earliestOf(said.requeueAfterMs, credentials?.requeueAfterMs);
+    },
+  };
+}
+
+/** The tenant is noted from the first write until no broker group has the user in it. */
+function claimOf(
+  name: string,
+  seen: Seen<StoredUser>,
+  { actions, isSynced }: EntityPlan<StoredUser>,
+): object {
+  const written = actions.flatMap((action) => (action.kind === 'Put' ? action.settings : []));
+  const tenant = (isSynced ? usersOn(seen) : written)[0]?.tenant || undefined;
+  return {
+    ...(actions.some((action) => action.kind === 'Claim') && { userName: name }),
+    ...((isSynced || tenant !== undefined) && { tenant }),
+  };
 }
 
 function earliestOf(...delaysMs: readonly (number | undefined)[]): Outcome {
@@ -93,34 +142,35 @@ function earliestOf(...delaysMs: readonly (number | undefined)[]): Outcome {
 }
 
 async function wantedOf(user: User, context: Context): Promise<Wanted> {
-  const { clusterRef, deletionPolicy } = user.spec;
+  const { clusterRef, deletionPolicy, tenant } = user.spec;
   const name = userName(user);
   const cluster = clusterView(context.caches, user.metadata.namespace, clusterRef);
   const unusable = await findReservation(name, cluster, context);
-  return unusable ? { unusable } : { name, clusterRef, brokerSets: [], deletionPolicy };
+  return unusable ? { unusable } : { name, clusterRef, brokerSets: [], deletionPolicy, tenant };
 }
 
 /** Undefined while no broker is to be changed. */
 async function findCredentials(
   object: LiveEntity,
-  user: User,
+  user: User | undefined,
   { observed, cluster }: Seen<StoredUser>,
   context: Context,
 ): Promise<UserCredentials | undefined> {
-  if (observed.deletedForMs !== undefined || observed.brokers.length === 0) return undefined;
-  if (cluster.security?.auth.enabled !== true) return NO_AUTH;
+  if (!user || observed.deletedForMs !== undefined || observed.brokers.length === 0) {
+    return undefined;
+  }
+  if (!hasAuth(cluster)) return { problem: NO_AUTH, requeueAfterMs: 30_000 };
   const known = observed.brokers.map(({ found }) =>
     typeof found === 'object' ? found : undefined,
   );
   return await credentialsOf(object, { user, cluster, known }, context);
 }
 
-/** An object of another namespace may not take over a user that it has not made. */
+/** An object of another namespace may take over no user but those of its tenant. */
 function restricted(
-  { metadata }: LiveEntity,
-  { observed, cluster }: Seen<StoredUser>,
-  credentials: UserCredentials | undefined,
+  { observed, scope }: Seen<StoredUser>,
+  problem: Stall | undefined,
 ): Observed<StoredUser> {
-  const mayAdopt = observed.mayAdopt && metadata.namespace === cluster.namespace;
-  return { ...observed, mayAdopt, unusable: observed.unusable ?? credentials?.problem };
+  const mayAdopt = observed.mayAdopt && (scope.isTrusted || scope.own !== undefined);
+  return { ...observed, mayAdopt, unusable: observed.unusable ?? problem };
 }

@@ -2,16 +2,23 @@
 import type { StoredUser } from '../../client/mod.ts';
 import { limitsOf, type User } from '../../manifest/mod.ts';
 import type { Passwords } from '../secrets/passwords.ts';
+import type { Membership } from './membership.ts';
 
-export function settingsOf({ spec }: User, { password, otherPassword }: Passwords): StoredUser {
+export function settingsOf(
+  { spec }: User,
+  { password, otherPassword }: Passwords,
+  { entries, tenant = '' }: Membership,
+): StoredUser {
   const limits = limitsOf(spec.quota);
   return {
     password,
     otherPassword,
     quota: limits.length === 0 ? undefined : Object.fromEntries(limits),
-    userType: spec.type,
+    tenant,
+    isTenantAdmin: spec.type === 'TenantAdmin' && tenant !== '',
+    userType: spec.type === 'Super' ? 'Super' : 'Normal',
     userStatus: spec.enabled ? 'enable' : 'disable',
-    policies: spec.policies.length === 0 ? [] : [{ policyType: 'Custom', entries: spec.policies }],
+    policies: entries.length === 0 ? [] : [{ policyType: 'Custom', entries }],
   };
 }
 
@@ -26,13 +33,10 @@ export function differences(wanted: StoredUser, is: StoredUser): string[] {
     wanted.password === is.password && (wanted.otherPassword ?? '') === (is.otherPassword ?? '');
   return [
     ...(hasPasswords ? [] : ['the passwords differ']),
-    ...(wanted.userType === is.userType
-      ? []
-      : [`type is ${is.userType}, wanted ${wanted.userType}`]),
+    ...Object.entries(FIELDS)
+      .filter(([, textOf]) => textOf(wanted) !== textOf(is))
+      .map(([field, textOf]) => `${field} is ${textOf(is)}, wanted ${textOf(wanted)}`),
     ...(wanted.userStatus === is.userStatus ? [] : [`it is ${is.userStatus}d`]),
-    ...(quotaOf(wanted) === quotaOf(is)
-      ? []
-      : [`quota is ${quotaOf(is)}, wanted ${quotaOf(wanted)}`]),
     ...(changed.length === 0
       ? []
       : [`the rules for ${changed.slice(0, SHOWN_MAX).join(', ')}${more} differ`]),
@@ -40,6 +44,12 @@ export function differences(wanted: StoredUser, is: StoredUser): string[] {
 }
 
 const SHOWN_MAX = 5;
+
+const FIELDS: Readonly<Record<string, (user: StoredUser) => string>> = {
+  type: ({ isTenantAdmin, userType }) => (isTenantAdmin ? 'TenantAdmin' : userType),
+  tenant: ({ tenant }) => tenant || 'not set',
+  quota: quotaOf,
+};
 
 function quotaOf({ quota }: StoredUser): string {
   const limits = limitsOf(quota).map((limit) => limit.join('='));

@@ -53,6 +53,7 @@ export function brokerAccess(brokers: ReadonlyMap<string, FakeBroker>): Partial<
     Promise.resolve(broker(address).change(() => make(broker(address))));
   return {
     as: () => brokerAccess(brokers) as ClusterAccess,
+    tenants: (address) => Promise.resolve(answering(address) && []),
     findUser: (address, name) => findOn(address, ({ users }) => users.get(name)),
     putUser: (address, { name, user }) => change(address, ({ users }) => users.set(name, user)),
     removeUser: (address, name) => change(address, ({ users }) => users.delete(name)),

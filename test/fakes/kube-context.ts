@@ -76,8 +76,8 @@ export class KubeContext {
     return this.#write(resourceFor(desired), desired as unknown as Json) as T;
   }
 
-  find<T extends KubeObject>(resource: Resource, name: string): T | undefined {
-    return this.#objects.get(pathOf(resource, { namespace: 'shop', name })) as T | undefined;
+  find<T extends KubeObject>(resource: Resource, name: string, namespace = 'shop'): T | undefined {
+    return this.#objects.get(pathOf(resource, { namespace, name })) as T | undefined;
   }
 
   /** Reconciles until nothing more is written; fails if that takes too long. */
@@ -93,8 +93,8 @@ export class KubeContext {
   }
 
   /** Deletes an object like `kubectl delete`: it stays while it has finalizers. */
-  delete(resource: Resource, name: string): void {
-    const object = this.find(resource, name);
+  delete(resource: Resource, name: string, namespace = 'shop'): void {
+    const object = this.find(resource, name, namespace);
     if (object !== undefined) this.#end(resource, object);
   }
 
@@ -145,7 +145,7 @@ export class KubeContext {
         this.#all(resource).filter(
           ({ metadata }) => namespace === undefined || metadata.namespace === namespace,
         ),
-      ownedBy: (uid) =>
+      ownedBy: ({ uid }) =>
         this.#all(resource).filter(({ metadata }) =>
           metadata.ownerReferences?.some((owner) => owner.uid === uid),
         ),
@@ -167,7 +167,10 @@ export class KubeContext {
 
   #write(resource: Resource, desired: Json): KubeObject {
     const { metadata, ...rest } = desired as { metadata: Json };
-    const key = { namespace: 'shop', name: String(metadata['name']) };
+    const key = {
+      namespace: (metadata['namespace'] ?? 'shop') as string,
+      name: String(metadata['name']),
+    };
     const before = this.#objects.get(pathOf(resource, key));
     this.#count++;
     const born = {

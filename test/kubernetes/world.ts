@@ -26,6 +26,7 @@ const paths = {
   controllers: '/apis/gantrymq.io/v1alpha1',
   proxies: '/apis/gantrymq.io/v1alpha1',
   topics: '/apis/gantrymq.io/v1alpha1',
+  tenants: '/apis/gantrymq.io/v1alpha1',
   consumergroups: '/apis/gantrymq.io/v1alpha1',
   users: '/apis/gantrymq.io/v1alpha1',
   networkpolicies: '/apis/networking.k8s.io/v1',

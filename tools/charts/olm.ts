@@ -139,6 +139,7 @@ const examples: Readonly<Record<KindName, object>> = {
   Proxy: { nameServers },
   Topic: { clusterRef: { name: 'example' }, queues: { read: 8, write: 8 } },
   ConsumerGroup: { clusterRef: { name: 'example' } },
+  Tenant: { clusterRef: { name: 'example' }, namespaces: ['team'] },
   User: {
     clusterRef: { name: 'example' },
     policies: [{ resource: 'Topic:example', actions: ['Pub'] }],

@@ -14,6 +14,7 @@ watched:
     resources:
       - consumergroups
       - rocketmqclusters
+      - tenants
       - topics
       - users
     verbs:
@@ -30,6 +31,7 @@ watched:
       - nameservers/status
       - proxies/status
       - rocketmqclusters/status
+      - tenants/status
       - topics/status
       - users/status
     verbs:

@@ -16,6 +16,7 @@ rules:
       - nameservers
       - proxies
       - rocketmqclusters
+      - tenants
       - topics
       - users
     verbs:

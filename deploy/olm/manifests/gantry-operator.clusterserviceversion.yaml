@@ -106,6 +106,21 @@ metadata:
         },
         {
           "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "Tenant",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "clusterRef": {
+              "name": "example"
+            },
+            "namespaces": [
+              "team"
+            ]
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
           "kind": "User",
           "metadata": {
             "name": "example"
@@ -195,6 +210,11 @@ spec:
         kind: User
         displayName: User
         description: A user of a cluster, with its password and its access rules.
+      - name: tenants.gantrymq.io
+        version: v1alpha1
+        kind: Tenant
+        displayName: Tenant
+        description: "A team on a shared cluster: its names, its namespaces and its limits."
   install:
     strategy: deployment
     spec:
@@ -214,6 +234,7 @@ spec:
               resources:
                 - consumergroups
                 - rocketmqclusters
+                - tenants
                 - topics
                 - users
               verbs:
@@ -230,6 +251,7 @@ spec:
                 - nameservers/status
                 - proxies/status
                 - rocketmqclusters/status
+                - tenants/status
                 - topics/status
                 - users/status
               verbs:

@@ -17,6 +17,7 @@ rules:
       - nameservers
       - proxies
       - rocketmqclusters
+      - tenants
       - topics
       - users
       - brokersets/scale

@@ -103,7 +103,10 @@ test('after a list it equals the state of the server, and its observers know all
           ({ metadata }) => metadata.labels?.['label'] === value,
         );
         expect(names(store.labelled('label', value))).toEqual(names(expected));
-        expect(names(store.ownedBy(value))).toEqual(names(expected));
+        const namespace = expected[0]?.metadata.namespace ?? '';
+        const nearby = expected.filter(({ metadata }) => metadata.namespace === namespace);
+        expect(names(store.ownedBy({ uid: value, namespace }))).toEqual(names(nearby));
+        expect(store.ownedBy({ uid: value, namespace: 'elsewhere' })).toEqual([]);
       }
     }),
   );

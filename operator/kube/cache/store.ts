@@ -56,8 +56,8 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     return objects.filter(({ metadata }) => metadata.namespace === namespace);
   }
 
-  ownedBy(uid: string): readonly T[] {
-    return this.#owners.find(uid);
+  ownedBy({ uid, namespace }: Pick<KubeObject['metadata'], 'uid' | 'namespace'>): readonly T[] {
+    return this.#owners.find(uid).filter(({ metadata }) => metadata.namespace === namespace);
   }
 
   labelled(label: string, value: string): readonly T[] {

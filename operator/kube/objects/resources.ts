@@ -63,6 +63,7 @@ export const resources = {
   topics: ours('Topic', 'topics', [...watching, 'patch']),
   consumerGroups: ours('ConsumerGroup', 'consumergroups', [...watching, 'patch']),
   users: { ...owner('User', 'users', [...watching, 'patch']), isOptional: true },
+  tenants: { ...ours('Tenant', 'tenants', [...watching, 'patch']), isOptional: true },
 
   statefulSets: {
     ...MANAGED,

@@ -97,7 +97,7 @@ export async function sweep(
           ...(namespace === undefined ? {} : { namespace }),
           labels: { [MANAGED_BY_LABEL]: MANAGED_BY },
         })
-      : caches.of(resource).ownedBy(uid);
+      : caches.of(resource).ownedBy(owner.metadata);
   const superfluous = children.filter((child) => {
     const { name, deletionTimestamp } = child.metadata;
     const isOurs = controllerOf(child)?.uid === uid;

@@ -93,7 +93,7 @@ function asked(): Set<string> {
   return new Set([...all, ...made].flatMap(rightsOf));
 }
 
-const OTHERS = ['Topic', 'ConsumerGroup', 'User'].map((kind) =>
+const OTHERS = ['Topic', 'ConsumerGroup', 'User', 'Tenant'].map((kind) =>
   stringify({
     apiVersion: 'gantrymq.io/v1alpha1',
     kind,
@@ -135,6 +135,7 @@ test('all that is asked is granted, and all that is granted is asked', async () 
   await world.awaitReady('topics', 'orders');
   await world.awaitReady('consumergroups', 'orders');
   await world.awaitReady('users', 'orders');
+  await world.awaitReady('tenants', 'orders');
   // A roll, larger volumes, and one group less.
   await world.server.apply(hasty({ groups: 2, annotations: { roll: '1' } }));
   await settled();
@@ -143,7 +144,13 @@ test('all that is asked is granted, and all that is granted is asked', async () 
   await world.server.apply(hasty({ groups: 1, size: '2Gi' }));
   await isGone('statefulsets', 'it-broker-1');
   await settled();
-  await world.server.kubectl(['delete', 'topic/orders', 'consumergroup/orders', 'rmqu/orders']);
+  await world.server.kubectl([
+    'delete',
+    'topic/orders',
+    'consumergroup/orders',
+    'rmqu/orders',
+    'rmqtn/orders',
+  ]);
   await world.server.kubectl(['delete', 'rocketmqcluster', 'it', '--wait=false']);
   await isGone('nameservers', 'it');
   await isGone('rocketmqclusters', 'it');

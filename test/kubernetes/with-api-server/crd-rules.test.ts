@@ -235,9 +235,10 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
     )
     .map(([needed, rest]) => ({ ...needed, ...rest })),
   User: fc.record(
-    { clusterRef, userName: oneOf('it', 'b'), type: oneOf('Normal', 'Super') },
+    { clusterRef, userName: oneOf('it', 'b'), type: oneOf('Normal', 'Super'), tenant: oneOf('a') },
     { requiredKeys: ['clusterRef'] },
   ),
+  Tenant: fc.record({ clusterRef, tenantName: oneOf('it', 'b') }, { requiredKeys: ['clusterRef'] }),
 };
 
 const withStorage = some({

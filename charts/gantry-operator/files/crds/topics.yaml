@@ -85,7 +85,7 @@ spec:
                       maxLength: 40
                     namespace:
                       type: string
-                      description: Its namespace, when it is another one; it must list ours as allowed.
+                      description: Its namespace, when it is another one; ours must be in its `allowedNamespaces` or in one of its Tenants.
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       maxLength: 63
                   required:
@@ -172,6 +172,36 @@ spec:
                       description: Bytes of messages that may be received in a second.
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
+                grants:
+                  type: array
+                  description: Other tenants that may use it. Only for a tenant's topic.
+                  maxItems: 100
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - tenant
+                  items:
+                    type: object
+                    properties:
+                      tenant:
+                        type: string
+                        description: Its name on the brokers.
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 63
+                      actions:
+                        type: array
+                        description: What the rules of the tenant's users may allow on the topic.
+                        minItems: 1
+                        maxItems: 3
+                        items:
+                          type: string
+                          enum:
+                            - Pub
+                            - Sub
+                            - Get
+                        x-kubernetes-list-type: set
+                    required:
+                      - tenant
+                      - actions
                 brokerSets:
                   type: array
                   description: Sets of the cluster that have it, by their names in the cluster; all when empty.

@@ -1,0 +1,155 @@
+/** `Tenant`: the same prefixes, limits and grants on every broker group of its cluster. */
+import { ownsName } from '../../access/mod.ts';
+import type { Grant } from '../../client/mod.ts';
+import { finalizers, readObject, type Tenant, type Topic, tenantName } from '../../manifest/mod.ts';
+import { assert } from '../../runtime/mod.ts';
+import {
+  type Context,
+  type Follow,
+  type Outcome,
+  type Reconciler,
+  resources,
+  type Stall,
+  writeStatus,
+} from '../kube/mod.ts';
+import { act } from '../topics-and-groups/act.ts';
+import type { EntityPlan } from '../topics-and-groups/actions.ts';
+import { signedInFor } from '../topics-and-groups/cluster-view.ts';
+import { clusterKeyOf, followsOf, nameForClients } from '../topics-and-groups/duplicates.ts';
+import {
+  type GrantResults,
+  NO_GRANTS,
+  syncGrants,
+  withGrants,
+} from '../topics-and-groups/grants.ts';
+import { type EntityKind, isClaimed, type LiveEntity } from '../topics-and-groups/kind.ts';
+import { observeEntity, type Seen, type Wanted } from '../topics-and-groups/observe.ts';
+import { planEntity } from '../topics-and-groups/plan.ts';
+import { hasAuth, NO_AUTH } from '../topics-and-groups/scope.ts';
+import {
+  entityStatus,
+  syncedBrokers,
+  withProblem,
+  withRefusals,
+} from '../topics-and-groups/status.ts';
+import { tenantsOf, whyContested } from '../topics-and-groups/tenancy.ts';
+import { differences, settingsOf, type TenantSettings } from './settings.ts';
+import { tenantFacts, withCaveat } from './status.ts';
+
+const USE_POLL_MS = 30_000;
+
+const kind: EntityKind<TenantSettings> = {
+  noun: 'tenant',
+  resource: resources.tenants,
+  finalizer: finalizers.tenant.name,
+  claimField: 'tenantName',
+  find: async (access, { address, name, signal }) => {
+    const tenants = await access.tenants(address, signal);
+    return tenants && (tenants.find((one) => one.name === name) ?? 'none');
+  },
+  put: (access, { address, name, signal }, settings) =>
+    access.putTenant(address, { ...settings, name }, signal),
+  remove: (access, { address, name, signal }) => access.removeTenant(address, name, signal),
+};
+
+/** The status of a tenant shows what Topics have granted to it. */
+const GRANTING_TOPICS: Follow = {
+  resource: resources.topics,
+  keysOf: (topic, caches) => {
+    const { grants = [] } = topic.spec as Topic['spec'];
+    if (grants.length === 0) return [];
+    const cluster = clusterKeyOf(topic as LiveEntity);
+    return tenantsOf(caches, cluster)
+      .filter(({ name }) => grants.some(({ tenant }) => tenant === name))
+      .map(({ objectName }) => ({ namespace: cluster.namespace, name: objectName }));
+  },
+};
+
+export function tenantReconciler(): Reconciler<LiveEntity> {
+  return {
+    name: 'tenant',
+    resource: resources.tenants,
+    owns: [],
+    follows: [...followsOf(resources.tenants), GRANTING_TOPICS],
+    reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
+  };
+}
+
+async function reconcile(object: LiveEntity, context: Context): Promise<Outcome> {
+  const read = readObject('Tenant', object);
+  const tenant = 'manifest' in read ? read.manifest : undefined;
+  const name = nameForClients(object);
+  const wanted: Wanted =
+    'manifest' in read ? { ...read.manifest.spec, name, brokerSets: [] } : { unusable: read };
+  const seen = needingAuth(await observeEntity(kind, object, wanted, context));
+  const plan = planEntity(seen.observed, {
+    settingsFor: ({ found }) => {
+      assert(tenant !== undefined, 'a valid spec, to compare a broker with');
+      return settingsOf(tenant, found);
+    },
+    differences,
+  });
+  const refusals = await act({ kind, object, name, cluster: seen.cluster, context }, plan.actions);
+  const isOurs = isClaimed(object, kind) || plan.actions.some((one) => one.kind === 'Claim');
+  const done = withRefusals(plan, refusals);
+  const said = tenant && isOurs ? await complete(tenant, seen, done, context) : done;
+  if (said.conditions.length > 0) {
+    await writeStatus(context, resources.tenants, object, {
+      ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
+      ...(isOurs && { tenantName: name, ...(await tenantFacts(object, name, seen, context)) }),
+      brokers: syncedBrokers(seen.observed, plan),
+    });
+  }
+  return { requeueAfterMs: Math.min(said.requeueAfterMs ?? Infinity, USE_POLL_MS) };
+}
+
+function needingAuth(seen: Seen<TenantSettings>): Seen<TenantSettings> {
+  const { cluster, observed } = seen;
+  const isNeeded = observed.brokers.length > 0 && observed.deletedForMs === undefined;
+  if (!isNeeded || hasAuth(cluster)) return seen;
+  return { ...seen, observed: { ...observed, brokers: [], unusable: NO_AUTH } };
+}
+
+/** Adds the grants and namespaces, whose problems hold up nothing else. */
+async function complete(
+  tenant: Tenant,
+  seen: Seen<TenantSettings>,
+  plan: EntityPlan<TenantSettings>,
+  context: Context,
+): Promise<EntityPlan<TenantSettings>> {
+  const { brokers, deletedForMs } = seen.observed;
+  const isKept = brokers.length > 0 && deletedForMs === undefined;
+  const granted = withGrants(plan, isKept ? await keepGrants(tenant, seen, context) : NO_GRANTS);
+  return withCaveat(withProblem(granted, findNamespaceConflict(tenant, context)), tenant, seen);
+}
+
+async function keepGrants(
+  tenant: Tenant,
+  { scope }: Seen<TenantSettings>,
+  context: Context,
+): Promise<GrantResults> {
+  const name = tenantName(tenant);
+  const findOwner = ({ topic }: Grant) => scope.tenants.find((one) => ownsName(one, topic))?.name;
+  const isCovered = (grant: Grant) => grant.tenant === name && findOwner(grant) === undefined;
+  const grants = tenant.spec.grants.map(({ actions, topic }) => ({ actions, topic, tenant: name }));
+  const results = await syncGrants(scope, { wanted: grants.filter(isCovered), isCovered }, context);
+  const owned = grants
+    .filter((one) => !isCovered(one))
+    .map(
+      (one) => `"${one.topic}" belongs to tenant ${findOwner(one)}, so only its Topic can grant it`,
+    );
+  return { ...results, refusals: [...owned, ...results.refusals] };
+}
+
+function findNamespaceConflict(
+  { metadata: { namespace }, spec }: Tenant,
+  { caches }: Context,
+): Stall | undefined {
+  const tenants = tenantsOf(caches, { namespace, name: spec.clusterRef.name });
+  const [message] = spec.namespaces.includes(namespace)
+    ? [
+        `spec.namespaces: ${namespace} has the cluster, so its objects may do everything; remove it, and set \`spec.tenant\` of the Users there`,
+      ]
+    : spec.namespaces.flatMap((one) => whyContested(tenants, one) ?? []);
+  return message === undefined ? undefined : { reason: 'NamespaceConflict', message };
+}

@@ -1,0 +1,47 @@
+/** The status fields that only a `Tenant` has. */
+import { clusterUseOf } from '../../client/mod.ts';
+import type { Tenant } from '../../manifest/mod.ts';
+import type { Context } from '../kube/mod.ts';
+import { condition, type EntityPlan } from '../topics-and-groups/actions.ts';
+import type { Seen } from '../topics-and-groups/observe.ts';
+import type { LiveTenant } from '../topics-and-groups/tenancy.ts';
+
+const GRANTS_SHOWN_MAX = 500;
+
+/** Other objects follow the prefixes and grants, so these stay while no broker answers. */
+export async function tenantFacts(
+  { status }: LiveTenant,
+  name: string,
+  { cluster, scope }: Seen<unknown>,
+  { access, signal }: Context,
+): Promise<object> {
+  const found = scope.answers.flatMap(({ tenants }) => tenants).find((one) => one.name === name);
+  if (found === undefined) {
+    return { prefixes: status?.prefixes ?? [], granted: status?.granted ?? [] };
+  }
+  const answers = await Promise.all(
+    cluster.groups.map(async ({ address }) =>
+      address === undefined ? undefined : await access.tenantUse(address, signal),
+    ),
+  );
+  const use = answers.every((one) => one !== undefined) && clusterUseOf(answers).get(name);
+  const shown = found.received.slice(0, GRANTS_SHOWN_MAX);
+  return {
+    prefixes: found.prefixes,
+    granted: shown.map(({ actions, topic }) => `${actions.join(',')} on ${topic}`),
+    ...(use && { use }),
+  };
+}
+
+/** A ready tenant says so if its bounds are not enforced yet. */
+export function withCaveat<Settings>(
+  plan: EntityPlan<Settings>,
+  { spec }: Tenant,
+  { cluster }: Seen<unknown>,
+): EntityPlan<Settings> {
+  const onlyLogs = cluster.security?.auth.logOnly === true;
+  if (!plan.isSynced || !(onlyLogs || spec.keepExistingRules)) return plan;
+  const field = onlyLogs ? '`auth.logOnly` of the cluster' : '`keepExistingRules`';
+  const message = `all broker groups have it, but it is not closed while ${field} is set`;
+  return { ...plan, conditions: [condition('Ready', 'True', 'Synced', message)] };
+}

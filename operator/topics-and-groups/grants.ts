@@ -1,0 +1,73 @@
+/** Makes some of the grants of each broker group what a spec says. */
+import type { Grant } from '../../client/mod.ts';
+import type { Context } from '../kube/mod.ts';
+import { condition, type EntityPlan, SOON_MS } from './actions.ts';
+import type { Scope } from './scope.ts';
+import { firstOf, withProblem } from './status.ts';
+
+interface Granting {
+  readonly wanted: readonly Grant[];
+  /** Whether a grant of a broker is one of those that the spec decides. */
+  readonly isCovered: (grant: Grant) => boolean;
+}
+
+export interface GrantResults {
+  readonly refusals: readonly string[];
+  /** Whether a broker group had other grants. */
+  readonly isChanged: boolean;
+}
+
+export const NO_GRANTS: GrantResults = { refusals: [], isChanged: false };
+
+/** Removals come first, and a refusal holds up no other change. */
+export async function syncGrants(
+  { answers }: Scope,
+  { wanted, isCovered }: Granting,
+  { access, signal }: Context,
+): Promise<GrantResults> {
+  const refusals = new Set<string>();
+  let isChanged = false;
+  for (const { address, tenants } of answers) {
+    const present = tenants.flatMap(({ received }) => received).filter(isCovered);
+    for (const grant of changesOf(present, wanted)) {
+      const answer = await access.putGrant(address, grant, signal);
+      if (typeof answer === 'object') refusals.add(answer.refused);
+      else isChanged = true;
+    }
+  }
+  return { refusals: [...refusals], isChanged };
+}
+
+/** A plan is synced only once its grants were read back. */
+export function withGrants<Settings>(
+  plan: EntityPlan<Settings>,
+  { refusals, isChanged }: GrantResults,
+): EntityPlan<Settings> {
+  if (refusals.length > 0) {
+    return withProblem(plan, {
+      reason: 'InvalidGrant',
+      message: `spec.grants: ${firstOf(refusals)}`,
+    });
+  }
+  if (!isChanged || !plan.isSynced) return plan;
+  const message = 'its grants are being changed';
+  const conditions = [
+    condition('Ready', 'False', 'NotReady', message),
+    condition('Reconciling', 'True', 'Syncing', message),
+  ];
+  return { ...plan, phase: 'Updating', conditions, isSynced: false, requeueAfterMs: SOON_MS };
+}
+
+function changesOf(present: readonly Grant[], wanted: readonly Grant[]): Grant[] {
+  const find = (grants: readonly Grant[], { tenant, topic }: Grant) =>
+    grants
+      .find((one) => one.tenant === tenant && one.topic === topic)
+      ?.actions.toSorted()
+      .join();
+  return [
+    ...present
+      .filter((one) => !find(wanted, one))
+      .map(({ tenant, topic }) => ({ tenant, topic, actions: [] })),
+    ...wanted.filter((one) => find(present, one) !== find(wanted, one)),
+  ];
+}

@@ -1,0 +1,159 @@
+/**
+ * What an object may reach (ADR 64). In the namespace of its cluster: everything. In that of a tenant:
+ * this tenant. In one of the `allowedNamespaces`: what no tenant owns.
+ *
+ * Prefixes and grants are read from the brokers, which also know the tenants that have no object, or
+ * none in the cache. While no broker tells them, nothing is changed or deleted.
+ */
+import { describeBounds, ownsName, withinTenant } from '../../access/mod.ts';
+import type { TenantInfo } from '../../client/mod.ts';
+import type { Context, Stall } from '../kube/mod.ts';
+import type { ClusterView, GroupPlace } from './cluster-view.ts';
+import { type DeclaredTenant, tenantsOf, tenantsWith, whyContested } from './tenancy.ts';
+
+export type KnownTenant = Pick<DeclaredTenant, 'name' | 'prefixes' | 'keepsRules'>;
+
+export interface Scope {
+  /** Whether the object is in the namespace of its cluster. */
+  readonly isTrusted: boolean;
+  /** The tenant of the object. */
+  readonly own?: TenantInfo;
+  readonly tenants: readonly KnownTenant[];
+  /** Of the broker groups that have answered. */
+  readonly answers: readonly TenantsOfGroup[];
+  /** No broker has answered. */
+  readonly isUnknown?: boolean;
+  /** Why it has to wait for its tenant. */
+  readonly awaited?: string;
+  readonly refusal?: Stall;
+}
+
+export interface TenantsOfGroup extends GroupPlace {
+  readonly address: string;
+  readonly tenants: readonly TenantInfo[];
+}
+
+export const NO_SCOPE: Scope = { isTrusted: false, tenants: [], answers: [] };
+
+export const NO_AUTH: Stall = {
+  reason: 'AuthDisabled',
+  message:
+    'its cluster checks no passwords: set `auth.enabled` there, at first with `auth.logOnly`',
+};
+
+interface Asking {
+  readonly namespace: string;
+  /** The tenant that the spec names. */
+  readonly tenant?: string | undefined;
+}
+
+export async function observeScope(
+  cluster: ClusterView,
+  asking: Asking,
+  context: Context,
+): Promise<Scope> {
+  const key = { namespace: cluster.namespace, name: cluster.clusterName };
+  const isTrusted = asking.namespace === cluster.namespace;
+  const before = tenantsOf(context.caches, key);
+  const isNeeded = !isTrusted || before.length > 0 || asking.tenant !== undefined;
+  if (!isNeeded || cluster.groups.length === 0) return { ...NO_SCOPE, isTrusted };
+  const answers = await askTenants(cluster, context);
+  // The answers may be about a Tenant that has come or gone meanwhile.
+  const declared = [...before, ...tenantsOf(context.caches, key)];
+  const tenants = knownTenants(declared, answers);
+  const scope = { isTrusted, tenants, answers, isUnknown: answers.length === 0 };
+  const [ofNamespace] = isTrusted ? [] : tenantsWith(before, asking.namespace);
+  const name = isTrusted ? asking.tenant : ofNamespace?.name;
+  const refusal = isTrusted ? undefined : whyRefused(before, asking, name);
+  if (refusal !== undefined) return { ...scope, refusal };
+  if (name === undefined) return scope;
+  return hasAuth(cluster) ? withOwn(scope, name, ofNamespace) : { ...scope, refusal: NO_AUTH };
+}
+
+/** Why the object may not manage a topic or group of this name. */
+export function whyForeign({ isTrusted, own, tenants }: Scope, name: string): Stall | undefined {
+  if (isTrusted) return undefined;
+  if (own !== undefined) {
+    const expected = `expected a name that starts with ${own.prefixes.join(' or ')}`;
+    return ownsName(own, name)
+      ? undefined
+      : outside(`"${name}" is outside of tenant ${own.name}: ${expected}`);
+  }
+  const owner = tenants.find((one) => ownsName(one, name));
+  return owner && outside(`"${name}" belongs to tenant ${owner.name}, and this namespace does not`);
+}
+
+/** Why the field of the object may not refer to this topic. */
+export function whyUnreadable(scope: Scope, field: string, topic: string): Stall | undefined {
+  const { own } = scope;
+  const foreign = whyForeign(scope, topic);
+  if (foreign === undefined) return undefined;
+  if (own === undefined) return outside(`${field}: ${foreign.message}`);
+  if (withinTenant(own, { type: 'Topic', name: topic, actions: ['sub'] })) return undefined;
+  return outside(
+    `${field}: Sub on "${topic}" is outside of tenant ${own.name}: ${describeBounds(own)}`,
+  );
+}
+
+export function hasAuth({ security }: ClusterView): boolean {
+  return security?.auth.enabled === true;
+}
+
+export function outside(message: string): Stall {
+  return { reason: 'OutsideTenant', message };
+}
+
+async function askTenants(
+  { groups }: ClusterView,
+  { access, signal }: Context,
+): Promise<TenantsOfGroup[]> {
+  // A group that does not serve yet may not have fetched them.
+  const serving = groups.filter(({ isServing }) => isServing);
+  const answers = await Promise.all(
+    (serving.length > 0 ? serving : groups).map(async ({ address, ...place }) => {
+      if (address === undefined) return [];
+      const tenants = await access.tenants(address, signal);
+      return tenants === undefined ? [] : [{ ...place, address, tenants }];
+    }),
+  );
+  return answers.flat();
+}
+
+function knownTenants(
+  declared: readonly DeclaredTenant[],
+  answers: readonly TenantsOfGroup[],
+): KnownTenant[] {
+  const all = [...declared, ...answers.flatMap(({ tenants }) => tenants)];
+  const keeping = new Set(declared.flatMap(({ name, keepsRules }) => (keepsRules ? name : [])));
+  return Array.from(
+    Map.groupBy(all, ({ name }) => name),
+    ([name, same]) => ({
+      name,
+      prefixes: [...new Set(same.flatMap(({ prefixes }) => prefixes))],
+      keepsRules: keeping.has(name),
+    }),
+  ).sort((one, other) => (one.name < other.name ? -1 : 1));
+}
+
+function whyRefused(
+  declared: readonly DeclaredTenant[],
+  { namespace, tenant }: Asking,
+  name: string | undefined,
+): Stall | undefined {
+  const message = whyContested(declared, namespace);
+  if (message !== undefined) return { reason: 'NamespaceConflict', message };
+  if (tenant === undefined || tenant === name) return undefined;
+  return outside(
+    `spec.tenant: namespace ${namespace} does not belong to tenant ${tenant}; leave the field out`,
+  );
+}
+
+/** A broker that lacks the tenant would not keep its users inside. */
+function withOwn(scope: Scope, name: string, declared: DeclaredTenant | undefined): Scope {
+  if (scope.isUnknown) return scope;
+  const found = scope.answers.map(({ tenants }) => tenants.find((one) => one.name === name));
+  const [own] = found;
+  if (own && !found.includes(undefined) && declared?.isClaimed !== false) return { ...scope, own };
+  const awaited = `tenant ${name} is not on all broker groups yet; the status of its Tenant says why`;
+  return { ...scope, awaited };
+}

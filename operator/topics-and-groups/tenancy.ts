@@ -1,0 +1,85 @@
+/** The Tenant objects of a cluster, and which of them a namespace belongs to. Pure. */
+import { readObject, tenantName, tenantPrefixes } from '../../manifest/mod.ts';
+import { type Caches, type Follow, type Key, type KubeObject, resources } from '../kube/mod.ts';
+
+export interface LiveTenant extends KubeObject {
+  readonly spec: { readonly clusterRef: { readonly name: string } };
+  readonly status?: {
+    readonly tenantName?: string;
+    readonly prefixes?: readonly string[];
+    readonly granted?: readonly string[];
+  };
+}
+
+export interface DeclaredTenant {
+  readonly name: string;
+  readonly objectName: string;
+  /** Those that the brokers have accepted; before that, those of the spec. */
+  readonly prefixes: readonly string[];
+  /** Empty while it is being deleted. */
+  readonly namespaces: readonly string[];
+  /** Whether this object manages the tenant of that name. */
+  readonly isClaimed: boolean;
+  readonly keepsRules: boolean;
+}
+
+/** Only those in the namespace of the cluster count, so no team can declare one. */
+export function tenantsOf(caches: Caches, cluster: Key): DeclaredTenant[] {
+  return tenantsAmong(
+    caches.of<LiveTenant>(resources.tenants).all(cluster.namespace),
+    cluster.name,
+  );
+}
+
+export function tenantsAmong(objects: readonly LiveTenant[], cluster: string): DeclaredTenant[] {
+  return objects.flatMap((object) => {
+    const read = readObject('Tenant', object);
+    if (!('manifest' in read) || object.spec.clusterRef.name !== cluster) return [];
+    const { metadata, status } = object;
+    const { manifest } = read;
+    return {
+      name: tenantName(manifest),
+      objectName: metadata.name,
+      prefixes: status?.prefixes ?? tenantPrefixes(manifest),
+      namespaces: metadata.deletionTimestamp === undefined ? manifest.spec.namespaces : [],
+      isClaimed: status?.tenantName !== undefined,
+      keepsRules: manifest.spec.keepExistingRules,
+    };
+  });
+}
+
+export function tenantsWith(
+  tenants: readonly DeclaredTenant[],
+  namespace: string,
+): DeclaredTenant[] {
+  return tenants.filter(({ namespaces }) => namespaces.includes(namespace));
+}
+
+export function whyContested(
+  tenants: readonly DeclaredTenant[],
+  namespace: string,
+): string | undefined {
+  const [first, second] = tenantsWith(tenants, namespace)
+    .map((one) => one.objectName)
+    .sort();
+  return (
+    second &&
+    `the Tenants ${first} and ${second} both list namespace ${namespace}: remove it from one`
+  );
+}
+
+/** The use of a tenant changes all the time, and matters to no other object. */
+export function followTenants(keysOf: (cluster: Key, caches: Caches) => readonly Key[]): Follow {
+  return {
+    resource: resources.tenants,
+    matter: (object) => {
+      const { metadata, spec, status } = object as LiveTenant;
+      const { tenantName: name, prefixes } = status ?? {};
+      return { spec, name, prefixes, deleted: metadata.deletionTimestamp };
+    },
+    keysOf: (object, caches) => {
+      const { metadata, spec } = object as LiveTenant;
+      return keysOf({ namespace: metadata.namespace, name: spec.clusterRef.name }, caches);
+    },
+  };
+}

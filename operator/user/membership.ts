@@ -1,0 +1,67 @@
+/** Which user a `User` may manage, and its tenant and rules. Pure. */
+import type { StoredUser } from '../../client/mod.ts';
+import { type User, userName } from '../../manifest/mod.ts';
+import type { Stall } from '../kube/mod.ts';
+import type { LiveEntity } from '../topics-and-groups/kind.ts';
+import type { Seen } from '../topics-and-groups/observe.ts';
+import { outside, type Scope } from '../topics-and-groups/scope.ts';
+import { firstOf } from '../topics-and-groups/status.ts';
+import { type BoundedRules, boundedRules } from './bounded-rules.ts';
+
+export interface Membership extends Omit<BoundedRules, 'problems'> {
+  /** Why nothing may be changed. */
+  readonly refusal?: Stall | undefined;
+  /** What is left out. It must not keep an existing user from a new password, or from being disabled. */
+  readonly problem?: Stall | undefined;
+}
+
+export function membershipOf(object: LiveEntity, user: User, seen: Seen<StoredUser>): Membership {
+  const { observed, scope } = seen;
+  if (observed.brokers.every(({ found }) => found === undefined)) {
+    // Of two reasons, the name is the one that its author can mend.
+    const isSecond = observed.olderDuplicate && scope.answers.length > 0 && !scope.awaited;
+    const refusal = isSecond ? whyForeignUser(object, userName(user), scope, []) : undefined;
+    return { entries: [], tenant: undefined, refusal };
+  }
+  const present = usersOn(seen);
+  const { problems, ...rules } = boundedRules(user.spec.policies, scope, present);
+  const lacksTenant = user.spec.type === 'TenantAdmin' && scope.own === undefined;
+  const all = [
+    ...(lacksTenant ? ['spec.type: only a user of a tenant can be its TenantAdmin'] : []),
+    ...problems,
+  ];
+  const problem = all.length === 0 ? undefined : outside(firstOf(all));
+  const foreign = whyForeignUser(object, userName(user), scope, present);
+  const isNew = !observed.isClaimed && present.length === 0;
+  return { ...rules, problem, refusal: foreign ?? (isNew ? problem : undefined) };
+}
+
+export function usersOn({ observed }: Seen<StoredUser>): StoredUser[] {
+  return observed.brokers.flatMap(({ found }) => (typeof found === 'object' ? found : []));
+}
+
+function whyForeignUser(
+  { status }: LiveEntity,
+  name: string,
+  { isTrusted, own, tenants }: Scope,
+  present: readonly StoredUser[],
+): Stall | undefined {
+  if (isTrusted) return undefined;
+  const isClaimed = status?.userName !== undefined;
+  const isOurs = ({ tenant }: StoredUser) =>
+    tenant ? tenant === (own?.name ?? status?.tenant) : isClaimed || own === undefined;
+  if (!present.every(isOurs)) {
+    return outside(`the user "${name}" belongs to another team: use another name`);
+  }
+  if (isClaimed || present.length > 0) return undefined;
+  const hasPrefix = ({ prefixes }: { readonly prefixes: readonly string[] }) =>
+    prefixes.some((one) => name.startsWith(one));
+  if (own !== undefined) {
+    const expected = `expected a spec.userName that starts with ${own.prefixes.join(' or ')}`;
+    return hasPrefix(own)
+      ? undefined
+      : outside(`"${name}" is outside of tenant ${own.name}: ${expected}`);
+  }
+  const owner = tenants.find(hasPrefix);
+  return owner && outside(`"${name}" belongs to tenant ${owner.name}, and this namespace does not`);
+}

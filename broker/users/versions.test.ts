@@ -36,6 +36,16 @@ test('creating a user elsewhere replaces both passwords of an older user of its 
   expect([user?.password, user?.otherPassword]).toEqual(['q', undefined]);
 });
 
+test('a group that knows no tenants takes no user out of its tenant', () => {
+  const member = change(first, 20, { tenant: 'shop' });
+  const older = { ...member, user: { ...PLAIN, ...member.user, tenant: undefined } };
+  expect([merge(member, older), merge(older, member)].map(({ user }) => user?.tenant)).toEqual([
+    'shop',
+    'shop',
+  ]);
+  expect(merge(member, change(member, 30, { tenant: undefined })).user?.tenant).toBeUndefined();
+});
+
 test('three groups agree after any changes and merges, with any clocks', () => {
   const changes = [
     undefined,

@@ -3,7 +3,7 @@
  * dead or alive. As with real clients, a refusal does not end a connection.
  */
 import { brokerRequests, type Command } from '../../protocol/mod.ts';
-import { type Outgoing, RemotingClient } from '../../remoting/mod.ts';
+import { type Outgoing, RemotingClient, signing } from '../../remoting/mod.ts';
 import type { Clock, Network } from '../../runtime/mod.ts';
 import type { Cluster } from './cluster.ts';
 import { type GroupClient, type Path, TIMEOUTS } from './group-client.ts';
@@ -36,7 +36,7 @@ export class BalancedPath implements Path {
     this.#clock = clock;
     this.#turn = random.below(cluster.members);
     this.#remoting = new RemotingClient(
-      { ...client.runtime, network: balanced },
+      signing({ ...client.runtime, network: balanced }, cluster.admin),
       { ...TIMEOUTS, onRequest: (command) => client.onRequest(command) },
     );
     const body = JSON.stringify({ clientID, producerDataSet: [{ groupName: 'senders' }] });

@@ -1,5 +1,6 @@
 /** The models reach the states that they are made for, and can fail. */
 import { afterEach, expect, test, vi } from 'vitest';
+import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { MessageStore } from '../../store/mod.ts';
 import { liveWholeLife } from './life.ts';
 import type { PriorityModel } from './models/priority-model.ts';
@@ -26,4 +27,16 @@ test('the check fails if replicas do not copy what has left the log', async () =
     features: ['compacted'],
   });
   expect(violation).toMatch(/was at \d+|the idle topic is empty/);
+});
+
+test('the check fails if replicas do not get the tenants', async () => {
+  const decode = journalRecord.decode.bind(journalRecord);
+  vi.spyOn(journalRecord, 'decode').mockImplementation((bytes) => ({
+    ...decode(bytes),
+    tenants: undefined,
+  }));
+  const { violation } = await liveWholeLife(1, ['master and leading controller frozen'], {
+    features: ['tenants'],
+  });
+  expect(violation).toMatch(/the tenant \w+ is lost/);
 });

@@ -1,5 +1,5 @@
-/** Counts the connections of users that have a quota of them, on one server. */
-import type { StoredUser } from '../protocol/bodies/mod.ts';
+/** Counts the connections of tenants, and of users that have a quota of them, on one server. */
+import type { StoredUser, TenantInfo } from '../protocol/bodies/mod.ts';
 import { Failure } from '../protocol/mod.ts';
 import type { Clock, Facts } from '../runtime/mod.ts';
 
@@ -17,52 +17,91 @@ interface Counted {
   sweptMs: number;
 }
 
+type User = (StoredUser & { readonly bounds?: TenantInfo | undefined }) | undefined;
+
 export class ConnectionQuota {
-  readonly #clock: Clock;
   readonly #noteRefusal: (limit: string, facts: Facts) => void;
-  readonly #byUser = new Map<string, Counted>();
-  #sweptMs = 0;
+  readonly #ofUsers: Connections;
+  readonly #ofTenants: Connections;
 
   constructor(clock: Clock, noteRefusal: (limit: string, facts: Facts) => void) {
-    this.#clock = clock;
     this.#noteRefusal = noteRefusal;
+    this.#ofUsers = new Connections(clock);
+    this.#ofTenants = new Connections(clock);
+  }
+
+  countOfTenant(name: string): number {
+    return this.#ofTenants.of(name).size;
   }
 
   /** Counts the connection if there is room. One that is counted stays, also under a lower quota. */
-  admits(name: string, user: StoredUser | undefined, connection: CountedConnection): boolean {
-    const connectionsMax = user?.quota?.connections;
-    if (connectionsMax === undefined) return true;
-    if (this.#byUser.get(name)?.connections.has(connection) === true) return true;
-    const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#sweptMs >= SWEEP_OF_ALL_MS) this.#sweepAll(nowMs);
-    const counted = this.#byUser.get(name) ?? { connections: new Set(), sweptMs: -Infinity };
-    this.#byUser.set(name, counted);
-    if (nowMs - counted.sweptMs >= SWEEP_MS) sweep(counted, nowMs);
-    if (counted.connections.size >= connectionsMax) return false;
-    counted.connections.add(connection);
-    return true;
+  admits(name: string, user: User, connection: CountedConnection): boolean {
+    return this.#findFull(name, user, connection) === undefined;
   }
 
   /** Like `admits`; returns the refusal. */
-  check(
-    name: string,
-    user: StoredUser | undefined,
-    connection: CountedConnection,
-  ): Failure | undefined {
-    if (this.admits(name, user, connection)) return undefined;
-    this.#noteRefusal('quota.connections', { user: name });
-    const quota = `its quota of ${user?.quota?.connections} connections on this server`;
-    return new Failure(
-      'FlowControl',
-      `Cannot serve this connection: user ${name} has used ${quota}`,
+  check(name: string, user: User, connection: CountedConnection): Failure | undefined {
+    const full = this.#findFull(name, user, connection);
+    if (full === undefined) return undefined;
+    if (full === 'user') {
+      this.#noteRefusal('quota.connections', { user: name });
+      return refusal(`user ${name} has used its quota of ${user?.quota?.connections} connections`);
+    }
+    const [used, allowed] = [this.countOfTenant(full.name), full.limits.get('connections')];
+    this.#noteRefusal('tenant.connections', { tenant: full.name, used, allowed });
+    return refusal(
+      `tenant ${full.name} uses ${used} connections, and its limit connections is ${allowed}`,
     );
+  }
+
+  /** Counts the connection for both the user and its tenant, or for neither. */
+  #findFull(name: string, user: User, connection: CountedConnection) {
+    const userMax = user?.quota?.connections;
+    const isNew = userMax !== undefined && !this.#ofUsers.has(name, connection);
+    if (isNew && this.#ofUsers.of(name).size >= userMax) return 'user';
+    const tenant = user?.bounds;
+    if (tenant !== undefined && !this.#ofTenants.has(tenant.name, connection)) {
+      const open = this.#ofTenants.of(tenant.name);
+      if (open.size >= (tenant.limits.get('connections') ?? Infinity)) return tenant;
+      open.add(connection);
+    }
+    if (isNew) this.#ofUsers.of(name).add(connection);
+    return undefined;
+  }
+}
+
+function refusal(reason: string): Failure {
+  return new Failure('FlowControl', `Cannot serve this connection: ${reason} on this server`);
+}
+
+class Connections {
+  readonly #clock: Clock;
+  readonly #byName = new Map<string, Counted>();
+  #sweptMs = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  has(name: string, connection: CountedConnection): boolean {
+    return this.#byName.get(name)?.connections.has(connection) === true;
+  }
+
+  /** Those that were open a moment ago. */
+  of(name: string): Set<CountedConnection> {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#sweptMs >= SWEEP_OF_ALL_MS) this.#sweepAll(nowMs);
+    const counted = this.#byName.get(name) ?? { connections: new Set(), sweptMs: -Infinity };
+    this.#byName.set(name, counted);
+    if (nowMs - counted.sweptMs >= SWEEP_MS) sweep(counted, nowMs);
+    return counted.connections;
   }
 
   #sweepAll(nowMs: number): void {
     this.#sweptMs = nowMs;
-    for (const [name, counted] of this.#byUser) {
+    for (const [name, counted] of this.#byName) {
       sweep(counted, nowMs);
-      if (counted.connections.size === 0) this.#byUser.delete(name);
+      if (counted.connections.size === 0) this.#byName.delete(name);
     }
   }
 }

@@ -43,6 +43,7 @@ import type { SendingParts } from './sending/parts.ts';
 import { UniqueKeys } from './sending/unique-keys.ts';
 import { LateMessages } from './static-topics/late-messages.ts';
 import { storeOptions } from './store-options.ts';
+import { createTenantUse } from './tenant-use.ts';
 import { Transactions } from './transactions/transactions.ts';
 import { UserSharing } from './users/user-sharing.ts';
 
@@ -105,6 +106,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       nameServers: core.nameServers,
       otherBrokers,
       userSharing: createUserSharing(base, core),
+      tenantUse: createTenantUse(base, core, delivery.transactions),
       escaped,
       delivery,
       sending: createSending(base, core, delivery),
@@ -264,6 +266,7 @@ function createSending(
     lightQueues: store.light,
     memoryBytes: runtime.disk.memoryBytes,
     quotas: tables.sendQuotas,
+    limits: tables.sendLimits,
     role: group.role,
     producers: clients.producers,
     locks: clients.locks,

@@ -218,6 +218,7 @@ function createClients(
     memory,
     locks,
     locksMax,
+    tenantLimits: tables.tableLimits,
     noteRefusal,
   };
 }

@@ -237,10 +237,10 @@ function createRegistration({
   return registration;
 }
 
-function guardOf({ runtime, config, metrics, noteRefusal, store, tables }: BrokerParts) {
+function guardOf({ runtime, config, metrics, store, tables }: BrokerParts) {
   const { clock, log } = runtime;
-  const { retryOwners, users } = tables;
-  return brokerAccess({ clock, log, config, metrics, noteRefusal, retryOwners, store, users });
+  const { connections, retryOwners, users } = tables;
+  return brokerAccess({ clock, log, config, metrics, connections, retryOwners, store, users });
 }
 
 function furtherPorts(

@@ -229,6 +229,14 @@ export const brokerMetrics = {
     '1 if the `passwords` of this broker or the `backups` of its group need the key. Drop a key only when it is 0 on all brokers.',
     ['key', 'data'],
   ),
+  gantry_tenant_use: gauge(
+    'What a tenant uses of a limit in the cluster; for locks and connections, on this broker. Only on a master.',
+    ['tenant', 'limit'],
+  ),
+  gantry_tenant_limit: gauge('A limit that is set for a tenant. Only on a master.', [
+    'tenant',
+    'limit',
+  ]),
   ...limitMetrics,
   ...accessMetrics,
   ...internalErrorMetrics,

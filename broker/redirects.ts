@@ -128,7 +128,8 @@ class Redirects {
 
   /** Former connections would use it up. */
   #hasQuota({ userName }: ServerConnection): boolean {
-    return this.#parts.tables.users.find(userName)?.quota?.connections !== undefined;
+    const user = this.#parts.tables.users.find(userName);
+    return (user?.quota?.connections ?? user?.bounds?.limits.get('connections')) !== undefined;
   }
 
   /** True for the first heartbeat of a connection, and shortly after that or after an attempt. */

@@ -24,7 +24,6 @@ import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
 import { withSafeAnswers } from './journal/changing-requests.ts';
 import { withLightQueues } from './light-queues.ts';
-import { useHandlers } from './limits/use-handlers.ts';
 import { LiteLags } from './lite/lite-lag.ts';
 import { offsetHandlers } from './offsets/offset-handlers.ts';
 import { ackHandlers } from './pop/ack-handlers.ts';
@@ -144,6 +143,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
       admission: parts.storing.admission,
       retryOwners: parts.tables.retryOwners,
       quotas: parts.tables.sendQuotas,
+      limits: parts.tables.sendLimits,
       intake: parts.storing.intake,
       delayTopic,
       timerTopic,
@@ -195,8 +195,17 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
       sharing: parts.userSharing,
       metadata,
     }),
-    ...useHandlers(parts.tables.users, topics),
-    ...staticTopicHandlers({ clock, config, topics, mappings, metadata, lateMessages, store }),
+    ...parts.tenantUse.handlers,
+    ...staticTopicHandlers({
+      clock,
+      config,
+      topics,
+      mappings,
+      metadata,
+      lateMessages,
+      store,
+      users: parts.tables.users,
+    }),
     ...groupHandlers({
       config,
       groups,

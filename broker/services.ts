@@ -29,7 +29,7 @@ export interface Endpoints {
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
   const { config, store, journal, otherBrokers, backups, userSharing: users } = parts;
   const { role, replication } = parts.group;
-  const { logTables, keyRotation: keys, statistics: counts } = parts;
+  const { logTables, keyRotation: keys, statistics: counts, tenantUse: use } = parts;
   const [{ metadata }, { admission, intake }] = [parts.tables, parts.storing];
   const { polling, coldReads, zoneReads } = parts.pulling;
   const { delayService, timers, transactions, pop } = parts.delivery;
@@ -59,6 +59,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     // No request may change a table after its last save, or use a closed client.
     server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
+    tenantUse: { after: ['server'], start: () => use.start(), stop: () => use.stop() },
     intake: { after: ['userSharing'], stop: () => intake.stop() },
     // The master sends readers here until the role stops.
     zoneReads: { after: ['intake'], stop: () => zoneReads.stop(parts.runtime.clock) },

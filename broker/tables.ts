@@ -1,6 +1,6 @@
 /** Opens the tables that are stored in the metadata files, and the topics in which messages wait. */
 
-import { ConfiguredUsers } from '../access/mod.ts';
+import { ConfiguredUsers, ConnectionQuota } from '../access/mod.ts';
 import type { NoteRefusal } from '../remoting/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
@@ -12,6 +12,10 @@ import { delayLevelsOf } from './delays/delay-levels.ts';
 import { DelayProgress } from './delays/delay-progress.ts';
 import { DelayTopic } from './delays/delay-topic.ts';
 import { KeyFile } from './keys/key-file.ts';
+import { Accounts } from './limits/accounts.ts';
+import { TenantRates } from './limits/rates.ts';
+import { SendLimits } from './limits/send-limits.ts';
+import { TableLimits } from './limits/table-limits.ts';
 import { HeapGuard } from './metadata/heap-guard.ts';
 import { Metadata } from './metadata/metadata.ts';
 import { queueLimit, tableLimit } from './metadata/table-limit.ts';
@@ -74,15 +78,22 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   const missing = predefinedTopics(config).filter(({ topicName }) => !topics.find(topicName));
   topics.putAll(missing);
   if (!metadata.hasAllTopics) restoreTopics(topics, store, log);
+  const accounts = new Accounts({ config, users, noteRefusal });
+  const sendLimits = new SendLimits({ clock, config, accounts, store });
+  const receiveRates = new TenantRates(clock, accounts, 'receive');
   return {
     ...saved,
+    accounts,
+    sendLimits,
+    tableLimits: new TableLimits({ config, accounts, topics, groups, locks }),
+    connections: new ConnectionQuota(clock, noteRefusal),
     locks,
     groupLocks,
     metadata,
     offsetLimit,
     retryOwners: new RetryOwners({ config, groups, offsets }),
-    sendQuotas: new RateQuotas({ clock, users, noteRefusal }, 'send'),
-    receiveQuotas: new RateQuotas({ clock, users, noteRefusal }, 'receive'),
+    sendQuotas: new RateQuotas({ clock, users, noteRefusal, tenants: sendLimits }, 'send'),
+    receiveQuotas: new RateQuotas({ clock, users, noteRefusal, tenants: receiveRates }, 'receive'),
     delayTopic: new DelayTopic(topics, delayLevelsOf(config)),
     timerTopic: new TimerTopic({ clock, config, topics }),
   };

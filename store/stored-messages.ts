@@ -119,6 +119,12 @@ export class StoredMessages {
     return this.parts.compaction;
   }
 
+  /** The size of a compacted queue's own files, and the offset up to which they have its messages. */
+  compactedPartOf(queue: ConsumeQueue): { readonly bytes: number; readonly end: number } {
+    const compacted = compactedOf(queue);
+    return { bytes: compacted?.bytes ?? 0, end: compacted?.state.copiedEnd ?? 0 };
+  }
+
   get topicNames(): ReadonlySet<string> {
     return this.parts.queues.names;
   }

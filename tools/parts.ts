@@ -29,7 +29,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       storing: ['config.ts', 'topics'],
       tenants: ['metadata', 'config.ts'],
       users: ['keys', 'metadata', 'config.ts', 'storing', 'tenants'],
-      limits: ['topics', 'users'],
+      limits: ['config.ts', 'metrics.ts', 'topics', 'clients', 'users', 'delays', 'timers'],
       offsets: ['metadata', 'topics', 'clients'],
       delays: ['metadata', 'topics', 'storing'],
       'static-topics': [
@@ -51,6 +51,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
       idempotence: ['config.ts', 'topics', 'storing', 'static-topics'],
       retries: [
+        'limits',
         'users',
         'metadata',
         'config.ts',
@@ -151,6 +152,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
       lite: ['journal', 'topics', 'other-brokers.ts', 'clients', 'offsets', 'pop', 'light'],
       sending: [
+        'limits',
         'light',
         'users',
         'metadata',
@@ -193,7 +195,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['lite'],
       ['light'],
       ['retries', 'transactions', 'pulling', 'pop', 'replication'],
-      ['journal'],
+      ['journal', 'limits'],
       ['timers', 'registration', 'idempotence'],
       ['static-topics'],
       ['offsets', 'delays', 'users', 'backup'],

@@ -66,7 +66,7 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
   const putAll = (list: readonly SubscriptionGroupConfig[]) => {
     // Check all groups before creating the first one.
     const changed = list.map((request) => changeGroup(groups.peek(request.groupName), request));
-    groups.requireRoom(changed.map(({ groupName }) => groupName));
+    groups.requireRoom(changed);
     for (const config of changed) groups.put(config);
     return done();
   };
@@ -118,6 +118,7 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
 
     UPDATE_AND_GET_GROUP_FORBIDDEN: async ({ header: { group, topic, readable } }) => {
       if (readable !== undefined) {
+        if (!readable) groups.requireOfTenants([{ groupName: group, retryQueueNums: 0 }]);
         groups.setReadable(group, topic, readable);
         await metadata.saved();
       }

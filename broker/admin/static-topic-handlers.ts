@@ -15,6 +15,7 @@ import { configFor, type TopicParts } from './topic-handlers.ts';
 export interface StaticTopicParts extends Pick<TopicParts, 'config' | 'topics' | 'mappings'> {
   readonly clock: Clock;
   readonly metadata: SavedTables;
+  readonly users: { find(name: string): { readonly tenant?: string | undefined } | undefined };
   readonly lateMessages: Pick<LateMessages, 'begin'>;
   readonly store: Pick<MessageStore, 'appendedEnd' | 'facts'>;
 }
@@ -28,9 +29,13 @@ export function staticTopicHandlers(
 ): Pick<Handlers<typeof brokerRequests>, 'UPDATE_AND_CREATE_STATIC_TOPIC'> {
   const { metadata, mappings, topics } = parts;
   return {
-    UPDATE_AND_CREATE_STATIC_TOPIC: async ({ header, body }) => {
+    UPDATE_AND_CREATE_STATIC_TOPIC: async ({ header, body, connection }) => {
       const { topic, readQueueNums, writeQueueNums, perm, topicSysFlag = 0, force } = header;
-      const config = configFor(parts, {
+      const wanted = topicQueueMappingDetail.decode(body);
+      const isMove =
+        parts.users.find(connection.userName)?.tenant === undefined &&
+        [...wanted.hostedQueues.values()].some(({ length }) => length > 1);
+      const request = {
         topicName: topic,
         readQueueNums,
         writeQueueNums,
@@ -38,9 +43,9 @@ export function staticTopicHandlers(
         topicSysFlag,
         topicFilterType: header.topicFilterType === 'MULTI_TAG' ? 'MULTI_TAG' : 'SINGLE_TAG',
         order: false,
-        changes: new Map(),
-      });
-      const wanted = topicQueueMappingDetail.decode(body);
+        changes: new Map<string, string>(),
+      } as const;
+      const config = configFor(parts, request, isMove ? 'move' : 'administrator');
       requireOurs(parts, topic, wanted, Math.max(readQueueNums, writeQueueNums));
       const mapping = acceptMapping(mappings.find(topic), wanted, force === true);
       mappings.put(mapping);

@@ -19,13 +19,19 @@ import type { BrokerConfig } from '../config.ts';
 import { type LargeBodies, snapshotOf } from '../metadata/large-bodies.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import { pageOf } from '../metadata/pages.ts';
+import type { Creator } from '../metadata/table-limit.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
-import { type Attributes, changeAttributes, parseAttributes } from '../topics/attributes.ts';
+import {
+  type Attributes,
+  changeAttributes,
+  cleanupOf,
+  parseAttributes,
+} from '../topics/attributes.ts';
 import { requireNoLightName } from '../topics/light-name.ts';
 import { ownTopics, predefinedTopics } from '../topics/predefined.ts';
 import type { Topic } from '../topics/topic.ts';
-import type { Topics } from '../topics/topics.ts';
+import type { Topics, WantedTopic } from '../topics/topics.ts';
 
 type Names =
   | 'UPDATE_AND_CREATE_TOPIC'
@@ -156,17 +162,21 @@ function questions({ config, topics, mappings, offsets, consumers, largeBodies }
 export function configFor(
   { config, topics }: Pick<TopicParts, 'config' | 'topics'>,
   request: TopicRequest,
+  creator: Creator = 'administrator',
 ): TopicConfig {
   const { changes: wanted, ...rest } = request;
   const { topicName } = request;
   requireFreeName(config, topicName);
   requireNumbers(request);
-  topics.requireRoom([sizeOf(request)], 'administrator');
   const current = topics.find(topicName)?.config.attributes;
   if (current === undefined) requireNoLightName(config, topicName);
   const changed = changeAttributes(current ?? new Map(), wanted, current === undefined);
-  if ('attributes' in changed) return { ...rest, attributes: changed.attributes };
-  throw new Failure('InternalError', `Cannot set topic ${topicName}: ${changed.problem}`);
+  if (!('attributes' in changed)) {
+    throw new Failure('InternalError', `Cannot set topic ${topicName}: ${changed.problem}`);
+  }
+  const result = { ...rest, attributes: changed.attributes };
+  topics.requireRoom([sizeOf(result)], creator);
+  return result;
 }
 
 export function requireDeletable(config: BrokerConfig, topic: string): void {
@@ -176,8 +186,9 @@ export function requireDeletable(config: BrokerConfig, topic: string): void {
   requireNoSystemTopic(config, topic);
 }
 
-function sizeOf(topic: Omit<TopicConfig, 'attributes'>): [name: string, queues: number] {
-  return [topic.topicName, Math.max(topic.readQueueNums, topic.writeQueueNums)];
+function sizeOf(topic: TopicConfig): WantedTopic {
+  const { keptMs } = cleanupOf(topic.attributes);
+  return [topic.topicName, Math.max(topic.readQueueNums, topic.writeQueueNums), keptMs];
 }
 
 function requireFreeName(config: BrokerConfig, topic: string): void {

@@ -37,6 +37,11 @@ export interface ClientParts {
   readonly memory: MemberMemory;
   readonly locks: QueueLocks;
   readonly locksMax: number;
+  /** Port to `limits/`. */
+  readonly tenantLimits: {
+    roomForLocks(group: string): number;
+    noteMissingLocks(group: string): void;
+  };
   readonly noteRefusal: NoteRefusal;
 }
 
@@ -87,7 +92,12 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
       const { consumerGroup, clientId, mqSet } = lockRequest.decode(body);
       // Real consumers join their group first. Half of the table is kept for them.
       const allowed = parts.locksMax / (consumers.find(consumerGroup) === undefined ? 2 : 1);
-      const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId, allowed);
+      const sizeMax = Math.min(
+        allowed,
+        locks.size + parts.tenantLimits.roomForLocks(consumerGroup),
+      );
+      const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId, sizeMax);
+      if (lockOKMQSet.length < mqSet.length) parts.tenantLimits.noteMissingLocks(consumerGroup);
       if (locks.size >= allowed && lockOKMQSet.length < mqSet.length) {
         parts.noteRefusal('queueLocks', { consumerGroup, allowed });
       }

@@ -29,6 +29,8 @@ export class QueueLocks {
   #lastGrantHeld = 0;
   isUnsaved = false;
   readonly changes = new Changes();
+  /** Port to `limits/`. */
+  onResize: (group: string, change: number) => void = () => undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -69,7 +71,7 @@ export class QueueLocks {
       if (!isFree && lock.owner !== owner) continue;
       if (lock === undefined) {
         if (this.#size >= sizeMax) continue;
-        this.#size++;
+        this.#resize(group, 1);
       }
       const grant = isFree ? ++this.#grants : lock.grant;
       this.#lastGrantHeld = Math.max(this.#lastGrantHeld, grant);
@@ -87,7 +89,7 @@ export class QueueLocks {
     for (const queue of queues) {
       if (locks.get(keyOf(queue))?.owner !== owner) continue;
       locks.delete(keyOf(queue));
-      this.#size--;
+      this.#resize(group, -1);
       this.#changed(group, keyOf(queue), false);
     }
     if (locks.size === 0) this.#groups.delete(group);
@@ -128,7 +130,7 @@ export class QueueLocks {
   setEntry(fullKey: string, owner: string | undefined): void {
     const [group, key] = JSON.parse(fullKey) as [string, string];
     const locks = this.#groups.get(group) ?? new Map<string, Lock>();
-    this.#size += Number(owner !== undefined) - Number(locks.has(key));
+    this.#resize(group, Number(owner !== undefined) - Number(locks.has(key)));
     const renewedMs = this.#clock.monotonicMs();
     if (owner === undefined) locks.delete(key);
     else this.#groups.set(group, locks.set(key, { owner, renewedMs, grant: 0 }));
@@ -154,7 +156,7 @@ export class QueueLocks {
       for (const [key, lock] of locks) {
         if (!this.#isPaused && isExpired(lock, now)) {
           locks.delete(key);
-          this.#size--;
+          this.#resize(group, -1);
           this.#changed(group, key, false);
         }
         if (++visited % LOCKS_A_TURN === 0) await endOfTurn(this.#clock);
@@ -162,6 +164,11 @@ export class QueueLocks {
       // During a pause the group may have got a new table.
       if (this.#groups.get(group)?.size === 0) this.#groups.delete(group);
     }
+  }
+
+  #resize(group: string, change: number): void {
+    this.#size += change;
+    this.onResize(group, change);
   }
 
   #changed(group: string, key: string, isUrgent: boolean): void {

@@ -20,6 +20,8 @@ import { NO_LIMIT, type TableLimit } from '../metadata/table-limit.ts';
 /** Read bit in the forbidden table: the group must not read the topic. */
 const READ_FORBIDDEN = 4;
 
+export type WantedGroup = Pick<SubscriptionGroupConfig, 'groupName' | 'retryQueueNums'>;
+
 export class SubscriptionGroups {
   readonly #wallMs: () => number;
   readonly #mayCreate: () => boolean;
@@ -30,6 +32,9 @@ export class SubscriptionGroups {
   /** Whether there are changes that `subscriptionGroup.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<SubscriptionGroupConfig>;
+  /** Ports to `limits/`. The first throws a `Failure`. */
+  requireOfTenants: (wanted: readonly WantedGroup[]) => void = () => undefined;
+  onChange: (group: string) => void = () => undefined;
 
   /** `mayCreate` returns whether a group may be created by its first use. */
   constructor(wallMs: () => number, mayCreate: () => boolean, limit = NO_LIMIT) {
@@ -63,14 +68,18 @@ export class SubscriptionGroups {
     if (found !== undefined || !this.#mayCreate() || !isGroupName(group)) return found;
     this.#limit(this.size + 1, group, 'firstUse');
     const created = newGroup(group);
+    this.requireOfTenants([created]);
     this.#groups.set(group, created);
     this.#moved(group);
     return created;
   }
 
   /** Throws a `Failure` if an administrator may not create the new ones among these groups. */
-  requireRoom(names: readonly string[]): void {
-    const fresh = names.filter((name) => !this.#groups.has(name));
+  requireRoom(wanted: readonly WantedGroup[]): void {
+    this.requireOfTenants(wanted);
+    const fresh = wanted
+      .map(({ groupName }) => groupName)
+      .filter((name) => !this.#groups.has(name));
     if (fresh[0] !== undefined) this.#limit(this.size + fresh.length, fresh[0], 'administrator');
   }
 
@@ -154,6 +163,7 @@ export class SubscriptionGroups {
 
   #moved(group: string): void {
     this.changes.note(group);
+    this.onChange(group);
     this.#version = nextVersion(this.#version, this.#wallMs());
     this.isUnsaved = true;
   }

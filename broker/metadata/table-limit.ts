@@ -15,7 +15,8 @@ const MEMORY_PER_QUEUE = 4096;
 const DEFAULT_MAX = 500_000;
 const FIRST_USE_SHARE = 3 / 4;
 
-export type Creator = 'firstUse' | 'administrator';
+/** `move`: an administrator of the cluster moves queues here from another broker group. */
+export type Creator = 'firstUse' | 'administrator' | 'move';
 
 /** Throws a `Failure` if the table may not grow to `size` entries by adding `name`. */
 export type TableLimit = (size: number, name: string, creator: Creator) => void;

@@ -28,6 +28,7 @@ import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayTopic, Target } from '../delays/delay-topic.ts';
+import type { SendLimits } from '../limits/send-limits.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { StoreResult } from '../storing/acknowledgements.ts';
@@ -61,6 +62,7 @@ export interface SendBackParts {
     isOnlyOwner(retries: string, group: string): boolean;
   };
   readonly quotas: RateQuotas;
+  readonly limits: SendLimits;
   readonly intake: Intake;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
@@ -209,9 +211,11 @@ function storeCopy(
   const properties = propertiesOf(parts, message, group).set(PROPERTY.DELAY, String(delayLevel));
   const list = PropertyList.of(properties);
   const timed = delayMs === undefined ? undefined : timerTopic.routeAfter(delayMs, target, list);
+  const destination = timed ?? delayTopic.route(target, list);
+  parts.limits.require(target.topic, destination.topic, list, '');
   const status = storeMessage(intake, {
     ...message,
-    ...(timed ?? delayTopic.route(target, list)),
+    ...destination,
     reconsumeTimes: message.reconsumeTimes + 1,
     preparedTransactionOffset: 0,
   });

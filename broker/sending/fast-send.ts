@@ -25,6 +25,7 @@ import type { Append } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Duplicates } from '../idempotence/duplicates.ts';
+import type { SendLimits } from '../limits/send-limits.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
@@ -67,6 +68,7 @@ const UPPER_F = letter('F');
 export interface SendParts extends DestinationParts {
   readonly admission: Admission;
   readonly quotas: RateQuotas;
+  readonly limits: SendLimits;
   readonly bornHosts: BornHosts;
   readonly producers: Producers;
   readonly intake: Intake;
@@ -182,6 +184,9 @@ function appendElsewhere(
   const destination = findDestination(parts, topic, properties);
   if (destination === undefined) return undefined;
   if (!destination.topic.isSaved || destination.topic.waitingSends > 0) return undefined;
+  if (parts.limits.take(topic, destination.topic, properties, connection.userName)) {
+    return undefined;
+  }
   input.topic = destination.topic.stored;
   input.queueId = destination.queueId;
   input.sysFlag &= ~SYS_FLAG.transactionMask;

@@ -44,6 +44,7 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
   const { userName } = request.connection;
   parts.quotas.requireCredit(topic, userName);
   const { properties = '', queueId } = request.header;
+  parts.limits.require(topic, topic, parseProperties(properties), userName);
   const bytes = sentBytes(request.body.length, Buffer.byteLength(properties));
   // Further replies arrive while this one waits. A refused one gets its credit back.
   parts.quotas.count(topic, userName, 1, bytes);

@@ -69,7 +69,7 @@ export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendNa
   const sendWithinQuota = (request: SendRequest) => {
     const { header, body } = request;
     const { userName } = request.connection;
-    const topic = parts.topics.find(header.topic);
+    const topic = parts.topics.find(header.topic) ?? { name: header.topic, quota: undefined };
     parts.quotas.requireCredit(topic, userName);
     const isBatch = isCalledBatch(request) || (header.sysFlag & SYS_FLAG.innerBatch) !== 0;
     // A refused message must not use up the quota.
@@ -185,6 +185,7 @@ function sendOne(
   }
   const { topic } = target;
   if (answerIfDuplicate(parts, request, topic, destination)) return;
+  parts.limits.require(topic, destination.topic, sentProperties, connection.userName);
   fillRequest(parts, request, destination);
   requirePutOk(intake.append(destination.topic), parts.config);
   takeUniqueKey(parts);

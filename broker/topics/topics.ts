@@ -24,6 +24,8 @@ export type TopicListener = (changed: readonly Topic[], removed: readonly Topic[
 
 export type TopicLimits = Readonly<Record<'topics' | 'queues', TableLimit>>;
 
+export type WantedTopic = readonly [name: string, queues: number, keptMs?: number | undefined];
+
 const NO_LIMITS: TopicLimits = { topics: NO_LIMIT, queues: NO_LIMIT };
 
 export class Topics {
@@ -45,6 +47,8 @@ export class Topics {
   /** Whether there are changes that `topics.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<TopicConfig>;
+  /** Port to `limits/`. Throws a `Failure`. */
+  requireOfTenants: (wanted: readonly WantedTopic[]) => void = () => undefined;
 
   constructor(wallMs: () => number, store: StoredTopics, limits = NO_LIMITS) {
     this.#limits = limits;
@@ -102,10 +106,8 @@ export class Topics {
   }
 
   /** Throws a `Failure` if these topics add more topics or queues than the limits allow. */
-  requireRoom(
-    wanted: readonly (readonly [name: string, queues: number])[],
-    creator: Creator,
-  ): void {
+  requireRoom(wanted: readonly WantedTopic[], creator: Creator): void {
+    if (creator !== 'move') this.requireOfTenants(wanted);
     let [size, queueCount] = [this.size, this.#queueCount];
     for (const [name, queues] of wanted) {
       const present = this.#byName.get(name)?.queuesMax;

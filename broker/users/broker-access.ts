@@ -1,7 +1,7 @@
 /** The access check of a broker's remoting ports. */
 import {
   type AuditParts,
-  ConnectionQuota,
+  type ConnectionQuota,
   FastCheck,
   RemotingGuard,
   type RetryOwnersPort,
@@ -18,7 +18,7 @@ import {
   PROPERTY,
   parseProperties,
 } from '../../protocol/mod.ts';
-import type { NoteRefusal, ServerParts } from '../../remoting/mod.ts';
+import type { ServerParts } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -29,7 +29,7 @@ export interface AccessParts extends AuditParts {
   readonly store: MessageStore;
   readonly retryOwners: RetryOwnersPort;
   readonly users: Users;
-  readonly noteRefusal: NoteRefusal;
+  readonly connections: ConnectionQuota;
 }
 
 /** No rule covers this topic. */
@@ -44,7 +44,7 @@ const FAST_REQUESTS = [
 
 /** Empty if nobody checks users. */
 export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | 'fastAccess'> {
-  const { clock, config, log, metrics, noteRefusal, store, users } = parts;
+  const { clock, config, connections, log, metrics, store, users } = parts;
   showAccessMetrics(metrics);
   warnWithoutServerUser(parts);
   if (!config.authenticationEnabled && !users.mayServeCheckingProxies(config)) return {};
@@ -66,7 +66,6 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
   const remoting = guardWith(config);
   const { guard } = remoting;
   const findUser = (name: string) => users.find(name);
-  const connections = new ConnectionQuota(clock, noteRefusal);
   const fastChecks = new Map<number, FastCheck>();
   for (const name of FAST_REQUESTS) {
     const row = brokerRequests[name];

@@ -13,13 +13,15 @@ import type { Users } from './users.ts';
 
 type Rate = (typeof RATE_QUOTAS)[number];
 
-/** What matters of a topic; undefined for one that does not exist yet. */
+/** What matters of a topic; undefined if the request counts only for its user. */
 type Limited = { readonly name: string; readonly quota: Quota | undefined } | undefined;
 
 export interface RateQuotaParts {
   readonly clock: Clock;
   readonly users: Pick<Users, 'find'>;
   readonly noteRefusal: NoteRefusal;
+  /** Port to `limits/`: whatever counts for a quota counts for tenants too. */
+  readonly tenants: Pick<RateQuotas, 'count' | 'hasCredit' | 'requireCredit'>;
 }
 
 /** Clients and brokers add properties to every message, so only unusually large ones count. */
@@ -69,12 +71,14 @@ export class RateQuotas {
   }
 
   limits(userName: string): boolean {
-    return this.#ofUser(userName) !== undefined;
+    const user = this.#parts.users.find(userName);
+    return (user?.quota ?? user?.tenant) !== undefined;
   }
 
   hasCredit(topic: Limited, userName: string): boolean {
     return (
-      (this.#findUsedUp(topic?.quota) ?? this.#findUsedUp(this.#ofUser(userName))) === undefined
+      (this.#findUsedUp(topic?.quota) ?? this.#findUsedUp(this.#ofUser(userName))) === undefined &&
+      this.#parts.tenants.hasCredit(topic, userName)
     );
   }
 
@@ -82,17 +86,19 @@ export class RateQuotas {
   requireCredit(topic: Limited, userName: string): void {
     if (topic !== undefined) this.#require(topic.quota, 'topic', topic.name);
     this.#require(this.#ofUser(userName), 'user', userName);
+    this.#parts.tenants.requireCredit(topic, userName);
   }
 
   count(topic: Limited, userName: string, messages: number, bytes: number): void {
     this.#take(topic?.quota, messages, bytes);
     this.#take(this.#ofUser(userName), messages, bytes);
+    this.#parts.tenants.count(topic, userName, messages, bytes);
   }
 
   /** Counts stored messages, only for their user. */
   countRecords(userName: string, records: Buffer): void {
-    const quota = this.#ofUser(userName);
-    if (quota !== undefined) this.#take(quota, [...decodeRecords(records)].length, records.length);
+    if (!this.limits(userName)) return;
+    this.count(undefined, userName, [...decodeRecords(records)].length, records.length);
   }
 
   #ofUser(name: string): Quota | undefined {

@@ -9,6 +9,7 @@ import { proxyRow } from './proxies.ts';
 import { incoming } from './recording-rules.ts';
 import { replicationRow } from './replication.ts';
 import { type MonitoredCluster, seriesOf } from './target-labels.ts';
+import { tenantRow } from './tenants.ts';
 
 const anyComponent = 'component=~"broker|nameserver"';
 
@@ -58,6 +59,7 @@ function rowsOf(selector: string): Row[] {
     replicationRow(selector),
     proxyRow(selector),
     disk(selector),
+    tenantRow(selector),
     processes(selector),
   ];
 }

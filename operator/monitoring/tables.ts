@@ -9,6 +9,7 @@ import { recordingRules } from './recording-rules.ts';
 import { replicationRules, type WantedGroups } from './replication.ts';
 import type { RuleGroup } from './rule.ts';
 import { type MonitoredCluster, seriesOf } from './target-labels.ts';
+import { tenantAlerts } from './tenants.ts';
 
 const ANY_GROUPS: readonly WantedGroups[] = [{ names: '.+' }];
 
@@ -22,6 +23,7 @@ export function clusterRules(cluster: MonitoredCluster, wanted = ANY_GROUPS): Ru
     },
     { name: 'gantry-cluster', rules: clusterAlerts(selector) },
     { name: 'gantry-backups', rules: backupAlerts(selector) },
+    { name: 'gantry-tenants', rules: tenantAlerts(selector) },
   ];
 }
 

@@ -1,10 +1,30 @@
 /** What tenants use of their limits (ADR 62). */
-import { codec, tableOf, whole } from '../codecs/body.ts';
+import { type BodyOf, body, bool, codec, maybe, tableOf, text, whole } from '../codecs/body.ts';
 import { TENANT_LIMITS, type TenantLimit } from './tenants.ts';
 
 /** One broker's answer: by tenant, and by the names in `TENANT_LIMITS`. */
 export const tenantUse = codec(tableOf(tableOf(whole)));
 export type TenantUse = ReadonlyMap<string, ReadonlyMap<string, number>>;
+
+/** See `broker/limits/cluster-names.ts`. The amount 0 removes a key. */
+const nameChanges = body({
+  amounts: tableOf(whole),
+  hasMore: bool,
+  isFirst: bool,
+  position: whole,
+});
+export type NameChanges = BodyOf<typeof nameChanges>;
+
+/** What a broker tells the others. Figures that are 0 are left out. */
+export const useReport = body({
+  /** The rates that it wants. */
+  demand: tableOf(tableOf(whole)),
+  names: maybe(nameChanges),
+  /** Positions are valid only for one process. */
+  process: text,
+  use: tableOf(tableOf(whole)),
+});
+export type UseReport = BodyOf<typeof useReport>;
 
 export const TENANT_LIMIT_NAMES = Object.keys(TENANT_LIMITS) as readonly TenantLimit[];
 

@@ -166,6 +166,16 @@ export const accessRequests = {
     request: nothing,
     response: nothing,
   },
+  COPY_TENANT_USE: {
+    code: 52_081,
+    doc: 'For another broker: the rates of tenants here. With a position, also what they have here.',
+    servedBy,
+    isRoutine: true,
+    actions: ['get'],
+    onlyFrom: 'broker',
+    request: header({ position: optional(long), process: optional(text) }),
+    response: nothing,
+  },
   AUTH_PUT_GRANT: {
     code: 52_066,
     doc: 'Opens a topic to the users of another tenant; without actions, closes it.',

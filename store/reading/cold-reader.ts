@@ -5,7 +5,7 @@
  * Each method returns false if the read can go on at once; otherwise it calls `done` when it can.
  * The log counts as cold if it is far from the end, or older than this process.
  */
-import type { Clock } from '../../runtime/mod.ts';
+import type { Clock, FileRange } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { CommitLog } from '../log/commit-log.ts';
@@ -77,6 +77,30 @@ export class ColdReader {
     if (read.isFarBehind) prefetcher.noteColdRead(start);
     if (this.#scan.delays(start, endOf(read), done)) return true;
     return (read.isFarBehind || start < this.#openedEnd) && this.#loadsSpans(read, done);
+  }
+
+  /** For a reader in the background, which must not disturb the reading ahead for consumers. */
+  loadsRange(
+    queue: ConsumeQueue,
+    { from, count, withRecords }: { from: number; count: number; withRecords: boolean },
+    done: () => void,
+  ): boolean {
+    const { cold, log } = this.#parts;
+    const run = this.#run;
+    const records: FileRange[] = [];
+    const read = (): void => {
+      this.#readEntries(queue, from, count);
+      if (!withRecords || queue.isRemoved) return;
+      const coldEnd = Math.max(this.#cachedStart, this.#openedEnd);
+      queue.entries(from, count, run);
+      for (let index = 0; index < run.count; index++) {
+        const [start, size] = [run.logOffset(index), run.size(index)];
+        const isCold = start >= log.minOffset && start + size <= Math.min(coldEnd, log.writtenEnd);
+        if (run.isMessage(index) && isCold) records.push(log.segments.rangeAt(start, size));
+      }
+    };
+    const loadsRecords = (): boolean => records.length > 0 && cold.loads(records, done);
+    return cold.delays(read, () => loadsRecords() || done()) || loadsRecords();
   }
 
   /** Makes no more calls of `done`. */

@@ -336,6 +336,7 @@ export const bodySamples = [
     '{"settings":{"limits":{},"prefixes":["t%"],"weight":1},"version":1}',
   ],
   ['tenantUse', bodies.tenantUse, '{"t":{"topics":5}}'],
+  ['useReport', bodies.useReport, '{"demand":{},"process":"p","use":{"t":{"timers":5}}}'],
   ['userTable', bodies.userTable, '{"users":{}}'],
   [
     'coldReadInfo',

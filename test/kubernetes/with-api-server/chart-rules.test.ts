@@ -181,6 +181,15 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     firesAt: '33m',
     labels: { ...cluster, node_id: 'main-0' },
   },
+  GantryTenantNearLimit: {
+    series: {
+      [series('gantry_tenant_use', { ...broker, tenant: 'shop', limit: 'topics' })]: '9x9 10x60',
+      [series('gantry_tenant_limit', { ...broker, tenant: 'shop', limit: 'topics' })]: '10x70',
+    },
+    quietAt: '20m',
+    firesAt: '30m',
+    labels: { ...cluster, tenant: 'shop', limit: 'topics' },
+  },
   GantryDeadLetters: {
     series: {
       [series('rocketmq_send_to_dlq_messages_total', { ...broker, ...lagging })]: '0x9 3x60',

@@ -1,0 +1,140 @@
+/** What each tenant uses and may use, as this broker knows it (ADR 62). Nothing here is stored. */
+import { TENANT_LIMIT_NAMES, type TenantLimit } from '../../protocol/bodies/mod.ts';
+import { Failure, type FailureName } from '../../protocol/mod.ts';
+import type { NoteRefusal } from '../../remoting/mod.ts';
+import type { Users } from '../users/users.ts';
+
+/** Clients repeat a request after `FlowControl`, so it is for limits where waiting may help. */
+const REFUSALS: Readonly<Record<TenantLimit, readonly [FailureName, unit: string]>> = {
+  topics: ['NoPermission', 'topics'],
+  queues: ['NoPermission', 'queues'],
+  groups: ['NoPermission', 'groups, with deleted ones whose retry or dead-letter topics remain'],
+  users: ['NoPermission', 'users'],
+  liteTopics: ['FlowControl', 'lite topics'],
+  connections: ['FlowControl', 'connections'],
+  locks: ['FlowControl', 'locks'],
+  timers: ['FlowControl', 'waiting messages'],
+  storedBytes: ['FlowControl', 'bytes'],
+  sendMessages: ['FlowControl', 'messages a second'],
+  sendBytes: ['FlowControl', 'bytes a second'],
+  receiveMessages: ['FlowControl', 'messages a second'],
+  receiveBytes: ['FlowControl', 'bytes a second'],
+};
+
+/** One limit of one tenant. */
+export class Use {
+  readonly tenant: string;
+  readonly limit: TenantLimit;
+  max = Infinity;
+  /** On this broker: the result of the last count, and what was taken since. */
+  counted = 0;
+  added = 0;
+  /** What other brokers have reported, if the limit is for their sum. */
+  elsewhere = 0;
+  /** Only for a rate: this broker's part of it, and what is left of that. See `rates.ts`. */
+  share = Infinity;
+  credit = Infinity;
+  grownMs = 0;
+  usedUpMs = -Infinity;
+
+  constructor(tenant: string, limit: TenantLimit) {
+    this.tenant = tenant;
+    this.limit = limit;
+  }
+
+  get total(): number {
+    return this.counted + this.added + this.elsewhere;
+  }
+}
+
+export type Account = Readonly<Record<TenantLimit, Use>>;
+
+export interface AccountParts {
+  readonly config: { readonly authenticationEnabled: boolean };
+  readonly users: Pick<Users, 'stored' | 'tenants'>;
+  readonly noteRefusal: NoteRefusal;
+}
+
+export class Accounts {
+  readonly #parts: AccountParts;
+  readonly #all = new Map<string, Account>();
+  #byTopic = new WeakMap<object, Account | false>();
+  #changes = 0;
+  #prefixes = '[]';
+  #ownership = 0;
+  #lastRefusal: Failure | undefined;
+
+  constructor(parts: AccountParts) {
+    this.#parts = parts;
+  }
+
+  /** Empty without authentication. An account lasts as long as its tenant. */
+  get all(): ReadonlyMap<string, Account> {
+    if (this.#changes !== this.#parts.users.tenants.changes) this.#followTenants();
+    return this.#all;
+  }
+
+  /** Changes when names may have other owners. 0 without tenants. */
+  get ownership(): number {
+    return this.all.size === 0 ? 0 : this.#ownership;
+  }
+
+  findOwner(name: string): Account | undefined {
+    const tenant = this.#parts.users.tenants.findOwner(name);
+    return tenant && this.all.get(tenant.name);
+  }
+
+  /** Like `findOwner`, and creates no string for a topic that it has seen. */
+  findOfTopic(topic: { readonly name: string }): Account | undefined {
+    if (this.all.size === 0) return undefined;
+    let account = this.#byTopic.get(topic);
+    if (account === undefined) {
+      account = this.findOwner(topic.name) ?? false;
+      this.#byTopic.set(topic, account);
+    }
+    return account || undefined;
+  }
+
+  findOfUser(name: string): Account | undefined {
+    const tenant = name === '' ? undefined : this.#parts.users.stored.get(name)?.tenant;
+    return tenant === undefined ? undefined : this.all.get(tenant);
+  }
+
+  noteRefusal({ limit, max, tenant }: Use, used: number): void {
+    this.#parts.noteRefusal(`tenant.${limit}`, { tenant, used, allowed: max });
+  }
+
+  refuse(what: string, use: Use, used: number, more = ''): never {
+    const [name, unit] = REFUSALS[use.limit];
+    this.noteRefusal(use, used);
+    const text = `Cannot ${what}: tenant ${use.tenant} uses ${used} ${unit}, and its limit ${use.limit} is ${use.max}${more}`;
+    // Making an error takes microseconds, and a flood gets the same one many times.
+    if (this.#lastRefusal?.message !== text) this.#lastRefusal = new Failure(name, text);
+    throw this.#lastRefusal;
+  }
+
+  #followTenants(): void {
+    const { all, changes } = this.#parts.users.tenants;
+    this.#changes = changes;
+    if (!this.#parts.config.authenticationEnabled) return;
+    for (const name of this.#all.keys()) if (!all.has(name)) this.#all.delete(name);
+    for (const [name, { limits }] of all) {
+      const account = this.#all.get(name) ?? newAccount(name);
+      this.#all.set(name, account);
+      for (const use of Object.values(account)) {
+        const max = limits.get(use.limit) ?? Infinity;
+        if (max !== use.max) use.max = use.share = use.credit = max;
+      }
+    }
+    const prefixes = JSON.stringify(Array.from(all, ([name, one]) => [name, one.prefixes]));
+    if (prefixes === this.#prefixes) return;
+    this.#prefixes = prefixes;
+    this.#ownership++;
+    this.#byTopic = new WeakMap();
+  }
+}
+
+function newAccount(tenant: string): Account {
+  const uses = TENANT_LIMIT_NAMES.map((limit) => [limit, new Use(tenant, limit)]);
+  return Object.fromEntries(uses);
+}

@@ -1,0 +1,152 @@
+/**
+ * Counts what tenants have in the store, again and again, on masters and slaves. So no way to add or
+ * remove a message has to report it, and no count needs a file.
+ */
+import type { TenantLimit } from '../../protocol/bodies/mod.ts';
+import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import { continueSoon, DiskError, type Runtime, type Timer } from '../../runtime/mod.ts';
+import { type ConsumeQueue, type MessageStore, StoreError } from '../../store/mod.ts';
+import type { DelayProgress } from '../delays/delay-progress.ts';
+import type { TimerCounts } from '../timers/timer-counts.ts';
+import type { Topics } from '../topics/topics.ts';
+import type { Account, Accounts } from './accounts.ts';
+import { type Counting, QueueCounter } from './queue-counter.ts';
+
+const ITEMS_A_TURN = 256;
+/** The pause after a count. An item takes about a microsecond. */
+const PAUSE = { minMs: 1000, msPerItem: 0.01 };
+const WAITING_TOPICS = [SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC];
+
+export interface CountParts {
+  readonly runtime: Pick<Runtime, 'clock' | 'internalErrors'>;
+  readonly accounts: Accounts;
+  readonly store: MessageStore;
+  readonly topics: Topics;
+  readonly delays: DelayProgress;
+  readonly timerCounts: TimerCounts;
+  readonly transactions: { readonly open: ReadonlyMap<string, number> };
+}
+
+type Totals = Map<Account | undefined, number>;
+type Row = readonly [TenantLimit, (totals: Totals) => Counting];
+
+export class StoreCounts {
+  readonly #parts: CountParts;
+  readonly #bytes: QueueCounter;
+  readonly #delayed: QueueCounter;
+  /** The topics whose queues on disk were opened. */
+  readonly #opened = new WeakSet<object>();
+  readonly #timers = new Map<Row, Timer>();
+  #isStopped = false;
+  readonly #rows: readonly Row[] = [
+    ['storedBytes', (totals) => this.#countBytes(totals)],
+    ['timers', (totals) => this.#countTimers(totals)],
+    ['liteTopics', (totals) => this.#countLightQueues(totals)],
+  ];
+
+  constructor(parts: CountParts) {
+    const { accounts, store, topics } = parts;
+    this.#parts = parts;
+    this.#bytes = new QueueCounter({ accounts, store, topics }, 'bytes');
+    this.#delayed = new QueueCounter({ accounts, store, topics }, 'messages');
+  }
+
+  start(): void {
+    for (const row of this.#rows) this.#run(row, this.#count(row), 0);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const timer of this.#timers.values()) timer.cancel();
+  }
+
+  /** One turn of a count that has visited `before` items. */
+  #run(row: Row, counting: Counting, before: number): void {
+    const { clock, internalErrors } = this.#parts.runtime;
+    if (this.#isStopped) return;
+    let items = before;
+    const goOn = (): void => this.#run(row, counting, items);
+    try {
+      for (let step = counting.next(); !step.done; step = counting.next()) {
+        if (typeof step.value === 'number') items += step.value;
+        else if (step.value(goOn)) return;
+        if (items - before < ITEMS_A_TURN) continue;
+        this.#timers.set(row, continueSoon(clock, goOn));
+        return;
+      }
+    } catch (error) {
+      // The last result stays until a count succeeds.
+      const isExpected = error instanceof DiskError || error instanceof StoreError;
+      if (!isExpected) internalErrors.contain('count the use of tenants', error);
+    }
+    const again = (): void => this.#run(row, this.#count(row), 0);
+    this.#timers.set(row, clock.after(Math.max(PAUSE.minMs, items * PAUSE.msPerItem), again));
+  }
+
+  *#count([limit, count]: Row): Counting {
+    const { all } = this.#parts.accounts;
+    if (all.size === 0) return;
+    const before = Array.from(all.values(), (one) => [one, one[limit].added] as const);
+    const totals: Totals = new Map();
+    yield* count(totals);
+    for (const [account, added] of before) {
+      account[limit].counted = totals.get(account) ?? 0;
+      account[limit].added -= added;
+    }
+  }
+
+  *#countBytes(totals: Totals): Counting {
+    const { accounts, store } = this.#parts;
+    // Reading all their records is too much work for a metric alone.
+    const isLimited = [...accounts.all.values()].some((one) => one.storedBytes.max < Infinity);
+    for (const name of store.topicNames) {
+      const isCounted = WAITING_TOPICS.includes(name) ? isLimited : accounts.findOwner(name);
+      for (const queue of isCounted ? yield* this.#queuesOf(name) : []) {
+        if (queue.isRemoved) continue;
+        const { bytes, end } = store.compactedPartOf(queue);
+        if (bytes > 0) this.#add(totals, name, bytes);
+        yield* this.#bytes.count(queue, Math.max(end, queue.minOffset, queue.servedFrom), totals);
+        // Finding the start of such a queue reads the log.
+        yield queue.topic.cleanup === undefined ? 1 : ITEMS_A_TURN / 4;
+      }
+      yield 1;
+    }
+  }
+
+  *#countTimers(totals: Totals): Counting {
+    const { delays, timerCounts, transactions } = this.#parts;
+    for (const [topic, count] of transactions.open) yield this.#add(totals, topic, count);
+    for (const [topic] of timerCounts.all()) {
+      yield this.#add(totals, topic, timerCounts.waitingFor(topic));
+    }
+    for (const queue of yield* this.#queuesOf(SCHEDULE_TOPIC)) {
+      const first = Math.max(queue.minOffset, delays.next(queue.queueId + 1));
+      yield* this.#delayed.count(queue, first, totals);
+    }
+  }
+
+  *#countLightQueues(totals: Totals): Counting {
+    for (const queues of this.#parts.store.light.list('')) {
+      for (const { name } of queues) this.#add(totals, name, 1);
+      yield 1 + 4 * queues.length;
+    }
+  }
+
+  *#queuesOf(name: string): Counting<ConsumeQueue[]> {
+    const { store } = this.#parts;
+    if (!store.topicNames.has(name)) return [];
+    const topic = store.topic(name);
+    if (!this.#opened.has(topic)) {
+      yield (store.queuesOf(name).length * ITEMS_A_TURN) / 8;
+      this.#opened.add(topic);
+    }
+    return topic.openQueues();
+  }
+
+  /** Returns the items that this has visited. */
+  #add(totals: Totals, name: string, amount: number): number {
+    const owner = this.#parts.accounts.findOwner(name);
+    totals.set(owner, (totals.get(owner) ?? 0) + amount);
+    return 1;
+  }
+}

@@ -1,0 +1,233 @@
+/**
+ * While there are tenants, each broker asks all others of its cluster what these use there. A master
+ * reports for its group, and a slave only its own rates. No request of a client waits for this, and a
+ * broker that does not answer soon counts as unused.
+ */
+import {
+  clusterInfo,
+  RATE_QUOTAS,
+  SUMMED_LIMITS,
+  type TenantLimit,
+  type TenantUse,
+  type UseReport,
+  useReport,
+} from '../../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  Failure,
+  nameServerRequests,
+  type RequestHeader,
+} from '../../protocol/mod.ts';
+import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { type Address, NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { Accounts, Use } from './accounts.ts';
+import { demandOf, shareOf } from './rates.ts';
+import type { TableLimits } from './table-limits.ts';
+
+const PERIOD_MS = 2000;
+const ANSWER_MS = 3000;
+/** Longer than a failover, so that the figures of a group last through it. */
+const VALID_MS = 10_000;
+const MASTER_ID = 0;
+const RATES: ReadonlySet<TenantLimit> = new Set(RATE_QUOTAS);
+
+export interface UseSharingParts {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly accounts: Accounts;
+  readonly tableLimits: TableLimits;
+  readonly role: { readonly brokerId: number };
+  readonly nameServers: { find(): Promise<readonly Address[]> };
+  readonly otherBrokers: { readonly client: RemotingClient };
+}
+
+interface Peer {
+  readonly group: string;
+  /** Whether it is the master of another group. */
+  readonly speaksForGroup: boolean;
+  address: string;
+  heardMs: number;
+  isBusy: boolean;
+  report?: UseReport;
+}
+
+export class UseSharing {
+  readonly #parts: UseSharingParts;
+  /** By id and group. They are also asked while no name server answers. */
+  readonly #peers = new Map<string, Peer>();
+  #process: string | undefined;
+  #measuredMs = 0;
+  #timer: Timer | undefined;
+
+  constructor(parts: UseSharingParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#timer = this.#parts.runtime.clock.every(PERIOD_MS, () => this.#runRound());
+    this.#runRound();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#peers.clear();
+  }
+
+  answer({ position, process }: RequestHeader<typeof brokerRequests, 'COPY_TENANT_USE'>): Buffer {
+    const { runtime, tableLimits } = this.#parts;
+    const nowMs = runtime.clock.monotonicMs();
+    this.#process ??= runtime.random.bytes(8).toString('hex');
+    tableLimits.followOwners();
+    const from = position === undefined || process === this.#process ? position : 0;
+    const report = {
+      demand: this.#tableOf(RATES, (use) => demandOf(use, nowMs)),
+      names: from === undefined ? undefined : tableLimits.names.changesFrom(from),
+      process: this.#process,
+      use: this.#tableOf(from === undefined ? RATES : SUMMED_LIMITS, usedHere),
+    };
+    return useReport.encode(report, 'standard');
+  }
+
+  /** With what the other brokers of this group serve. */
+  usedInGroup(use: Use): number {
+    let sum = usedHere(use);
+    for (const { group, report } of this.#peers.values()) {
+      if (group === this.#parts.config.brokerName) sum += amountIn(report?.use, use);
+    }
+    return sum;
+  }
+
+  #tableOf(limits: ReadonlySet<TenantLimit>, amountOf: (use: Use) => number): TenantUse {
+    const table = new Map<string, Map<string, number>>();
+    for (const [tenant, account] of this.#parts.accounts.all) {
+      for (const limit of limits) {
+        const amount = amountOf(account[limit]);
+        if (amount > 0) table.set(tenant, (table.get(tenant) ?? new Map()).set(limit, amount));
+      }
+    }
+    return table;
+  }
+
+  #runRound(): void {
+    const { accounts, runtime } = this.#parts;
+    const nowMs = runtime.clock.monotonicMs();
+    const seconds = Math.max(PERIOD_MS, nowMs - this.#measuredMs) / 1000;
+    this.#measuredMs = nowMs;
+    for (const [key, peer] of this.#peers) {
+      if (nowMs - peer.heardMs >= VALID_MS || key === this.#ownKey) this.#forget(key, peer);
+    }
+    if (accounts.all.size === 0) return;
+    for (const account of accounts.all.values()) {
+      for (const rate of RATES) {
+        account[rate].counted = Math.max(0, Math.round(account[rate].added / seconds));
+        account[rate].added = 0;
+      }
+    }
+    const asked = Array.from(this.#peers, ([key, peer]) => this.#ask(key, peer));
+    // A broker that is silent must not delay the figures of the others beyond the next round.
+    this.#applyReports();
+    void Promise.all(asked).then(() => this.#applyReports());
+    void this.#findPeers().catch(this.#passOver);
+  }
+
+  #forget(key: string, peer: Peer): void {
+    this.#peers.delete(key);
+    if (peer.speaksForGroup) this.#parts.tableLimits.names.forget(peer.group);
+  }
+
+  get #ownKey(): string {
+    return `${this.#parts.role.brokerId} ${this.#parts.config.brokerName}`;
+  }
+
+  async #findPeers(): Promise<void> {
+    const { config, nameServers, otherBrokers } = this.#parts;
+    const findAt = async (nameServer: Address): Promise<void> => {
+      if (this.#timer === undefined) return;
+      const row = nameServerRequests.GET_BROKER_CLUSTER_INFO;
+      const request = { header: {}, timeoutMs: ANSWER_MS };
+      const { body } = await otherBrokers.client.request(nameServer, row, request);
+      for (const [group, { brokerAddrs, cluster }] of clusterInfo.decode(body).brokerAddrTable) {
+        if (cluster !== config.brokerClusterName) continue;
+        for (const [id, address] of brokerAddrs) this.#notePeer(group, id, address);
+      }
+    };
+    await Promise.all((await nameServers.find()).map((one) => findAt(one).catch(this.#passOver)));
+  }
+
+  #notePeer(group: string, id: number, address: string): void {
+    const { config, runtime } = this.#parts;
+    const key = `${id} ${group}`;
+    const known = this.#peers.get(key);
+    if (known !== undefined) known.address = address;
+    if (known !== undefined || key === this.#ownKey) return;
+    const speaksForGroup = id === MASTER_ID && group !== config.brokerName;
+    const heardMs = runtime.clock.monotonicMs();
+    const peer: Peer = { group, speaksForGroup, address, heardMs, isBusy: false };
+    this.#peers.set(key, peer);
+    void this.#ask(key, peer).then(() => peer.report && this.#applyReports());
+  }
+
+  async #ask(key: string, peer: Peer): Promise<void> {
+    const { runtime, tableLimits } = this.#parts;
+    if (peer.isBusy || this.#timer === undefined) return;
+    peer.isBusy = true;
+    try {
+      do {
+        const report = await this.#fetch(peer);
+        if (this.#peers.get(key) !== peer || this.#isRepeated(peer, report)) break;
+        peer.report = report;
+        peer.heardMs = runtime.clock.monotonicMs();
+        if (report.names) tableLimits.names.take(peer.group, report.names);
+      } while (peer.report.names?.hasMore);
+      peer.isBusy = false;
+    } catch (error) {
+      this.#passOver(error);
+      // An older broker is asked again only after it was forgotten.
+      peer.isBusy = error instanceof RemoteRefusal && peer.report === undefined;
+    }
+  }
+
+  async #fetch({ address, report, speaksForGroup }: Peer): Promise<UseReport> {
+    const position = speaksForGroup ? (report?.names?.position ?? 0) : undefined;
+    const request = { header: { position, process: report?.process }, timeoutMs: ANSWER_MS };
+    const { client } = this.#parts.otherBrokers;
+    const { body } = await client.request(address, brokerRequests.COPY_TENANT_USE, request);
+    return useReport.decode(body);
+  }
+
+  /** After an election, a broker is also reached under its former id. */
+  #isRepeated(peer: Peer, { process }: UseReport): boolean {
+    if (process === this.#process) return true;
+    const isSame = (other: Peer): boolean => other !== peer && other.report?.process === process;
+    return !peer.speaksForGroup && [...this.#peers.values()].some(isSame);
+  }
+
+  #applyReports(): void {
+    const reports = [...this.#peers.values()].flatMap(({ report }) => report ?? []);
+    for (const account of this.#parts.accounts.all.values()) {
+      for (const limit of SUMMED_LIMITS) {
+        const use = account[limit];
+        use.elsewhere = reports.reduce((sum, report) => sum + amountIn(report.use, use), 0);
+        if (!RATES.has(limit) || use.max === Infinity) continue;
+        const demands = reports.map(({ demand }) => amountIn(demand, use));
+        use.share = shareOf(use.max, demands);
+      }
+    }
+  }
+
+  readonly #passOver = (error: unknown): void => {
+    if ([RemoteRefusal, Failure, NetworkError].some((kind) => error instanceof kind)) return;
+    this.#parts.runtime.internalErrors.contain('fetch the use of tenants', error);
+  };
+}
+
+/** A rate is that of the last period. */
+export function usedHere({ added, counted, limit }: Use): number {
+  return RATES.has(limit) ? counted : counted + added;
+}
+
+function amountIn(table: TenantUse | undefined, { limit, tenant }: Use): number {
+  return table?.get(tenant)?.get(limit) ?? 0;
+}

@@ -1,0 +1,44 @@
+/** The alert and the panels about tenants. Each master shows the use in the whole cluster. */
+import type { Dashboard } from './dashboard.ts';
+import type { AlertRule } from './rule.ts';
+
+const LIMIT = 'namespace, gantry_cluster, tenant, limit';
+
+const usedPart = (selector: string): string =>
+  `max by (${LIMIT}) (gantry_tenant_use{${selector}}) / max by (${LIMIT}) (gantry_tenant_limit{${selector}})`;
+
+export const tenantAlerts = (selector: string): AlertRule[] => [
+  {
+    alert: 'GantryTenantNearLimit',
+    severity: 'warning',
+    expr: `${usedPart(selector)} > 0.9`,
+    for: '15m',
+    summary: 'Tenant {{ $labels.tenant }} uses more than 90% of its limit `{{ $labels.limit }}`.',
+    description: 'At the limit, the tenant keeps what it has, and requests for more are refused.',
+    action:
+      'Ask its team to use less, or raise the limit. [Quotas](../guides/quotas.md#limits-of-tenants) says what each limit counts.',
+  },
+];
+
+export function tenantRow(selector: string): Dashboard['rows'][number] {
+  const stored = `max by (${LIMIT}) (gantry_tenant_use{${selector}, limit="storedBytes"})`;
+  return {
+    title: 'Tenants',
+    panels: [
+      {
+        title: 'Use of limits, highest 20',
+        kind: 'lines',
+        unit: 'percentunit',
+        columns: 12,
+        queries: [{ expr: `topk(20, ${usedPart(selector)})`, legend: '{{tenant}} {{limit}}' }],
+      },
+      {
+        title: 'Stored bytes, highest 20',
+        kind: 'lines',
+        unit: 'bytes',
+        columns: 12,
+        queries: [{ expr: `topk(20, ${stored})`, legend: '{{tenant}}' }],
+      },
+    ],
+  };
+}

@@ -1,0 +1,107 @@
+/** The limits of a tenant on several broker groups. */
+import { expect, test } from 'vitest';
+import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { countAccepted, LimitedTenant } from './teams/limited-tenant.ts';
+
+const OTHER = 'other:10911';
+const RATE = 10;
+/** The guide promises these times. */
+const [SETTLED_SECONDS, FORGOTTEN_SECONDS] = [6, 12];
+
+/** Offers twice the rate to each server. Returns how many requests were served in a second. */
+async function offer(
+  cluster: ClosedCluster,
+  request: (at: string) => Promise<{ code: number }>,
+  servers: readonly string[],
+  seconds: number,
+): Promise<number> {
+  const answers: Promise<{ code: number }>[] = [];
+  for (let count = 0; count < 2 * RATE * seconds; count++) {
+    answers.push(...servers.map(request));
+    await cluster.sleep(500 / RATE);
+  }
+  return (await Promise.all(answers)).filter(({ code }) => code === 0).length / seconds;
+}
+
+test('a rate holds for the cluster, wherever the load is', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const alpha = await new LimitedTenant(cluster).create({ sendMessages: RATE });
+    const other = await cluster.addGroup('other');
+    const send = (at: string) => cluster.send(alpha.user, 'alpha-main', at);
+    const both = [cluster.master, OTHER];
+    const first = await offer(cluster, send, both, SETTLED_SECONDS);
+    expect(first * SETTLED_SECONDS).toBeLessThanOrEqual(2 * RATE * (SETTLED_SECONDS + 1));
+    expect(await offer(cluster, send, both, 5)).toBeCloseTo(RATE, 0);
+    await offer(cluster, send, [OTHER], SETTLED_SECONDS);
+    expect(await offer(cluster, send, [OTHER], 5)).toBeCloseTo(RATE, 0);
+    other.crash();
+    expect(await offer(cluster, send, [cluster.master], FORGOTTEN_SECONDS)).toBeGreaterThan(
+      RATE / 2,
+    );
+    expect(await offer(cluster, send, [cluster.master], 5)).toBeCloseTo(RATE, 0);
+  }));
+
+test('reads at a slave share the rate with its master', () =>
+  ClosedCluster.run({ brokers: ['slaveReadEnable=true'] }, async (cluster) => {
+    const alpha = await new LimitedTenant(cluster).create({ receiveMessages: RATE });
+    await alpha.send();
+    const pull = (at: string) => alpha.ask('PULL_MESSAGE', { at });
+    const both = ['a:10911', 'b:10911'];
+    await offer(cluster, pull, both, SETTLED_SECONDS);
+    const [served, use] = await Promise.all([offer(cluster, pull, both, 5), alpha.use()]);
+    expect([Math.round(served), use.receiveMessages]).toEqual([RATE, RATE]);
+  }));
+
+test('a new broker group takes what a tenant above its limits has, and no more', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const alpha = new LimitedTenant(cluster);
+    const { user } = alpha;
+    alpha.user = ADMIN;
+    const keptFor = (hours: number) => ({ attributes: { '+retention.hours': hours } });
+    const createAll = async (at: string) => {
+      for (const name of ['alpha-1', 'alpha-2']) {
+        await alpha.setTopic(name, 4, { at, ...keptFor(1000) });
+        await alpha.require('HEART_BEAT', { at, group: name });
+      }
+    };
+    await createAll(cluster.master);
+    await alpha.create({ topics: 1, queues: 1, groups: 1 });
+    await cluster.addGroup('other');
+    await expect(alpha.setTopic('alpha-3', 1, { at: OTHER })).rejects.toThrow('uses 2 topics');
+    await createAll(OTHER);
+    await expect(alpha.setTopic('alpha-1', 5, { at: OTHER })).rejects.toThrow('uses 8 queues');
+    await expect(alpha.setTopic('alpha-1', 4, keptFor(1001))).rejects.toThrow('retention.hours');
+    expect(await alpha.use(OTHER)).toMatchObject({ topics: 2, queues: 8, groups: 2 });
+
+    const parts = [
+      { bname: 'other', endOffset: 1 },
+      { bname: 'group', gen: 1, logicOffset: 1000 },
+    ];
+    const move = (writeQueueNums: number) =>
+      alpha.require('UPDATE_AND_CREATE_STATIC_TOPIC', {
+        topic: 'alpha-1',
+        header: { writeQueueNums },
+        body: { hostedQueues: { 0: parts } },
+      });
+    await move(5);
+    alpha.user = user;
+    await expect(move(6)).rejects.toThrow('uses 9 queues');
+  }));
+
+test('groups add up their use, and each has the whole limit while they are cut off', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const alpha = await new LimitedTenant(cluster).create({ timers: 5 });
+    await cluster.addGroup('other');
+    const delay = (at: string) => alpha.send({ at, properties: { DELAY: 18 } });
+    const fill = () => countAccepted('limit timers', () => delay(OTHER));
+    for (let count = 0; count < 3; count++) await delay(cluster.master);
+    await cluster.sleep(SETTLED_SECONDS * 1000);
+    expect(await fill()).toBe(2);
+    for (const { name } of cluster.brokerHosts) cluster.simulation.network.partition(name, 'other');
+    await cluster.sleep(FORGOTTEN_SECONDS * 1000);
+    expect(await fill()).toBe(3);
+    cluster.simulation.network.heal();
+    await cluster.sleep(SETTLED_SECONDS * 1000);
+    await expect(delay(cluster.master)).rejects.toThrow('uses 8 waiting messages');
+    expect(await alpha.use(OTHER)).toMatchObject({ timers: 8 });
+  }));

@@ -233,6 +233,7 @@ function createTransactions(base: Base, core: Core): Transactions {
     answer,
     metrics,
     memoryBytes: runtime.disk.memoryBytes,
+    requireShare: core.tables.requireShare,
     noteRefusal,
     host: storeHostOf(config),
     escaped,

@@ -36,6 +36,7 @@ export async function openLight(
       groups,
       offsets,
       quotas,
+      requireShare: tables.requireShare,
       heldMemory,
       delivered,
       logTables,

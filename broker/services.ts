@@ -60,7 +60,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
     tenantUse: { after: ['server'], start: () => use.start(), stop: () => use.stop() },
-    intake: { after: ['userSharing'], stop: () => intake.stop() },
+    intake: { after: ['userSharing', 'tenantUse'], stop: () => intake.stop() },
     // The master sends readers here until the role stops.
     zoneReads: { after: ['intake'], stop: () => zoneReads.stop(parts.runtime.clock) },
     // The services of a master or a slave. A master delivers from the timer files.

@@ -15,6 +15,7 @@ import { KeyFile } from './keys/key-file.ts';
 import { Accounts } from './limits/accounts.ts';
 import { TenantRates } from './limits/rates.ts';
 import { SendLimits } from './limits/send-limits.ts';
+import { shareLimit } from './limits/shared-tables.ts';
 import { TableLimits } from './limits/table-limits.ts';
 import { HeapGuard } from './metadata/heap-guard.ts';
 import { Metadata } from './metadata/metadata.ts';
@@ -79,11 +80,13 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   topics.putAll(missing);
   if (!metadata.hasAllTopics) restoreTopics(topics, store, log);
   const accounts = new Accounts({ config, users, noteRefusal });
+  offsetLimit.requireShare = shareLimit(clock, accounts, noteRefusal);
   const sendLimits = new SendLimits({ clock, config, accounts, store });
   const receiveRates = new TenantRates(clock, accounts, 'receive');
   return {
     ...saved,
     accounts,
+    requireShare: offsetLimit.requireShare,
     sendLimits,
     tableLimits: new TableLimits({ config, accounts, topics, groups, locks }),
     connections: new ConnectionQuota(clock, noteRefusal),

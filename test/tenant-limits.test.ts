@@ -11,8 +11,8 @@ import {
   TIMER_TOPIC,
 } from '../protocol/mod.ts';
 import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
-import { type Changes, countAccepted, LimitedTenant } from './teams/limited-tenant.ts';
 import { byForm } from './form.ts';
+import { type Changes, countAccepted, LimitedTenant } from './teams/limited-tenant.ts';
 import { isForTeams } from './teams/requests.ts';
 import { Application, BROKER_SETTINGS, FEATURES } from './teams/team.ts';
 
@@ -117,7 +117,7 @@ test.each(byForm({ quick: ['transactional'], gate: ALL, long: ALL }))(
       await alpha.limit({ storedBytes: 1 });
       for (const name of NAMES) {
         const { remark = '' } = await application.ask(name);
-        if (/PULL|POP|^ACK|OFFSET/.test(name)) expect(remark).not.toContain('its limit');
+        expect(`${name} ${remark}`).not.toMatch(/^\w*(PULL|POP|ACK_|OFFSET).*its limit/);
         expect([name, bytesInLog(cluster, alpha.text)]).toEqual([name, storedBytes]);
       }
     }),

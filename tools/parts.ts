@@ -29,7 +29,16 @@ export const inside: Readonly<Record<string, Layering>> = {
       storing: ['config.ts', 'topics'],
       tenants: ['metadata', 'config.ts'],
       users: ['keys', 'metadata', 'config.ts', 'storing', 'tenants'],
-      limits: ['config.ts', 'metrics.ts', 'topics', 'clients', 'users', 'delays', 'timers'],
+      limits: [
+        'metadata',
+        'config.ts',
+        'metrics.ts',
+        'topics',
+        'clients',
+        'users',
+        'delays',
+        'timers',
+      ],
       offsets: ['metadata', 'topics', 'clients'],
       delays: ['metadata', 'topics', 'storing'],
       'static-topics': [
@@ -63,6 +72,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'timers',
       ],
       transactions: [
+        'metadata',
         'journal',
         'options',
         'config.ts',

@@ -6,6 +6,7 @@ import type { HeldMemory } from '../clients/held-memory.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { LogTables } from '../journal/log-tables.ts';
+import type { RequireShare } from '../metadata/table-limit.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
@@ -18,6 +19,7 @@ export interface LightParts {
   readonly log: Log;
   readonly config: BrokerConfig;
   readonly memoryBytes: number;
+  readonly requireShare: RequireShare;
   readonly role: Pick<BrokerRole, 'isMaster' | 'isNew'>;
   readonly store: MessageStore;
   readonly intake: Intake;

@@ -5,10 +5,10 @@
  */
 import {
   DELAY_PROPERTIES,
-  feedsLightQueues,
   HALF_TOPIC,
   isDerivedTopic,
   isLiteQueue,
+  liteQueueOf,
   PROPERTY,
   type PropertyLookup,
 } from '../../protocol/mod.ts';
@@ -72,8 +72,7 @@ export class SendLimits {
     const owner = this.#accounts.findOfTopic(topic);
     const timers = owner && hasDelay(storedIn, properties) ? owner.timers : undefined;
     if (timers !== undefined && this.#isFull(timers, topic, userName)) return timers;
-    const names = properties.get(PROPERTY.INNER_MULTI_DISPATCH);
-    const full = names === undefined ? undefined : this.#takeLightQueues(topic, names, userName);
+    const full = this.#takeLightQueues(topic, properties, userName);
     if (timers !== undefined && full === undefined) timers.added++;
     return full;
   }
@@ -84,13 +83,21 @@ export class SendLimits {
     if (full !== undefined) this.#refuse(full, userName);
   }
 
-  #takeLightQueues(topic: Topic, names: string, userName: string): Use | undefined {
+  #takeLightQueues(topic: Topic, properties: PropertyLookup, userName: string): Use | undefined {
     const { config, store } = this.#parts;
-    if (!feedsLightQueues(topic.name)) return undefined;
+    const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
+    const listed = config.enableLmq ? properties.get(PROPERTY.INNER_MULTI_DISPATCH) : undefined;
+    if ((liteTopic ?? listed) === undefined || !topic.stored.feedsLightQueues) return undefined;
+    const names = listed?.split(',').filter((name) => !isLiteQueue(name)) ?? [];
+    if (liteTopic !== undefined) names.push(liteQueueOf(topic.name, liteTopic));
+    const fresh = names.filter((name) => store.light.nextOffset(name) === 0);
+    return fresh.length === 0 ? undefined : this.#takeNames(topic, fresh, userName);
+  }
+
+  #takeNames(topic: Topic, names: readonly string[], userName: string): Use | undefined {
     const taken: Use[] = [];
-    for (const name of names.split(',')) {
-      const isNew = (config.enableLmq || isLiteQueue(name)) && store.light.nextOffset(name) === 0;
-      const use = isNew ? this.#accounts.findOwner(name)?.liteTopics : undefined;
+    for (const name of names) {
+      const use = this.#accounts.findOwner(name)?.liteTopics;
       if (use === undefined) continue;
       if (this.#isFull(use, topic, userName)) {
         for (const one of taken) one.added--;

@@ -99,7 +99,23 @@ function requireAcceptable(
       `Cannot subscribe: the broker would have ${total} lite subscriptions, limit is ${limit} (maxLiteSubscriptionCount, or its memory)`,
     );
   }
-  if (client === undefined && lite.clients >= CLIENTS_MAX) {
+  if (liteTopics.size > replaced) {
+    const entries = () => Array.from(lite.groups, (one) => [one.name, one.subscriptions] as const);
+    lite.parts.requireShare(name, {
+      noun: 'lite subscriptions',
+      size: total,
+      sizeMax: limit,
+      entries,
+    });
+  }
+  if (client === undefined) requireRoomForClient(lite, name);
+}
+
+function requireRoomForClient(lite: LiteConsumers, group: string): void {
+  const size = lite.clients;
+  const entries = () => Array.from(lite.groups, (one) => [one.name, one.clients.size] as const);
+  lite.parts.requireShare(group, { noun: 'lite consumers', size, sizeMax: CLIENTS_MAX, entries });
+  if (size >= CLIENTS_MAX) {
     throw new Failure(
       'LiteSubscriptionsExceeded',
       `Cannot subscribe: the broker has ${CLIENTS_MAX} lite consumers, which is the limit`,

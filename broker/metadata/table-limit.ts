@@ -21,6 +21,17 @@ export type Creator = 'firstUse' | 'administrator' | 'move';
 /** Throws a `Failure` if the table may not grow to `size` entries by adding `name`. */
 export type TableLimit = (size: number, name: string, creator: Creator) => void;
 
+/** Port to `limits/`. Throws a `Failure` if the tenant of this topic or group has enough of a table. */
+export type RequireShare = (
+  name: string,
+  table: {
+    readonly noun: string;
+    readonly size: number;
+    readonly sizeMax: number;
+    readonly entries: () => Iterable<readonly [name: string, amount: number]>;
+  },
+) => void;
+
 export const NO_LIMIT: TableLimit = () => undefined;
 
 const nouns = { topicsMax: 'topic', consumerGroupsMax: 'consumer group' } as const;

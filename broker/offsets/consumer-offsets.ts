@@ -69,6 +69,12 @@ export class ConsumerOffsets {
     return Math.max(countQueues(this.#committed, perKey), countQueues(this.#pulled, perKey));
   }
 
+  /** The queues with committed offsets, or else the pulled ones, by `topic@group`. */
+  *readers(): Generator<readonly [string, Queues]> {
+    yield* this.#committed;
+    for (const entry of this.#pulled) if (!this.#committed.has(entry[0])) yield entry;
+  }
+
   /** The number of topics in which the group has committed, or pulled if that is larger. */
   countTopics(group: string): number {
     return Math.max(this.#topics.get(group)?.size ?? 0, this.#pulledTopics.get(group)?.size ?? 0);

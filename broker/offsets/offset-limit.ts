@@ -2,9 +2,9 @@
  * Bounds the memory for the progress of groups: their offsets, and the state of POP in each queue.
  * A group always goes on in the topics that it has read. `consumerGroupsMax` replaces this limit.
  */
-import { Failure, isRetryTopic } from '../../protocol/mod.ts';
+import { Failure, halvesOf, isRetryTopic } from '../../protocol/mod.ts';
 import { HEAP_IS_FULL } from '../metadata/heap-guard.ts';
-import type { TableLimitParts } from '../metadata/table-limit.ts';
+import type { RequireShare, TableLimitParts } from '../metadata/table-limit.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 
 /** With room for garbage. A queue's state of POP counts as one more offset. */
@@ -29,6 +29,7 @@ export class OffsetLimit {
   readonly #allowed: number;
   /** Port to `pop/`, which depends on this folder. */
   popReaders: () => PopReaders | undefined = () => undefined;
+  requireShare: RequireShare = () => undefined;
   readonly #count: () => number;
 
   constructor(parts: TableLimitParts, offsets: ConsumerOffsets) {
@@ -50,7 +51,15 @@ export class OffsetLimit {
     const what = `Group ${group} cannot begin to consume topic ${topic}`;
     const factor = offsets.countTopics(group) < FEW_TOPICS ? RESERVE_FACTOR : 1;
     if (this.#isAbove(this.#allowed * factor)) this.#refuse(group, what);
-    if (config.consumerGroupsMax > 0 || !heap.isFull) return;
+    if (config.consumerGroupsMax > 0) return;
+    const entries = () => this.#offsetsOfGroups();
+    this.requireShare(group, {
+      noun: 'offsets',
+      size: this.#count(),
+      sizeMax: this.#allowed,
+      entries,
+    });
+    if (!heap.isFull) return;
     noteRefusal('heap', { name: group });
     throw new Failure('NoPermission', `${what}: ${HEAP_IS_FULL}`);
   }
@@ -70,6 +79,12 @@ export class OffsetLimit {
     }
     // POP commits its positions a moment after it has made them.
     return Math.max(this.#offsets.count(READER_OFFSETS), popped) + forPop;
+  }
+
+  *#offsetsOfGroups(): Generator<[group: string, offsets: number]> {
+    for (const [key, { size }] of this.#offsets.readers()) {
+      yield [halvesOf(key)[1], size + READER_OFFSETS];
+    }
   }
 
   #refuse(name: string, what: string): never {

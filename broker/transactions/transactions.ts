@@ -36,6 +36,7 @@ import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
 import type { Answers, LogTable, LogTables, Written } from '../journal/log-tables.ts';
 import { ownRecord } from '../journal/own-records.ts';
+import type { RequireShare } from '../metadata/table-limit.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { parseTime } from '../options/times.ts';
@@ -82,6 +83,7 @@ export interface TransactionParts {
   readonly answer: SendAnswer;
   readonly metrics: BrokerMeter;
   readonly memoryBytes: number;
+  readonly requireShare: RequireShare;
   readonly noteRefusal: NoteRefusal;
   /** Address of this broker, which is the sender of its own messages. */
   readonly host: DecodedRecord['storeHost'];
@@ -269,6 +271,8 @@ export class Transactions implements LogTable {
     if (!this.isNearlyFull) return;
     const { openByTopic, size } = this.#halves;
     const allowed = this.#openMax;
+    const entries = () => openByTopic;
+    this.#parts.requireShare(topic, { noun: 'open transactions', size, sizeMax: allowed, entries });
     const inTopic = openByTopic.get(topic) ?? 0;
     if (size < allowed && inTopic < allowed / 64) return;
     this.#parts.noteRefusal('openTransactions', { topic, inTopic, allowed });

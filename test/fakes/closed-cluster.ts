@@ -97,10 +97,14 @@ export class ClosedCluster {
   }
 
   /** Starts a group of one broker, without TLS. */
-  async addGroup(name: string, more: readonly string[] = []): Promise<Host> {
+  async addGroup(name: string, more: readonly string[] = [], memoryBytes?: number): Promise<Host> {
     const host = this.simulation.host(name);
     const settings = [...CLOSED, `namesrvAddr=${NAME_SERVER}`, ...servers.SMALL_FILES];
-    this.#boot(host, servers.brokerProgram(host, [...settings, ...more]));
+    const program = servers.brokerProgram(host, [...settings, ...more]);
+    this.#boot(host, (runtime) => {
+      if (memoryBytes !== undefined) Object.assign(runtime.disk, { memoryBytes });
+      return program(runtime);
+    });
     await this.sleep(5000);
     return host;
   }

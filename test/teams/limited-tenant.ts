@@ -1,10 +1,10 @@
 /** A tenant in a simulated cluster. Its name is its prefix, and the name of its user. */
 import { clusterUseOf, type TenantLimit } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type Credentials } from '../../protocol/mod.ts';
+import type { ClosedCluster } from '../fakes/closed-cluster.ts';
 import type { Decisions } from './places.ts';
 import { encodeRemoting, ownRequest, remotingTemplate } from './requests.ts';
 import { type Resources, resourcesOf } from './resources.ts';
-import type { ClosedCluster } from '../fakes/closed-cluster.ts';
 
 export type Limits = Partial<Record<TenantLimit, number>>;
 

@@ -89,6 +89,17 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
   // The files with its credentials are missing.
   GantryBackupOverdue: async () =>
     pass(await started(['backupEndpoint=http://s3', 'backupBucket=mq', 'backupId=one']), 30),
+  GantryTenantNearLimit: async () => {
+    const cluster = await started([
+      'authenticationEnabled=true',
+      'authorizationEnabled=true',
+      'accessLogOnly=true',
+      `initAuthenticationUser={"username":"a","password":"b"}`,
+    ]);
+    const tenant = Buffer.from('{"prefixes":["orders"],"limits":{"topics":1}}');
+    await cluster.ask('AUTH_PUT_TENANT', { subject: 'shop' }, tenant);
+    return pass(cluster, 20);
+  },
   GantryDiskFilling: async () => pass(await filled(0.82), 15),
   GantryDiskAlmostFull: async () => pass(await filled(0.895), 6),
   GantryDiskFull: async () => pass(await filled(0.93), 4),

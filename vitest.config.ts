@@ -21,6 +21,8 @@ const longClusters = [
   'controller/containment.test.ts',
   'dashboard/teams.test.ts',
   'test/{closed-cluster,closed-teams,closed-tenants,closed-retries,counted-requests,shared-users}.test.ts',
+  'test/tenant-limits.test.ts',
+  'broker/limits/shared-tables.test.ts',
   'test/servers/*.test.ts',
 ];
 

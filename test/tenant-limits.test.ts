@@ -11,7 +11,6 @@ import {
   TIMER_TOPIC,
 } from '../protocol/mod.ts';
 import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
-import { byForm } from './form.ts';
 import { type Changes, countAccepted, LimitedTenant } from './teams/limited-tenant.ts';
 import { isForTeams } from './teams/requests.ts';
 import { Application, BROKER_SETTINGS, FEATURES } from './teams/team.ts';
@@ -20,7 +19,6 @@ const OPTIONS = { brokers: [...BROKER_SETTINGS, 'transactionCheckInterval=360000
 const NAMES = (Object.keys(brokerRequests) as (keyof typeof brokerRequests)[]).filter(
   (name) => isForTeams(name, brokerRequests[name]) && !/DELETE|UNREGISTER|UNLOCK/.test(name),
 );
-const ALL = Object.keys(FEATURES);
 
 const storeOf = (cluster: ClosedCluster) =>
   (cluster.brokers.get(cluster.masterHost) as Broker).store;
@@ -103,7 +101,7 @@ test('no request adds to a tenant at its limits, and each way adds without them'
     }
   }));
 
-test.each(byForm({ quick: ['transactional'], gate: ALL, long: ALL }))(
+test.each(Object.keys(FEATURES))(
   'the bytes of %s messages count, and no request stores more above the limit',
   (feature) =>
     ClosedCluster.run(OPTIONS, async (cluster) => {

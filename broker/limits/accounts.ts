@@ -96,7 +96,7 @@ export class Accounts {
   }
 
   findOfUser(name: string): Account | undefined {
-    const tenant = name === '' ? undefined : this.#parts.users.stored.get(name)?.tenant;
+    const tenant = this.all.size === 0 ? undefined : this.#parts.users.stored.get(name)?.tenant;
     return tenant === undefined ? undefined : this.all.get(tenant);
   }
 

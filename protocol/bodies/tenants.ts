@@ -4,12 +4,12 @@ import { type BodyOf, body, codec, listOf, maybe, tableOf, text, whole } from '.
 /** What each limit of a tenant counts. */
 export const TENANT_LIMITS = {
   topics: 'Topics.',
-  queues: 'Queues of its topics.',
+  queues: 'Queues of its topics, as on one broker group.',
   groups: 'Consumer groups.',
   liteTopics: 'Lite topics and other light queues.',
   users: 'Users; 100 when left out.',
-  connections: 'Connections of its users.',
-  locks: 'Locks of queues.',
+  connections: 'Connections of its users to each server.',
+  locks: 'Locks of queues on each broker group.',
   timers: 'Messages that wait for their time.',
   storedBytes: 'Bytes of its stored messages.',
   sendMessages: 'Messages that its users send in a second.',

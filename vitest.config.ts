@@ -23,7 +23,7 @@ const longClusters = [
   'test/{closed-cluster,closed-teams,closed-tenants,closed-retries,counted-requests,shared-users}.test.ts',
   'test/tenant-limits.test.ts',
   'broker/limits/shared-tables.test.ts',
-  'test/servers/*.test.ts',
+  'test/{servers,sign-in}/*.test.ts',
 ];
 
 /** Slow files that a form leaves to the other forms. */
@@ -56,6 +56,7 @@ const leftOut = byForm({
     'simulation/scenarios/{*-and-crash,*failover,elected-master}.test.ts',
     'store/{long-run,appending/record-copier,checkpoint/write-behind,repair/index-build}.test.ts',
     'test/{closed-*,internal-records,quotas,searches-and-lists,survey,without-server-user}.test.ts',
+    'test/sign-in/{certificates,guessing}.test.ts',
     'test/integration/!(ali-ons|launcher|leftovers).test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
     'test/kubernetes/with-api-server/add-ons.test.ts',

@@ -38,6 +38,8 @@ const findUser = (name: string) => users.get(name);
 
 function checks() {
   const { clock, log } = new Simulation(1).host('broker').boot();
+  let nowMs = 0;
+  clock.monotonicMs = () => nowMs;
   const context = { clusterName: 'cluster', topicAt: () => undefined };
   const settings = {
     authorizationEnabled: true,
@@ -59,8 +61,14 @@ function checks() {
   const decide = (frame: Buffer, host: string, key?: SigningKey): [boolean, boolean] => {
     const buffer = Buffer.concat([Buffer.from('junk'), frame]);
     const isScanned = scan.scan(buffer, 4, buffer.length);
-    const refusal = remoting.check(decodeCommand(frame), { host, port: 1 }, findUser);
-    return [isScanned && fast.get(scan.code)?.allows(scan, buffer, host, key) === true, !refusal];
+    const peer = { remote: { host, port: 1 }, closed: false, close() {} };
+    // So that failed sign-ins do not make the next one wait.
+    nowMs += 1000;
+    const refusal = remoting.check(decodeCommand(frame), peer, findUser);
+    return [
+      isScanned && fast.get(scan.code)?.allows(scan, buffer, remoting.signInOf(peer), key) === true,
+      !refusal,
+    ];
   };
   return Object.assign(decide, { lastSendKey: () => fast.get(310)?.signingKey });
 }

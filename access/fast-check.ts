@@ -13,6 +13,7 @@ import {
   PERSON,
   type RequestRow,
   ScannedSignature,
+  SECURITY_TOKEN,
   SigningKey,
   TextCache,
   TOOLS_GROUP,
@@ -22,6 +23,8 @@ import { assert, parseAddress } from '../runtime/mod.ts';
 import type { Guard } from './guard.ts';
 import { type NeedContext, needsOf, resourceKeysOf } from './needs.ts';
 import type { FindUser } from './remoting-guard.ts';
+import { passwordsOf } from './sign-in/passwords.ts';
+import { type SignIn } from './sign-in/sign-in.ts';
 
 export interface FastCheckParts {
   readonly guard: Guard;
@@ -53,6 +56,7 @@ export class FastCheck {
   #scan: HeaderScan | undefined;
   #layout = 0;
   #namesPerson = false;
+  #tokenIndex = -1;
   /** The last decision, and all from which it followed. A changed user is a new object. */
   #isPermitted = false;
   readonly #values: (string | undefined)[];
@@ -73,15 +77,21 @@ export class FastCheck {
   }
 
   /** `verifiedKey`: a key with which this frame is known to be signed. It may be anybody's. */
-  allows(scan: HeaderScan, buffer: Buffer, host: string, verifiedKey?: SigningKey): boolean {
+  allows(scan: HeaderScan, buffer: Buffer, signIn: SignIn, verifiedKey?: SigningKey): boolean {
     if (!this.#readValues(scan, buffer)) return false;
     const { findUser } = this.#parts;
     const clientName = this.#values[CLIENT];
     const signer = findUser(this.signerName);
     const client = clientName === undefined ? undefined : findUser(clientName);
     if (signer === undefined) return false;
-    this.#key = this.#findKey(signer, scan, buffer, verifiedKey);
-    if (this.#key === undefined) return false;
+    if (this.#isStillProved(signer, signIn, scan, buffer)) this.#key = undefined;
+    else {
+      if (signIn.waitMsOf(this.signerName) > 0) return false;
+      this.#key = this.#findKey(signer, scan, buffer, verifiedKey);
+      if (this.#key === undefined) return false;
+      signIn.userName = this.signerName;
+    }
+    const { host } = signIn.peer.remote;
     if (signer !== this.#signer || client !== this.#client || host !== this.#host) {
       this.#isPermitted = this.#decide(signer, client, host);
       this.#signer = signer;
@@ -119,6 +129,7 @@ export class FastCheck {
         indexes[place] = scan.find(buffer, this.#keys[place] as string);
       }
       this.#namesPerson = scan.find(buffer, PERSON) >= 0;
+      this.#tokenIndex = scan.find(buffer, SECURITY_TOKEN);
       this.#scan = scan;
       this.#layout = scan.layout;
     }
@@ -136,6 +147,12 @@ export class FastCheck {
       this.#values[place] = value;
     }
     return true;
+  }
+
+  #isStillProved(user: StoredUser, signIn: SignIn, scan: HeaderScan, buffer: Buffer): boolean {
+    const index = this.#tokenIndex;
+    if (index < 0) return signIn.isStillProved(user, buffer, 0, 0);
+    return signIn.isStillProved(user, buffer, scan.valueStart(index), scan.valueEnd(index));
   }
 
   /** The key of `user` with which the frame is signed. */
@@ -176,8 +193,7 @@ function isUsual(value: string): boolean {
 }
 
 function prepareKeys(user: StoredUser): readonly SigningKey[] {
-  const passwords = user.otherPassword ? [user.password, user.otherPassword] : [user.password];
-  const keys = passwords.map((password) => new SigningKey(password));
+  const keys = passwordsOf(user).map((password) => new SigningKey(password));
   keysOfUsers.set(user, keys);
   return keys;
 }

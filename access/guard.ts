@@ -11,6 +11,7 @@ import { findUnmetNeed, parsePerson } from './person.ts';
 import type { KnownUser } from './roles.ts';
 import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
 import { type AccessSettings, listOf } from './settings.ts';
+import { type Stranger } from './sign-in/sign-in.ts';
 import { describeBounds, withinTenant } from './tenant-bounds.ts';
 
 export interface Attempt {
@@ -21,7 +22,8 @@ export interface Attempt {
   /** The user that it claims to be; empty if it claims none. */
   readonly userName: string;
   readonly user: KnownUser | undefined;
-  readonly isSignedWith: (password: string) => boolean;
+  /** Undefined if it is that user. */
+  readonly identify: () => Stranger | undefined;
   /** Why this user may not make the request, whatever its rules say. */
   readonly forbidden?: string | undefined;
   /** Throws a `Failure` if the request is malformed. */
@@ -77,8 +79,8 @@ export class Guard {
   /** Why the request is refused; undefined if it is served. */
   check(attempt: Attempt): Failure | undefined {
     const { listedAs } = attempt;
-    const stranger = this.#unauthenticated.has(listedAs) ? undefined : whyUnknown(attempt);
-    if (stranger !== undefined) return this.#refuse('authentication', stranger, attempt);
+    const stranger = this.identifies(listedAs) ? attempt.identify() : undefined;
+    if (stranger !== undefined) return this.#refuseStranger(stranger, attempt);
     if (attempt.forbidden !== undefined) {
       const reason = `User:${shown(attempt.userName)} has no permission for ${attempt.request}: ${attempt.forbidden}.`;
       return this.#refuse('authorization', reason, attempt);
@@ -96,6 +98,10 @@ export class Guard {
     }
   }
 
+  identifies(listedAs: string): boolean {
+    return !this.#unauthenticated.has(listedAs);
+  }
+
   /** Whether an allowed request of this kind comes from the user that it names. */
   verifies(listedAs: string): boolean {
     return !this.#settings.accessLogOnly && !this.#unauthenticated.has(listedAs);
@@ -107,7 +113,7 @@ export class Guard {
     return authorizationEnabled && !accessLogOnly && !this.#unauthorized.has(listedAs);
   }
 
-  /** Whether a user that has proved its password may do all that is needed. */
+  /** Whether a user that has signed in may do all that is needed. */
   permits(user: StoredUser, needs: readonly Need[], host: string): boolean {
     if (user.userStatus !== 'enable') return false;
     if (user.userType === 'Super' || !this.#settings.authorizationEnabled) return true;
@@ -142,6 +148,11 @@ export class Guard {
     this.#audit.noteChange({ ...factsOf(attempt), ...more, resources, ...subject });
   }
 
+  #refuseStranger({ reason, isTold }: Stranger, attempt: Attempt): Failure | undefined {
+    const told = isTold === true ? reason : wrongSignature(attempt.userName);
+    return this.#refuse('authentication', told, attempt, { reason });
+  }
+
   #refuse(
     check: 'authentication' | 'authorization',
     reason: string,
@@ -149,11 +160,8 @@ export class Guard {
     more?: Facts,
   ): Failure | undefined {
     const isServed = this.#onlyLogs(attempt);
-    this.#audit.noteRefusal(check, isServed, { ...factsOf(attempt), ...more, reason });
-    if (isServed) return undefined;
-    const isStranger = check === 'authentication' && attempt.userName !== '';
-    // Only the log says whether the user exists.
-    return new Failure('NoPermission', isStranger ? wrongSignature(attempt.userName) : reason);
+    this.#audit.noteRefusal(check, isServed, { ...factsOf(attempt), reason, ...more });
+    return isServed ? undefined : new Failure('NoPermission', reason);
   }
 }
 
@@ -193,17 +201,6 @@ function compiledRulesOf(user: StoredUser): readonly Rule[] {
   return rules;
 }
 
-/** The texts keep the key words of RocketMQ's, which applications look for. */
-function whyUnknown({ userName, user, isSignedWith }: Attempt): string | undefined {
-  if (userName === '') return 'The request is not signed: username cannot be null.';
-  if (user === undefined) return `User:${shown(userName)} is not found.`;
-  const { password, otherPassword = '', userStatus } = user;
-  if (!isSignedWith(password) && (otherPassword === '' || !isSignedWith(otherPassword))) {
-    return 'The signature is wrong.';
-  }
-  return userStatus === 'enable' ? undefined : `User:${shown(userName)} is disabled.`;
-}
-
 /** The journal holds the passwords, which stay valid after the cluster is closed. */
 function namesJournal({ needs }: Attempt): boolean {
   try {
@@ -215,7 +212,7 @@ function namesJournal({ needs }: Attempt): boolean {
 }
 
 function wrongSignature(userName: string): string {
-  return `Cannot sign in as User:${shown(userName)}: check signature failed. The user is not found or is disabled, or the password is wrong.`;
+  return `Cannot sign in as User:${shown(userName)}: check signature failed. The user is not found or is disabled, or the password, token or certificate is wrong.`;
 }
 
 function whyDenied({ userName, user, needs, remote: { host } }: Attempt): string | undefined {

@@ -3,31 +3,58 @@
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
   ACCESS_KEY,
+  brokerRequests,
   CLIENT_ADDRESS,
   CLIENT_USER,
   type Command,
   Failure,
+  followsGoAway,
   isSignedWith,
   PERSON,
   type RequestRow,
   type RequestTable,
+  SECURITY_TOKEN,
 } from '../protocol/mod.ts';
-import { type Address, type Disk, formatAddress, parseAddress } from '../runtime/mod.ts';
+import {
+  type Address,
+  type Disk,
+  formatAddress,
+  parseAddress,
+  SampledWarning,
+} from '../runtime/mod.ts';
 import { showAccessMetrics } from './audit.ts';
 import { ConfiguredUsers } from './configured-users.ts';
 import { type Attempt, Guard, type GuardParts } from './guard.ts';
 import { type NeedContext, needsOf } from './needs.ts';
 import { actionsOfPerson, findTenantOfPerson } from './person.ts';
 import { whyForbidden } from './roles.ts';
+import { Expiry } from './sign-in/expiry.ts';
+import { FailedSignIns } from './sign-in/failed-sign-ins.ts';
+import {
+  type Claim,
+  type Peer,
+  SignIn,
+  type SignInParts,
+  whyNotEnabled,
+} from './sign-in/sign-in.ts';
 
 export interface RemotingGuardParts extends GuardParts, NeedContext {
   readonly tables: readonly RequestTable[];
+  readonly tokens?: SignInParts['tokens'];
 }
 
-type Caller = Pick<Attempt, 'remote' | 'userName' | 'user' | 'isSignedWith'>;
+interface Closable extends Peer {
+  readonly closed: boolean;
+  close(): void;
+}
+
+type Decision = Failure | Promise<void> | undefined;
+type Caller = Pick<Attempt, 'remote' | 'userName' | 'user' | 'identify'>;
 type Known = Pick<Attempt, 'request' | 'listedAs' | 'isChange'> & { readonly row: RequestRow };
 export type FindUser = (name: string) => StoredUser | undefined;
 
+/** Then the connection is closed: a client with the right password again would wait behind its old requests. */
+const SLOWED_MS_MAX = 60_000;
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
 /** Noted at the check, because the caller may be changed or deleted before its request is served. */
 const administered = new WeakMap<Command, string>();
@@ -45,10 +72,25 @@ export class RemotingGuard {
   readonly guard: Guard;
   readonly #context: NeedContext;
   readonly #rows = new Map<number, Known>();
+  readonly #signIns = new WeakMap<Peer, SignIn>();
+  readonly #signInParts: SignInParts;
+  readonly #expiry: Expiry<Closable, Closable>;
 
   constructor(parts: RemotingGuardParts) {
     this.guard = new Guard(parts);
     this.#context = parts;
+    this.#signInParts = { ...parts, failures: new FailedSignIns(parts.clock) };
+    const warning = new SampledWarning(
+      parts,
+      'Closed connections whose token or certificate expired',
+    );
+    this.#expiry = new Expiry(parts.clock, {
+      isOpen: ({ closed }) => !closed,
+      end(connection, user) {
+        warning.raise({ user, remote: formatAddress(connection.remote) });
+        connection.close();
+      },
+    });
     for (const [request, row] of parts.tables.flatMap((table) => Object.entries(table))) {
       const isChange =
         row.isRoutine !== true && row.actions?.every((one) => CHANGES.has(one)) === true;
@@ -56,16 +98,24 @@ export class RemotingGuard {
     }
   }
 
-  /** Why the request is refused; undefined if it is served. */
-  check(command: Command, remote: Address, findUser: FindUser): Failure | undefined {
+  signInOf(peer: Peer): SignIn {
+    let signIn = this.#signIns.get(peer);
+    if (signIn === undefined) {
+      this.#signIns.set(peer, (signIn = new SignIn(this.#signInParts, peer)));
+    }
+    return signIn;
+  }
+
+  /** Why the request is refused; undefined if it is served. After a promise, ask again. */
+  check(command: Command, connection: Closable, findUser: FindUser): Decision {
     const { fields } = command;
     const signer = findUser(fields[ACCESS_KEY] ?? '');
-    const refusal = this.checkSigner(command, remote, signer);
+    const refusal = this.checkSigner(command, connection, signer);
     const userName = fields[CLIENT_USER];
     if (refusal !== undefined || userName === undefined || signer?.userType !== 'Super') {
       return refusal;
     }
-    return this.checkClient(command, remote, findUser(userName));
+    return this.checkClient(command, connection.remote, findUser(userName));
   }
 
   /** The same for the client that a proxy has verified and names. */
@@ -79,7 +129,7 @@ export class RemotingGuard {
       remote: parseAddress(fields[CLIENT_ADDRESS] ?? '') ?? remote,
       userName: fields[CLIENT_USER] ?? '',
       user,
-      isSignedWith: () => true,
+      identify: () => whyNotEnabled(fields[CLIENT_USER] ?? '', user),
     });
   }
 
@@ -91,23 +141,34 @@ export class RemotingGuard {
   }
 
   /** The same as `check` for the user that has signed the request, whatever client it names. */
-  checkSigner(
-    command: Command,
-    remote: Address,
-    user: StoredUser | undefined,
-  ): Failure | undefined {
-    return this.#check(command, {
-      remote,
-      userName: command.fields[ACCESS_KEY] ?? '',
+  checkSigner(command: Command, connection: Closable, user: StoredUser | undefined): Decision {
+    const { [ACCESS_KEY]: userName = '', [SECURITY_TOKEN]: token } = command.fields;
+    const signIn = this.signInOf(connection);
+    const claim: Claim = {
+      userName,
       user,
+      token,
       isSignedWith: (password) => isSignedWith(command, password),
-    });
+    };
+    const wait = this.#identifies(command) ? signIn.prepare(claim) : undefined;
+    if (wait !== undefined) return wait;
+    const identify = () => signIn.identify(claim);
+    const refusal = this.#check(command, { remote: connection.remote, userName, user, identify });
+    if (signIn.userName !== userName) {
+      if (signIn.slowedMs > SLOWED_MS_MAX) connection.close();
+    } else if (this.signerOf(command) !== '') {
+      this.#expiry.note(connection, userName, signIn.endMs, connection);
+      return refusal ?? whyReconnect(command, signIn);
+    }
+    return refusal;
   }
 
-  #check(
-    command: Command,
-    { remote, userName, user, isSignedWith: isSigned }: Caller,
-  ): Failure | undefined {
+  #identifies({ code }: Command): boolean {
+    const known = this.#rows.get(code);
+    return known?.row.actions !== undefined && this.guard.identifies(known.listedAs);
+  }
+
+  #check(command: Command, { remote, userName, user, identify }: Caller): Failure | undefined {
     const known = this.#rows.get(command.code);
     if (known === undefined) {
       return new Failure('RequestNotSupported', ` request type ${command.code} not supported`);
@@ -122,7 +183,7 @@ export class RemotingGuard {
       remote,
       userName,
       user,
-      isSignedWith: isSigned,
+      identify,
       forbidden: whyForbidden(request, row, user),
       needs,
       person: this.#findPerson(known, command),
@@ -140,6 +201,12 @@ export class RemotingGuard {
     const actions = actionsOfPerson(request, row, command);
     return { field, needs: () => needsOf(request, { ...row, actions }, command, this.#context) };
   }
+}
+
+function whyReconnect(command: Command, signIn: SignIn): Failure | undefined {
+  const canMove = command.code === brokerRequests.HEART_BEAT.code && followsGoAway(command);
+  if (!canMove || !signIn.takeRenewal()) return undefined;
+  return new Failure('GoAway', 'The certificate of this connection expires soon: connect again');
 }
 
 /** Returns whether the user itself administers a tenant. A person can only narrow its rights. */
@@ -161,7 +228,7 @@ function subjectOf({ fields }: Command): string | undefined {
 export function configuredAccess(
   parts: GuardParts & { readonly disk: Disk },
   table: RequestTable,
-): ((command: Command, client: { readonly remote: Address }) => Failure | undefined) | undefined {
+): ((command: Command, connection: Closable) => Decision) | undefined {
   showAccessMetrics(parts.metrics);
   if (!parts.settings.authenticationEnabled) return undefined;
   const users = new ConfiguredUsers(parts, parts.settings);
@@ -169,6 +236,8 @@ export function configuredAccess(
   const guard = new RemotingGuard({ ...parts, ...context, tables: [table] });
   const ofApplications = Object.values(table).filter(({ servedBy }) => servedBy.includes('proxy'));
   const open = new Set(ofApplications.map(({ code }) => code));
-  return (command, { remote }) =>
-    open.has(command.code) ? undefined : guard.check(command, remote, (name) => users.find(name));
+  return (command, connection) =>
+    open.has(command.code)
+      ? undefined
+      : guard.check(command, connection, (name) => users.find(name));
 }

@@ -22,6 +22,7 @@ import {
   type Schema,
   text,
   tlsOptions,
+  tokenOptions,
 } from '../config/mod.ts';
 import { acting } from './options/acting.ts';
 import { backingUp, checkBackups, restoring } from './options/backups.ts';
@@ -380,6 +381,7 @@ const brokerOptions = {
   ...restoring,
   ...tlsOptions,
   ...accessOptions,
+  ...tokenOptions,
   aclEnable: oldAclOption,
   ...everyRole,
 } as const;

@@ -240,7 +240,8 @@ function createRegistration({
 function guardOf({ runtime, config, metrics, store, tables }: BrokerParts) {
   const { clock, log } = runtime;
   const { connections, retryOwners, users } = tables;
-  return brokerAccess({ clock, log, config, metrics, connections, retryOwners, store, users });
+  const machine = { clock, log, plain: plainOf(runtime) };
+  return brokerAccess({ ...machine, config, metrics, connections, retryOwners, store, users });
 }
 
 function furtherPorts(

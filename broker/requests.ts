@@ -189,6 +189,7 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
       },
     }),
     ...userHandlers({
+      random: parts.runtime.random,
       clock,
       config,
       users: parts.tables.users,

@@ -52,6 +52,7 @@ export function withAccounts(
     shares,
     access(command, connection) {
       const refusal = access(command, connection);
+      if (refusal instanceof Promise) return refusal;
       if (refusal && connection.account === shares.newcomers) connection.account = shares.refused;
       assign(connection);
       return refusal;

@@ -2,8 +2,13 @@
  * Exchanges a token for temporary keys with one unsigned request: `AssumeRoleWithWebIdentity` of STS,
  * or a GET at the agent of pod identity. Answers have secrets, so no message quotes them.
  */
-import { NetworkError } from '../runtime/mod.ts';
-import { exchange, type HttpAnswer, type HttpParts, type HttpRequest } from './http.ts';
+import {
+  exchange,
+  type HttpAnswer,
+  type HttpParts,
+  type HttpRequest,
+  NetworkError,
+} from '../runtime/mod.ts';
 import type { KeyService } from './key-source.ts';
 import { codeOf, isBusy, Refusal, showAnswer, textOf } from './refusals.ts';
 import type { Keys } from './signing.ts';

@@ -1,7 +1,6 @@
 /** The keys that sign requests. They are renewed while in use, because a restore may take a day. */
-import { DiskError, type Runtime, readText } from '../runtime/mod.ts';
+import { DiskError, type HttpParts, type Runtime, readText } from '../runtime/mod.ts';
 import { BucketError } from './bucket.ts';
-import type { HttpParts } from './http.ts';
 import { askForKeys } from './key-service.ts';
 import type { KeySource } from './key-source.ts';
 import type { Keys } from './signing.ts';

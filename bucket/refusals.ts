@@ -2,7 +2,7 @@
  * The errors of Amazon S3, Aliyun OSS, Tencent COS and Google Cloud Storage: what we try next, and
  * what the user can do. The text of an answer may quote a key, so only its code gets into a message.
  */
-import type { HttpAnswer } from './http.ts';
+import { type HttpAnswer } from '../runtime/mod.ts';
 
 type Reaction = 'give up' | 'wait' | 'renew keys' | 'use virtual host';
 

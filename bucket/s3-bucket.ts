@@ -1,13 +1,20 @@
 /**
  * A bucket of S3. The library forms requests and parses lists, `signing.ts` signs them, and the bytes
- * go through `http.ts`. A request is repeated a few times if the network or the server fails.
+ * go through `exchange`. A request is repeated a few times if the network or the server fails.
  */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { S3mini } from 's3mini';
-import { endOfTurn, NetworkError, sleep } from '../runtime/mod.ts';
+import {
+  endOfTurn,
+  exchange,
+  type HttpAnswer,
+  type HttpRequest,
+  NetworkError,
+  SLICE_BYTES,
+  sleep,
+} from '../runtime/mod.ts';
 import { type Bucket, BucketError, type ListedObject } from './bucket.ts';
-import { exchange, type HttpAnswer, type HttpRequest, SLICE_BYTES } from './http.ts';
 import type { KeySource } from './key-source.ts';
 import { type KeyParts, RenewedKeys } from './keys.ts';
 import { isMissingObject, Refusal, refusalOf, textOf } from './refusals.ts';

@@ -1,7 +1,7 @@
 /** Signature Version 4, by the signer of the AWS SDK. It gets keys and time from us, and does no I/O. */
 import { createHash, createHmac, type Hash } from 'node:crypto';
 import { SignatureV4 } from '@smithy/signature-v4';
-import type { HttpRequest } from './http.ts';
+import { type HttpRequest } from '../runtime/mod.ts';
 
 export interface Keys {
   readonly accessKeyId: string;

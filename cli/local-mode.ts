@@ -1,7 +1,13 @@
 /** Local mode: a broker and its proxy in one process, with one management port. */
 import { resolve } from 'node:path';
 import { type BrokerConfig, brokerSchema } from '../broker/mod.ts';
-import { accessOptions, ConfigError, logNotes, usesAddressServer } from '../config/mod.ts';
+import {
+  accessOptions,
+  ConfigError,
+  logNotes,
+  tokenOptions,
+  usesAddressServer,
+} from '../config/mod.ts';
 import { type ProxyConfig, proxySchema, startProxy } from '../proxy/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { CommandError } from './command-error.ts';
@@ -82,7 +88,9 @@ function startProxyFor(
     if (/^tls\.server\.(?:cert|key)/.test(key)) return config['tls.server.certPath'] === '';
     // Most gRPC clients need TLS, even if the broker has none.
     if (key === 'tls.server.mode') return broker[key] !== 'disabled';
-    if (Object.hasOwn(accessOptions, key)) return !key.endsWith('Whitelist');
+    if (Object.hasOwn({ ...accessOptions, ...tokenOptions }, key)) {
+      return !key.endsWith('Whitelist');
+    }
     return /^(?:bindAddress|maxMessageSize|useTLS|tls\..*)$/.test(key);
   };
   const shared = Object.entries(broker).filter(([key]) => isShared(key) && !given.has(key));

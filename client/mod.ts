@@ -11,6 +11,7 @@ export type {
 export { clusterUseOf, type TenantUse } from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName, roleCredentials } from '../protocol/mod.ts';
+export type { ClientCredentials } from '../remoting/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';
 export { type Log, NetworkError, type Runtime } from '../runtime/mod.ts';
 export { Admin, type ByBroker, type GroupRequest, type TopicRequest } from './admin/admin.ts';

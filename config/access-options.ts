@@ -55,6 +55,18 @@ export const accessOptions = {
   }),
 } as const;
 
+/** Of brokers and proxies. */
+export const tokenOptions = {
+  tokenIssuersPath: text({
+    ...folder,
+    doc: 'A JSON file that lists the issuers whose tokens sign users in. Changes apply within five seconds. While it is missing, there are none.',
+  }),
+  tokensWithoutTls: flag({
+    fallback: false,
+    doc: 'Accepts tokens on connections without TLS. Whoever reads a token can use it, so set this only if something else encrypts, such as a service mesh.',
+  }),
+} as const;
+
 const USERS = {
   initAuthenticationUser: ['username', 'password'],
   innerClientAuthenticationCredentials: ['accessKey', 'secretKey'],

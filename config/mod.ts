@@ -5,6 +5,7 @@ export {
   checkServerUser,
   NO_USER,
   oldAclOption,
+  tokenOptions,
 } from './access-options.ts';
 export { changeSettings } from './change-settings.ts';
 export { ConfigError, type Problem } from './config-error.ts';

@@ -22,7 +22,7 @@ const HARMLESS: ReadonlySet<string> = new Set(
   configManagerVersion configStorePath controllerAddr controllerDLegerGroup controllerDLegerPeers
   controllerDLegerSelfId controllerStorePath controllerType dLegerGroup dLegerPeers dLegerSelfId
   defaultMessageRequestMode deleteWhen externalBrokerAddresses flushDiskType groupAddress
-  encryptionKeyPath jRaftControllerRPCAddr jRaftInitConf jRaftServerId
+  encryptionKeyPath grpcClientUtcOffsets jRaftControllerRPCAddr jRaftInitConf jRaftServerId
   haMasterAddress kvConfigPath localServeAddr managementAddress managementCertPath
   managementKeyPath managementTlsMode managementTrustCertPath messageDelayLevel messageStorePlugIn
   metricCollectorAddress metricCollectorMode metricsExporterType metricsLabel
@@ -37,7 +37,7 @@ const HARMLESS: ReadonlySet<string> = new Set(
   storePathEpochFile storePathRootDir storeType tls.client.certPath tls.client.keyPath
   tls.client.serverName tls.client.trustCertPath tls.config.file tls.server.certPath
   tls.server.keyPath tls.server.mode tls.server.need.client.auth tls.server.trustCertPath
-  tls.ciphers tls.protocols tlsCertPath tlsKeyPath
+  tls.ciphers tls.protocols tlsCertPath tlsKeyPath tokenIssuersPath
   `
     .trim()
     .split(/\s+/),

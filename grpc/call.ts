@@ -1,7 +1,7 @@
 /**
  * The gRPC interface that a service implements: methods and their calls. Messages are plain bytes.
  */
-import { type Account, type Address } from '../runtime/mod.ts';
+import { type Account, type Address, type TlsPeer } from '../runtime/mod.ts';
 
 export const GRPC_STATUS = {
   OK: 0,
@@ -12,11 +12,14 @@ export const GRPC_STATUS = {
   UNIMPLEMENTED: 12,
   INTERNAL: 13,
   UNAVAILABLE: 14,
+  UNAUTHENTICATED: 16,
 } as const;
 
 export interface Method {
   /** The client sends any number of messages. Otherwise it sends exactly one. */
   readonly isClientStream: boolean;
+  /** The headers of a call have arrived. */
+  onOpen?(call: Call): void;
   /**
    * A whole message, uncompressed. If it fits into a frame of 16 KiB, its bytes are valid only until
    * this returns. A larger one is never overwritten.
@@ -30,7 +33,12 @@ export interface Call {
   /** The client, or the address that a PROXY header gives for it. */
   readonly remote: Address;
   /** The same object for all calls of a connection. Its account pays for their input. */
-  readonly connection: { readonly closed: boolean; account?: Account | undefined };
+  readonly connection: {
+    readonly closed: boolean;
+    readonly remote: Address;
+    readonly tls: TlsPeer | undefined;
+    account?: Account | undefined;
+  };
   /** The values of the server's `metadataNames`, in their order. */
   readonly metadata: readonly (string | undefined)[];
   /** The time that the client allowed when the call began; `Infinity` without a deadline. */

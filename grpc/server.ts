@@ -10,9 +10,11 @@ import {
   type ConnectionEvents,
   ConnectionLimit,
   formatAddress,
+  RECONNECT_BEFORE_MS,
   type Runtime,
   SampledWarning,
   type Timer,
+  type TlsPeer,
 } from '../runtime/mod.ts';
 import type { Method } from './call.ts';
 import { CallTurns } from './call-turns.ts';
@@ -98,22 +100,31 @@ export class GrpcServer {
   }
 
   /** The result must get all bytes of the connection, from the preface on. */
-  accept(connection: Connection, remote: Address, hasTls = false): ConnectionEvents {
+  accept(connection: Connection, remote: Address, tls?: TlsPeer): ConnectionEvents {
     if (this.#isClosed) {
       connection.destroy();
       return REFUSED;
     }
-    const session: Session = new Session(this.#parts, connection, remote, {
-      onFirstCall: () => this.#drop(this.#limit.admit(session)),
-      onEnd: () => {
-        this.#sessions.delete(session);
-        this.#limit.remove(session);
-        this.counts.connections = this.#sessions.size;
+    const { clock } = this.#parts;
+    const leftMs = tls?.names.length ? tls.endMs - RECONNECT_BEFORE_MS - clock.wallMs() : 0;
+    const renewal = leftMs > 0 ? clock.after(leftMs, () => session.drain()) : undefined;
+    const session: Session = new Session(
+      this.#parts,
+      connection,
+      { remote, tls },
+      {
+        onFirstCall: () => this.#drop(this.#limit.admit(session)),
+        onEnd: () => {
+          renewal?.cancel();
+          this.#sessions.delete(session);
+          this.#limit.remove(session);
+          this.counts.connections = this.#sessions.size;
+        },
       },
-    });
+    );
     this.#sessions.add(session);
     this.counts.connections = this.#sessions.size;
-    this.#drop(this.#limit.add(session, hasTls));
+    this.#drop(this.#limit.add(session, tls !== undefined));
     if (this.#isDraining) session.drain();
     return session;
   }

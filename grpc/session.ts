@@ -5,7 +5,13 @@
  * more calls. A PING follows it. When the client answers the PING, all its calls have arrived, and
  * the second GOAWAY names the last call.
  */
-import type { Address, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
+import {
+  type Address,
+  type Connection,
+  type ConnectionEvents,
+  type Timer,
+  type TlsPeer,
+} from '../runtime/mod.ts';
 import { NO_BYTES } from './byte-queue.ts';
 import { CALL_BYTES, OWN_CALLS, type Waiting } from './call-turns.ts';
 import { type Frame, FrameReader, type FrameSink } from './frame-reader.ts';
@@ -56,12 +62,17 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
   #sweepsWithoutInput = 0;
   #sweepsWithoutCalls = 0;
 
-  constructor(parts: SharedParts, connection: Connection, remote: Address, owner: SessionOwner) {
+  constructor(
+    parts: SharedParts,
+    connection: Connection,
+    { remote, tls }: { readonly remote: Address; readonly tls: TlsPeer | undefined },
+    owner: SessionOwner,
+  ) {
     this.#parts = parts;
     this.#connection = connection;
     this.#owner = owner;
     this.#writer = new FrameWriter(connection, parts, () => this.#advance());
-    this.#streams = new Streams(parts, this.#writer, remote);
+    this.#streams = new Streams(parts, this.#writer, remote, tls);
     this.#streams.account = parts.firstAccount;
     this.#writer.writeFrame(FRAME.SETTINGS, 0, 0, SERVER_SETTINGS);
     this.#writer.writeNumber(FRAME.WINDOW_UPDATE, 0, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);

@@ -5,7 +5,13 @@
  * ignored, because the client may have sent them before it knew. Input is used up as it arrives,
  * so receive windows are refilled at once and a client cannot overrun them.
  */
-import { type Account, type Address, type Clock, type InternalErrors } from '../runtime/mod.ts';
+import {
+  type Account,
+  type Address,
+  type Clock,
+  type InternalErrors,
+  type TlsPeer,
+} from '../runtime/mod.ts';
 import { GRPC_STATUS, type Method } from './call.ts';
 import type { CallTurns } from './call-turns.ts';
 import { Deadlines } from './deadlines.ts';
@@ -46,6 +52,7 @@ export interface SharedParts {
 
 export class Streams implements StreamOwner {
   readonly remote: Address;
+  readonly tls: TlsPeer | undefined;
   closed = false;
   account: Account | undefined;
   readonly sender: Sender;
@@ -60,7 +67,8 @@ export class Streams implements StreamOwner {
   #lastSeenId = 0;
   #receivedBytes = 0;
 
-  constructor(parts: SharedParts, writer: FrameWriter, remote: Address) {
+  constructor(parts: SharedParts, writer: FrameWriter, remote: Address, tls: TlsPeer | undefined) {
+    this.tls = tls;
     this.remote = remote;
     this.sender = new Sender(writer, parts.outputBudget, (stream) => this.#forget(stream));
     this.#parts = parts;
@@ -179,6 +187,7 @@ export class Streams implements StreamOwner {
     this.#parts.counts.openCalls++;
     // Some clients wait for the response headers before they send their first message.
     if (method.isClientStream) this.sender.sendHeaders(stream);
+    method.onOpen?.(stream);
     this.#deadlines.add(stream);
     if (isLast) this.#endRequest(stream);
   }

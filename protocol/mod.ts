@@ -73,6 +73,7 @@ export {
   isTextSignedWith,
   PERSON,
   roleCredentials,
+  SECURITY_TOKEN,
   SERVER_ROLES,
   type ServerRole,
   SIGNATURE,

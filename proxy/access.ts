@@ -1,14 +1,17 @@
 /** The access check of a proxy, for gRPC calls and for the requests of remoting clients. */
 import {
+  type Claim,
   ConnectionQuota,
   type CountedConnection,
   clientFieldsOf,
+  Expiry,
   findAccount,
   type Need,
   RemotingGuard,
+  type Tokens,
   topicNeed,
 } from '../access/mod.ts';
-import type { Call } from '../grpc/mod.ts';
+import { type Call, GRPC_STATUS } from '../grpc/mod.ts';
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
   ACCESS_KEY,
@@ -20,18 +23,21 @@ import {
   ENFORCES_RULES,
   isTextSignedWith,
   nameServerRequests,
+  SECURITY_TOKEN,
 } from '../protocol/mod.ts';
-import type { NoteRefusal, ServerConnection } from '../remoting/mod.ts';
-import { type Address, type FairShares, type Runtime } from '../runtime/mod.ts';
+import { bufferBytesMaxOf, type NoteRefusal, type ServerConnection } from '../remoting/mod.ts';
+import { type Address, type Clock, type FairShares, type Runtime } from '../runtime/mod.ts';
 import type { CallName, Request } from './api/calls.ts';
 import { ignoreFailure, StatusError } from './api/status.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { Users } from './cluster/users.ts';
 import type { ProxyConfig } from './config.ts';
 import type { ProxyMeter } from './metrics.ts';
+import { signedTimeCheck } from './sign-in/signed-time.ts';
+import { WaitingChecks } from './sign-in/waiting-checks.ts';
 
 /** They follow the client id in the metadata of a call. */
-export const ACCESS_METADATA_NAMES = ['authorization', 'x-mq-date-time'];
+export const ACCESS_METADATA_NAMES = ['authorization', 'x-mq-date-time', 'x-mq-session-token'];
 
 interface Named {
   readonly name: string;
@@ -78,10 +84,16 @@ const needsOfCalls: { readonly [N in CallName]: (request: Request<N>) => Need[] 
   QueryOffset: (request) => [topic(request.messageQueue.topic, 'sub', 'get')],
 };
 
+const WAITING_CALLS: ReadonlySet<CallName> = new Set([
+  'Telemetry',
+  'ReceiveMessage',
+  'PullMessage',
+]);
 const AUTHORIZATION = { user: /\bCredential=([^/,\s]+)/, signature: /\bSignature=([\da-f]+)/i };
 
 interface AccessParts {
   readonly runtime: Runtime;
+  readonly tokens: Tokens | undefined;
   readonly config: ProxyConfig;
   readonly cluster: Cluster;
   readonly metrics: ProxyMeter;
@@ -93,24 +105,46 @@ export class ProxyAccess {
   readonly #guard: RemotingGuard;
   readonly #shares: FairShares;
   readonly #users: Users;
+  readonly #clock: Clock;
+  readonly #waiting: WaitingChecks;
+  readonly #whyOld: ReturnType<typeof signedTimeCheck>;
+  /** By client id: its other calls show its next token, while a stream keeps its first metadata. */
+  readonly #expiry: Expiry<string, Call>;
+  readonly #streams = new WeakMap<Call, { readonly openedMs: number; signedInMs?: number }>();
   readonly #config: ProxyConfig;
   readonly #connections: ConnectionQuota;
 
-  constructor({ runtime, config, cluster, metrics, noteRefusal, shares }: AccessParts) {
+  constructor({ runtime, config, cluster, metrics, noteRefusal, shares, tokens }: AccessParts) {
     const { clock, log } = runtime;
     this.#connections = new ConnectionQuota(clock, noteRefusal);
     this.#config = config;
     this.#shares = shares;
+    this.#clock = clock;
+    this.#waiting = new WaitingChecks(bufferBytesMaxOf(runtime.disk));
+    this.#whyOld = signedTimeCheck(config);
+    this.#expiry = new Expiry(clock, {
+      isOpen: ({ isOpen }) => isOpen,
+      end(call) {
+        call.end(GRPC_STATUS.UNAUTHENTICATED, 'The token or certificate has expired');
+        call.onCancel?.();
+      },
+    });
     this.#users = new Users(runtime, config, cluster);
     this.#guard = new RemotingGuard({
       clock,
       log,
       metrics,
       settings: config,
+      tokens,
       tables: [brokerRequests, nameServerRequests],
       clusterName: config.proxyClusterName,
       topicAt: () => undefined,
     });
+  }
+
+  /** Its first message may come much later. */
+  noteStream(call: Call): void {
+    this.#streams.set(call, { openedMs: this.#clock.wallMs() });
   }
 
   /** Returns the fields that name the client to a broker. Throws a `StatusError` or a `Failure`. */
@@ -118,44 +152,75 @@ export class ProxyAccess {
     name: N,
     request: Request<N>,
     call: Call,
+    bytes: number,
   ): Fields | Promise<Fields> {
-    const [, authorization = '', time = ''] = call.metadata;
+    const [clientId = '', authorization = '', time = '', token] = call.metadata;
     const userName = AUTHORIZATION.user.exec(authorization)?.[1] ?? '';
     const signature = AUTHORIZATION.signature.exec(authorization)?.[1] ?? '';
     const listedAs = `apache.rocketmq.v2.${name}${name === 'Telemetry' ? 'Command' : 'Request'}`;
-    return this.#withUser(userName, (user) => {
+    const signIn = this.#guard.signInOf(call.connection);
+    const stream = name === 'Telemetry' ? this.#streams.get(call) : undefined;
+    const decide = (user: StoredUser | undefined): Fields | Promise<void> => {
       const { guard } = this.#guard;
+      const claim: Claim = {
+        userName,
+        user,
+        token,
+        isSignedWith: (password) => time !== '' && isTextSignedWith(time, signature, password),
+        whyOld: () => this.#whyOld(time, stream?.openedMs ?? this.#clock.wallMs()),
+        atMs: stream?.signedInMs,
+      };
+      const wait = guard.identifies(listedAs) ? signIn.prepare(claim) : undefined;
+      if (wait !== undefined) return wait;
+      const nowMs = this.#clock.wallMs();
       const refusal = guard.check({
         request: name,
         listedAs,
         remote: call.remote,
         userName,
         user,
-        isSignedWith: (password) => time !== '' && isTextSignedWith(time, signature, password),
+        identify: () => signIn.identify(claim),
         needs: () => needsOfCalls[name](request),
         isChange: false,
       });
       if (refusal !== undefined) throw new StatusError('UNAUTHORIZED', refusal.message);
       if (!guard.verifies(listedAs)) return {};
+      if (stream !== undefined) stream.signedInMs ??= nowMs;
+      this.#expiry.note(
+        clientId,
+        userName,
+        signIn.endMs,
+        WAITING_CALLS.has(name) ? call : undefined,
+      );
       const named = this.#admit(userName, user, call.connection, call.remote);
       return name === 'ForwardMessageToDeadLetterQueue' ? this.#handBack(named, listedAs) : named;
-    });
+    };
+    return this.#waiting.run({ signIn, userName, user: this.#findUser(userName), bytes, decide });
   }
 
   /** Returns the request as a broker must get it. Throws a `Failure`. */
   checkRequest(command: Command, connection: ServerConnection): Command | Promise<Command> {
     const { remote } = connection;
     const userName = command.fields[ACCESS_KEY] ?? '';
-    return this.#withUser(userName, (user) => {
-      const refusal = this.#guard.checkSigner(command, remote, user);
+    const signIn = this.#guard.signInOf(connection);
+    const decide = (user: StoredUser | undefined): Command | Promise<void> => {
+      const refusal = this.#guard.checkSigner(command, connection, user);
+      if (refusal instanceof Promise) return refusal;
       if (refusal !== undefined) throw refusal;
-      const { [CLIENT_USER]: _user, [CLIENT_ADDRESS]: _address, ...fields } = command.fields;
+      const {
+        [CLIENT_USER]: _user,
+        [CLIENT_ADDRESS]: _address,
+        [SECURITY_TOKEN]: _token,
+        ...fields
+      } = command.fields;
       const isVerified = this.#guard.signerOf(command) !== '';
       const named = isVerified ? this.#admit(userName, user, connection, remote) : {};
       const isHandedBack = command.code === brokerRequests.CONSUMER_SEND_MSG_BACK.code;
       const added = isHandedBack ? this.#handBack(named, String(command.code)) : named;
       return { ...command, fields: { ...fields, ...added } };
-    });
+    };
+    const bytes = command.body.length;
+    return this.#waiting.run({ signIn, userName, user: this.#findUser(userName), bytes, decide });
   }
 
   /** Only the broker knows the topic at an offset, so it completes the check of the rules. */
@@ -165,10 +230,9 @@ export class ProxyAccess {
       : named;
   }
 
-  #withUser<T>(name: string, then: (user: StoredUser | undefined) => T): T | Promise<T> {
+  #findUser(name: string): ReturnType<Users['find']> {
     const user = this.#users.find(name);
-    if (!(user instanceof Promise)) return then(user);
-    return (this.#config.accessLogOnly ? user.catch(ignoreFailure) : user).then(then);
+    return user instanceof Promise && this.#config.accessLogOnly ? user.catch(ignoreFailure) : user;
   }
 
   /** Counts the connection of a verified user, and returns the fields that name it to a broker. */

@@ -21,6 +21,7 @@ import {
   shareOptions,
   text,
   tlsOptions,
+  tokenOptions,
 } from '../config/mod.ts';
 import { LITE_TOPIC_BYTES_MAX } from '../protocol/mod.ts';
 
@@ -95,6 +96,17 @@ const network = {
     'A connection that is idle for so long is closed.',
     1000,
   ),
+  grpcSignatureMaxAgeSeconds: count(
+    900,
+    'How far the time in the signature of a gRPC call may be from that of the proxy, apart from its time zone. 0: signatures never get old.',
+    0,
+  ),
+  grpcClientUtcOffsets: text({
+    fallback: '',
+    pattern: /^(?:[+-](?:0\d|1[0-4]):[0-5]\d(?:,\s*|$))*$/,
+    expected: 'offsets such as +00:00,+08:00',
+    doc: 'The time zones of gRPC clients, most of which sign their local time. Empty: all zones, so that a signature counts for up to 26 hours longer.',
+  }),
   grpcShutdownTimeSeconds: count(30, 'How long a stopping proxy waits for open calls.', 0),
   channelExpiredTimeout: millis(
     120_000,
@@ -268,6 +280,7 @@ const tls = {
 
 const access = {
   ...accessOptions,
+  ...tokenOptions,
   enableACL: oldAclOption,
   enableAclRpcHookForClusterMode: flag({
     fallback: false,

@@ -2,7 +2,7 @@
  * A proxy: serves gRPC and remoting clients and talks remoting to name servers and brokers. It stores
  * nothing. This is the composition root.
  */
-import { ownCredentialsOf, proxySendersOf, showAccessMetrics } from '../access/mod.ts';
+import { ownCredentialsOf, proxySendersOf, showAccessMetrics, Tokens } from '../access/mod.ts';
 import { GrpcServer } from '../grpc/mod.ts';
 import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../metrics/mod.ts';
 import {
@@ -11,6 +11,7 @@ import {
   connectionsMaxOf,
   NameServerWatch,
   observeLimits,
+  plainOf,
   RemotingServer,
   refusalsOf,
   SharedLimits,
@@ -151,7 +152,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
   const access = config.authenticationEnabled
-    ? new ProxyAccess({ ...parts, runtime, metrics })
+    ? new ProxyAccess({ ...parts, runtime, metrics, tokens: Tokens.open(plainOf(runtime), config) })
     : undefined;
   const service = new Service(runtime, handlersOf(parts), parts.callLog, access);
   const health = new Health();

@@ -70,7 +70,7 @@ export class Service {
     return {
       isClientStream: false,
       onMessage: (call, buffer, start, end) =>
-        void this.#serve(row, call, () => decode(row, buffer, start, end)),
+        void this.#serve(row, call, end - start, () => decode(row, buffer, start, end)),
     };
   }
 
@@ -79,8 +79,9 @@ export class Service {
     const answered = new WeakMap<Call, Promise<void>>();
     return {
       isClientStream: true,
+      onOpen: (call) => this.#access?.noteStream(call),
       onMessage: (call, buffer, start, end) => {
-        const served = this.#serve(row, call, () => decode(row, buffer, start, end));
+        const served = this.#serve(row, call, end - start, () => decode(row, buffer, start, end));
         answered.set(call, answered.get(call)?.then(() => served) ?? served);
       },
       onLastMessage: (call) =>
@@ -91,7 +92,7 @@ export class Service {
     };
   }
 
-  async #serve(row: Row, call: Call, readRequest: () => unknown): Promise<void> {
+  async #serve(row: Row, call: Call, bytes: number, readRequest: () => unknown): Promise<void> {
     const startMs = this.#clock.monotonicMs();
     const clientId = call.metadata[0] ?? '';
     let reply: Reply | undefined;
@@ -99,7 +100,7 @@ export class Service {
     try {
       this.#admit(clientId);
       const request = readRequest();
-      const checked = this.#access?.checkCall(row.name, request as never, call);
+      const checked = this.#access?.checkCall(row.name, request as never, call, bytes);
       reply = await row.handler(request, {
         clientFields: checked instanceof Promise ? await checked : checked,
         call,

@@ -9,7 +9,14 @@
  * frame within `OPENING_MS_MAX`; a client that sends nothing is closed like any idle connection.
  */
 import { decodeCommand, isResponse, MalformedFrame } from '../protocol/mod.ts';
-import type { Address, Clock, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
+import {
+  type Address,
+  type Clock,
+  type Connection,
+  type ConnectionEvents,
+  type Timer,
+  type TlsPeer,
+} from '../runtime/mod.ts';
 import { answer } from './answer.ts';
 import { detectProtocol } from './first-bytes.ts';
 import { FrameCutter } from './frame-cutter.ts';
@@ -26,7 +33,7 @@ const NOTHING = Buffer.alloc(0);
 export type Http2Acceptor = (
   connection: Connection,
   remote: Address,
-  hasTls: boolean,
+  tls: TlsPeer | undefined,
 ) => ConnectionEvents;
 
 export interface AcceptedParts {
@@ -51,7 +58,6 @@ export class AcceptedConnection implements ConnectionEvents {
   #connection: Connection;
   #buffered: Buffer = NOTHING;
   #deadline: Timer | undefined;
-  #isSecure = false;
 
   constructor(connection: Connection, channel: ServerConnection, parts: AcceptedParts) {
     this.#connection = connection;
@@ -78,6 +84,10 @@ export class AcceptedConnection implements ConnectionEvents {
   onClose(error?: Error): void {
     this.#deadline?.cancel();
     this.#channel.events.onClose(error);
+  }
+
+  get #isSecure(): boolean {
+    return this.#channel.tls !== undefined;
   }
 
   #detectProtocol(bytes: Buffer): void {
@@ -130,9 +140,9 @@ export class AcceptedConnection implements ConnectionEvents {
       limits: tlsLimits,
       offersHttp2: this.#parts.http2 !== undefined,
       onFailed: (reason) => this.#fail(reason),
-      onSecure: (connection) => {
+      onSecure: (connection, peer) => {
         this.#endWaiting();
-        this.#isSecure = true;
+        this.#channel.tls = peer;
         this.#connection = connection;
         this.#channel.moveTo(connection);
         return this;
@@ -159,7 +169,7 @@ export class AcceptedConnection implements ConnectionEvents {
     if (this.#parts.tls?.isEnforced === true && !this.#isSecure) throw new MalformedFrame(TLS_ONLY);
     this.#endWaiting();
     this.#parts.release(this.#channel);
-    const events = accept(this.#connection, this.#channel.remote, this.#isSecure);
+    const events = accept(this.#connection, this.#channel.remote, this.#channel.tls);
     this.#connection.handTo(events);
     events.onData(bytes);
   }

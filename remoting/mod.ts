@@ -1,5 +1,6 @@
 export { answer, INTERNAL_ERROR, refusalOf } from './answer.ts';
 export type { ClientConnection } from './client-connection.ts';
+export type { ClientCredentials } from './client-credentials.ts';
 export type { Outgoing } from './command-to-send.ts';
 export { askAddressServer } from './discovery/address-server.ts';
 export {

@@ -10,6 +10,7 @@ import {
   type Runtime,
   SampledWarning,
 } from '../runtime/mod.ts';
+import { type ClientCredentials, resolveCredentials } from './client-credentials.ts';
 import { SliceAllowance } from './limits/tls-writes.ts';
 import { type ClientTls, dialTls } from './tls-client.ts';
 import { clientTlsOf, type TlsSettings } from './tls-settings.ts';
@@ -36,8 +37,10 @@ export function overTls(runtime: Runtime, tls: ClientTls): Runtime {
 }
 
 /** A copy of `runtime` whose clients sign every request. */
-export function signing(runtime: Runtime, credentials: Credentials | undefined): Runtime {
-  return credentials === undefined ? runtime : changed(runtime, { credentials });
+export function signing(runtime: Runtime, credentials: ClientCredentials | undefined): Runtime {
+  return credentials === undefined
+    ? runtime
+    : changed(runtime, { credentials: resolveCredentials(runtime, credentials) });
 }
 
 /** The runtime of a server. Throws a `TlsError` that says which file is wrong. */

@@ -8,7 +8,7 @@ import {
   responseCodes,
   type SigningKey,
 } from '../protocol/mod.ts';
-import { type Connection, FatalError, type ListenAddress } from '../runtime/mod.ts';
+import { type Connection, FatalError, type ListenAddress, type TlsPeer } from '../runtime/mod.ts';
 import { answer } from './answer.ts';
 import { type Outgoing } from './command-to-send.ts';
 import { ClientRequests } from './gathering.ts';
@@ -52,6 +52,8 @@ export class ServerConnection extends BudgetedChannel {
   userName = '';
   /** The key of the last request that the fast access check has allowed. */
   signingKey: SigningKey | undefined;
+  /** Undefined without TLS. */
+  tls: TlsPeer | undefined;
   /** Whether a broker has been admitted on it as a replica, which gets the whole log. */
   isReplica = false;
   /** Whether it began with a PROXY header. */
@@ -104,6 +106,17 @@ export class ServerConnection extends BudgetedChannel {
     await end;
     this.#isHeld = false;
     this.turn.readOn(this);
+  }
+
+  /** While `frame` is served: it is served again after `end`, and before all that follows it. */
+  repeatAfter(end: Promise<void>, frame: Buffer): void {
+    void this.holdInputUntil(
+      end.catch((error: unknown) => {
+        this.onBug(error);
+        this.destroy();
+      }),
+    );
+    this.cutter.push(frame, () => false);
   }
 
   override readOn(): void {

@@ -105,12 +105,16 @@ type FastAccess = (
   ...request: [...Parameters<FastHandler>, verifiedKey: SigningKey | undefined]
 ) => boolean;
 
-/** Why a client may not make a request; undefined: it may. The body is valid during the call. */
-type AccessCheck = (command: Command, connection: ServerConnection) => Failure | undefined;
+/**
+ * Why a client may not make a request; undefined: it may. After a promise it is asked again, and the
+ * connection waits meanwhile. The body is valid during the call.
+ */
+type AccessCheck = (command: Command, connection: ServerConnection) => Decision;
+type Decision = Failure | Promise<void> | undefined;
 
 export interface ServerParts {
   readonly dispatcher: Dispatcher;
-  /** Asked at most once for each request, before its handler. Absent: everything is allowed. */
+  /** Decides once for each request, before its handler. Absent: everything is allowed. */
   readonly access?: AccessCheck | undefined;
   /** Asked before a fast handler. `access` decides if this or that handler returns false. */
   readonly fastAccess?: FastAccess | undefined;
@@ -372,7 +376,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     this.#gathering.count(connection.recentRequests);
     const { access } = this.#parts;
     const scan = this.#scans.for(buffer, start);
-    let refusal: Failure | undefined;
+    let refusal: Decision;
     let asked: Command | undefined;
     const fast = scan.scan(buffer, start, end) ? this.#findFast(connection, scan) : undefined;
     if (fast !== undefined) {
@@ -386,17 +390,23 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       }
     }
     const startMs = this.#runtime.clock.monotonicMs();
-    const command = ownCommand(buffer.subarray(start, end), asked);
+    const frame = buffer.subarray(start, end);
+    const command = ownCommand(frame, asked);
     if (isResponse(command)) {
       connection.settle(command);
       return;
     }
     if (asked === undefined) refusal = access?.(command, connection);
-    this.#parts.dispatcher.dispatch(command, connection, refusal);
+    this.#dispatch(command, connection, refusal, frame);
     connection.noteTime(
       kindOf(command.code, end - start),
       this.#runtime.clock.monotonicMs() - startMs,
     );
+  }
+
+  #dispatch(command: Command, client: ServerConnection, refusal: Decision, frame: Buffer): void {
+    if (refusal instanceof Promise) client.repeatAfter(refusal, frame);
+    else this.#parts.dispatcher.dispatch(command, client, refusal);
   }
 
   #allowsFast(scan: HeaderScan, buffer: Buffer, start: number, client: ServerConnection): boolean {

@@ -2,6 +2,8 @@
 import type { SecureContext } from 'node:tls';
 import {
   type Address,
+  assert,
+  Certificates,
   type Connection,
   ConnectionDuplex,
   type ConnectionEvents,
@@ -32,6 +34,9 @@ export interface TlsOptions {
   /** The client certificate, sent to servers that ask for one. */
   readonly certificate?: string | undefined;
   readonly key?: string | undefined;
+  /** Files instead of these two texts. A new connection reads them again, so they may be renewed. */
+  readonly certificateFile?: string | undefined;
+  readonly keyFile?: string | undefined;
   readonly keyPassword?: string | undefined;
   /** The name that servers' certificates have, where it is not the host that is dialled. */
   readonly serverName?: string | undefined;
@@ -44,18 +49,36 @@ export interface TlsOptions {
   readonly fallback?: boolean | undefined;
 }
 
+const AUTHORITIES = 'the text of the authorities';
+
 /** Throws a `TlsError` if a certificate or key is unusable. */
-export function clientTls(options: TlsOptions): ClientTls {
+export function clientTls(options: TlsOptions, runtime?: Runtime): ClientTls {
+  const { serverName, verifiesServer = true, fallback } = options;
+  return { certificates: certificatesOf(options, runtime), serverName, verifiesServer, fallback };
+}
+
+function certificatesOf(options: TlsOptions, runtime?: Runtime): ClientTls['certificates'] {
+  if (!options.certificateFile && !options.keyFile) return { context: contextOfTexts(options) };
+  assert(runtime !== undefined, 'a runtime for files');
+  const {
+    certificateFile: certificate = '',
+    keyFile: key = '',
+    keyPassword = '',
+    trusted,
+  } = options;
+  const files = { certificate, key, keyPassword, ...(trusted && { trusted: AUTHORITIES }) };
+  return new Certificates(runtime, files, trusted);
+}
+
+function contextOfTexts(options: TlsOptions): SecureContext {
   const { trusted = '', certificate = '', key = '', keyPassword = '' } = options;
   const texts = { trusted, certificate, key };
-  const context = contextOf(texts, {
+  return contextOf(texts, {
     keyPassword,
-    ...(trusted !== '' && { trusted: 'the text of the authorities' }),
+    ...(trusted !== '' && { trusted: AUTHORITIES }),
     ...(certificate !== '' && { certificate: 'the text of the certificate' }),
     ...(key !== '' && { key: 'the text of the key' }),
   });
-  const { serverName, verifiesServer = true, fallback } = options;
-  return { certificates: { context }, serverName, verifiesServer, fallback };
 }
 
 interface Dial {

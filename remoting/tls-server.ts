@@ -6,7 +6,10 @@ import {
   type Connection,
   ConnectionDuplex,
   type ConnectionEvents,
+  namesIn,
+  type TlsPeer,
   tlsModule,
+  UNNAMED_PEER,
   whyUntrusted,
 } from '../runtime/mod.ts';
 import type { HandshakeTurns } from './limits/handshake-turns.ts';
@@ -24,6 +27,8 @@ export interface ServerTls {
   readonly clientCertificate: 'none' | 'optional' | 'require';
   /** Whether that certificate must come from an authority that is trusted. */
   readonly verifiesClients: boolean;
+  /** Whether a name in a verified certificate may sign a user in. If it is absent, none may. */
+  readonly isClientName?: ((name: string) => boolean) | undefined;
 }
 
 /** What the TLS connections of a server share. */
@@ -39,7 +44,7 @@ export interface Handshake {
   /** Whether `h2` is chosen for a client that offers it by ALPN. */
   readonly offersHttp2: boolean;
   /** Returns the receiver of the secure connection's events. */
-  readonly onSecure: (connection: Connection) => ConnectionEvents;
+  readonly onSecure: (connection: Connection, peer: TlsPeer) => ConnectionEvents;
   /** At most once, and not after `onSecure`. */
   readonly onFailed: (reason: string) => void;
 }
@@ -105,7 +110,7 @@ function shakeHands(
     // Undocumented, but the only report of a broken record. Node would buffer all that follows it.
     socket.on('_tlsError', (error: Error) => socket.destroy(error));
     const secure = connectionOverTls(socket, below, clock, limits?.slices);
-    secure.start(onSecure(secure));
+    secure.start(onSecure(secure, peerOf(socket, tls)));
     onOver?.(true);
   });
 }
@@ -119,4 +124,12 @@ function findClientProblem(
     return clientCertificate === 'require' ? 'the client has shown no certificate' : undefined;
   }
   return verifiesClients ? whyUntrusted(socket) : undefined;
+}
+
+function peerOf(socket: TLSSocket, tls: ServerTls): TlsPeer {
+  const { clientCertificate, isClientName, verifiesClients } = tls;
+  if (clientCertificate === 'none' || !verifiesClients || !isClientName) return UNNAMED_PEER;
+  const shown = socket.getPeerX509Certificate();
+  if (shown === undefined) return UNNAMED_PEER;
+  return { names: namesIn(shown).filter(isClientName), endMs: Date.parse(shown.validTo) };
 }

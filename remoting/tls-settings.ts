@@ -32,16 +32,23 @@ type Machine = Pick<Runtime, 'disk' | 'log' | 'clock'>;
 export function serverTlsOf(machine: Machine, settings: TlsSettings): ServerTls | undefined {
   const mode = settings['tls.server.mode'];
   if (mode === 'disabled') return undefined;
+  const certificates = new Certificates(machine, {
+    protocols: settings['tls.protocols'],
+    ciphers: settings['tls.ciphers'],
+    certificate: settings['tls.server.certPath'],
+    key: settings['tls.server.keyPath'],
+    keyPassword: settings['tls.server.keyPassword'],
+    trusted: settings['tls.server.trustCertPath'],
+    isSelfSigned: settings['tls.server.certPath'] === '',
+  });
+  // Without that file, every public authority could make a certificate for a user.
+  const signsIn = settings['tls.server.authClient'] && settings['tls.server.trustCertPath'] !== '';
+  const forCalls = signsIn ? clientTlsOf(machine, settings)?.certificates : undefined;
+  const isClientName = (name: string) =>
+    !certificates.ownNames.has(name) && forCalls?.ownNames.has(name) !== true;
   return {
-    certificates: new Certificates(machine, {
-      protocols: settings['tls.protocols'],
-      ciphers: settings['tls.ciphers'],
-      certificate: settings['tls.server.certPath'],
-      key: settings['tls.server.keyPath'],
-      keyPassword: settings['tls.server.keyPassword'],
-      trusted: settings['tls.server.trustCertPath'],
-      isSelfSigned: settings['tls.server.certPath'] === '',
-    }),
+    certificates,
+    isClientName: signsIn ? isClientName : undefined,
     isEnforced: mode === 'enforcing',
     clientCertificate: settings['tls.server.need.client.auth'],
     verifiesClients: settings['tls.server.authClient'],
@@ -49,7 +56,10 @@ export function serverTlsOf(machine: Machine, settings: TlsSettings): ServerTls 
 }
 
 /** The TLS settings for calls to other servers. Returns and throws like `serverTlsOf`. */
-export function clientTlsOf(machine: Machine, settings: TlsSettings): ClientTls | undefined {
+export function clientTlsOf(
+  machine: Machine,
+  settings: TlsSettings,
+): (ClientTls & { readonly certificates: Certificates }) | undefined {
   if (!settings.useTLS) return undefined;
   return {
     certificates: new Certificates(machine, {

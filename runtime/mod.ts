@@ -23,6 +23,13 @@ export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';
 export { freeBuffer, prepareToFreeBuffers } from './free-buffer.ts';
+export {
+  exchange,
+  type HttpAnswer,
+  type HttpParts,
+  type HttpRequest,
+  SLICE_BYTES,
+} from './http.ts';
 export { findFirst, flatMap, hasAny, take } from './iterables.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';
@@ -63,4 +70,5 @@ export { Certificates, contextOf, type PemFiles, whyUntrusted } from './tls/cert
 export { openSslNameOf, TLS_CIPHERS, TLS_VERSIONS, tlsVersionsOf } from './tls/tls-choice.ts';
 export { TlsError } from './tls/tls-error.ts';
 export { tlsModule } from './tls/tls-module.ts';
+export { namesIn, RECONNECT_BEFORE_MS, type TlsPeer, UNNAMED_PEER } from './tls/tls-peer.ts';
 export { type KeyPair, makeCertificate } from './x509.ts';

@@ -24,5 +24,6 @@ test('only the group port and the replication port use the network themselves', 
   const gate = 'broker/replication/replica-gate.ts';
   expect(filesWith(/network\.listen\(/)).toEqual([groupPort, 'broker/replication/replicas.ts']);
   expect(filesWith(/network\.dial\(/)).toEqual([groupPort, gate]);
-  expect(filesWith(/plainOf\(/)).toEqual(['broker/main.ts', gate]);
+  // Issuers of tokens are called by HTTPS, not with the TLS of the servers.
+  expect(filesWith(/plainOf\(/)).toEqual(['broker/main.ts', gate, 'proxy/main.ts']);
 });

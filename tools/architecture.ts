@@ -84,10 +84,10 @@ export const machineUsers = [
 ];
 
 /** TLS only works on connections that it is given, and uses nothing else of the machine. */
-export const tlsFiles = ['remoting/tls-', 'runtime/tls/', 'bucket/http.ts'];
+export const tlsFiles = ['remoting/tls-', 'runtime/tls/', 'runtime/http.ts'];
 
 /** The same holds for this client of HTTP. */
-export const httpFiles = ['bucket/http.ts'];
+export const httpFiles = ['runtime/http.ts'];
 
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
 export const packages: Readonly<Record<string, readonly string[]>> = {
@@ -100,6 +100,7 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   yaml: ['config/yaml/', 'manifest/', 'operator/', 'cli/', 'dashboard/'],
   fastify: ['dashboard/http/'],
   '@fastify/cookie': ['dashboard/http/'],
+  jose: ['access/sign-in/issuer.ts'],
   'openid-client': ['dashboard/login/oidc.ts'],
   preact: ['dashboard/web/'],
   commander: ['cli/'],

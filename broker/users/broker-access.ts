@@ -6,6 +6,7 @@ import {
   RemotingGuard,
   type RetryOwnersPort,
   showAccessMetrics,
+  Tokens,
 } from '../../access/mod.ts';
 import { NO_USER } from '../../config/mod.ts';
 import {
@@ -13,12 +14,14 @@ import {
   CLIENT_USER,
   dledgerRequests,
   ENFORCES_RULES,
+  Failure,
   isSystemTopic,
   METADATA_JOURNAL_TOPIC,
   PROPERTY,
   parseProperties,
 } from '../../protocol/mod.ts';
 import type { ServerParts } from '../../remoting/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -26,6 +29,8 @@ import type { Users } from './users.ts';
 
 export interface AccessParts extends AuditParts {
   readonly config: BrokerConfig;
+  /** Without the TLS of calls between servers. */
+  readonly plain: Runtime;
   readonly store: MessageStore;
   readonly retryOwners: RetryOwnersPort;
   readonly users: Users;
@@ -58,12 +63,12 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
       !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1,
   };
   const tables = [brokerRequests, dledgerRequests];
-  const guardWith = (settings: BrokerConfig) =>
-    new RemotingGuard({ clock, log, metrics, settings, tables, ...context });
+  const guardWith = (settings: BrokerConfig, tokens?: Tokens) =>
+    new RemotingGuard({ clock, log, metrics, settings, tables, tokens, ...context });
   if (!config.authenticationEnabled) {
     return behindProxy(guardWith({ ...config, authorizationEnabled: true }), users);
   }
-  const remoting = guardWith(config);
+  const remoting = guardWith(config, Tokens.open(parts.plain, config));
   const { guard } = remoting;
   const findUser = (name: string) => users.find(name);
   const fastChecks = new Map<number, FastCheck>();
@@ -73,7 +78,8 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
   }
   return {
     access(command, connection) {
-      const refusal = remoting.check(command, connection.remote, findUser);
+      const refusal = remoting.check(command, connection, findUser);
+      if (refusal instanceof Failure && refusal.name === 'GoAway') connection.wasSentAway = true;
       if (refusal !== undefined) return refusal;
       const name = remoting.signerOf(command);
       const signer = findUser(name);
@@ -83,7 +89,9 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
     },
     fastAccess(scan, buffer, connection, verifiedKey) {
       const check = fastChecks.get(scan.code);
-      if (check?.allows(scan, buffer, connection.remote.host, verifiedKey) !== true) return false;
+      if (check?.allows(scan, buffer, remoting.signInOf(connection), verifiedKey) !== true) {
+        return false;
+      }
       connection.signingKey = check.signingKey;
       // Quotas of users apply only while others cannot claim their names.
       const isCounted = check.hasQuota && !config.accessLogOnly;

@@ -23,11 +23,12 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { ACCESS_KEY, type brokerRequests, type Command, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import { type Clock, type Random } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import { requireAdministered, requireFitsTenant, rulesBytesOf } from '../tenants/members.ts';
 import { tenantHandlers } from '../tenants/tenant-handlers.ts';
+import { changedCredentials, shownCredentials } from './credentials.ts';
 import type { UserSharing } from './user-sharing.ts';
 import type { Users } from './users.ts';
 import {
@@ -42,6 +43,7 @@ import {
 export interface UserParts {
   readonly config: BrokerConfig;
   readonly clock: Clock;
+  readonly random: Random;
   readonly users: Users;
   readonly sharing: UserSharing;
   readonly metadata: SavedTables;
@@ -59,7 +61,6 @@ interface Change {
 
 const SUBJECT = 'User:';
 const NAME = /^[\w.@%|+=-]{1,128}$/;
-const PASSWORD_LENGTH_MAX = 256;
 const USERS_MAX = 10_000;
 /** A user is one entry of a journal record, and a list of all rules must fit a frame. */
 const RULES_BYTES_MAX = { ofUser: 256 * 1024, inAll: 8 * 1024 * 1024 };
@@ -87,7 +88,8 @@ export function userHandlers(parts: UserParts): UserHandlers {
         const before = requireUser(users, username);
         const settings = userInfo.decode(body);
         const named = partNames({ ...settings, password: settings.password?.trim() || undefined });
-        return { user: changed(before, settings), named };
+        if (settings.hasPassword === false) named.push('password', 'otherPassword');
+        return { user: changed(parts, before, settings), named };
       }),
 
     AUTH_DELETE_USER: ({ header: { username }, command }) =>
@@ -130,12 +132,14 @@ function created(parts: UserParts, name: string, settings: UserInfo): Change {
   const { users } = parts;
   const copy = users.stateOf(name).user;
   const isRepeated =
-    copy !== undefined && mayHaveCopies(parts) && copy.password === settings.password;
-  if (isRepeated && isSameUser(copy, changed(copy, settings))) return { user: copy };
+    copy !== undefined &&
+    mayHaveCopies(parts) &&
+    (settings.hasPassword === false || copy.password === settings.password);
+  if (isRepeated && isSameUser(copy, changed(parts, copy, settings))) return { user: copy };
   if (users.find(name)) refuse(`create user ${name}`, 'the user is existed');
   if (users.stored.size >= USERS_MAX) refuse('create the user', `there are ${USERS_MAX}`);
   const blank = { password: '', userType: 'Normal', userStatus: 'enable', policies: [] };
-  return { user: changed(blank, settings) };
+  return { user: changed(parts, blank, settings) };
 }
 
 /** Tools send a change to one group after another. It must succeed where its copy has come first. */
@@ -267,17 +271,10 @@ function mayChangeSuperUsers({ config, users }: UserParts, { fields }: Command):
   return users.find(fields[ACCESS_KEY] ?? '')?.userType === 'Super';
 }
 
-/** An empty `otherPassword` removes it. */
-function changed(user: StoredUser, changes: UserInfo): StoredUser {
-  const password = changes.password?.trim() ? changes.password : user.password;
-  const otherPassword = (changes.otherPassword ?? user.otherPassword) || undefined;
-  if (password === '' || [password, otherPassword ?? ''].some(isTooLong)) {
-    refuse('use the password', `expected 1 to ${PASSWORD_LENGTH_MAX} characters`);
-  }
+function changed({ random }: UserParts, user: StoredUser, changes: UserInfo): StoredUser {
   return {
     ...changedMembership(user, changes),
-    otherPassword,
-    password,
+    ...changedCredentials(user, changes, random),
     policies: user.policies,
     quota: changedQuota(user.quota, changes.quota),
     userStatus: choose('status', changes.userStatus ?? user.userStatus, ['enable', 'disable']),
@@ -299,10 +296,6 @@ function changedQuota(quota: Quota | undefined, changes: Quota | undefined): Quo
     return limit === 0 ? [] : [[name, limit] as const];
   });
   return limits.length === 0 ? undefined : Object.fromEntries(limits);
-}
-
-function isTooLong(password: string): boolean {
-  return password.length > PASSWORD_LENGTH_MAX;
 }
 
 /**
@@ -372,7 +365,15 @@ function matching(
 
 function infoOf(username: string, user: StoredUser): UserInfo {
   const { isTenantAdmin, quota, tenant, userStatus, userType } = user;
-  return { username, isTenantAdmin, quota, tenant, userStatus, userType };
+  return {
+    username,
+    ...shownCredentials(user),
+    isTenantAdmin,
+    quota,
+    tenant,
+    userStatus,
+    userType,
+  };
 }
 
 function nameIn(subject: string): string {

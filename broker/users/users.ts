@@ -2,7 +2,13 @@
  * The users of a broker group with their access rules, stored in `gantry-users.json`. The tables have
  * the form on disk, so a broker keeps and passes on even those passwords that it cannot decrypt.
  */
-import { type ConfiguredUsers, type KnownUser, mayReadPasswords } from '../../access/mod.ts';
+import {
+  type ConfiguredUsers,
+  type KnownUser,
+  mayReadPasswords,
+  passwordsOf,
+} from '../../access/mod.ts';
+
 import {
   type KnownGroup,
   knownGroup,
@@ -112,8 +118,7 @@ export class Users {
   /** Checks the signature itself, because authentication may be off or may only log. */
   findSigner(command: Command): KnownUser | undefined {
     const user = this.find(command.fields[ACCESS_KEY] ?? '');
-    const passwords = [user?.password, user?.otherPassword];
-    return passwords.some((one) => one && isSignedWith(command, one)) ? user : undefined;
+    return passwordsOf(user).some((one) => isSignedWith(command, one)) ? user : undefined;
   }
 
   /** RocketMQ's set-up in which only the proxies check users, and have no identity of their own. */

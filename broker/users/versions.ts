@@ -19,7 +19,7 @@ const CREATED = 'created';
 /** The version of a value from `initAuthenticationUser`. It replaces no stored value. */
 const INITIAL = 0;
 /** An older broker drops the values of these and keeps their versions, so a value wins a tie. */
-const NEWER_SETTINGS = ['isTenantAdmin', 'tenant'] as const;
+const NEWER_SETTINGS = ['certificateSubject', 'isTenantAdmin', 'tenant', 'tokenSubject'] as const;
 const SETTINGS = [
   'otherPassword',
   'password',

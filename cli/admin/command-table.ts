@@ -185,6 +185,8 @@ function addConnection(command: Command): void {
       '--tls <file>',
       'connect by TLS, and trust the certificate authorities in this PEM file',
     )
+    .option('--certificate <file>', 'connect by TLS, with the client certificate in this PEM file')
+    .option('--certificate-key <file>', 'its key, if that is in another file')
     .option(
       '--connect-as <file>',
       'use the TLS settings and the administrator of the server with this properties file',

@@ -22,6 +22,9 @@ export interface ConnectionOptions extends NameServerOptions {
   readonly output: OutputForm;
   /** PEM file with the certificate authorities to trust. */
   readonly tls?: string;
+  /** PEM files of a client certificate. */
+  readonly certificate?: string;
+  readonly certificateKey?: string;
   /** The file of a server, whose TLS settings and administrator are used. */
   readonly connectAs?: string;
   /** Repeats the command at this interval in milliseconds; `true` for the default interval. */
@@ -95,6 +98,7 @@ class TerminalInvocation implements Invocation {
     const { tls, credentials } = securityOf(nameServers, options);
     const signing = signedIn(
       credentials === undefined ? runtime : withCredentials(runtime, credentials),
+      options,
     );
     this.runtime = tls === undefined ? signing : withTls(signing, tls);
     process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -146,7 +150,7 @@ class TerminalInvocation implements Invocation {
 /** A local cluster belongs to the user of the command, who is its administrator. */
 function securityOf(
   nameServers: readonly string[],
-  { connectAs, tls, state }: ConnectionOptions,
+  { certificate, certificateKey: key = certificate, connectAs, tls, state }: ConnectionOptions,
 ): Security {
   const local = clustersOf(state).find(
     (folder) =>
@@ -154,15 +158,21 @@ function securityOf(
       folder.findDesired()?.nameServers.includes(nameServers[0] ?? ''),
   );
   const known = connectAs === undefined ? local && localSecurity(local) : securityIn(connectAs);
-  return { ...known, ...(tls !== undefined && { tls: { trusted: readPem(tls) } }) };
+  const security = { ...known, ...(tls !== undefined && { tls: { trusted: readPem(tls) } }) };
+  if (key === undefined) return security;
+  return { ...security, tls: { ...security.tls, certificateFile: certificate, keyFile: key } };
 }
 
 /** Variables, because other users of the machine can see the arguments of a process. */
-function signedIn(runtime: Runtime): Runtime {
+function signedIn(runtime: Runtime, { certificate }: ConnectionOptions): Runtime {
   const { GANTRY_ACCESS_KEY: accessKey, GANTRY_SECRET_KEY: secretKey } = process.env;
-  if (accessKey && secretKey) return withCredentials(runtime, { accessKey, secretKey });
-  if (!accessKey && !secretKey) return runtime;
-  const expected = 'both GANTRY_ACCESS_KEY and GANTRY_SECRET_KEY, or neither';
+  const tokenFile = process.env['GANTRY_TOKEN_FILE'] || undefined;
+  if (accessKey && (secretKey || tokenFile || certificate)) {
+    return withCredentials(runtime, { accessKey, secretKey, tokenFile });
+  }
+  if (!accessKey && !secretKey && !tokenFile) return runtime;
+  const expected =
+    'both GANTRY_ACCESS_KEY and GANTRY_SECRET_KEY, or neither. GANTRY_TOKEN_FILE or --certificate may replace the second';
   throw new CommandError('Usage', `Cannot sign in: expected ${expected}`);
 }
 

@@ -2,8 +2,8 @@
  * Calls many processes over a limited number of connections. Among the connections without a
  * running call, the least recently used one is closed first.
  */
-import type { Credentials } from '../../protocol/mod.ts';
 import {
+  type ClientCredentials,
   clientTls,
   RemotingClient,
   type Reply,
@@ -21,7 +21,7 @@ export interface DirectAdminOptions {
   /** Connects by TLS; `{}` trusts the same authorities as Node. */
   readonly tls?: TlsOptions;
   /** The user that signs every request. */
-  readonly credentials?: Credentials;
+  readonly credentials?: ClientCredentials;
   readonly log?: Log;
 }
 
@@ -40,7 +40,7 @@ export class DirectCalls {
   ) {
     this.#remoting = new RemotingClient(signing(runtime, credentials), {
       ...timeouts,
-      tls: tls && clientTls(tls),
+      tls: tls && clientTls(tls, runtime),
     });
     this.#connectionsMax = connectionsMax;
   }

@@ -24,8 +24,11 @@ import type { Runtime } from '../../runtime/mod.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
 
-/** Members that are left out keep their values. An empty `otherPassword` or a quota of 0 removes it. */
+/** Members that are left out keep their values. An empty subject or `otherPassword`, or a quota of 0, removes it. */
 export type UserSettings = Omit<UserInfo, 'username' | 'bounds'>;
+
+/** With `hasPassword: false`, its `password` means nothing and may be empty. */
+type WholeUser = StoredUser & Pick<UserInfo, 'hasPassword'>;
 
 export class UserAdmin implements AsyncDisposable {
   readonly #calls: DirectCalls;
@@ -103,7 +106,7 @@ export class UserAdmin implements AsyncDisposable {
    * A user with its rules. The password is empty unless the broker tells it: RocketMQ's do, and
    * Gantry's only to the user of the servers, if they have one.
    */
-  async findUser(address: string, username: string): Promise<StoredUser | undefined> {
+  async findUser(address: string, username: string): Promise<WholeUser | undefined> {
     const what = `read user "${username}"`;
     const { AUTH_GET_USER, AUTH_GET_ACL } = brokerRequests;
     const user = await this.#calls.ask(address, AUTH_GET_USER, { what, header: { username } });
@@ -120,10 +123,16 @@ export class UserAdmin implements AsyncDisposable {
    * Creates or changes a user, so that it has these settings and exactly these rules. Without `tenant`
    * it stays in its tenant, and with an empty one it leaves.
    */
-  async putUser(address: string, username: string, user: StoredUser): Promise<void> {
-    const { policies, otherPassword = '', ...given } = user;
+  async putUser(address: string, username: string, user: WholeUser): Promise<void> {
+    const {
+      policies,
+      otherPassword = '',
+      certificateSubject = '',
+      tokenSubject = '',
+      ...given
+    } = user;
     const quota = Object.fromEntries(USER_QUOTAS.map((name) => [name, user.quota?.[name] ?? 0]));
-    const settings = { ...given, otherPassword, quota };
+    const settings = { ...given, certificateSubject, otherPassword, quota, tokenSubject };
     const before = await this.findUser(address, username);
     // A user can join a tenant only with rules that fit there.
     const joins = before !== undefined && Boolean(user.tenant) && user.tenant !== before.tenant;

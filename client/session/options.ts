@@ -1,6 +1,6 @@
 /** The options of every kind of client. */
-import { type Credentials, Failure } from '../../protocol/mod.ts';
-import type { TlsOptions } from '../../remoting/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+import { type ClientCredentials, type TlsOptions } from '../../remoting/mod.ts';
 import {
   type Address,
   formatAddress,
@@ -18,8 +18,8 @@ export interface ClientOptions {
   readonly instanceName?: string;
   /** Connects to name servers and brokers by TLS; `{}` trusts the same authorities as Node. */
   readonly tls?: TlsOptions;
-  /** The user that signs every request. */
-  readonly credentials?: Credentials;
+  /** The user of every request, with its password or token. */
+  readonly credentials?: ClientCredentials;
   /** Timeout of every request that does not set a longer one. */
   readonly requestTimeoutMs?: number;
   /** How often the routes in use are refreshed. */

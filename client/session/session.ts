@@ -68,7 +68,7 @@ export class Session {
     this.clientId = `${host}@${instanceName}`;
     this.remoting = new RemotingClient(signing(runtime, options.credentials), {
       callTimeoutMs: requestTimeoutMs,
-      tls: options.tls && clientTls(options.tls),
+      tls: options.tls && clientTls(options.tls, runtime),
       onRequest: (command, connection) => {
         const answer = parts.onRequest?.(command, connection) ?? false;
         if (answer === true || (command.flag & ONEWAY_FLAG) !== 0) return;

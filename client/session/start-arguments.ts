@@ -3,8 +3,13 @@
  * that of a server or a simulation. Applications omit it and use this machine.
  */
 
-import type { Credentials } from '../../protocol/mod.ts';
-import { clientTls, overTls, signing, type TlsOptions } from '../../remoting/mod.ts';
+import {
+  type ClientCredentials,
+  clientTls,
+  overTls,
+  signing,
+  type TlsOptions,
+} from '../../remoting/mod.ts';
 import type { Log, Runtime } from '../../runtime/mod.ts';
 import { consoleLog, nodeRuntime } from '../../runtime/node/mod.ts';
 
@@ -20,10 +25,10 @@ export function withRuntime<T extends { readonly log?: Log }>(
 
 /** A `Runtime` whose clients connect by TLS, whatever their options say. */
 export function withTls(runtime: Runtime, options: TlsOptions): Runtime {
-  return overTls(runtime, clientTls(options));
+  return overTls(runtime, clientTls(options, runtime));
 }
 
 /** A `Runtime` whose clients sign their requests, unless their options name other credentials. */
-export function withCredentials(runtime: Runtime, credentials: Credentials): Runtime {
+export function withCredentials(runtime: Runtime, credentials: ClientCredentials): Runtime {
   return signing(runtime, credentials);
 }

@@ -35,6 +35,10 @@ export const USER_QUOTAS = ['connections', ...RATE_QUOTAS] as const;
 export const userInfo = body({
   /** Only in answers about one user: its tenant, without `given`. */
   bounds: maybe(tenantInfo),
+  /** A name in the client certificates that sign it in. In a change, an empty one removes it. */
+  certificateSubject: maybe(text),
+  /** False: no signature signs it in. Answers leave it out otherwise. */
+  hasPassword: maybe(bool),
   /** It has all rights within its tenant, and manages the users there. */
   isTenantAdmin: maybe(bool),
   /** Only in Gantry: a second password that is valid too, while clients change over. */
@@ -44,6 +48,8 @@ export const userInfo = body({
   quota: maybe(quota),
   /** In a change, an empty name takes the user out of its tenant. */
   tenant: maybe(text),
+  /** `ISSUER:SUB` of the tokens that sign it in. In a change, an empty one removes it. */
+  tokenSubject: maybe(text),
   userStatus: maybe(text),
   userType: maybe(text),
   username: maybe(text),
@@ -70,12 +76,14 @@ export const aclList = codec(listOf(aclInfo));
 
 /** A user in the metadata journal and in `gantry-users.json`, so this is a disk format. */
 export const storedUser = body({
+  certificateSubject: maybe(text),
   isTenantAdmin: maybe(bool),
   otherPassword: maybe(text),
   password: text,
   policies: listOf(policy),
   quota: maybe(quota),
   tenant: maybe(text),
+  tokenSubject: maybe(text),
   userStatus: text,
   userType: text,
   /** Of each setting and rule; see `broker/users/versions.ts`. */

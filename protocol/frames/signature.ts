@@ -8,14 +8,17 @@ import type { Command } from './command.ts';
 export interface Credentials {
   /** The name of a user. */
   readonly accessKey: string;
-  /** Its password. */
+  /** Its password; empty if a token or a certificate signs it in. */
   readonly secretKey: string;
+  /** A token of an issuer that the servers trust. It is read for each request. */
+  readonly securityToken?: string | undefined;
   /** For a dashboard: the person for whom the user calls, with rules that narrow its rights. */
   readonly person?: string;
 }
 
 export const ACCESS_KEY = 'AccessKey';
 export const SIGNATURE = 'Signature';
+export const SECURITY_TOKEN = 'SecurityToken';
 /** A proxy names its client in these fields, so that the rules and quotas of that client apply. */
 export const CLIENT_USER = 'gantryClientUser';
 export const CLIENT_ADDRESS = 'gantryClientAddress';
@@ -28,6 +31,7 @@ export const PERSON = 'gantryPerson';
 export const ACCESS_FIELDS: readonly string[] = [
   ACCESS_KEY,
   SIGNATURE,
+  SECURITY_TOKEN,
   CLIENT_USER,
   CLIENT_ADDRESS,
   PERSON,
@@ -54,9 +58,13 @@ export function signatureOf(
 }
 
 /** A copy of the request with the signature of `credentials` in place of any other. */
-export function signed(request: Command, { accessKey, person, secretKey }: Credentials): Command {
+export function signed(
+  request: Command,
+  { accessKey, person, secretKey, securityToken }: Credentials,
+): Command {
   const fields: Record<string, string> = { ...request.fields, [ACCESS_KEY]: accessKey };
   if (person !== undefined) fields[PERSON] = person;
+  if (securityToken) fields[SECURITY_TOKEN] = securityToken;
   fields[SIGNATURE] = signatureOf({ fields, body: request.body }, secretKey);
   return { ...request, fields };
 }

@@ -7,8 +7,8 @@
 import { ByteTemplate, isPlain } from '../bytes/byte-template.ts';
 import type { ScannedFields } from './scanned-fields.ts';
 
-/** Longer headers are always read in full. */
-const HEADER_BYTES_MAX = 2048;
+/** Longer headers are always read in full. A token takes one or two KiB. */
+const HEADER_BYTES_MAX = 4096;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const U = 0x75;

@@ -13,6 +13,7 @@ import { hasOldCipher, openPrivateKey } from './private-key.ts';
 import { contextOptionsOf, type TlsChoice } from './tls-choice.ts';
 import { TlsError } from './tls-error.ts';
 import { tlsModule } from './tls-module.ts';
+import { namesIn } from './tls-peer.ts';
 
 const RELOAD_MS = 5_000;
 const PEM_BLOCK =
@@ -39,14 +40,24 @@ export type PemTexts = Readonly<Record<'certificate' | 'key' | 'trusted', string
 export class Certificates {
   readonly #runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>;
   readonly #files: PemFiles;
+  readonly #trustedText: string | undefined;
+  readonly #ownNames = new Set<string>();
   #nextReloadMs: number;
   /** The content of the files at the last read. */
   #texts: PemTexts;
   #context: SecureContext | undefined;
   #selfSigned: KeyPair | undefined;
 
-  /** Throws a `TlsError` that says which file is wrong, and how. */
-  constructor(runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>, files: PemFiles) {
+  /**
+   * With `trustedText`, `files.trusted` only names it. Throws a `TlsError` that says which file is
+   * wrong, and how.
+   */
+  constructor(
+    runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>,
+    files: PemFiles,
+    trustedText?: string,
+  ) {
+    this.#trustedText = trustedText;
     this.#runtime = runtime;
     this.#files = files;
     this.#texts = this.#read();
@@ -57,23 +68,32 @@ export class Certificates {
 
   get context(): SecureContext {
     this.#context ??= this.#makeContext();
-    const nowMs = this.#runtime.clock.monotonicMs();
-    if (nowMs >= this.#nextReloadMs) {
-      this.#nextReloadMs = nowMs + RELOAD_MS;
-      this.#reload();
-    }
+    this.#reloadIfDue();
     return this.#context;
+  }
+
+  /** All names that its own certificate has had. Other servers may still use an earlier one. */
+  get ownNames(): ReadonlySet<string> {
+    this.#reloadIfDue();
+    return this.#ownNames;
   }
 
   #makeContext(): SecureContext {
     if (this.#files.isSelfSigned === true) {
       this.#selfSigned ??= makeCertificate({ ...SELF_SIGNED, nowMs: this.#runtime.clock.wallMs() });
     }
-    return contextOf(this.#texts, this.#files, this.#selfSigned);
+    const context = contextOf(this.#texts, this.#files, this.#selfSigned);
+    const { certificate } = this.#texts;
+    for (const name of certificate === '' ? [] : namesIn(new X509Certificate(certificate))) {
+      this.#ownNames.add(name);
+    }
+    return context;
   }
 
-  #reload(): void {
-    const { log } = this.#runtime;
+  #reloadIfDue(): void {
+    const { clock, log } = this.#runtime;
+    if (clock.monotonicMs() < this.#nextReloadMs) return;
+    this.#nextReloadMs = clock.monotonicMs() + RELOAD_MS;
     try {
       const texts = this.#read();
       if (isSame(texts, this.#texts)) return;
@@ -91,7 +111,7 @@ export class Certificates {
     return {
       certificate: this.#readFile(certificate),
       key: this.#readFile(key),
-      trusted: this.#readFile(trusted),
+      trusted: this.#trustedText ?? this.#readFile(trusted),
     };
   }
 

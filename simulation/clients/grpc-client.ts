@@ -36,7 +36,7 @@ const writer = new WireWriter();
 export class GrpcClient {
   /** The server has said GOAWAY or closed the connection. */
   isGone = false;
-  /** More metadata of its calls, each shorter than 127 characters. */
+  /** More metadata of its calls. */
   metadata: Readonly<Record<string, string>> = {};
   readonly #id: string;
   readonly #streams = new Map<number, { onData(bytes: Buffer): void; onEnd(): void }>();
@@ -129,9 +129,9 @@ export class GrpcClient {
       ...this.metadata,
       ...(timeoutMs !== undefined && { 'grpc-timeout': `${timeoutMs}m` }),
     });
-    const literal = (text: string): string => String.fromCharCode(text.length) + text;
     return Buffer.from(
       headers.map(([key, value]) => `\0${literal(key)}${literal(value)}`).join(''),
+      'latin1',
     );
   }
 
@@ -176,4 +176,11 @@ function encode(name: CallName, request: unknown): Buffer {
   if (Buffer.isBuffer(request)) return request;
   (calls[name].request as MessageCodec<object>).encode(writer, request as object);
   return writer.buffer.subarray(0, writer.at);
+}
+
+/** A string of HPACK, of up to 16 KiB. */
+function literal(text: string): string {
+  const rest = text.length - 127;
+  const length = rest < 0 ? [text.length] : [127, 128 + (rest % 128), rest >> 7];
+  return String.fromCharCode(...length) + text;
 }

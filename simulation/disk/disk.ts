@@ -69,6 +69,7 @@ export class SimulatedDisk implements Disk {
   }
 
   exists(path: string): boolean {
+    if (this.#findMounted(path) !== undefined) return true;
     const exists = this.#stored.find(path) !== undefined;
     this.#stored.cache.lookUp(path, exists);
     return exists;

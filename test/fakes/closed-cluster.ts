@@ -34,6 +34,7 @@ export interface ClosedOptions {
   /** Settings of all servers, and further ones of the brokers and of the name server. */
   readonly all?: readonly string[];
   readonly brokers?: readonly string[];
+  readonly proxy?: readonly string[];
   readonly nameServer?: readonly string[];
   /** See `Simulation`. */
   readonly mounted?: Readonly<Record<string, (host: Host) => string>>;
@@ -209,14 +210,19 @@ export class ClosedCluster {
   async grpcClient(who: Credentials | undefined, port = 8081, id = 'client'): Promise<GrpcClient> {
     const client = await GrpcClient.connect(this.#runtime, { host: 'proxy', port }, id);
     if (who === undefined) return client;
-    const time = '20240101T000000Z';
+    const time = new Date(this.plain.clock.wallMs()).toISOString().replace(/[-:]|\.\d+/g, '');
     const signature = createHmac('sha1', who.secretKey).update(time).digest('hex');
     const authorization = `MQv2-HMAC-SHA1 Credential=${who.accessKey}//x, SignedHeaders=x-mq-date-time, Signature=${signature}`;
     client.metadata = { authorization, 'x-mq-date-time': time };
     return client;
   }
 
-  async #start({ all = [], brokers = [], nameServer = [] }: ClosedOptions): Promise<void> {
+  async #start({
+    all = [],
+    brokers = [],
+    nameServer = [],
+    proxy: ofProxy = [],
+  }: ClosedOptions): Promise<void> {
     const settings = [...CLOSED, ...all];
     const ofClients = [...settings, `namesrvAddr=${NAME_SERVER}`];
     const [names, proxy] = [this.simulation.host('names'), this.simulation.host('proxy')];
@@ -243,7 +249,7 @@ export class ClosedCluster {
     }
     this.#boot(
       proxy,
-      servers.proxyProgram(proxy, ofClients, () => undefined),
+      servers.proxyProgram(proxy, [...ofClients, ...ofProxy], () => undefined),
     );
     await this.sleep(15_000);
   }

@@ -6,19 +6,16 @@
  * its reason would be lost.
  *
  * Bounds: a body is sent in slices, one in a turn of the event loop. A request fails if nothing
- * moves for `SILENT_MS`, or if its answer is longer than `ANSWER_BYTES_MAX`.
+ * moves for `SILENT_MS`, or if its answer is longer than `answerBytesMax`.
  */
-import { type ClientRequest, type IncomingMessage, request } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { SecureContext } from 'node:tls';
-import {
-  ConnectionDuplex,
-  type ConnectionEvents,
-  endOfTurn,
-  NetworkError,
-  type Runtime,
-  tlsModule,
-} from '../runtime/mod.ts';
+import { endOfTurn } from './clock.ts';
+import { ConnectionDuplex } from './connection-duplex.ts';
+import { type ConnectionEvents, NetworkError } from './network.ts';
+import type { Runtime } from './runtime.ts';
+import { tlsModule } from './tls/tls-module.ts';
 
 /** Encrypting or hashing this much takes less than a millisecond. */
 export const SLICE_BYTES = 256 * 1024;
@@ -40,6 +37,7 @@ export interface HttpRequest {
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
+  readonly answerBytesMax?: number;
 }
 
 export interface HttpAnswer {
@@ -72,9 +70,11 @@ export async function exchange(parts: HttpParts, asked: HttpRequest): Promise<Ht
   try {
     signal?.throwIfAborted();
     const path = `${url.pathname}${url.search}`;
+    // oxlint-disable-next-line eslint/no-restricted-globals -- an import would slow every start
+    const { request } = process.getBuiltinModule('node:http');
     const outgoing = request({ method, path, headers, createConnection: () => socket });
     outgoing.on('error', fail);
-    outgoing.on('response', (answer) => void read(answer, onMoved).then(resolve, fail));
+    outgoing.on('response', (answer) => void read(answer, asked, onMoved).then(resolve, fail));
     outgoing.on('continue', welcome.resolve);
     void welcome.promise.then(() => send(runtime, outgoing, body, onMoved));
     return await promise;
@@ -127,12 +127,16 @@ async function send(
   outgoing.end();
 }
 
-async function read(answer: IncomingMessage, onMoved: () => void): Promise<HttpAnswer> {
+async function read(
+  answer: IncomingMessage,
+  { answerBytesMax = ANSWER_BYTES_MAX }: HttpRequest,
+  onMoved: () => void,
+): Promise<HttpAnswer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of answer as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > ANSWER_BYTES_MAX) throw new Error(`the answer has over ${ANSWER_BYTES_MAX} bytes`);
+    if (bytes > answerBytesMax) throw new Error(`the answer has over ${answerBytesMax} bytes`);
     chunks.push(chunk);
     onMoved();
   }

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { sleep } from '../../runtime/mod.ts';
+import { simulated } from '../../simulation/mod.ts';
+import { FailedSignIns } from './failed-sign-ins.ts';
+
+test('made-up names clear no debt; time does, and so do very many other addresses', () =>
+  simulated(1, async ({ clock }) => {
+    const failures = new FailedSignIns(clock);
+    const repeat = (
+      times: number,
+      host = (_index: number) => 'a',
+      name = (_index: number) => 'shop',
+    ) => {
+      for (let index = 0; index < times; index++) failures.add(host(index), name(index));
+      return [failures.waitMsOf('a', 'shop'), failures.waitMsOf('a', 'new')].map(Math.round);
+    };
+    expect(repeat(10)).toEqual([0, 0]);
+    expect(repeat(5)).toEqual([500, 0]);
+    expect(repeat(500, undefined, String)).toEqual([500, 2000]);
+    await sleep(clock, 10_000);
+    expect(repeat(0)).toEqual([0, 0]);
+    expect(repeat(500)).toEqual([2000, 0]);
+    expect(repeat(4096, String)).toEqual([0, 0]);
+  }));

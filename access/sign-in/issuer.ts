@@ -1,0 +1,136 @@
+/**
+ * One issuer of tokens, with its present keys. While they cannot be read, the last ones stay valid.
+ *
+ * Bound: anybody can name an unknown key, so keys are read at most once in `PAUSE_MS`. A token waits
+ * for that read; if it were refused meanwhile, a stranger could keep a new key out.
+ */
+import type * as Jose from 'jose';
+import { Failure } from '../../protocol/mod.ts';
+import {
+  DiskError,
+  NetworkError,
+  type Runtime,
+  readText,
+  SampledWarning,
+  sleep,
+  TlsError,
+} from '../../runtime/mod.ts';
+import { discoverKeys } from './discovery.ts';
+import { type IssuerSettings, type Keys, parseKeys } from './issuer-file.ts';
+
+/** Of a token that its issuer has signed for this audience. Times are by the wall clock. */
+export interface Claims {
+  /** With the name of the issuer, as a user has it. */
+  readonly subject: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** With HMAC, whoever can verify a token can also make one. */
+const ALGORITHMS = 'RS256 RS384 RS512 PS256 PS384 PS512 ES256 ES384 ES512 EdDSA Ed25519'.split(' ');
+const PAUSE_MS = 1000;
+const DISCOVERY_MS = 300_000;
+/** Less than the timeout of clients. */
+const WAIT_MS_MAX = 2000;
+const NO_KEY = 'no key of the issuer has signed it';
+
+export class Issuer {
+  readonly settings: IssuerSettings;
+  readonly #runtime: Runtime;
+  readonly #onChange: () => void;
+  readonly #unreadable: SampledWarning;
+  readonly #jose = import('jose');
+  #keys: Keys;
+  #keySet: ReturnType<typeof Jose.createLocalJWKSet> | undefined;
+  #readMs = Number.NEGATIVE_INFINITY;
+  #reading: Promise<void> | undefined;
+  /** Keys are read only while tokens come. After a long pause, tokens wait for that read. */
+  #isStale = false;
+
+  /** After `onChange`, earlier results of `verify` no longer count. */
+  constructor(runtime: Runtime, settings: IssuerSettings, onChange: () => void) {
+    this.settings = settings;
+    this.#runtime = runtime;
+    this.#onChange = onChange;
+    this.#keys = settings.keys ?? [];
+    this.#unreadable = new SampledWarning(runtime, 'Cannot read the keys of an issuer of tokens');
+  }
+
+  /** Call it every few seconds while tokens are used. */
+  refreshIfDue(): void {
+    const { keys, keysPath } = this.settings;
+    const ageMs = this.#runtime.clock.monotonicMs() - this.#readMs;
+    if (keys !== undefined || (keysPath === undefined && ageMs < DISCOVERY_MS)) return;
+    if (ageMs > 2 * DISCOVERY_MS) {
+      this.#isStale = true;
+      this.#onChange();
+    }
+    void this.#refresh();
+  }
+
+  /** Resolves with the claims, also of an expired token, or with what is wrong. */
+  async verify(token: string): Promise<Claims | string> {
+    if (!this.#isStale) {
+      const outcome = await this.#verifyNow(token);
+      if (outcome !== NO_KEY || this.settings.keys !== undefined) return outcome;
+    }
+    await Promise.race([this.#refresh(), sleep(this.#runtime.clock, WAIT_MS_MAX)]);
+    return this.#verifyNow(token);
+  }
+
+  async #verifyNow(token: string): Promise<Claims | string> {
+    const { createLocalJWKSet, errors, jwtVerify } = await this.#jose;
+    const { audience, issuer, name } = this.settings;
+    try {
+      this.#keySet ??= createLocalJWKSet({ keys: [...this.#keys] });
+      const { payload } = await jwtVerify(token, this.#keySet, {
+        algorithms: ALGORITHMS,
+        audience,
+        issuer,
+        requiredClaims: ['exp'],
+        // Each request compares the times with the clock of the `Runtime`.
+        currentDate: new Date(0),
+        clockTolerance: Number.MAX_SAFE_INTEGER,
+      });
+      const { sub, exp = 0, nbf = 0 } = payload;
+      if (typeof sub !== 'string') return 'its claim "sub" is missing or wrong';
+      return { subject: `${name}:${sub}`, startMs: nbf * 1000, endMs: exp * 1000 };
+    } catch (error) {
+      // The library's errors may quote the token. A key that Node refuses gives errors of any class.
+      if (error instanceof errors.JWTClaimValidationFailed) {
+        return `its claim "${error.claim}" is missing or wrong`;
+      }
+      const unsigned = [errors.JWKSNoMatchingKey, errors.JWSSignatureVerificationFailed];
+      if (unsigned.some((kind) => error instanceof kind)) return NO_KEY;
+      return `expected a JWT that names one usable key, and one of ${ALGORITHMS.join(', ')}`;
+    }
+  }
+
+  #refresh(): Promise<void> {
+    return (this.#reading ??= this.#read().finally(() => {
+      this.#readMs = this.#runtime.clock.monotonicMs();
+      this.#reading = undefined;
+      this.#isStale = false;
+    }));
+  }
+
+  async #read(): Promise<void> {
+    const { clock, disk, internalErrors, log } = this.#runtime;
+    const { keysPath, name } = this.settings;
+    const pauseMs = this.#readMs + PAUSE_MS - clock.monotonicMs();
+    if (pauseMs > 0) await sleep(clock, pauseMs);
+    try {
+      const keys = keysPath
+        ? parseKeys(readText(disk, keysPath), keysPath)
+        : await discoverKeys(this.#runtime, this.settings);
+      if (JSON.stringify(keys) === JSON.stringify(this.#keys)) return;
+      [this.#keys, this.#keySet] = [keys, undefined];
+      this.#onChange();
+      log.info('Read new keys of an issuer of tokens', { issuer: name, count: keys.length });
+    } catch (error) {
+      if ([DiskError, Failure, NetworkError, TlsError].some((kind) => error instanceof kind)) {
+        this.#unreadable.raise({ issuer: name, reason: (error as Error).message });
+      } else internalErrors.contain('reading the keys of an issuer', error);
+    }
+  }
+}

@@ -1,0 +1,230 @@
+/**
+ * Decides whether the requests of one connection come from the user that they name. A certificate, a
+ * token or a signature proves that. No user is ever found by a subject, so whoever gives its own user
+ * the subject of somebody else changes nothing for that client.
+ *
+ * A request calls `prepare` until that returns nothing, and then `identify` without a pause.
+ */
+import type { StoredUser } from '../../protocol/bodies/mod.ts';
+import {
+  type Address,
+  type Clock,
+  RECONNECT_BEFORE_MS,
+  sleep,
+  type TlsPeer,
+} from '../../runtime/mod.ts';
+import type { FailedSignIns } from './failed-sign-ins.ts';
+import { passwordsOf } from './passwords.ts';
+import { type CheckedToken, TOKEN_LENGTH_MAX, type Tokens } from './tokens.ts';
+
+export interface Peer {
+  readonly remote: Address;
+  readonly tls?: TlsPeer | undefined;
+}
+
+export interface SignInParts {
+  readonly clock: Clock;
+  readonly failures: FailedSignIns;
+  readonly settings: { readonly accessLogOnly: boolean };
+  readonly tokens?: Tokens | undefined;
+}
+
+export interface Claim {
+  /** Empty if the request names none. */
+  readonly userName: string;
+  readonly user: StoredUser | undefined;
+  readonly token: string | undefined;
+  readonly isSignedWith: (password: string) => boolean;
+  /** Why a right signature no longer counts. */
+  readonly whyOld?: () => string | undefined;
+  /** For the later messages of a stream: when its first one has signed in. */
+  readonly atMs?: number | undefined;
+}
+
+/** Only the log gets a reason that is not told: it may say whether the user exists. */
+export interface Stranger {
+  readonly reason: string;
+  readonly isTold?: boolean;
+}
+
+/** The clock of an issuer may be ahead. */
+const EARLY_MS = 60_000;
+const SHOWN_MAX = 256;
+const WRONG: Stranger = { reason: 'The signature is wrong.' };
+const NO_TLS: Stranger = {
+  reason: 'Cannot sign in with a token: expected a connection with TLS, or tokensWithoutTls=true.',
+  isTold: true,
+};
+
+export class SignIn {
+  readonly peer: Peer;
+  /** The user of the last request, if that has signed in. Its next request does not wait. */
+  userName: string | undefined;
+  /** When the proof of that request expires; infinite for a password. */
+  endMs = Number.POSITIVE_INFINITY;
+  /** For how long it has waited since a request last needed no wait. */
+  slowedMs = 0;
+  readonly #parts: SignInParts;
+  /** Set if that proof was the certificate, or else the token in `#tokenBytes`. */
+  #proved: StoredUser | undefined;
+  #isByToken = false;
+  #token: CheckedToken | undefined;
+  #tokenBytes: Buffer | undefined;
+  /** The user for which it has waited. Good for one check. */
+  #waitedFor: string | undefined;
+  /** One that begins shortly before its certificate expires has no later certificate. */
+  #mayRenew: boolean;
+
+  constructor(parts: SignInParts, peer: Peer) {
+    this.#parts = parts;
+    this.peer = peer;
+    this.#mayRenew = !this.#isCertificateEnding();
+  }
+
+  /** For how long a request of this user must not be checked. */
+  waitMsOf(userName: string): number {
+    if (userName === this.userName || userName === this.#waitedFor || userName === '') return 0;
+    return this.#parts.failures.waitMsOf(this.peer.remote.host, userName);
+  }
+
+  prepare(claim: Claim): Promise<void> | undefined {
+    const { userName } = claim;
+    const waitMs = this.waitMsOf(userName);
+    if (waitMs === 0) return this.#prepareToken(claim);
+    this.slowedMs += waitMs;
+    return sleep(this.#parts.clock, waitMs).then(() => void (this.#waitedFor = userName));
+  }
+
+  /** Undefined if the request is from its user. */
+  identify(claim: Claim): Stranger | undefined {
+    const { userName, user } = claim;
+    if (userName === '') return whyNotEnabled(userName, user);
+    if (this.#waitedFor === undefined) this.slowedMs = 0;
+    this.#proved = this.#waitedFor = undefined;
+    const stranger = whyNotEnabled(userName, user) ?? this.#prove(claim, user as StoredUser);
+    this.userName = stranger === undefined ? userName : undefined;
+    if (stranger === undefined) return undefined;
+    const { failures, settings } = this.#parts;
+    // A client whose token has expired must go on at once when it has the next one.
+    const mayBeGuess = stranger.isTold !== true || passwordsOf(user).length > 0;
+    if (mayBeGuess && !settings.accessLogOnly) failures.add(this.peer.remote.host, userName);
+    return claim.token && this.#lacksTls ? NO_TLS : stranger;
+  }
+
+  /** For the fast path: whether the proof of the last request also holds with the token in this span. */
+  isStillProved(user: StoredUser, buffer: Buffer, start: number, end: number): boolean {
+    if (user !== this.#proved) return false;
+    const nowMs = this.#parts.clock.wallMs();
+    if (nowMs >= this.endMs) return false;
+    if (!this.#isByToken) return true;
+    const token = this.#token;
+    if (token === undefined || this.#parts.tokens?.isCurrent(token, nowMs) !== true) return false;
+    // Not from Node's pool, which it would keep alive.
+    this.#tokenBytes ??= Buffer.alloc(Buffer.byteLength(token.text), token.text);
+    return this.#tokenBytes.compare(buffer, start, end) === 0;
+  }
+
+  /** True once, when its client should connect again to show its next certificate. */
+  takeRenewal(): boolean {
+    const isByCertificate = this.#proved !== undefined && !this.#isByToken;
+    if (!isByCertificate || !this.#mayRenew || !this.#isCertificateEnding()) return false;
+    this.#mayRenew = false;
+    return true;
+  }
+
+  #isCertificateEnding(): boolean {
+    return this.#parts.clock.wallMs() >= (this.peer.tls?.endMs ?? 0) - RECONNECT_BEFORE_MS;
+  }
+
+  get #lacksTls(): boolean {
+    return this.#parts.tokens?.needsTls === true && this.peer.tls === undefined;
+  }
+
+  #prepareToken({ token, user }: Claim): Promise<void> | undefined {
+    const subject = user?.tokenSubject;
+    if (!token || !subject || token.length > TOKEN_LENGTH_MAX || this.#lacksTls) return undefined;
+    const issuerName = subject.slice(0, subject.indexOf(':'));
+    const checked = this.#parts.tokens?.check(token, issuerName, this.#token);
+    if (checked instanceof Promise) return checked.then((result) => this.#useToken(result));
+    if (checked !== this.#token) this.#useToken(checked);
+    return undefined;
+  }
+
+  #useToken(token: CheckedToken | undefined): void {
+    this.#token = token;
+    this.#proved = this.#tokenBytes = undefined;
+  }
+
+  #prove(claim: Claim, user: StoredUser): Stranger | undefined {
+    const { certificateSubject, tokenSubject } = user;
+    const byCertificate = certificateSubject
+      ? this.#byCertificate(claim, certificateSubject)
+      : WRONG;
+    const proof =
+      typeof byCertificate !== 'number' && tokenSubject && claim.token
+        ? this.#byToken(claim, tokenSubject)
+        : byCertificate;
+    if (typeof proof === 'number') {
+      [this.#proved, this.endMs] = [user, proof];
+      this.#isByToken = typeof byCertificate !== 'number';
+      return undefined;
+    }
+    const passwords = passwordsOf(user);
+    if (proof === WRONG && passwords.length === 0) {
+      return {
+        reason: 'The user has no password: expected a token, and a tokenSubject of the user.',
+      };
+    }
+    if (!passwords.some(claim.isSignedWith)) return proof;
+    this.endMs = Number.POSITIVE_INFINITY;
+    const reason = claim.whyOld?.();
+    return reason === undefined ? undefined : { reason, isTold: true };
+  }
+
+  /** Like the next, returns when the proof expires. */
+  #byCertificate({ atMs = this.#parts.clock.wallMs() }: Claim, subject: string): number | Stranger {
+    const { names = [], endMs = 0 } = this.peer.tls ?? {};
+    if (names.includes(subject)) return atMs < endMs ? endMs : expired('certificate', atMs - endMs);
+    const shown = names.join('; ').slice(0, SHOWN_MAX) || 'none';
+    return { reason: `Expected a verified client certificate for ${subject}, is ${shown}.` };
+  }
+
+  #byToken(
+    { token, atMs = this.#parts.clock.wallMs() }: Claim,
+    subject: string,
+  ): number | Stranger {
+    const outcome = this.#token?.text === token ? this.#token?.outcome : undefined;
+    if (typeof outcome !== 'object') {
+      const unchecked = `expected tokenIssuersPath, and at most ${TOKEN_LENGTH_MAX} characters`;
+      return { reason: `Cannot use the token: ${outcome ?? unchecked}.` };
+    }
+    if (outcome.subject !== subject) {
+      return {
+        reason: `Expected a token for ${subject}, is for ${outcome.subject.slice(0, SHOWN_MAX)}.`,
+      };
+    }
+    if (atMs < outcome.startMs - EARLY_MS) {
+      return { reason: 'Cannot sign in: the token is not valid yet.', isTold: true };
+    }
+    return atMs < outcome.endMs ? outcome.endMs : expired('token', atMs - outcome.endMs);
+  }
+}
+
+/** The texts keep the key words of RocketMQ's, which applications look for. */
+export function whyNotEnabled(
+  userName: string,
+  user: StoredUser | undefined,
+): Stranger | undefined {
+  if (userName === '') {
+    return { reason: 'The request is not signed: username cannot be null.', isTold: true };
+  }
+  if (user?.userStatus === 'enable') return undefined;
+  return { reason: `User:${userName.slice(0, 128)} is ${user ? 'disabled' : 'not found'}.` };
+}
+
+function expired(proof: string, agoMs: number): Stranger {
+  return {
+    reason: `Cannot sign in: the ${proof} expired ${Math.ceil(agoMs / 1000)} s ago.`,
+    isTold: true,
+  };
+}

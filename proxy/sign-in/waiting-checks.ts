@@ -1,0 +1,95 @@
+/**
+ * Requests that wait for their user, for the check of their token, or after failed sign-ins. Those of
+ * one user on one connection are checked one after another, in their order.
+ *
+ * Bounds: when a slowed request fails, all that wait behind it are refused unchecked, so none waits
+ * for long. Slowed requests may take `bytesMax`, and so may all others.
+ */
+import type { SignIn } from '../../access/mod.ts';
+import type { StoredUser } from '../../protocol/bodies/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+
+type User = StoredUser | undefined;
+
+interface Check<T> {
+  readonly signIn: SignIn;
+  readonly userName: string;
+  readonly user: User | Promise<User>;
+  readonly bytes: number;
+  /** After a promise, it is called again. */
+  readonly decide: (user: User) => T | Promise<void>;
+}
+
+interface Line {
+  last: Promise<unknown>;
+  count: number;
+  hasFailed: boolean;
+}
+
+/** The memory of a request without its body, estimated. */
+const REQUEST_BYTES = 4096;
+
+export class WaitingChecks {
+  readonly #lines = new WeakMap<SignIn, Map<string, Line>>();
+  readonly #bytes = { slowed: 0, others: 0 };
+  readonly #bytesMax: number;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /** Throws what `decide` throws, or a `Failure`. */
+  run<T>(check: Check<T>): T | Promise<T> {
+    const { signIn, userName, user } = check;
+    const isBehind = this.#lines.get(signIn)?.has(userName) === true;
+    const mustWait = isBehind || user instanceof Promise || signIn.waitMsOf(userName) > 0;
+    const outcome = mustWait ? Promise.resolve(user) : check.decide(user);
+    if (!(outcome instanceof Promise)) return outcome;
+    // Its turn reports the error.
+    outcome.catch(() => undefined);
+    return this.#enqueue(check, outcome);
+  }
+
+  #enqueue<T>(check: Check<T>, first: Promise<unknown>): Promise<T> {
+    const { signIn, userName } = check;
+    const lines = this.#lines.get(signIn) ?? new Map<string, Line>();
+    const kind = signIn.waitMsOf(userName) > 0 ? 'slowed' : 'others';
+    const bytes = check.bytes + REQUEST_BYTES;
+    // One small request of each connection always has room, or a guesser could lock others out.
+    const isModest = lines.size === 0 && check.bytes <= REQUEST_BYTES;
+    if (this.#bytes[kind] > this.#bytesMax && !isModest) refuse('too many wait to sign in');
+    const line = lines.get(userName) ?? { last: Promise.resolve(), count: 0, hasFailed: false };
+    this.#lines.set(signIn, lines.set(userName, line));
+    this.#bytes[kind] += bytes;
+    line.count++;
+    const leave = (): void => {
+      this.#bytes[kind] -= bytes;
+      if (--line.count === 0) lines.delete(userName);
+    };
+    const decided = line.last.then(() => takeTurn(check, first, line));
+    line.last = decided.then(leave, leave);
+    return decided;
+  }
+}
+
+async function takeTurn<T>(check: Check<T>, first: Promise<unknown>, line: Line): Promise<T> {
+  const { signIn, userName } = check;
+  if (line.hasFailed) refuse('too many sign-ins of this user have failed on this connection');
+  await first;
+  const user = await check.user;
+  const isSlowed = signIn.waitMsOf(userName) > 0;
+  try {
+    for (;;) {
+      const outcome = check.decide(user);
+      if (!(outcome instanceof Promise)) return outcome;
+      await outcome;
+    }
+  } catch (error) {
+    line.hasFailed = isSlowed && signIn.userName !== userName;
+    throw error;
+  }
+}
+
+function refuse(reason: string): never {
+  throw new Failure('SystemBusy', `Cannot check the request now: ${reason}`);
+}

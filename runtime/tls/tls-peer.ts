@@ -1,0 +1,24 @@
+/** What a handshake has proved about a client. */
+import type { X509Certificate } from 'node:crypto';
+
+export interface TlsPeer {
+  /** The names in its verified certificate that may sign a user in; perhaps none. */
+  readonly names: readonly string[];
+  /** When that certificate expires, by the wall clock. */
+  readonly endMs: number;
+}
+
+export const UNNAMED_PEER: TlsPeer = { names: [], endMs: Number.POSITIVE_INFINITY };
+
+/** So long before its certificate expires, a client is asked to connect again, with its next one. */
+export const RECONNECT_BEFORE_MS = 120_000;
+
+/**
+ * The subject as in RFC 2253, and the alternative names, such as `DNS:shop.example`. Node escapes line
+ * ends and commas inside of a name, so one name cannot pass for two.
+ */
+export function namesIn({ subject = '', subjectAltName = '' }: Partial<X509Certificate>): string[] {
+  const parts = subject.split('\n').reverse();
+  const whole = parts.map((part) => part.split(' + ').reverse().join('+')).join(',');
+  return [whole, ...subjectAltName.split(', ')].filter((name) => name !== '');
+}

@@ -65,7 +65,7 @@ export {
 export { applyRecall, previewRecall, type RecallPreview } from './delayed/recall.ts';
 export { type Facts, type Finding, type FindingRow, findingOf } from './findings/finding.ts';
 export { type ProblemKind, problemTexts } from './findings/problem-texts.ts';
-export { findProblems, type Survey } from './findings/problems.ts';
+export { findProblems, findTableProblems, type Survey } from './findings/problems.ts';
 export {
   applyGroupDeletion,
   createGroup,

@@ -43,6 +43,12 @@ export function program(): Command {
     .argument('[host:port]', 'its management port', '127.0.0.1:8090')
     .action(async (where: string) => (await import('./commands/health.ts')).health(where));
   gantry
+    .command('hash-password')
+    .description(
+      "read a password from standard input, and print its hash for a dashboard's account",
+    )
+    .action(async () => (await import('./commands/hash-password.ts')).printPasswordHash());
+  gantry
     .command('version')
     .description('print the version')
     .action(() => {

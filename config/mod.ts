@@ -45,6 +45,7 @@ export {
   port,
   text,
 } from './options.ts';
+export { fitsHash, hashPassword, isPasswordHash } from './password-hash.ts';
 export {
   type Entry,
   formatAnswer,

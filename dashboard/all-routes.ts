@@ -2,6 +2,7 @@
 
 import type { Action, Plan } from './actions/action.ts';
 import { brokerActions } from './actions/broker-actions.ts';
+import { grantActions } from './actions/grant-actions.ts';
 import { groupActions } from './actions/group-actions.ts';
 import type { Jobs } from './actions/jobs.ts';
 import { messageActions } from './actions/message-actions.ts';
@@ -19,6 +20,7 @@ import { clusterRoutes } from './routes/cluster-routes.ts';
 import { groupRoutes } from './routes/group-routes.ts';
 import { messageRoutes } from './routes/message-routes.ts';
 import { type Call, type Route, route } from './routes/route.ts';
+import { tenantRoutes } from './routes/tenant-routes.ts';
 import { topicRoutes } from './routes/topic-routes.ts';
 import { waitingRoutes } from './routes/waiting-routes.ts';
 import { liveMasters, withKnownBrokers } from './state/masters.ts';
@@ -30,6 +32,7 @@ const actions: Readonly<Record<string, Action>> = {
   ...messageActions,
   ...brokerActions,
   ...userActions,
+  ...grantActions,
 };
 
 interface Parts {
@@ -42,6 +45,7 @@ export function allRoutes(parts: () => Parts): readonly Route[] {
   const ofJob = { role: 'operator', input: strict({ id: name }), answer: job } as const;
   return [
     ...clusterRoutes,
+    ...tenantRoutes,
     ...topicRoutes,
     ...groupRoutes,
     ...messageRoutes,

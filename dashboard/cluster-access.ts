@@ -1,6 +1,7 @@
 /**
- * The only holder of the dashboard's own connection, which has all rights. The collector and the
- * summaries keep it private. A route or job gets a connection that names its person (ADR 39).
+ * The only holder of the dashboard's own connection, which has all rights. The collector, the tenants
+ * and the summaries keep it private. A route or job gets a connection that names its person
+ * (ADR 39).
  */
 import { type Connection, connect, Surveyor } from '../admin/mod.ts';
 import type { Credentials } from '../client/mod.ts';
@@ -13,9 +14,10 @@ import type { Call, CallOf } from './routes/route.ts';
 import { Summaries } from './routes/summaries.ts';
 import { Collector } from './state/collector.ts';
 import { Managed } from './state/managed.ts';
-import { withKnownBrokers } from './state/masters.ts';
+import { liveMasters, withKnownBrokers } from './state/masters.ts';
 import { PersonConnections } from './state/person-connections.ts';
 import { SharedReads } from './state/shared-reads.ts';
+import { Tenants } from './state/tenants.ts';
 
 export interface ClusterAccess {
   readonly callOf: CallOf;
@@ -33,25 +35,50 @@ export async function openCluster(
   const own = connect(runtime, { nameServers: config.namesrvAddr.map(formatAddress) });
   const surveyor = new Surveyor(own, { controllers: config.controllerAddr.map(formatAddress) });
   const collector = await Collector.start(runtime, surveyor);
+  const tenants = new Tenants(runtime, () => {
+    const { topology } = collector;
+    const brokerGroups = topology.brokerGroups.filter((one) => one.implementation !== 'java');
+    return liveMasters(own, { ...topology, brokerGroups });
+  });
+  await tenants.refresh();
+  collector.chartTenants(tenants);
   const connections = new PersonConnections(own, credentials);
   const shared = new SharedReads(runtime.clock);
   return {
-    callOf: ({ name, grants }, audit) => {
+    callOf: ({ name, grants: given }, audit) => {
+      const grants = given.map((one) => ({
+        ...one,
+        prefixes: tenants.all.get(one.tenant ?? '')?.prefixes,
+      }));
       const person = new Person(name, grants, (retry) => collector.snapshot.ownersOf(retry));
       const forPerson = (one: Connection): Connection => ({
         ...withKnownBrokers(one, () => collector.topology),
         isVisible: (topicOrGroup) => person.may('viewer', topicOrGroup),
       });
-      const connection = forPerson(connections.of(personFieldOf(person)));
+      const connectionFor = (tenant?: string) =>
+        forPerson(connections.of(personFieldOf(person, tenant)));
+      const connection = connectionFor();
       const reads: Call['reads'] = {
         read: (key, keepMs, read) => shared.read([grants, key], keepMs, read),
         forget: () => shared.forget(),
       };
       const summaries = new Summaries(person, connection, forPerson(own));
-      return { audit, collector, config, connection, managed, person, reads, summaries };
+      return {
+        audit,
+        collector,
+        config,
+        connection,
+        connectionFor,
+        managed,
+        person,
+        reads,
+        summaries,
+        tenants,
+      };
     },
     close: async () => {
       collector.stop();
+      tenants.stop();
       await Promise.all([connections.close(), own[Symbol.asyncDispose]()]);
     },
   };

@@ -87,7 +87,7 @@ const login = {
   readOnly: flag({ fallback: false, doc: 'Refuses every change, whatever the role.' }),
   adminPasswordPath: text({
     ...file,
-    doc: 'A file with the password of the account `admin`, which may do everything. Changes apply within five seconds.',
+    doc: 'A file with the password of the account `admin`, which may do everything, or better with its hash from `gantry hash-password`. Changes apply within five seconds.',
   }),
   accountsPath: text({
     ...file,

@@ -53,6 +53,7 @@ export async function startDashboard(
   const disconnect = async (): Promise<void> => {
     await parts.jobs.close();
     await cluster.close();
+    parts.audit.flush();
   };
   try {
     const server = await createServer({

@@ -1,7 +1,16 @@
 /** Team A names what team B has, in every field of every route of the dashboard, with every role. */
 
 import { expect, test, vi } from 'vitest';
-import { PROPERTY, retryTopic, TRACE_TOPIC } from '../protocol/mod.ts';
+import { retryTopic, TRACE_TOPIC } from '../protocol/mod.ts';
+import {
+  fieldsOf,
+  HARMLESS,
+  type Input,
+  inputsOf,
+  NAMING,
+  spread,
+  USUAL,
+} from '../test/fakes/dashboard/inputs.ts';
 import {
   COLLIDING_GROUP,
   type Copy,
@@ -12,7 +21,8 @@ import {
   send,
   type Teams,
   withTeams,
-} from '../test/fakes/dashboard-teams.ts';
+  withTenants,
+} from '../test/fakes/dashboard/teams.ts';
 import { byForm } from '../test/form.ts';
 import { Jobs } from './actions/jobs.ts';
 import { apiErrorOf } from './api/api-error.ts';
@@ -24,109 +34,15 @@ import { allRoutes } from './mod.ts';
 import { authorize } from './routes/authorize.ts';
 import type { Call, Download, Route } from './routes/route.ts';
 
-type Input = Readonly<Record<string, unknown>>;
-
-/** The fields that can name something of a team, with the ways to name a copy of a message. */
-const NAMING: Readonly<Record<string, (copy: Copy) => readonly unknown[]>> = {
-  topic: ({ group, topic }) => [topic, group, `%LMQ%$${group}$one`],
-  // The second is a group that only team B has, or a name that is close to it.
-  group: ({ group }) => [group, group.replace(/-.*/, '-guest')],
-  liteParent: ({ group }) => [group],
-  name: ({ group }) => ['one', `%LMQ%$${group}$one`],
-  text: ({ group, id }) => [id, `${group}-id`, `${group}-key`, 'common', 'team', '@'],
-  search: ({ group }) => [group, 'team'],
-  ids: ({ group, id }) => [[id], [`${group}-id`]],
-  handle: ({ handle }) => [handle],
-  cursor: ({ group, queueOffset }) => [group, `group=${queueOffset}`],
-  clientId: ({ group }) => [`host@${group}`],
-  user: ({ group }) => [group.replace(/-.*/, '-user')],
-  resource: ({ group }) => [`Topic:${group.replace(/-.*/, '-*')}`],
-  properties: ({ group }) =>
-    group === 'teamb-plain'
-      ? Object.values(PROPERTY).flatMap((key) => [{ [key]: group }, { [key]: `%LMQ%${group}` }])
-      : [{}],
-};
-
-/** The values of other fields that are always given. */
-const USUAL: Input = {
-  brokerName: 'group',
-  broker: 'group',
-  server: 'names:9876',
-  body: 'teama-sent-body',
-  offsets: [{ brokerName: 'group', queueId: 0, offset: 1 }],
-  key: 'fileReservedTime',
-  value: '50',
-  password: 'new-password',
-  actions: ['Pub'],
-  readQueues: 2,
-  retries: 3,
-  clean: true,
-  id: 'none',
-};
-
-/** Fields with free text that names no topic, group or message. */
-const HARMLESS = 'cluster keys messageGroup messageType sourceIps sql tag to'.split(' ');
-
 /** These tell names from the dashboard's memory, or from the list of all producers. */
 const LISTS =
-  /^.(?:events|groups|messages|overview|producers|search|topics(?:.:topic)?|actions.delete-topic)$/;
+  /^.(?:events|groups|messages|overview|producers|search|tenants|topics(?:.:topic)?|actions.delete-topic)$/;
 
 const TEAM = ROLES.map((role): Grant => ({ role, names: ['teama-*', 'R*', 'S*', 'r*'] }));
 /** For each route. */
 const CALLS_MAX = byForm({ quick: 40, gate: 40, long: Infinity });
 const EVERYBODY = new Person('kim', [{ role: 'admin' }]);
 const ROUTES = allRoutes(() => undefined as never);
-
-function fieldsOf({ input }: Route) {
-  const { required = [] } = input as { required?: string[] };
-  return Object.entries(input.properties as Record<string, { type?: string; enum?: string[] }>).map(
-    ([field, { type, enum: choices }]) => ({
-      field,
-      type,
-      choices,
-      isRequired: required.includes(field),
-    }),
-  );
-}
-
-/** The inputs for each copy, and each with one field that names a copy of the other side. */
-function inputsOf(route: Route, sides: readonly (readonly Copy[])[]): Input[] {
-  const fields = fieldsOf(route);
-  const inputs = sides.flatMap((copies) =>
-    copies.flatMap((copy, at) => {
-      const usual: Input = { ...USUAL, queueId: copy.queueId, queueOffset: copy.queueOffset };
-      const base = Object.fromEntries(
-        fields.map(({ field, choices, isRequired }) => [
-          field,
-          usual[field] ??
-            (isRequired ? (NAMING[field]?.(copy)[0] ?? choices?.[0] ?? 'last') : undefined),
-        ]),
-      );
-      const named = fields.flatMap(({ field }) =>
-        sides
-          .flatMap((side) => NAMING[field]?.(side[at] ?? copy) ?? [])
-          .map((value) => ({ ...base, [field]: value })),
-      );
-      const chosen = fields.flatMap(({ field, choices = [] }) =>
-        choices.map((value) => ({
-          ...base,
-          [field]: value,
-          ...(field === 'by' && { topic: copy.topic, text: 'common' }),
-        })),
-      );
-      return [base, ...named, ...chosen];
-    }),
-  );
-  return Array.from(
-    new Set(inputs.map((one) => JSON.stringify(one))),
-    (one) => JSON.parse(one) as Input,
-  );
-}
-
-function spread<T>(all: readonly T[], countMax: number): T[] {
-  const count = Math.min(all.length, countMax);
-  return Array.from({ length: count }, (_, at) => all[Math.floor((at * all.length) / count)] as T);
-}
 
 async function textOf({ body, fileName }: Download): Promise<string> {
   if (Buffer.isBuffer(body)) return body.toString();
@@ -169,11 +85,13 @@ interface Trial {
   readonly isUnchecked?: boolean;
   readonly sides?: readonly (readonly Copy[])[];
   readonly paths?: RegExp;
+  readonly callsMax?: number;
 }
 
 async function tryAll(teams: Teams, trial: Trial) {
   const { cluster, dashboard, others, own } = teams;
   const { grants, isUnchecked = false, sides = [others, own], paths = /./ } = trial;
+  const { callsMax = CALLS_MAX } = trial;
   const lines = vi.spyOn(cluster.simulation.history, 'add');
   const parts = { jobs: new Jobs(cluster.plain), audit: new Audit(cluster.plain, '') };
   const routes = allRoutes(() => parts).filter(({ path }) => paths.test(path));
@@ -191,7 +109,7 @@ async function tryAll(teams: Teams, trial: Trial) {
   const [told, shown, done] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const before = await teams.readOthers();
   for (const route of routes.toSorted((left, right) => rank(left) - rank(right))) {
-    for (const [input, grant] of spread(inputsOf(route, sides), CALLS_MAX / grants.length).flatMap(
+    for (const [input, grant] of spread(inputsOf(route, sides), callsMax / grants.length).flatMap(
       (one) => grants.map((it) => [one, it] as const),
     )) {
       const call = dashboard.callOf({ name: 'kim', grants: [grant] }, (event) =>
@@ -302,6 +220,47 @@ test('if neither routes nor brokers check, the same calls do harm', () =>
     expect(harm.shown).toEqual(['/topics/:topic/export']);
   }));
 
+const TENANT = ROLES.map((role): Grant => ({ role, tenant: 'teama' }));
+const OF_USERS = /user|rule|grant/;
+const NO_HARM = { told: [], shown: [], changed: [] };
+
+test.each([
+  ['routes and brokers', false],
+  ['routes alone', true],
+])('checked by %s, tenant A reaches neither tenant B nor the cluster', (_name, hidesPerson) =>
+  withTenants(hidesPerson, async (teams) => {
+    const lower = await tryAll(teams, { grants: TENANT.slice(0, -1), paths: OF_USERS });
+    expect([...lower.done]).toEqual([]);
+    const ofUsers = await tryAll(teams, {
+      grants: TENANT.slice(-1),
+      paths: OF_USERS,
+      callsMax: Infinity,
+    });
+    expect(ofUsers.harm).toEqual(NO_HARM);
+    expect(ofUsers.done.size).toBe(ROUTES.filter(({ path }) => OF_USERS.test(path)).length);
+    const { done, harm } = await tryAll(teams, { grants: TENANT });
+    expect(harm).toEqual(NO_HARM);
+    const ofCluster = ROUTES.filter((one) => one.isClusterWide && !one.isForTenants);
+    expect(ofCluster.filter(({ path }) => done.has(path))).toEqual([]);
+    expect([...done]).toEqual(
+      expect.arrayContaining(['/topics/:topic/export', '/actions/create-topic']),
+    );
+  }),
+);
+
+test.each([
+  ['keep', false],
+  ['that ignore the person do not keep', true],
+])(
+  'without the checks of the routes, brokers %s an administrator within its tenant',
+  (_name, hidesPerson) =>
+    withTenants(hidesPerson, async (teams) => {
+      const paths = /user|rule|grant|export|setting$|hand-over/;
+      const { harm } = await tryAll(teams, { grants: TENANT.slice(-1), isUnchecked: true, paths });
+      expect([harm.shown.length > 0, harm.changed.length > 0]).toEqual([hidesPerson, hidesPerson]);
+    }),
+);
+
 const EXACT = [...Object.keys(FEATURES), 'guest'].map((feature) => `teama-${feature}`);
 
 test.each([
@@ -321,7 +280,7 @@ test.each([
     expect(
       possible
         .map(({ path }) => path)
-        .filter((path) => !done.has(path) && !/jobs|force-election/.test(path)),
+        .filter((path) => !done.has(path) && !/jobs|force-election|put-grant/.test(path)),
     ).toEqual([]);
   }),
 );

@@ -58,12 +58,15 @@ export class WatchedFile<T> {
   }
 }
 
-/** A file with one secret. The line end that editors add is not part of it. */
+/** A file with one secret. */
 export function watchSecret(machine: Machine, path: string): WatchedFile<string> {
-  return new WatchedFile(machine, path, (text) => {
-    if (text.trim() === '') throw new WrongContents('the file is empty');
-    return text.replace(/\r?\n$/, '');
-  });
+  return new WatchedFile(machine, path, parseSecret);
+}
+
+/** The line end that editors add is not part of a secret. */
+export function parseSecret(text: string): string {
+  if (text.trim() === '') throw new WrongContents('the file is empty');
+  return text.replace(/\r?\n$/, '');
 }
 
 function reasonOf(error: unknown): string {

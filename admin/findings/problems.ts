@@ -28,8 +28,13 @@ export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>
     const subject = { type: 'cluster', name: '' } as const;
     findings.push(findingOf(problemTexts, 'moreBrokerProblems', subject, { count }));
   }
-  if (tables) findings.push(...findTopicProblems(tables), ...findGroupProblems(topology, tables));
+  if (tables) findings.push(...findTableProblems(topology, tables));
   return findings.toSorted(byUrgency);
+}
+
+/** Those of topics and groups alone. */
+export function findTableProblems(topology: Topology, tables: Tables): Finding<ProblemKind>[] {
+  return [...findTopicProblems(tables), ...findGroupProblems(topology, tables)].toSorted(byUrgency);
 }
 
 function findTopicProblems({ topics }: Tables): Finding<ProblemKind>[] {

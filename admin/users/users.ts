@@ -12,6 +12,9 @@ export interface UserRow {
   readonly status: string;
   readonly tenant?: string | undefined;
   readonly isTenantAdmin?: boolean | undefined;
+  readonly hasPassword?: boolean | undefined;
+  readonly tokenSubject?: string | undefined;
+  readonly certificateSubject?: string | undefined;
   readonly quota?: Quota | undefined;
   /** The broker groups that have the user with these settings. */
   readonly brokers: readonly string[];
@@ -41,12 +44,23 @@ export interface AccessVerdict {
 export async function listUsers(masters: Masters): Promise<UserRow[]> {
   return gather(masters, async (address) =>
     (await masters.users.users(address)).map(
-      ({ username = '', userType = '', userStatus = '', tenant, isTenantAdmin, quota }) => ({
+      ({
+        username = '',
+        userType = '',
+        userStatus = '',
+        tenant,
+        isTenantAdmin,
+        quota,
+        ...more
+      }) => ({
         user: username,
         type: userType,
         status: userStatus,
         tenant,
         isTenantAdmin,
+        hasPassword: more.hasPassword,
+        tokenSubject: more.tokenSubject,
+        certificateSubject: more.certificateSubject,
         quota,
       }),
     ),

@@ -3,11 +3,10 @@
  * Refusing a rule here tells its author, and keeps the user inside on a broker that knows no tenants.
  */
 import { whyOutside } from '../../access/mod.ts';
-import type { StoredUser, TenantInfo } from '../../protocol/bodies/mod.ts';
+import { DEFAULT_USERS_MAX, type StoredUser, type TenantInfo } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import type { Tenants } from './tenants.ts';
 
-const DEFAULT_USERS_MAX = 100;
 /** For each user that the tenant may have, so that one tenant cannot take the room of all rules. */
 const RULES_BYTES_MEAN = 2048;
 

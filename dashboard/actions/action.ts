@@ -38,6 +38,7 @@ interface ActionRow<Input extends TObject> {
   readonly doc: string;
   readonly role: Role;
   readonly isClusterWide?: true;
+  readonly isForTenants?: true;
   /** It needs no more than one broker group, so others may be silent. */
   readonly isLocal?: true;
   readonly input: Input;

@@ -2,67 +2,89 @@
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { flag, list, name, oneOf, optional, strict } from '../api/shapes.ts';
+import { flag, list, name, oneOf, optional, type Shape, strict } from '../api/shapes.ts';
+import { mastersFor, readRules, readUsers } from '../routes/administered-users.ts';
 import type { Call } from '../routes/route.ts';
 import { action, changeOf, changesOf, type Plan } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';
 
-const common = { role: 'admin', isClusterWide: true, secrets: [] } as const;
+const common = { role: 'admin', isClusterWide: true, isForTenants: true, secrets: [] } as const;
 const password = Type.String({ minLength: 1, maxLength: 400 });
-const type = optional(oneOf('Normal', 'Super'));
 const ruleFields = { user: name, resource: name, isDefault: optional(flag) };
 const ACTIONS = ['Pub', 'Sub', 'Create', 'Update', 'Delete', 'Get', 'List', 'All'] as const;
 const PASSWORD_FILE = 'password.txt';
 
+/** In a change, an empty text removes the setting. */
+const settingFields = {
+  password: optional(password),
+  type: optional(oneOf('Normal', 'Super')),
+  tenant: optional(Type.String({ maxLength: 63 })),
+  isTenantAdmin: optional(flag),
+  tokenSubject: optional(Type.String({ maxLength: 1024 })),
+  certificateSubject: optional(Type.String({ maxLength: 1024 })),
+};
+
+type Settings = {
+  readonly [Key in keyof typeof settingFields]?: Shape<(typeof settingFields)[Key]> | undefined;
+};
+
 export const userActions = {
   'create-user': action({
     ...common,
-    doc: 'Create a user of the brokers',
-    input: strict({ user: name, password, type }),
+    doc: 'Create a user of the brokers. For an admin of a tenant, it is in that tenant',
+    input: strict({ user: name, ...settingFields }),
     secrets: ['password'],
-    plan: async ({ connection }, { user, password: secret, type: userType }) => {
-      const present = await findUser(connection, user);
-      const { all } = await admin.lookUpMasters(connection);
+    plan: async (call, { user, password: secret, type: userType, isTenantAdmin, ...given }) => {
+      if (!(secret || given.tokenSubject || given.certificateSubject)) {
+        const expected = 'password, tokenSubject or certificateSubject';
+        throw new ApiError('BadRequest', `Cannot create the user: expected ${expected}`);
+      }
+      const tenant = requireTenantOfNew(call, user, given.tenant);
+      const rest = { ...given, tenant, isTenantAdmin: isTenantAdmin || undefined };
+      requireWithinTenant(call, tenant, { type: userType });
+      const present = await findUser(call, user);
+      const { all } = await mastersFor(call, tenant);
       const lacking = all
         .map(({ brokerName }) => brokerName)
         .filter((one) => !hasUser(present, one));
       if (lacking.length === 0) throw new ApiError('Conflict', `User "${user}" exists already`);
+      const settings = {
+        ...rest,
+        userType,
+        ...(secret ? { password: secret } : { hasPassword: false }),
+      };
       return {
         notes: [note('onBrokers', { brokers: lacking.join(', ') })],
-        changes: [changeOf(user, null, userType ?? 'Normal')],
-        command: commandLine('user create', [user], {
-          type: userType,
-          'password-file': PASSWORD_FILE,
-        }),
-        apply: async () => {
-          const masters = await admin.lookUpMasters(connection);
-          return void (await admin.createUser(masters, user, { password: secret, userType }));
-        },
+        changes: [changeOf(user, null, userType ?? 'Normal'), ...changesOf([], rest)],
+        command: commandLine(
+          'user create',
+          [user],
+          flagsOf({ ...rest, type: userType, password: secret }),
+        ),
+        apply: async () =>
+          void (await admin.createUser(await mastersFor(call, tenant), user, settings)),
       };
     },
   }),
   'update-user': action({
     ...common,
     doc: 'Change a user of the brokers',
-    input: strict({
-      user: name,
-      password: optional(password),
-      type,
-      status: optional(oneOf('enable', 'disable')),
-    }),
+    input: strict({ user: name, ...settingFields, status: optional(oneOf('enable', 'disable')) }),
     secrets: ['password'],
     plan: async (call, { user, password: secret, ...wanted }) => {
       const present = await requireUser(call, user);
-      const settings = { password: secret, userType: wanted.type, userStatus: wanted.status };
+      requireWithinTenant(call, present[0]?.tenant, wanted);
+      const { status, type: userType, ...rest } = wanted;
+      const settings = { ...rest, password: secret, userType, userStatus: status };
       return {
         changes: [
           ...changesOf<keyof typeof wanted>(present, wanted),
           ...(secret === undefined ? [] : [changeOf('password', null, '******')]),
         ],
         command: commandLine('user update', [user], {
-          ...wanted,
-          'password-file': secret && PASSWORD_FILE,
+          status,
+          ...flagsOf({ ...wanted, password: secret }),
         }),
         ...onAllMasters(call, user, (users, address) => users.updateUser(address, user, settings)),
       };
@@ -123,24 +145,58 @@ export const userActions = {
   }),
 };
 
+/** The name of a new user tells its tenant, unless an admin of the cluster creates it. */
+function requireTenantOfNew({ person, tenants }: Call, user: string, wanted: string | undefined) {
+  if (person.hasEverywhere('admin')) return wanted || undefined;
+  const own = person.tenantsOf('admin').filter((one) => one === (wanted ?? one));
+  const prefixesOf = (tenant: string) => tenants.all.get(tenant)?.prefixes ?? [];
+  const tenant = own.find((one) => prefixesOf(one).some((prefix) => user.startsWith(prefix)));
+  if (tenant !== undefined) return tenant;
+  const starts = own.flatMap(prefixesOf).join(' or ');
+  const expected = starts
+    ? `a name that starts with ${starts}`
+    : 'a known tenant that you administer';
+  throw new ApiError('Forbidden', `Cannot create the user: expected ${expected}`);
+}
+
+function requireWithinTenant({ person }: Call, tenant: string | undefined, wanted: Settings): void {
+  const stays = wanted.type !== 'Super' && (wanted.tenant ?? tenant) === tenant;
+  if (stays || person.hasEverywhere('admin')) return;
+  throw new ApiError(
+    'Forbidden',
+    `Cannot save the user: it must be Normal, and in tenant ${tenant}`,
+  );
+}
+
+function flagsOf(settings: Settings) {
+  return {
+    type: settings.type,
+    tenant: settings.tenant,
+    'tenant-admin': settings.isTenantAdmin,
+    'token-subject': settings.tokenSubject,
+    'certificate-subject': settings.certificateSubject,
+    'password-file': settings.password && PASSWORD_FILE,
+  };
+}
+
 function onAllMasters(
-  { connection, managed }: Call,
+  call: Call,
   user: string,
   change: (users: admin.Connection['users'], address: string) => Promise<void>,
 ): Pick<Plan, 'managed' | 'apply'> {
   return {
-    managed: { object: managed.find('users', user) },
+    managed: { object: call.managed.find('users', user) },
     apply: async () => {
-      const present = await findUser(connection, user);
-      const masters = await admin.lookUpMasters(connection);
+      const present = await findUser(call, user);
+      const masters = await mastersFor(call, present[0]?.tenant);
       const having = masters.all.filter(({ brokerName }) => hasUser(present, brokerName));
-      await admin.changeUsers(masters, (address) => change(connection.users, address), having);
+      await admin.changeUsers(masters, (address) => change(masters.users, address), having);
     },
   };
 }
 
-async function findUser(connection: admin.Connection, user: string): Promise<admin.UserRow[]> {
-  const all = await admin.listUsers(await admin.lookUpMasters(connection));
+async function findUser(call: Call, user: string): Promise<admin.UserRow[]> {
+  const all = await readUsers(call);
   return all.filter((row) => row.user === user);
 }
 
@@ -148,14 +204,14 @@ function hasUser(rows: readonly admin.UserRow[], brokerName: string): boolean {
   return rows.some(({ brokers }) => brokers.includes(brokerName));
 }
 
-async function requireUser({ connection }: Call, user: string): Promise<admin.UserRow[]> {
-  const rows = await findUser(connection, user);
+async function requireUser(call: Call, user: string): Promise<admin.UserRow[]> {
+  const rows = await findUser(call, user);
   if (rows.length > 0) return rows;
   throw new ApiError('NotFound', `There is no user "${user}"`);
 }
 
-async function findRule({ connection }: Call, user: string, resource: string, isDefault: boolean) {
-  const rules = await admin.listRules(await admin.lookUpMasters(connection), user);
+async function findRule(call: Call, user: string, resource: string, isDefault: boolean) {
+  const rules = await readRules(call, user);
   return rules.find(
     (one) => one.resource === resource && one.policyType === policyTypeOf(isDefault),
   );

@@ -38,7 +38,7 @@ export function addApiRoutes(server: FastifyInstance, parts: ApiParts): void {
       url: `/api${route.path}`,
       // This runs before the body is read.
       onRequest: async (request) => {
-        const person = gate.findPerson(request);
+        const person = await gate.findPerson(request);
         if (person === undefined) throw new ApiError('NotLoggedIn', 'Log in first');
         people.set(request, person);
         authorize(person, route, {});

@@ -57,14 +57,14 @@ export class Gate {
   }
 
   /** By the cookie of a session, or by HTTP Basic. Throws if a password is wrong. */
-  findPerson(request: FastifyRequest): Person | undefined {
+  async findPerson(request: FastifyRequest): Promise<Person | undefined> {
     if (!hasLogin(this.#config)) return LOCAL_PERSON;
     const person = this.#sessions.findPerson(request.cookies[cookieName(request)]);
     const [, encoded] = /^Basic (.+)$/i.exec(request.headers.authorization ?? '') ?? [];
     if (person !== undefined || encoded === undefined) return person;
     const [name = '', ...rest] = Buffer.from(encoded, 'base64').toString().split(':');
     return this.#sessions.findPersonOf(
-      this.#sessions.requirePassword(name, rest.join(':'), this.clientOf(request)),
+      await this.#sessions.requirePassword(name, rest.join(':'), this.clientOf(request)),
     );
   }
 

@@ -34,18 +34,19 @@ export interface LoginParts {
 
 export function addLoginRoutes(server: FastifyInstance, parts: LoginParts): void {
   const { gate, sessions, audit, oidc } = parts;
-  server.get('/api/session', (request) =>
-    sessionOf(parts, gate.findPerson(request), findFailure(request)),
+  server.get('/api/session', async (request) =>
+    sessionOf(parts, await gate.findPerson(request), findFailure(request)),
   );
-  server.post('/api/login', { bodyLimit: 4096 }, (request, reply) => {
+  server.post('/api/login', { bodyLimit: 4096 }, async (request, reply) => {
     const misfit = findMisfit(loginInput, request.body);
     if (misfit !== undefined) throw new ApiError('BadRequest', `Cannot log in: ${misfit}`);
     const { name, password } = request.body as Shape<typeof loginInput>;
-    const proof = sessions.requirePassword(name, password, gate.clientOf(request));
+    const client = gate.clientOf(request);
+    const proof = await sessions.requirePassword(name, password, client);
     gate.logIn(request, reply, proof);
     audit.record({
       person: name,
-      client: gate.clientOf(request),
+      client,
       action: 'login',
       result: 'done',
       details: {},
@@ -155,7 +156,7 @@ function sessionOf(
     person: person
       ? {
           name: person.name,
-          grants: person.grants.map(({ role, names = null }) => ({ role, names })),
+          grants: person.shownGrants,
         }
       : null,
     isReadOnly: config.readOnly,

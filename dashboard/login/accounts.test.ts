@@ -1,18 +1,19 @@
-import { expect, test } from 'vitest';
-import { loadConfig } from '../../config/mod.ts';
+import { expect, test, vi } from 'vitest';
+import { hashPassword, loadConfig } from '../../config/mod.ts';
 import { makeDurableFolder, type Runtime, replaceFile, sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
+import { Simulation, simulated } from '../../simulation/mod.ts';
 import { dashboardSchema } from '../config.ts';
 import { Accounts, digestOf } from './accounts.ts';
 import { Person } from './person.ts';
 
 const PATH = '/etc/accounts.yaml';
+const HASH = hashPassword('right', Buffer.alloc(16), { N: 16, r: 8, p: 1 });
 const host = { name: 'host', address: '127.0.0.1', homeFolder: '/home', environment: {} };
 
-async function open(runtime: Runtime, text: string): Promise<Accounts> {
+async function open(runtime: Runtime, text: string, option = 'accountsPath'): Promise<Accounts> {
   makeDurableFolder(runtime.disk, '/etc');
   replaceFile(runtime.disk, PATH, Buffer.from(text));
-  const assignments = ['namesrvAddr=names:9876', `accountsPath=${PATH}`];
+  const assignments = ['namesrvAddr=names:9876', `${option}=${PATH}`];
   return new Accounts(runtime, loadConfig(dashboardSchema, { host, assignments }).config);
 }
 
@@ -29,6 +30,46 @@ test('a file from Windows, with a password that looks like a number, stays in fo
   }));
 
 test.each([
+  ['accountsPath', `accounts: [{ name: admin, passwordHash: ${HASH}, role: admin }]`, 0],
+  ['accountsPath', 'accounts: [{ name: admin, password: right, role: admin }]', 1],
+  ['adminPasswordPath', `${HASH}\n`, 0],
+  ['adminPasswordPath', 'right\n', 1],
+])('%s with %s takes only the password, with %i warnings', async (option, text, warnings) => {
+  const runtime = new Simulation(1).host('host').boot();
+  const warn = vi.spyOn(runtime.log, 'warn');
+  const accounts = await open(runtime, text, option);
+  for (const password of [HASH, '', 'right', 'wrong']) {
+    for (const name of ['admin', 'other']) {
+      await accounts.verify(name, password);
+      const count = Number(name === 'admin' && password === 'right');
+      expect(accounts.grantsOfAccount(name, digestOf(password))).toHaveLength(count);
+    }
+  }
+  expect(warn).toHaveBeenCalledTimes(warnings);
+  expect(JSON.stringify(warn.mock.calls)).not.toContain('right');
+});
+
+test('a claim keeps its tenant, which gives nothing until its prefixes are known', () =>
+  simulated(1, async (runtime) => {
+    const accounts = await open(runtime, 'claims: [{ value: a, role: admin, tenant: pay }]');
+    const person = new Person('ann', accounts.grantsOfClaims(['a']));
+    expect(person.tenantsOf('admin')).toEqual(['pay']);
+    expect([person.hasEverywhere('viewer'), person.may('viewer', 'pay%in')]).toEqual([
+      false,
+      false,
+    ]);
+  }));
+
+test.each([
+  ['accounts: [{ name: a, role: admin }]', 'either passwordHash or password'],
+  ['accounts: [{ name: a, passwordHash: hidden, role: admin }]', 'gantry hash-password'],
+  [
+    `accounts: [{ name: a, passwordHash: ${HASH.replace('16', '131072')}, role: admin }]`,
+    'not valid',
+  ],
+  [`accounts: [{ name: a, password: ${HASH}, role: admin }]`, 'expected it in passwordHash'],
+  ['claims: [{ value: a, role: admin, tenant: }]', 'claims.0.tenant'],
+  ['claims: [{ value: a, role: admin, tenant: a, names: [b] }]', 'names and a tenant'],
   [
     'accounts: [{ name: a, password: hidden, role: boss }]',
     'accounts.0.role must be one of viewer',

@@ -1,60 +1,85 @@
 /** The accounts with passwords, and the roles for the claims of an OIDC provider. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import Type from 'typebox';
+import { fitsHash, isPasswordHash } from '../../config/mod.ts';
 import { describeYamlError, parseYaml } from '../../config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { ROLES } from '../api/roles.ts';
 import { findMisfit, list, oneOf, optional, strict } from '../api/shapes.ts';
 import type { DashboardConfig } from '../config.ts';
-import { WatchedFile, WrongContents, watchSecret } from '../watched-file.ts';
+import { parseSecret, WatchedFile, WrongContents } from '../watched-file.ts';
 import type { Grant } from './person.ts';
 
 const word = Type.String({ minLength: 1 });
 const grant = {
   role: oneOf(...ROLES),
   names: optional(list(Type.String({ pattern: String.raw`^[^*]+\*?$` }))),
+  tenant: optional(Type.String({ pattern: '^[a-z0-9-]{1,63}$' })),
 };
+const secret = { password: optional(word), passwordHash: optional(word) };
+/** It is strict in all versions, so one that knows no `tenant` refuses the file. */
 const accountsFile = strict({
-  accounts: optional(list(strict({ name: word, password: word, ...grant }))),
+  accounts: optional(list(strict({ name: word, ...secret, ...grant }))),
   claims: optional(list(strict({ value: word, ...grant }))),
 });
+const EXPECTED_HASH = 'expected the output of `gantry hash-password`';
+const NAMES_SHOWN_MAX = 20;
 
 type AccountsFile = Type.Static<typeof accountsFile>;
+type Account = NonNullable<AccountsFile['accounts']>[number];
 
 export class Accounts {
-  readonly #adminPassword: WatchedFile<string> | undefined;
-  readonly #file: WatchedFile<AccountsFile> | undefined;
+  readonly #files: readonly WatchedFile<AccountsFile>[];
+  /** For each hash of the files, the digest of a password that has fitted it. */
+  readonly #verified = new Map<string, Buffer>();
 
   /** Throws a `ConfigError` if a file is wrong. */
   constructor(runtime: Runtime, { adminPasswordPath, accountsPath }: DashboardConfig) {
-    this.#adminPassword = adminPasswordPath ? watchSecret(runtime, adminPasswordPath) : undefined;
-    this.#file = accountsPath ? new WatchedFile(runtime, accountsPath, parseAccounts) : undefined;
+    const watch = (path: string, parse: (text: string) => AccountsFile) =>
+      path
+        ? [new WatchedFile(runtime, path, (text) => warnOfPlain(runtime, path, parse(text)))]
+        : [];
+    this.#files = [...watch(adminPasswordPath, parseAdmin), ...watch(accountsPath, parseAccounts)];
   }
 
   get hasPasswords(): boolean {
     return this.#all().length > 0;
   }
 
+  /** Does the slow work, after which `grantsOfAccount` knows a password that fits a hash. */
+  async verify(name: string, password: string): Promise<void> {
+    const hashesOf = (rows: Account[]) => new Set(rows.flatMap((one) => one.passwordHash ?? []));
+    const all = hashesOf(this.#all());
+    const own = hashesOf(this.#all().filter((one) => one.name === name));
+    for (const hash of this.#verified.keys()) if (!all.has(hash)) this.#verified.delete(hash);
+    // A quick answer would tell that there is no such account.
+    if (own.size === 0) await fitsHash('', [...all].at(-1) ?? '');
+    for (const hash of own) {
+      if (await fitsHash(password, hash)) this.#verified.set(hash, digestOf(password));
+    }
+  }
+
   /** The grants of the account with this name and password digest; none if either is wrong. */
   grantsOfAccount(name: string, digest: Buffer): Grant[] {
+    const fits = ({ password, passwordHash = '' }: Account): boolean => {
+      const known = password === undefined ? this.#verified.get(passwordHash) : digestOf(password);
+      return known !== undefined && timingSafeEqual(known, digest);
+    };
     return this.#all()
-      .filter((one) => timingSafeEqual(digestOf(one.password), digest) && one.name === name)
-      .map(({ role, names }) => ({ role, names }));
+      .filter((one) => fits(one) && one.name === name)
+      .map(grantOf);
   }
 
   /** The value `*` stands for everybody whom the provider knows. */
   grantsOfClaims(values: readonly string[]): Grant[] {
-    return (this.#file?.value.claims ?? [])
+    return this.#files
+      .flatMap((file) => file.value.claims ?? [])
       .filter(({ value }) => value === '*' || values.includes(value))
-      .map(({ role, names }) => ({ role, names }));
+      .map(grantOf);
   }
 
-  #all(): NonNullable<AccountsFile['accounts']> {
-    const password = this.#adminPassword?.value;
-    const listed = this.#file?.value.accounts ?? [];
-    return password === undefined
-      ? listed
-      : [{ name: 'admin', password, role: 'admin' }, ...listed];
+  #all(): Account[] {
+    return this.#files.flatMap((file) => file.value.accounts ?? []);
   }
 }
 
@@ -63,11 +88,59 @@ export function digestOf(password: string): Buffer {
   return createHash('sha256').update(password).digest();
 }
 
+function grantOf({ role, names, tenant }: Grant): Grant {
+  return { role, names, tenant };
+}
+
+function warnOfPlain({ log }: Runtime, path: string, file: AccountsFile): AccountsFile {
+  const names = (file.accounts ?? []).flatMap(({ name, password }) => (password ? name : []));
+  if (names.length > 0) {
+    log.warn('A file has passwords in plain text', {
+      path,
+      accounts: names.slice(0, NAMES_SHOWN_MAX),
+      remedy: 'replace them with hashes from `gantry hash-password`',
+    });
+  }
+  return file;
+}
+
+function parseAdmin(contents: string): AccountsFile {
+  const text = parseSecret(contents);
+  const isHash = /^\s*scrypt:\d+:/.test(text);
+  if (isHash && !isPasswordHash(text.trim())) {
+    throw new WrongContents(`its hash is not valid: ${EXPECTED_HASH}`);
+  }
+  const known = isHash ? { passwordHash: text.trim() } : { password: text };
+  return { accounts: [{ name: 'admin', role: 'admin', ...known }] };
+}
+
 function parseAccounts(text: string): AccountsFile {
   const value: unknown = valueOf(text) || {};
   const misfit = findMisfit(accountsFile, value, { hasSecrets: true });
   if (misfit !== undefined) throw new WrongContents(misfit);
-  return value as AccountsFile;
+  const file = value as AccountsFile;
+  for (const table of ['accounts', 'claims'] as const) {
+    for (const [at, row] of (file[table] ?? []).entries()) {
+      const reason = whyWrongGrant(row) ?? ('name' in row ? whyWrongSecret(row) : undefined);
+      if (reason !== undefined) throw new WrongContents(`${table}.${at} ${reason}`);
+    }
+  }
+  return file;
+}
+
+function whyWrongGrant({ names, tenant }: Grant): string | undefined {
+  return names && tenant && 'has names and a tenant: expected at most one of them';
+}
+
+function whyWrongSecret({ password, passwordHash }: Account): string | undefined {
+  if ((password === undefined) === (passwordHash === undefined)) {
+    return 'must have either passwordHash or password';
+  }
+  if (isPasswordHash(password ?? '')) {
+    return 'has a hash as its password: expected it in passwordHash';
+  }
+  if (passwordHash === undefined || isPasswordHash(passwordHash)) return undefined;
+  return `has a passwordHash that is not valid: ${EXPECTED_HASH}`;
 }
 
 function valueOf(text: string): unknown {

@@ -1,8 +1,9 @@
-/** The record of who did what: changes, refusals, logins and views of message bodies. */
+/** The record of who did what: changes, refusals, logins and reads of messages. */
+import { ReadAudit, type ReadRanges, showRanges } from '../../access/mod.ts';
 import { ConfigError } from '../../config/mod.ts';
 import { DiskError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 
-/** The page shows so many; older records are in the log and in the file. */
+/** The page shows so many, of which reads take at most half; older records are in the log and in the file. */
 const RECENT_MAX = 1000;
 const DETAILS_LENGTH_MAX = 2000;
 /** So that strangers cannot fill the disk, or push the other records off the page. */
@@ -20,9 +21,11 @@ export interface AuditEvent {
   readonly result: 'started' | 'done' | 'failed' | 'stopped' | 'refused';
   /** Never a password or the body of a message. */
   readonly details: Readonly<Record<string, unknown>>;
+  /** The messages that the person has got. Many reads in a short time are summed up. */
+  readonly read?: { readonly topic: string; readonly ranges: ReadRanges };
 }
 
-export interface AuditRecord extends Omit<AuditEvent, 'details'> {
+export interface AuditRecord extends Omit<AuditEvent, 'details' | 'read'> {
   readonly timestamp: number;
   /** JSON, which is cut if it is long. */
   readonly details: string;
@@ -31,9 +34,11 @@ export interface AuditRecord extends Omit<AuditEvent, 'details'> {
 export class Audit {
   readonly #runtime: Runtime;
   readonly #path: string;
-  readonly #recent: AuditRecord[] = [];
+  readonly #recent = new Set<AuditRecord>();
   readonly #unwritten: SampledWarning;
   readonly #flood: SampledWarning;
+  readonly #reads: ReadAudit<string | null>;
+  readonly #recentReads = new Set<AuditRecord>();
   #anonymous = { minute: 0, count: 0 };
 
   /** `path` may be empty. Throws a `ConfigError` if the file cannot be written. */
@@ -42,6 +47,15 @@ export class Audit {
     this.#path = path;
     this.#unwritten = new SampledWarning(runtime, 'Cannot write the audit file');
     this.#flood = new SampledWarning(runtime, 'Too many refusals of strangers to audit them all');
+    this.#reads = new ReadAudit(runtime.clock, (person, topics) =>
+      this.#writeRead({
+        person,
+        client: '',
+        action: 'more-reads',
+        result: 'done',
+        details: { topics },
+      }),
+    );
     runtime.disk.makePrivate?.(path);
     const reason = this.#append('');
     if (reason !== undefined) {
@@ -51,25 +65,53 @@ export class Audit {
 
   /** The newest comes first. */
   get recent(): readonly AuditRecord[] {
-    return this.#recent.toReversed();
+    return [...this.#recent].toReversed();
   }
 
-  record(event: AuditEvent): void {
+  record({ read, ...event }: AuditEvent): void {
     const timestamp = this.#runtime.clock.wallMs();
     if (event.person === null && !this.#countAnonymous(timestamp)) return;
-    if (event.action.startsWith('view-') && this.#isRepeated(event, timestamp)) return;
+    if (read === undefined) return void this.#write(event);
+    const { topic, ranges } = read;
+    const offsets = ranges.size === 0 ? undefined : showRanges(ranges);
+    const full = { ...event, details: { topic, offsets, ...event.details } };
+    if (event.action.startsWith('view-') && this.#isRepeated(full, timestamp)) return;
+    if (this.#reads.note(event.person, topic, ranges)) this.#writeRead(full);
+  }
+
+  /** Writes the summaries that are due later. */
+  flush(): void {
+    this.#reads.flush();
+  }
+
+  #writeRead(event: AuditEvent): void {
+    const [oldest] = this.#recentReads;
+    if (oldest !== undefined && this.#recentReads.size >= RECENT_MAX / 2) this.#drop(oldest);
+    this.#recentReads.add(this.#write(event));
+  }
+
+  #write(event: AuditEvent): AuditRecord {
+    const timestamp = this.#runtime.clock.wallMs();
     this.#runtime.log.info('Audit', { ...event });
     const time = new Date(timestamp).toISOString();
     const reason = this.#append(`${JSON.stringify({ time, ...event })}\n`);
     if (reason !== undefined) this.#unwritten.raise({ reason });
     const details = JSON.stringify(event.details).slice(0, DETAILS_LENGTH_MAX);
-    if (this.#recent.push({ ...event, timestamp, details }) > RECENT_MAX) this.#recent.shift();
+    const record = { ...event, timestamp, details };
+    const [oldest = record] = this.#recent.add(record);
+    if (this.#recent.size > RECENT_MAX) this.#drop(oldest);
+    return record;
+  }
+
+  #drop(record: AuditRecord): void {
+    this.#recent.delete(record);
+    this.#recentReads.delete(record);
   }
 
   /** A live list asks every second. */
   #isRepeated({ action, client, details, person }: AuditEvent, timestamp: number): boolean {
     const json = JSON.stringify(details);
-    return this.#recent.some(
+    return [...this.#recentReads].some(
       (one) =>
         timestamp - one.timestamp < REPEAT_MS &&
         one.details === json &&

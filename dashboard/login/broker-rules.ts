@@ -10,12 +10,17 @@ import type { Person } from './person.ts';
 /** Other patterns match no topic or group, and a server would refuse them. */
 const PATTERN = /^[\w%|-]{1,255}\*?$/;
 
-/** A viewer has the rules of a reader, because keys and properties come only with their bodies. */
-export function personFieldOf(person: Person): string {
-  return formatPerson(person.name, {
+/**
+ * A viewer has the rules of a reader, because keys and properties come only with their bodies. The
+ * field names one tenant that the person administers: `wanted`, or else the first.
+ */
+export function personFieldOf(person: Person, wanted?: string): string {
+  const tenants = person.hasEverywhere('admin') ? [] : person.tenantsOf('admin');
+  const allowed = {
     'Get,List': ['Cluster:*', `Group:${TOOLS_GROUP}`, ...resourcesOf(person, 'viewer')],
     All: person.hasEverywhere('admin') ? ['*'] : resourcesOf(person, 'operator'),
-  });
+  };
+  return formatPerson(person.name, allowed, tenants.find((one) => one === wanted) ?? tenants[0]);
 }
 
 function resourcesOf(person: Person, role: Role): string[] {

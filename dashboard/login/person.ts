@@ -1,7 +1,9 @@
 /**
  * Who uses the dashboard, and what they may do. A grant gives a role for all topics and groups, or
- * only for those whose names match a pattern. Only a grant without patterns covers servers and users.
+ * only for those whose names match a pattern or belong to a tenant. Only a grant for all names covers
+ * servers and all users.
  */
+import { ownsName } from '../../access/mod.ts';
 import {
   deadLetterTopic,
   isDeadLetterTopic,
@@ -13,8 +15,11 @@ import { ROLES, type Role } from '../api/roles.ts';
 
 export interface Grant {
   readonly role: Role;
-  /** A name, or a prefix followed by `*`. All names if absent. */
+  /** A name, or a prefix followed by `*`. Without it and `tenant`, all names. */
   readonly names?: readonly string[] | undefined;
+  readonly tenant?: string | undefined;
+  /** Of the tenant, at the time of a request. Without them, it has no names. */
+  readonly prefixes?: readonly string[] | undefined;
 }
 
 /** The groups whose retries are in a retry topic, as far as they are known. */
@@ -31,6 +36,28 @@ export class Person {
     this.grants = grants;
   }
 
+  /** Whether all roles are those of tenants, so that the person sees nothing of the cluster. */
+  get isConfined(): boolean {
+    return this.grants.every(({ tenant }) => tenant !== undefined);
+  }
+
+  /** For the page. */
+  get shownGrants() {
+    return this.grants.map((grant) => {
+      const { role, tenant } = grant;
+      return { role, names: findPatterns(grant) ?? null, ...(tenant && { tenant }) };
+    });
+  }
+
+  tenantsOf(role: Role): string[] {
+    return [...new Set(this.grants.flatMap((one) => (covers(one, role) && one.tenant) || []))];
+  }
+
+  /** Whether the person manages the users and grants of this tenant, or of no tenant. */
+  administers(tenant: string | undefined): boolean {
+    return this.hasEverywhere('admin') || this.tenantsOf('admin').some((one) => one === tenant);
+  }
+
   /** Whether the person has the role for at least some names. */
   has(role: Role): boolean {
     return this.grants.some((grant) => covers(grant, role));
@@ -38,22 +65,20 @@ export class Person {
 
   /** Whether the person has the role for the whole cluster. */
   hasEverywhere(role: Role): boolean {
-    return this.grants.some((grant) => covers(grant, role) && grant.names === undefined);
+    return this.grants.some((grant) => covers(grant, role) && findPatterns(grant) === undefined);
   }
 
   /** Whether the person has the role for a topic or group. Its retries and dead letters belong to a group. */
   may(role: Role, name: string): boolean {
     if (this.hasEverywhere(role)) return true;
     return this.#ownersOf(name).every((owner) =>
-      this.grants.some(
-        (grant) => covers(grant, role) && grant.names?.some((pattern) => matches(pattern, owner)),
-      ),
+      this.grants.some((grant) => covers(grant, role) && includes(grant, owner)),
     );
   }
 
   /** The names and prefixes for which the person has the role, if not for all. */
   patternsOf(role: Role): string[] {
-    return this.grants.flatMap((grant) => (covers(grant, role) ? (grant.names ?? []) : []));
+    return this.grants.flatMap((grant) => (covers(grant, role) ? (findPatterns(grant) ?? []) : []));
   }
 
   #ownersOf(name: string): readonly string[] {
@@ -66,6 +91,16 @@ export class Person {
 
 function covers(grant: Grant, role: Role): boolean {
   return ROLES.indexOf(grant.role) >= ROLES.indexOf(role);
+}
+
+/** Undefined stands for all names. */
+function findPatterns({ names, prefixes = [], tenant }: Grant): readonly string[] | undefined {
+  return tenant === undefined ? names : prefixes.flatMap((one) => [`${one}*`, `%LMQ%${one}*`]);
+}
+
+function includes({ names = [], prefixes, tenant }: Grant, name: string): boolean {
+  if (tenant === undefined) return names.some((pattern) => matches(pattern, name));
+  return prefixes !== undefined && ownsName({ prefixes }, name);
 }
 
 /** No prefix covers a system topic, which may hold the messages of all teams. */

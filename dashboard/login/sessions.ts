@@ -2,22 +2,16 @@
  * Who is logged in. A session keeps the proof of the login and no role, so that a changed password
  * or role applies at once. Sessions are in memory: a restart ends them.
  */
-import { createHash } from 'node:crypto';
-import { findIp } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type Accounts, digestOf } from './accounts.ts';
+import { PasswordChecks } from './password-checks.ts';
 import { Person } from './person.ts';
 
 export const SESSION_MS = 12 * 3_600_000;
 /** Beyond these limits, the oldest session ends. */
 const SESSIONS_MAX = 10_000;
 const SESSIONS_OF_PERSON_MAX = 50;
-const FAILURES_MAX = 5;
-/** One failed login is forgiven in this time. */
-const FAILURE_MS = 10_000;
-/** Pairs of account and client share these counters, so that strangers cannot fill the memory. */
-const FAILURE_COUNTERS = 65_536;
 
 export type Proof = { readonly name: string } & (
   | { readonly passwordDigest: Buffer }
@@ -28,30 +22,18 @@ export class Sessions {
   readonly #runtime: Runtime;
   readonly #accounts: Accounts;
   readonly #sessions = new Map<string, { readonly proof: Proof; readonly endMs: number }>();
-  /** When all failures of a counter will be forgiven. */
-  readonly #forgivenMs = new Float64Array(FAILURE_COUNTERS);
-  readonly #salt: Buffer;
+  readonly #checks: PasswordChecks;
 
   constructor(runtime: Runtime, accounts: Accounts) {
     this.#runtime = runtime;
     this.#accounts = accounts;
-    this.#salt = runtime.random.bytes(16);
+    this.#checks = new PasswordChecks(runtime, accounts);
   }
 
-  /** Throws an `ApiError` if the password is wrong, or if `client` has failed too often. */
-  requirePassword(name: string, password: string, client: string): Proof {
-    // One machine can choose any address of its IPv6 network.
-    const network = findIp(client)?.toString('hex', 0, 8) ?? client;
-    const hash = createHash('sha256').update(this.#salt).update(`${network} ${name}`).digest();
-    const counter = hash.readUInt32BE() % FAILURE_COUNTERS;
-    const nowMs = this.#runtime.clock.monotonicMs();
-    const forgivenMs = Math.max(nowMs, this.#forgivenMs[counter] ?? 0);
-    if (forgivenMs - nowMs > (FAILURES_MAX - 1) * FAILURE_MS) {
-      throw new ApiError('TooManyLogins', 'Too many failed logins: wait ten seconds');
-    }
-    const proof = { name, passwordDigest: digestOf(password) };
-    if (this.findPersonOf(proof) !== undefined) return proof;
-    this.#forgivenMs[counter] = forgivenMs + FAILURE_MS;
+  /** Rejects with an `ApiError` if the password is wrong, or if too many attempts wait. */
+  async requirePassword(name: string, password: string, client: string): Promise<Proof> {
+    const isRight = await this.#checks.isRight(name, password, client);
+    if (isRight) return { name, passwordDigest: digestOf(password) };
     throw new ApiError('WrongPassword', 'The name or the password is wrong');
   }
 

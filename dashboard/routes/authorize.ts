@@ -6,11 +6,12 @@ import type { Route } from './route.ts';
 
 export function authorize(
   person: Person,
-  { role, isClusterWide }: Pick<Route, 'role' | 'isClusterWide'>,
+  { role, isClusterWide, isForTenants }: Pick<Route, 'role' | 'isClusterWide' | 'isForTenants'>,
   input: Readonly<Record<string, unknown>>,
 ): void {
   if (!person.has(role)) throw new ApiError('Forbidden', `This needs the role ${role}`);
-  if (isClusterWide === true && !person.hasEverywhere(role)) {
+  const isOfTenant = isForTenants === true && person.tenantsOf(role).length > 0;
+  if (isClusterWide === true && !isOfTenant && !person.hasEverywhere(role)) {
     throw new ApiError('Forbidden', `This needs the role ${role} for all names`);
   }
   for (const field of ['topic', 'group', 'liteParent']) {

@@ -1,10 +1,10 @@
 /** The routes for the cluster as a whole: overview, charts, search, settings and users. */
 
-import { listRules, listUsers, lookUpMasters } from '../../admin/mod.ts';
 import { shownValue } from '../../config/mod.ts';
 import * as answers from '../api/answers/cluster.ts';
 import { ApiError } from '../api/api-error.ts';
 import { described, name, oneOf, optional, strict } from '../api/shapes.ts';
+import { readRules, readUsers } from './administered-users.ts';
 import { searchNames } from './name-search.ts';
 import { overviewEvents, overviewOf } from './overview.ts';
 import { type Call, gapsOf, type Route, route } from './route.ts';
@@ -34,7 +34,7 @@ export const clusterRoutes: readonly Route[] = [
   route({
     method: 'GET',
     path: '/history',
-    doc: 'Recent rates and lag of the cluster, or of one broker group, topic or group',
+    doc: 'Recent rates and lag of the cluster or your tenants, or of one broker group, topic or group',
     role: 'viewer',
     input: strict({
       span: oneOf('10m', '1h', '1d'),
@@ -43,15 +43,20 @@ export const clusterRoutes: readonly Route[] = [
       group: optional(name),
     }),
     answer: answers.history,
-    run: ({ collector, connection }, { span, brokerName, topic, group }) => {
+    run: ({ collector, connection, person }, { span, brokerName, topic, group }) => {
       const named = [
         ['group', group],
         ['topic', topic],
         ['brokerGroup', brokerName],
       ] as const;
       const [type, subject = ''] = named.find(([, one]) => one !== undefined) ?? ['cluster'];
+      const nowTimestamp = connection.runtime.clock.wallMs();
       if (type === 'group' || type === 'topic') collector.watch(type, subject);
-      return collector.history.read(`${type}/${subject}`, span, connection.runtime.clock.wallMs());
+      else if (person.isConfined) {
+        const tenants = type === 'cluster' ? person.tenantsOf('viewer') : [];
+        return collector.tenantHistory.readSum(tenants, span, nowTimestamp);
+      }
+      return collector.history.read(`${type}/${subject}`, span, nowTimestamp);
     },
   }),
   route({
@@ -83,16 +88,24 @@ export const clusterRoutes: readonly Route[] = [
     doc: 'The users of the brokers, and their rules',
     role: 'admin',
     isClusterWide: true,
+    isForTenants: true,
     input: strict({}),
     answer: answers.users,
     run: (call) =>
       call.reads.read(['users'], 2000, async () => {
-        const { connection, managed } = call;
-        const masters = await lookUpMasters(connection);
-        const [users, rules] = await Promise.all([listUsers(masters), listRules(masters)]);
+        const { managed } = call;
+        const [users, rules] = await Promise.all([readUsers(call), readRules(call)]);
         return {
           gaps: gapsOf(call),
-          users: users.map((row) => ({ ...row, isManaged: !!managed.find('users', row.user) })),
+          users: users.map((row) => ({
+            ...row,
+            isTenantAdmin: row.isTenantAdmin ?? false,
+            hasPassword: row.hasPassword ?? true,
+            tenant: row.tenant ?? '',
+            tokenSubject: row.tokenSubject ?? '',
+            certificateSubject: row.certificateSubject ?? '',
+            isManaged: !!managed.find('users', row.user),
+          })),
           rules: rules.map((row) => ({ ...row, sourceIps: row.sourceIps ?? [] })),
         };
       }),

@@ -6,8 +6,8 @@ import { name, oneOf, optional, strict, text } from '../api/shapes.ts';
 import { viewOf } from '../bodies/body-views.ts';
 import { EXPORT_FORMATS } from '../bodies/export-formats.ts';
 import { liveMasters } from '../state/masters.ts';
+import { auditExport, auditList, auditRead, auditTopics } from './audited-reads.ts';
 import {
-  type ListInput,
   listFields,
   mayReadBodies,
   readAll,
@@ -17,7 +17,7 @@ import {
 } from './message-lists.ts';
 import { placeFields, requireMessage } from './message-place.ts';
 import { searchMessages } from './message-search.ts';
-import { type Call, type Route, route } from './route.ts';
+import { type Route, route } from './route.ts';
 
 const PLACE = '/messages/:topic/:brokerName/:queueId/:queueOffset';
 
@@ -29,13 +29,15 @@ export const messageRoutes: readonly Route[] = [
     role: 'viewer',
     input: strict({ topic: name, ...listFields }),
     answer: answers.messageList,
-    run: (call, { topic, ...input }) => {
-      const hasBodies = auditedBodies(call, topic, input);
-      return call.reads.read(['messages', topic, input, hasBodies], 800, () =>
+    run: async (call, { topic, ...input }) => {
+      const hasBodies = mayReadBodies(call, topic, input);
+      const list = await call.reads.read(['messages', topic, input, hasBodies], 800, () =>
         readPage(call, topic, { ...input, withBodies: hasBodies }, (message) =>
           summaryOf(message, hasBodies),
         ),
       );
+      if (input.text) auditTopics(call, 'view-search', [{ topic }]);
+      return auditList(call, list);
     },
   }),
   route({
@@ -48,10 +50,11 @@ export const messageRoutes: readonly Route[] = [
     run: async (call, { topic, format, ...selection }) => {
       const { contentType, header, print } = EXPORT_FORMATS[format];
       const messages = await readAll(call, topic, selection);
-      call.audit({ action: 'export', result: 'done', details: { topic, ...selection } });
+      // The text is a part of the bodies that it finds.
+      auditTopics(call, 'export', [{ topic }], { ...selection, text: selection.text && '******' });
       async function* body(signal: AbortSignal): AsyncGenerator<string> {
         yield header;
-        for await (const message of messages) {
+        for await (const message of auditExport(call, messages)) {
           if (signal.aborted) return;
           yield print(message);
         }
@@ -66,31 +69,37 @@ export const messageRoutes: readonly Route[] = [
     role: 'viewer',
     input: strict({ group: name, ...listFields }),
     answer: answers.deadLetterList,
-    run: (call, { group, ...input }) => {
+    run: async (call, { group, ...input }) => {
       const topic = deadLetterTopic(group);
-      const hasBodies = auditedBodies(call, topic, input);
-      return call.reads.read(['dead letters', group, input, hasBodies], 800, async () => {
-        const masters = liveMasters(call.connection, call.collector.topology);
-        const page = await readPage(
-          call,
-          topic,
-          { ...input, withBodies: hasBodies },
-          (message) => ({
-            summary: summaryOf(message, hasBodies),
-            letter: { ...message, body: Buffer.alloc(0) },
-          }),
-        );
-        const messages = page.messages.map(async ({ summary, letter }) => ({
-          ...summary,
-          originTopic: originOf(letter),
-          failures: failuresOf(letter),
-          // A silent broker may have the copy.
-          isResent:
-            (await call.summaries.isResent(masters, letter)) ||
-            (masters.gaps.length === 0 ? false : null),
-        }));
-        return { ...page, messages: await Promise.all(messages) };
-      });
+      const hasBodies = mayReadBodies(call, topic, input);
+      const list = await call.reads.read(
+        ['dead letters', group, input, hasBodies],
+        800,
+        async () => {
+          const masters = liveMasters(call.connection, call.collector.topology);
+          const page = await readPage(
+            call,
+            topic,
+            { ...input, withBodies: hasBodies },
+            (message) => ({
+              summary: summaryOf(message, hasBodies),
+              letter: { ...message, body: Buffer.alloc(0) },
+            }),
+          );
+          const messages = page.messages.map(async ({ summary, letter }) => ({
+            ...summary,
+            originTopic: originOf(letter),
+            failures: failuresOf(letter),
+            // A silent broker may have the copy.
+            isResent:
+              (await call.summaries.isResent(masters, letter)) ||
+              (masters.gaps.length === 0 ? false : null),
+          }));
+          return { ...page, messages: await Promise.all(messages) };
+        },
+      );
+      if (input.text) auditTopics(call, 'view-search', [{ topic }]);
+      return auditList(call, list);
     },
   }),
   route({
@@ -107,13 +116,7 @@ export const messageRoutes: readonly Route[] = [
     answer: answers.messageHits,
     run: async (call, input) => {
       const key = ['search', input];
-      const hits = await call.reads.read(key, 0, () => searchMessages(call, input));
-      const shown = hits.messages.filter(({ preview }) => preview !== null);
-      const topics = [...new Set(shown.map(({ topic }) => topic))];
-      if (topics.length > 0) {
-        call.audit({ action: 'view-previews', result: 'done', details: { topics } });
-      }
-      return hits;
+      return auditList(call, await call.reads.read(key, 0, () => searchMessages(call, input)));
     },
   }),
   route({
@@ -127,7 +130,7 @@ export const messageRoutes: readonly Route[] = [
       const stored = await requireMessage(call, place);
       const hasBody = call.person.may('reader', place.topic);
       const message = hasBody ? await withPlainBody(call.connection, stored) : stored;
-      if (hasBody) call.audit({ action: 'view-body', result: 'done', details: place });
+      auditRead(call, hasBody ? 'view-body' : 'view-messages', [place], place);
       const { bornTimestamp, bornHost, storeHost, reconsumeTimes } = message;
       return {
         ...summaryOf(message, hasBody),
@@ -153,7 +156,7 @@ export const messageRoutes: readonly Route[] = [
     run: async (call, place) => {
       const stored = await requireMessage(call, place);
       const { body, offsetMessageId } = await withPlainBody(call.connection, stored);
-      call.audit({ action: 'download-body', result: 'done', details: place });
+      auditRead(call, 'download-body', [place], place);
       return { contentType: 'application/octet-stream', fileName: `${offsetMessageId}.bin`, body };
     },
   }),
@@ -167,6 +170,7 @@ export const messageRoutes: readonly Route[] = [
     run: async (call, place) => {
       const { config, reads, summaries } = call;
       const message = await requireMessage(call, place);
+      auditRead(call, 'view-life', [place]);
       const life = await reads.read(['life', place], 3000, () =>
         summaries.readLife(message, config),
       );
@@ -178,12 +182,3 @@ export const messageRoutes: readonly Route[] = [
     },
   }),
 ];
-
-/** Whether the person gets the starts of the bodies, which is recorded. */
-function auditedBodies(call: Call, topic: string, input: ListInput): boolean {
-  const hasBodies = mayReadBodies(call, topic, input);
-  if (hasBodies) {
-    call.audit({ action: 'view-previews', result: 'done', details: { topics: [topic] } });
-  }
-  return hasBodies;
-}

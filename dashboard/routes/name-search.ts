@@ -37,7 +37,7 @@ export async function searchNames(call: Call, text: string): Promise<Hit[]> {
   const hits: Hit[] = [
     ...groups.map(({ group }): Hit => ({ type: 'group', name: group, detail: null })),
     ...topics.map(({ topic }): Hit => ({ type: 'topic', name: topic, detail: null })),
-    ...brokers.slice(0, HITS_MAX),
+    ...brokers.slice(0, call.person.isConfined ? 0 : HITS_MAX),
     ...members.filter(({ detail }) => detail?.toLowerCase().includes(part)).slice(0, HITS_MAX),
   ];
   return hits.toSorted((left, right) => Number(right.name === text) - Number(left.name === text));

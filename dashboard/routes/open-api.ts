@@ -57,7 +57,7 @@ function operationOf(route: Route): object {
   }));
   return {
     summary: doc,
-    description: `Needs the role ${role}${route.isClusterWide ? ' for all names' : ''}.`,
+    description: `Needs the role ${role}${route.isClusterWide ? ' for all names' : ''}${route.isForTenants ? ', or in a tenant' : ''}.`,
     ...(hasBody ? { requestBody: { required: true, content: jsonOf(input) } } : { parameters }),
     responses: {
       200: { description: doc, content: answer === 'download' ? { '*/*': {} } : jsonOf(answer) },

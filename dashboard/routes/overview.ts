@@ -1,8 +1,10 @@
 /** The first page, and the stream that keeps it current. Both come from the collector's memory. */
+import { findTableProblems } from '../../admin/mod.ts';
 import type * as answers from '../api/answers/cluster.ts';
 import type { Shape } from '../api/shapes.ts';
-import type { Person } from '../login/person.ts';
+import type { Grant, Person } from '../login/person.ts';
 import { type ClusterState, ratesOf } from '../state/collector.ts';
+import { totalsOf } from '../state/tenant-totals.ts';
 import type { Call } from './route.ts';
 import { visibleTopic } from './visible-rows.ts';
 
@@ -11,6 +13,18 @@ const TOP_ROWS = 8;
 const CURRENT_MS = 5000;
 /** If no broker has changed its state, figures are sent this often. */
 const FIGURES_MS = 2000;
+const NO_FIGURES = {
+  behindBytes: null,
+  version: null,
+  startTimestamp: null,
+  inPerSecond: null,
+  outPerSecond: null,
+  inToday: null,
+  outToday: null,
+  diskUsedRatio: null,
+  oldestTimestamp: null,
+  timersWaiting: null,
+};
 
 type Overview = Shape<typeof answers.overview>;
 
@@ -39,12 +53,38 @@ export function overviewOf(
       .slice(0, TOP_ROWS)
       .map((row) => snapshot.withTrend(row)),
     busiestTopics: ownTopics.slice(0, TOP_ROWS).map((row) => visibleTopic(person, row)),
+    grants: person.shownGrants,
+    ...(person.isConfined && tenantPartOf({ topology, snapshot, findings }, person)),
+  };
+}
+
+/** Of the servers, it leaves which brokers there are and whether they answer. */
+function tenantPartOf({ topology, snapshot: { tables } }: ClusterState, person: Person) {
+  const topics = tables.topics.filter(({ topic }) => person.may('viewer', topic));
+  const groups = tables.groups.filter(({ group }) => person.may('viewer', group));
+  const { inPerSecond, outPerSecond } = totalsOf(topics);
+  return {
+    inPerSecond,
+    outPerSecond,
+    // Only the worst groups get a finding, so those of others must not take the places.
+    findings: findTableProblems(topology, { ...tables, topics, groups }),
+    nameServers: [],
+    controllers: [],
+    events: [],
+    brokerGroups: topology.brokerGroups.map((group) => ({
+      ...group,
+      replicas: group.replicas.map(
+        ({ address, error, id, isInSync, isMaster, retentionMs, state }) => {
+          return { ...NO_FIGURES, address, error, id, isInSync, isMaster, retentionMs, state };
+        },
+      ),
+    })),
   };
 }
 
 /** Server-sent events. A slow reader gets only the newest state, so nothing piles up. */
 export async function* overviewEvents(
-  { collector, connection, person }: Call,
+  { collector, connection, person, tenants }: Call,
   signal: AbortSignal,
 ): AsyncGenerator<string> {
   const { clock } = connection.runtime;
@@ -52,10 +92,13 @@ export async function* overviewEvents(
   const wake = (): void => next.resolve();
   const stopListening = collector.listen(wake);
   signal.addEventListener('abort', wake);
+  // The browser then opens a new stream, with the new prefixes.
+  const isCurrent = ({ prefixes, tenant = '' }: Grant): boolean =>
+    prefixes?.join() === tenants.all.get(tenant)?.prefixes.join();
   let sent = { outline: '', atMs: 0 };
   try {
     yield 'retry: 1000\n\n';
-    while (!signal.aborted) {
+    while (!signal.aborted && person.grants.every(isCurrent)) {
       next = Promise.withResolvers<void>();
       const { state } = collector;
       const now = { outline: outlineOf(state), atMs: clock.monotonicMs() };

@@ -14,6 +14,7 @@ import type { Collector } from '../state/collector.ts';
 import type { Managed } from '../state/managed.ts';
 import { liveMasters } from '../state/masters.ts';
 import type { SharedReads } from '../state/shared-reads.ts';
+import type { Tenants } from '../state/tenants.ts';
 import type { Summaries } from './summaries.ts';
 
 /** One request of a person who has passed the checks of the route. */
@@ -21,6 +22,9 @@ export interface Call {
   readonly config: DashboardConfig;
   /** Servers check its calls against the person's role and names. */
   readonly connection: Connection;
+  /** The same, for the users and grants of one of the tenants that the person administers. */
+  readonly connectionFor: (tenant: string | undefined) => Connection;
+  readonly tenants: Tenants;
   readonly summaries: Summaries;
   readonly collector: Collector;
   /** Shared only with people who have the same grants. */
@@ -50,6 +54,8 @@ export interface RouteRow<Input extends TObject, Answer extends TSchema | 'downl
   readonly role: Role;
   /** The role is needed without a pattern of names. */
   readonly isClusterWide?: true;
+  /** The role in a tenant is enough too. `run` keeps such a person within that tenant. */
+  readonly isForTenants?: true;
   /** The fields of the path, and of the query or the body. */
   readonly input: Input;
   readonly answer: Answer;

@@ -2,6 +2,7 @@
 import { isRetryTopic, reviveTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
+import { auditTopics } from './audited-reads.ts';
 import { gapsOf, type Route, route } from './route.ts';
 
 const ROWS_MAX = 200;
@@ -35,6 +36,7 @@ export const waitingRoutes: readonly Route[] = [
           timerReadsMax: TIMER_READS_MAX,
         }),
       );
+      auditTopics(call, 'view-delayed', messages.slice(0, ROWS_MAX));
       return {
         messages: messages.slice(0, ROWS_MAX),
         hasMore: messages.length > ROWS_MAX,
@@ -59,6 +61,7 @@ export const waitingRoutes: readonly Route[] = [
         () => summaries.listTransactions(state),
       );
       const wanted = all.filter((one) => one.topic === (topic ?? one.topic));
+      auditTopics(call, 'view-transactions', wanted.slice(0, ROWS_MAX));
       return {
         messages: wanted.slice(0, ROWS_MAX),
         hasMore: wanted.length > ROWS_MAX,

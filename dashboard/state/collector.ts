@@ -5,8 +5,10 @@
  */
 import { type Finding, findProblems, type Surveyor, type Topology } from '../../admin/mod.ts';
 import type { Clock, Runtime, Timer } from '../../runtime/mod.ts';
-import { type Figures, History } from './history.ts';
+import { type Figures, History, sumOf } from './history.ts';
 import { Snapshot } from './snapshot.ts';
+import { totalsByTenant } from './tenant-totals.ts';
+import type { Tenants } from './tenants.ts';
 
 const TOPOLOGY_MS = 500;
 const TABLES_MS = 5000;
@@ -17,6 +19,7 @@ const PERIODS_MAX = 12;
 const CHARTED_MAX = 60;
 /** And for so many topics and groups that somebody has looked at. */
 const WATCHED_MAX = 200;
+const TENANTS_MAX = 1000;
 
 export interface ClusterState {
   readonly topology: Topology;
@@ -28,11 +31,14 @@ type Source = Pick<Surveyor, 'readTopology' | 'readTables'>;
 
 export class Collector {
   readonly history = new History();
+  /** By the name of a tenant. */
+  readonly tenantHistory = new History(TENANTS_MAX);
   readonly #clock: Clock;
   readonly #internalErrors: Runtime['internalErrors'];
   readonly #source: Source;
   readonly #listeners = new Set<() => void>();
   readonly #watched = new Set<string>();
+  #tenants: Tenants | undefined;
   #topology: Topology;
   #snapshot: Snapshot;
   #formerTimestamp = Infinity;
@@ -87,6 +93,10 @@ export class Collector {
   listen(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  chartTenants(tenants: Tenants): void {
+    this.#tenants = tenants;
   }
 
   /** Keeps the history of a topic or group from now on. */
@@ -191,6 +201,10 @@ export class Collector {
     for (const subject of subjects) this.#chart(subject);
     const lag = sumOf(groups.rows.map((row) => row.lag));
     this.#addReading('cluster/', { lag });
+    const tenants = [...(this.#tenants?.all.values() ?? [])];
+    for (const [name, totals] of totalsByTenant(this.#snapshot.tables, tenants)) {
+      this.#addReading(name, totals, this.tenantHistory);
+    }
   }
 
   #chart(subject: string): void {
@@ -203,15 +217,15 @@ export class Collector {
   }
 
   /** A reading stands for all steps since the one before, unless that is longer ago than planned. */
-  #addReading(subject: string, figures: Figures): void {
+  #addReading(subject: string, figures: Figures, history = this.history): void {
     const { gaps, timestamp } = this.#snapshot.tables;
     // A part of the lag would look like a fall.
     if (gaps.length > 0) return;
     const first = Math.max(this.#formerTimestamp, timestamp - 2 * this.#periods * TABLES_MS);
     for (let at = first + TABLES_MS; at < timestamp; at += TABLES_MS) {
-      this.history.add(subject, at, figures);
+      history.add(subject, at, figures);
     }
-    this.history.add(subject, timestamp, figures);
+    history.add(subject, timestamp, figures);
   }
 }
 
@@ -229,9 +243,4 @@ export function ratesOf(groups: Topology['brokerGroups']) {
     inPerSecond: sumOf(all.map(({ inPerSecond, isMaster }) => (isMaster ? inPerSecond : null))),
     outPerSecond: sumOf(all.map(({ outPerSecond }) => outPerSecond)),
   };
-}
-
-/** Null if no value is known. */
-function sumOf(values: readonly (number | null)[]): number | null {
-  return values.reduce((sum, value) => (value === null ? sum : (sum ?? 0) + value), null);
 }

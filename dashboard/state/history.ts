@@ -2,7 +2,7 @@
  * The recent values of a few hundred subjects, for charts. Each figure has a fine ring for ten
  * minutes and a coarse one for a day. A step without a value stays a gap.
  *
- * Bound: `SUBJECTS_MAX` subjects of about 20 KiB. Beyond it, the one that was updated longest ago
+ * Bound: `subjectsMax` subjects of about 20 KiB. Beyond it, the one that was updated longest ago
  * is dropped.
  */
 
@@ -26,11 +26,16 @@ export interface Chart {
 
 export class History {
   readonly #subjects = new Map<string, Map<string, readonly [fine: Ring, coarse: Ring]>>();
+  readonly #subjectsMax: number;
+
+  constructor(subjectsMax = SUBJECTS_MAX) {
+    this.#subjectsMax = subjectsMax;
+  }
 
   add(subject: string, timestamp: number, figures: Figures): void {
     const rings = this.#subjects.get(subject) ?? new Map<string, readonly [Ring, Ring]>();
     this.#subjects.delete(subject);
-    if (this.#subjects.size >= SUBJECTS_MAX) {
+    if (this.#subjects.size >= this.#subjectsMax) {
       this.#subjects.delete(this.#subjects.keys().next().value ?? '');
     }
     this.#subjects.set(subject, rings);
@@ -50,6 +55,20 @@ export class History {
     });
     return { startTimestamp: first * stepMs, stepMs, series: Object.fromEntries(series) };
   }
+
+  readSum(subjects: readonly string[], span: Span, nowTimestamp: number): Chart {
+    const charts = subjects.map((subject) => this.read(subject, span, nowTimestamp).series);
+    const series = Object.fromEntries(charts.flatMap((chart) => Object.entries(chart)));
+    for (const [name, values] of Object.entries(series)) {
+      series[name] = values.map((_, at) => sumOf(charts.map((chart) => chart[name]?.[at] ?? null)));
+    }
+    return { ...this.read('', span, nowTimestamp), series };
+  }
+}
+
+/** Null if no value is known. */
+export function sumOf(values: readonly (number | null)[]): number | null {
+  return values.reduce((sum, value) => (value === null ? sum : (sum ?? 0) + value), null);
 }
 
 /** The mean of the values of each step. */

@@ -55,6 +55,7 @@ export class PersonConnections {
       throw new ApiError('Busy', `${CONNECTIONS_MAX} people use the dashboard: try again later`);
     }
     const { nameServers, runtime } = this.#own;
+    const use = { usedMs: 0 };
     const credentials = {
       person,
       get accessKey() {
@@ -62,14 +63,12 @@ export class PersonConnections {
       },
       // It is read for each request, so a long job or export keeps its connection.
       get secretKey() {
-        kept.usedMs = runtime.clock.monotonicMs();
+        use.usedMs = runtime.clock.monotonicMs();
         return user.secretKey;
       },
     };
-    const kept: Kept = {
-      connection: connect(signing(runtime, credentials), { nameServers }),
-      usedMs: 0,
-    };
+    const connection = connect(signing(runtime, credentials), { nameServers });
+    const kept = Object.assign(use, { connection });
     this.#kept.set(person, kept);
     return kept;
   }

@@ -16,6 +16,7 @@ export type GroupRow = Shape<typeof cluster.groupRow>;
 export type History = Shape<typeof cluster.history>;
 export type SearchHits = Shape<typeof cluster.searchHits>;
 export type Settings = Shape<typeof cluster.settings>;
+export type Tenants = Shape<typeof cluster.tenants>;
 export type Users = Shape<typeof cluster.users>;
 export type AuditRecords = Shape<typeof cluster.auditRecords>;
 export type Topic = Shape<typeof clients.topic>;

@@ -95,3 +95,21 @@ export function may(role: Role, name?: string): boolean {
 export function mayChange(role: Role, name?: string): boolean {
   return session.value?.isReadOnly === false && may(role, name);
 }
+
+/** The tenants in which the person has this role or a higher one. */
+export function tenantsOf(role: Role): string[] {
+  const grants = session.value?.person?.grants ?? [];
+  const enough = grants.filter((grant) => ROLES.indexOf(grant.role) >= ROLES.indexOf(role));
+  return [...new Set(enough.flatMap(({ tenant }) => tenant ?? []))];
+}
+
+/** Whether the person may change the users and grants of this tenant, or of any. */
+export function mayAdminister(tenant?: string): boolean {
+  const isAdmin = may('admin') || tenantsOf('admin').some((one) => one === (tenant ?? one));
+  return session.value?.isReadOnly === false && isAdmin;
+}
+
+/** False for a person who has roles only in tenants. */
+export function seesCluster(): boolean {
+  return session.value?.person?.grants.some(({ tenant }) => tenant === undefined) === true;
+}

@@ -4,7 +4,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { ActionDialog } from './actions/dialog.tsx';
 import { linkTo, useView } from './address.ts';
 import type { Session } from './answers.ts';
-import { call, may, session as sessionStore } from './api.ts';
+import { call, may, seesCluster, session as sessionStore, tenantsOf } from './api.ts';
 import { followCluster, isOffline, overview } from './live.ts';
 import { AuditPage, UsersPage } from './pages/access.tsx';
 import { BrokerGroupPage, BrokersPage } from './pages/brokers.tsx';
@@ -15,6 +15,7 @@ import { MessageSearchPage } from './pages/message-search.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 import { ProducersPage } from './pages/producers.tsx';
 import { SettingsPage } from './pages/settings.tsx';
+import { TenantsPage } from './pages/tenants.tsx';
 import { TopicPage } from './pages/topic.tsx';
 import { TopicsPage } from './pages/topics.tsx';
 import { WaitingPage } from './pages/waiting.tsx';
@@ -41,6 +42,7 @@ const SECTIONS: Readonly<Record<string, Section>> = {
   brokers: {
     title: 'Brokers',
     icon: 'brokers',
+    isShown: seesCluster,
     draw: ([name]) => (name ? <BrokerGroupPage name={name} /> : <BrokersPage />),
   },
   topics: {
@@ -67,10 +69,16 @@ const SECTIONS: Readonly<Record<string, Section>> = {
     isShown: () => may('viewer'),
     draw: () => <SettingsPage />,
   },
+  tenants: {
+    title: 'Tenants',
+    icon: 'tenants',
+    isShown: () => may('admin') || tenantsOf('viewer').length > 0,
+    draw: ([name]) => <TenantsPage name={name} />,
+  },
   users: {
     title: 'Users and rules',
     icon: 'users',
-    isShown: () => may('admin'),
+    isShown: () => may('admin') || tenantsOf('admin').length > 0,
     draw: () => <UsersPage />,
   },
   audit: { title: 'Audit', icon: 'audit', isShown: () => may('admin'), draw: () => <AuditPage /> },
@@ -101,6 +109,7 @@ export function Frame({ session }: { readonly session: Session }) {
       </header>
       <main ref={main} tabIndex={-1}>
         <OfflineNotice />
+        <UnknownTenants />
         <div key={page} class="stack">
           {section ? (
             section.draw(names)
@@ -169,8 +178,23 @@ function OfflineNotice() {
   );
 }
 
+function UnknownTenants() {
+  const grants = useStore(overview)?.grants ?? [];
+  const unknown = grants.flatMap(({ names, tenant }) => (names?.length === 0 && tenant) || []);
+  if (unknown.length === 0) return null;
+  const title = t('Tenant {name} is not known', { name: [...new Set(unknown)].join(', ') });
+  return (
+    <Notice tone="warning" kind="unknownTenant" title={title}>
+      <p>
+        {t('It does not exist, or the brokers do not answer. Its topics and groups are hidden.')}
+      </p>
+    </Notice>
+  );
+}
+
 function Account({ session: { login, person } }: { readonly session: Session }) {
   if (!login.isNeeded || person === null) return null;
+  const roles = person.grants.map(({ role, tenant }) => (tenant ? `${tenant}: ${role}` : role));
   const logOut = (): void =>
     void call<Session>('/logout', {}).then(
       (ended) => sessionStore.set(ended),
@@ -179,7 +203,7 @@ function Account({ session: { login, person } }: { readonly session: Session }) 
   return (
     <>
       <span class="person">{person.name}</span>
-      <Badge>{[...new Set(person.grants.map(({ role }) => role))].join(', ')}</Badge>
+      <Badge>{[...new Set(roles)].join(', ')}</Badge>
       <button type="button" class="quiet" onClick={logOut}>
         {t('Log out')}
       </button>

@@ -42,7 +42,7 @@ export function followCluster(): () => void {
       clearTimeout(timer);
       timer = setTimeout(fail, SILENCE_MS);
       if (isOffline.value) isOffline.set(false);
-      overview.set(JSON.parse(data) as Overview);
+      show(JSON.parse(data) as Overview);
     });
     // The server ends each stream after a while.
     source.addEventListener('error', () => (hasWorked ? open() : fail()));
@@ -54,4 +54,13 @@ export function followCluster(): () => void {
     close();
     overview.set(undefined);
   };
+}
+
+/** The prefixes of a tenant may change while its people are logged in. */
+function show(next: Overview): void {
+  overview.set(next);
+  const [current, { grants }] = [session.value, next];
+  if (current?.person && JSON.stringify(current.person.grants) !== JSON.stringify(grants)) {
+    session.set({ ...current, person: { ...current.person, grants } });
+  }
 }

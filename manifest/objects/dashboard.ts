@@ -31,6 +31,8 @@ export interface Dashboard {
   readonly version: string;
   /** The repository of its image, if the manifest names none. */
   readonly images?: string;
+  /** A version whose image is known to take a hash for the admin's password. */
+  readonly hashingVersion?: string;
 }
 
 /** By the name among clients: `namespace/name` of the object. */
@@ -155,14 +157,23 @@ function imageOf(dashboard: Dashboard) {
   };
 }
 
-function podOf({ cluster, spec }: Dashboard, hasLogin: boolean): PodOptions {
+/** The pod gets only the hash, unless its image may be one that would take that for the password. */
+function loginItemsOf(dashboard: Dashboard): object {
+  const { cluster, spec, hashingVersion } = dashboard;
+  const isKnown =
+    !(spec.image ?? cluster.spec.image) && ownerOf(dashboard).version === hashingVersion;
+  return isKnown ? { items: [{ key: 'passwordHash', path: 'password' }] } : {};
+}
+
+function podOf(dashboard: Dashboard, hasLogin: boolean): PodOptions {
+  const { cluster, spec } = dashboard;
   const { pod, accountsSecretName, oidc } = spec;
   const names = dashboardNames(cluster.metadata);
-  const secret = (secretName: string | undefined) =>
-    hasLogin && secretName !== undefined ? { secret: { secretName } } : undefined;
+  const secret = (secretName: string | undefined, more = {}) =>
+    hasLogin && secretName !== undefined ? { secret: { secretName, ...more } } : undefined;
   const sources: Record<keyof typeof DASHBOARD_FOLDERS, object | undefined> = {
     managed: { configMap: { name: names.managedMap } },
-    login: secret(names.loginSecret),
+    login: secret(names.loginSecret, loginItemsOf(dashboard)),
     accounts: secret(accountsSecretName),
     oidc: secret(oidc?.clientSecretName),
   };

@@ -147,11 +147,10 @@ async function keepExtras(
   if (manifest === undefined || isPaused || isDeleting) return {};
   return {
     monitoring: await applyMonitoring(object, manifest, served, context),
-    dashboard: await keepDashboard(
-      { object, served, context: { ...context, version } },
-      manifest,
+    dashboard: await keepDashboard({ object, served, context: { ...context, version } }, manifest, {
       images,
-    ),
+      hashingVersion: context.version,
+    }),
   };
 }
 

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import { beforeEach, expect, test } from 'vitest';
+import { fitsHash } from '../../config/mod.ts';
 import { type ClusterStatus, parseRoleFile } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/kube-context.ts';
 import { clusterReconciler } from '../cluster/reconciler.ts';
@@ -57,6 +58,18 @@ test('the objects come and go with the field, and the password stays', async () 
   const objects = (all: string[]) => all.map((write) => write.replace(/^\S+ /, '')).sort();
   expect(objects(writes())).toEqual(objects(made).filter((one) => !one.startsWith('secrets')));
   expect(statusOf()?.dashboard).toBeUndefined();
+});
+
+test.each([
+  [{}, true],
+  [{ version: '0.2.0' }, false],
+  [{ image: 'example.com/gantry:any' }, false],
+])('with %j, the pod gets only the hash of the password: %s', async (dashboard, isHashed) => {
+  await putCluster({ dashboard });
+  const { password = '', passwordHash = '' } = dataOf(resources.secrets, 'admin');
+  expect(await fitsHash(atob(password), atob(passwordHash))).toBe(true);
+  const pod = JSON.stringify(world.find(resources.deployments, 'orders-dashboard'));
+  expect(pod.includes('"items":[{"key":"passwordHash","path":"password"}]')).toBe(isHashed);
 });
 
 test.each([

@@ -2,6 +2,8 @@
  * Creates and removes what `spec.dashboard` asks for, owned by the cluster. It is no component:
  * nothing waits for it, and its failures appear only in `status.dashboard`.
  */
+import { createHash } from 'node:crypto';
+import { hashPassword } from '../../config/mod.ts';
 import {
   type ClusterStatus,
   DASHBOARD_PORT,
@@ -47,6 +49,8 @@ interface Progress {
 /** Pods are not followed, so the reason why one does not start is read again after this time. */
 const RETRY_MS = 15_000;
 const MESSAGE_MAX = 1024;
+/** A generated password has 160 random bits, so its hash may be cheap enough for each reconciliation. */
+const HASH_COST = { N: 128, r: 8, p: 1 };
 
 const TOO_LARGE =
   'it is read-only, because the names of all Topic, ConsumerGroup and User objects do not fit into a ConfigMap';
@@ -63,14 +67,14 @@ const CACHED_KINDS = [
 export async function keepDashboard(
   routing: Routing,
   cluster: RocketMQCluster,
-  images: string,
+  own: Pick<Dashboard, 'images' | 'hashingVersion'>,
 ): Promise<KeptDashboard> {
   const { context } = routing;
   const { dashboard: spec } = cluster.spec;
   const { problems, requeueAfterMs } = await unlessFailed(context, () =>
     spec === undefined
       ? remove(routing)
-      : apply(routing, { cluster, spec, version: context.version, images }),
+      : apply(routing, { cluster, spec, version: context.version, ...own }),
   );
   const ready = problems.length === 0;
   const state = { ready, ...(!ready && { message: problems.join('\n').slice(0, MESSAGE_MAX) }) };
@@ -125,9 +129,12 @@ async function keepPassword(
     durations: { Announcing: 0, Retiring: 0 },
     isHealthy: true,
   };
-  await updateSecret(context, object, dashboardMetadata(dashboard, loginSecret), (present) =>
-    nextPasswords(present, facts),
-  );
+  await updateSecret(context, object, dashboardMetadata(dashboard, loginSecret), (present) => {
+    const next = nextPasswords(present, facts);
+    const salt = createHash('sha256').update(`${object.metadata.uid}`).digest();
+    const passwordHash = hashPassword(next.data['password'] as string, salt, HASH_COST);
+    return { ...next, data: { ...next.data, passwordHash } };
+  });
 }
 
 /** Makes no request for a cluster that has no objects of a dashboard. */

@@ -19,6 +19,8 @@ export const TENANT_LIMITS = {
 } as const;
 export type TenantLimit = keyof typeof TENANT_LIMITS;
 
+export const DEFAULT_USERS_MAX = 100;
+
 /** Part of a disk format. */
 const tenantSettings = body({
   /** By the names in `TENANT_LIMITS`. */

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { Admin, Producer } from '../../client/mod.ts';
 import {
   Api,
+  guessUntilRefused,
   type Json,
   PASSWORD,
   ROUTES,
@@ -34,12 +35,12 @@ const BODY = 'a confidential body';
 /** The role of each route, written a second time: a change must be made in both places. */
 const NEEDS = {
   viewer:
-    'overview events history search settings* topics topics/:topic topics/:topic/lite-topics producers groups groups/:group topics/:topic/messages groups/:group/dead-letters messages messages/PLACE messages/PLACE/life delayed transactions',
+    'overview events history search settings* tenants topics topics/:topic topics/:topic/lite-topics producers groups groups/:group topics/:topic/messages groups/:group/dead-letters messages messages/PLACE messages/PLACE/life delayed transactions',
   reader: 'groups/:group/stacks topics/:topic/export messages/PLACE/body',
   operator:
     'actions/create-topic actions/update-topic actions/delete-topic actions/create-group actions/update-group actions/delete-group actions/reset-offsets actions/restore-offsets actions/send-message actions/resend-dead-letters actions/redeliver-message actions/recall-message actions/check-transactions jobs/:id jobs/:id/stop',
   admin:
-    'users* audit* actions/hand-over* actions/force-election* actions/change-setting* actions/create-user* actions/update-user* actions/delete-user* actions/put-rule* actions/delete-rule*',
+    'users* audit* actions/hand-over* actions/force-election* actions/change-setting* actions/create-user* actions/update-user* actions/delete-user* actions/put-rule* actions/delete-rule* actions/put-grant* actions/delete-grant*',
 };
 
 /** A valid value for each field that a route needs. */
@@ -63,6 +64,7 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
   key: 'k',
   value: 'v',
   user: 'u',
+  tenant: 't',
   password: 'p',
   resource: 'Topic:t',
   decision: 'Allow',
@@ -231,8 +233,7 @@ test('a session ends at logout and when its password changes, and guessing is sl
   expect([await statusOf(kept), await statusOf(left)]).toEqual([200, 401]);
   setPassword('second');
   await expect.poll(() => statusOf(kept)).toBe(401);
-  for (let guess = 0; guess < 6; guess++) await logIn(`guess-${guess}`);
-  expect((await logIn('second')).status).toBe(429);
+  await guessUntilRefused((guess) => logIn(`guess-${guess}`));
 });
 
 test('the audit has changes, refusals and views of bodies, but no secrets', async () => {

@@ -3,7 +3,13 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { DISCOVERY, type Habits, startStandIn } from '../logins/stand-in.ts';
 import { logIn } from '../logins/visitor.ts';
-import { Api, PASSWORD, serveDashboard, writeSetting } from '../processes/dashboard.ts';
+import {
+  Api,
+  guessUntilRefused,
+  PASSWORD,
+  serveDashboard,
+  writeSetting,
+} from '../processes/dashboard.ts';
 import { Scratch } from '../processes/scratch.ts';
 
 const [DASHBOARD, NAMES] = ['127.0.244.1:8082', '127.0.244.2:9876'];
@@ -154,7 +160,10 @@ test.each([
     const byBasic = await new Api(DASHBOARD, 'ann', password).send('/session', undefined, headers);
     return [byForm.status, byBasic.status];
   };
-  for (const claimed of [1, 2, 3]) await statusesOf(`198.51.100.${claimed}, ${first}`, 'wrong');
+  await guessUntilRefused((guess) => {
+    const headers = { 'x-forwarded-for': `198.51.100.${guess}, ${first}`, connection: 'close' };
+    return new Api(DASHBOARD, 'ann', `wrong-${guess}`).send('/session', undefined, headers);
+  });
   expect(await statusesOf(first, PASSWORD)).toEqual([429, 429]);
   expect(await statusesOf(second, PASSWORD)).toEqual([status, status]);
   for (const line of readFileSync(`${scratch.path}/audit`, 'utf8').trim().split('\n')) {

@@ -108,3 +108,14 @@ export class Api {
     return { preview, job };
   }
 }
+
+/** The guesses that wait for their turn are left behind. */
+export async function guessUntilRefused(
+  logIn: (guess: number) => Promise<Response>,
+): Promise<void> {
+  await Promise.any(
+    Array.from({ length: 12 }, async (_, guess) => {
+      if ((await logIn(guess)).status !== 429) throw new Error('The guess was checked');
+    }),
+  );
+}

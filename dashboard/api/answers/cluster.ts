@@ -33,13 +33,18 @@ export function pageOf<T extends TSchema>(row: T) {
   return object({ timestamp: number, rows: list(row), total: number, gaps });
 }
 
+/** The `names` of a tenant are empty in the session, and current in the overview. */
+const grants = list(
+  object({ role: oneOf(...ROLES), names: orNull(list(text)), tenant: optional(text) }),
+);
+
 export const session = object({
   version: text,
   login: object({ isNeeded: flag, hasPasswords: flag, hasOidc: flag, failure: orNull(text) }),
   person: orNull(
     object({
       name: text,
-      grants: list(object({ role: oneOf(...ROLES), names: orNull(list(text)) })),
+      grants,
     }),
   ),
   isReadOnly: flag,
@@ -143,6 +148,7 @@ export const overview = object({
   groupCount: number,
   groupsBehind: list(groupRow),
   busiestTopics: list(topicRow),
+  grants,
 });
 
 /** Value `i` of a series is for `startTimestamp + i * stepMs`. Null is a gap. */
@@ -168,7 +174,19 @@ export const settings = object({ settings: list(object({ key: text, value: text 
 export const users = object({
   gaps,
   users: list(
-    object({ user: text, type: text, status: text, brokers: list(text), isManaged: flag }),
+    object({
+      user: text,
+      type: text,
+      status: text,
+      brokers: list(text),
+      isManaged: flag,
+      isTenantAdmin: flag,
+      hasPassword: flag,
+      /** Empty if it has none, like the next two. */
+      tenant: text,
+      tokenSubject: text,
+      certificateSubject: text,
+    }),
   ),
   rules: list(
     object({
@@ -179,6 +197,23 @@ export const users = object({
       actions: list(text),
       sourceIps: list(text),
       brokers: list(text),
+    }),
+  ),
+});
+
+const topicGrants = list(object({ topic: text, tenant: text, actions: list(text) }));
+
+export const tenants = object({
+  gaps,
+  tenants: list(
+    object({
+      name: text,
+      prefixes: list(text),
+      weight: number,
+      /** Without a limit, `limit` is null. */
+      limits: list(object({ name: text, limit: figure, use: figure })),
+      given: topicGrants,
+      received: topicGrants,
     }),
   ),
 });

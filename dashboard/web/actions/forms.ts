@@ -1,6 +1,7 @@
 /** The forms of all actions. */
 import { linkTo } from '../address.ts';
 import type { BrokerGroup, Group, Topic, Users } from '../answers.ts';
+import { may, tenantsOf } from '../api.ts';
 import { overview } from '../live.ts';
 import type { Options } from '../parts/filters.tsx';
 import type { Field, Input } from '../parts/form.tsx';
@@ -302,16 +303,70 @@ export function changeSetting(brokers: Options, key: string, value: string): Act
 export function createUser(): ActionForm {
   return formOf('create-user', t('Create user'), {}, [
     { name: 'user', label: t('Name'), type: 'text', isNeeded: true },
-    { name: 'password', label: t('Password'), type: 'password', isNeeded: true },
-    { name: 'type', label: t('Type'), type: optionsOf(['Normal', 'Super']) },
+    { name: 'password', label: t('Password'), type: 'password' },
+    ...userFields({}),
   ]);
 }
 
-export function updateUser({ user, type, status }: Users['users'][number]): ActionForm {
-  return formOf('update-user', t('Change user'), { user }, [
+/** Sends the type, the state and what else the person has changed. A text that was emptied is removed. */
+export function updateUser(row: Users['users'][number]): ActionForm {
+  const { user, status } = row;
+  const fields: Field[] = [
     { name: 'password', label: t('New password'), type: 'password' },
-    { name: 'type', label: t('Type'), type: optionsOf(['Normal', 'Super']), value: type },
     { name: 'status', label: t('State'), type: optionsOf(['enable', 'disable']), value: status },
+    ...userFields(row),
+  ];
+  const inputOf = (entered: Input): Input => {
+    const changed = fields.flatMap(({ name, type, value = '' }) => {
+      const next = entered[name] ?? (type === 'flag' ? false : '');
+      return next === value && name !== 'status' && name !== 'type' ? [] : [[name, next] as const];
+    });
+    return { user, ...Object.fromEntries(changed) };
+  };
+  return { action: 'update-user', title: t('Change user'), fields, inputOf };
+}
+
+function userFields(row: Partial<Users['users'][number]>): Field[] {
+  const types = optionsOf(may('admin') ? ['Normal', 'Super'] : ['Normal']);
+  const tenants = may('admin') ? 'text' : optionsOf(row.tenant ? [row.tenant] : tenantsOf('admin'));
+  return [
+    { name: 'type', label: t('Type'), type: types, value: row.type },
+    { name: 'tenant', label: t('Tenant'), type: tenants, value: row.tenant },
+    {
+      name: 'isTenantAdmin',
+      label: t('Administrator'),
+      type: 'flag',
+      value: row.isTenantAdmin === true,
+      onlyIf: ['tenant'],
+    },
+    {
+      name: 'tokenSubject',
+      label: t('Subject of its token'),
+      type: 'text',
+      value: row.tokenSubject,
+      placeholder: 'issuer:subject',
+    },
+    {
+      name: 'certificateSubject',
+      label: t('Subject of its certificate'),
+      type: 'text',
+      value: row.certificateSubject,
+      placeholder: 'CN=shop,O=acme',
+    },
+  ];
+}
+
+export function putGrant(): ActionForm {
+  return formOf('put-grant', t('Grant a topic'), {}, [
+    { name: 'topic', label: t('Topic'), type: 'text', isNeeded: true },
+    { name: 'tenant', label: t('To tenant'), type: 'text', isNeeded: true },
+    {
+      name: 'actions',
+      label: t('Operations'),
+      type: 'words',
+      isNeeded: true,
+      hint: 'Pub, Sub, Get',
+    },
   ]);
 }
 

@@ -3,7 +3,7 @@ import { ActionButton } from '../actions/dialog.tsx';
 import { createUser, formOf, putRule, updateUser } from '../actions/forms.ts';
 import { useView } from '../address.ts';
 import type { AuditRecords, Users } from '../answers.ts';
-import { mayChange, useApi } from '../api.ts';
+import { mayAdminister, useApi } from '../api.ts';
 import { TextFilter } from '../parts/filters.tsx';
 import { Badge, Card, Links, PageHeader, Time } from '../parts/layout.tsx';
 import { Loaded, Partial } from '../parts/states.tsx';
@@ -29,7 +29,7 @@ export function UsersPage() {
           'Clients sign their requests as these users. They are not the accounts of this dashboard.',
         )}
       >
-        {reading.data && mayChange('admin') && <ActionButton form={createUser()} kind="primary" />}
+        {reading.data && mayAdminister() && <ActionButton form={createUser()} kind="primary" />}
       </PageHeader>
       <Loaded reading={reading}>
         {({ users, rules, gaps }) => (
@@ -47,7 +47,7 @@ export function UsersPage() {
             <Card
               title={t('Rules')}
               tools={
-                mayChange('admin') &&
+                mayAdminister() &&
                 users.length > 0 && (
                   <ActionButton
                     form={putRule([...new Set(users.map(({ user }) => user))])}
@@ -72,7 +72,7 @@ export function UsersPage() {
 }
 
 function actionColumns<Row>(cell: Column<Row>['cell']): Column<Row>[] {
-  return mayChange('admin') ? [{ title: t('Action'), kind: 'narrow', cell }] : [];
+  return mayAdminister() ? [{ title: t('Action'), kind: 'narrow', cell }] : [];
 }
 
 function userColumns(): Column<Users['users'][number]>[] {
@@ -87,6 +87,27 @@ function userColumns(): Column<Users['users'][number]>[] {
       ),
     },
     { title: t('Type'), cell: ({ type }) => type },
+    {
+      title: t('Tenant'),
+      cell: ({ tenant, isTenantAdmin }) => (
+        <span class="row">
+          {tenant}
+          {isTenantAdmin && <Badge tone="info">{t('Administrator')}</Badge>}
+        </span>
+      ),
+    },
+    {
+      title: t('Signs in with'),
+      cell: ({ certificateSubject, hasPassword, tokenSubject }) => (
+        <>
+          {hasPassword && <div>{t('Password')}</div>}
+          {tokenSubject && <div>{t('Token of {subject}', { subject: tokenSubject })}</div>}
+          {certificateSubject && (
+            <div>{t('Certificate of {subject}', { subject: certificateSubject })}</div>
+          )}
+        </>
+      ),
+    },
     {
       title: t('State'),
       cell: ({ status }) =>

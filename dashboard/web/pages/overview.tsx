@@ -1,10 +1,11 @@
 /** The first page: is all well, and which groups are behind? */
 import { linkTo } from '../address.ts';
 import type { Overview } from '../answers.ts';
+import { seesCluster } from '../api.ts';
 import { isOffline, overview } from '../live.ts';
 import { Charts } from '../parts/chart.tsx';
 import { Card, Figures, Link, PageHeader } from '../parts/layout.tsx';
-import { Loading, Notice } from '../parts/states.tsx';
+import { Loading, Notice, Partial } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { useStore } from '../store.ts';
 import { showCount, showRate } from '../texts/format.ts';
@@ -31,6 +32,8 @@ function Contents({ data }: { readonly data: Overview }) {
   // A server that was just found has no finding yet, and no answer either.
   const isWell =
     !useStore(isOffline) &&
+    data.gaps.length === 0 &&
+    data.grants.every(({ names }) => names?.length !== 0) &&
     findings.every(({ severity }) => severity === 'info') &&
     [...replicas, ...data.nameServers, ...data.controllers].every(({ error }) => error === null);
   const counted = (count: number) => showCount(answering === 0 ? null : count);
@@ -46,6 +49,7 @@ function Contents({ data }: { readonly data: Overview }) {
           </p>
         </Notice>
       )}
+      {!seesCluster() && <Partial gaps={data.gaps} />}
       <Findings findings={findings} />
       <Figures
         pairs={[
@@ -79,7 +83,10 @@ function Contents({ data }: { readonly data: Overview }) {
 function BrokersAndTopics({ data: { brokerGroups, busiestTopics } }: { readonly data: Overview }) {
   return (
     <div class="columns top-aligned">
-      <Card title={t('Broker groups')} tools={<a href={linkTo(['brokers'])}>{t('All brokers')}</a>}>
+      <Card
+        title={t('Broker groups')}
+        tools={seesCluster() && <a href={linkTo(['brokers'])}>{t('All brokers')}</a>}
+      >
         <Table
           label={t('Broker groups')}
           rows={brokerGroups}

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { linkTo, useView } from '../address.ts';
+import { seesCluster } from '../api.ts';
 import { showTime, showZone, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 import { Icon } from './icon.tsx';
@@ -163,6 +164,7 @@ export function Link({
   readonly to: 'topics' | 'groups' | 'brokers';
   readonly name: string;
 }) {
+  if (to === 'brokers' && !seesCluster()) return <span>{name}</span>;
   return <a href={linkTo([to, name])}>{name}</a>;
 }
 

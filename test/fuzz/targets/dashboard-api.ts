@@ -76,7 +76,7 @@ const server = await createServer({
   metrics: meter(dashboardMetrics),
 });
 await server.ready();
-const proof = parts.sessions.requirePassword('kim', 'secret', '127.0.0.1');
+const proof = await parts.sessions.requirePassword('kim', 'secret', '127.0.0.1');
 
 async function startCluster() {
   makeDurableFolder(runtime.disk, '/home/namesrv');

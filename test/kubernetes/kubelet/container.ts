@@ -95,7 +95,10 @@ function probeOf(probe: Probe | undefined): Probe {
 interface PodVolume {
   readonly name: string;
   readonly persistentVolumeClaim?: { readonly claimName: string };
-  readonly secret?: { readonly optional?: boolean };
+  readonly secret?: {
+    readonly optional?: boolean;
+    readonly items?: readonly { key: string; path: string }[];
+  };
   readonly configMap?: { readonly name: string; readonly optional?: boolean };
 }
 
@@ -150,7 +153,10 @@ function secretOf(
     if (volumesOf(pod).find((one) => one.name === volume)?.secret?.optional === true) return {};
     throw new NotStartable('ContainerCreating', `secret "${name}" not found`);
   }
-  const entries = Object.entries<string>(found['data'] ?? {});
+  const data: Record<string, string> = found['data'] ?? {};
+  const items = volumesOf(pod).find((one) => one.name === volume)?.secret?.items;
+  const entries =
+    items?.map(({ key, path }) => [path, data[key] ?? ''] as const) ?? Object.entries(data);
   return Object.fromEntries(
     entries.map(([key, text]) => [key, Buffer.from(text, 'base64').toString()]),
   );

@@ -1,14 +1,14 @@
 /** A simulated cluster with a dashboard, in which two teams have a message of every kind. */
-import { Admin } from '../../client/mod.ts';
-import { loadConfig } from '../../config/mod.ts';
-import { dashboardSchema, openCluster } from '../../dashboard/mod.ts';
-import * as protocol from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
-import { PopClient } from '../../simulation/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
-import { sendHeader } from './broker-world.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './closed-cluster.ts';
-import { ordersHeader } from './pop-world.ts';
+import { Admin } from '../../../client/mod.ts';
+import { loadConfig } from '../../../config/mod.ts';
+import { dashboardSchema, openCluster } from '../../../dashboard/mod.ts';
+import * as protocol from '../../../protocol/mod.ts';
+import { RemotingClient } from '../../../remoting/mod.ts';
+import { PopClient } from '../../../simulation/mod.ts';
+import type { MessageStore } from '../../../store/mod.ts';
+import { sendHeader } from '../broker-world.ts';
+import { ADMIN, ClosedCluster, NAME_SERVER } from '../closed-cluster.ts';
+import { ordersHeader } from '../pop-world.ts';
 
 const { brokerRequests, PROPERTY } = protocol;
 const BROKERS = [
@@ -52,6 +52,44 @@ export function withTeams(isOpen: boolean, body: (teams: Teams) => Promise<void>
   });
 }
 
+/**
+ * Each team is a tenant with its user. The user `teama-outsider` belongs to none. With `hidesPerson`,
+ * brokers see only the dashboard's own user.
+ */
+export function withTenants(
+  hidesPerson: boolean,
+  body: (teams: Teams) => Promise<void>,
+): Promise<void> {
+  return withTeams(false, async (teams) => {
+    const { cluster } = teams;
+    await using users = cluster.users;
+    for (const tenant of ['teama', 'teamb', 'third']) {
+      await users.putTenant(cluster.master, tenant, { prefixes: [`${tenant}-`] });
+      if (tenant !== 'third') await users.updateUser(cluster.master, `${tenant}-user`, { tenant });
+    }
+    await users.putGrant(cluster.master, {
+      actions: ['Sub'],
+      tenant: 'third',
+      topic: 'teamb-plain',
+    });
+    await cluster.addUser('teama-outsider', 'Allow Pub Topic:teamb-plain');
+    await cluster.sleep(6000);
+    const readOthers = async () => {
+      const rows = [
+        (await users.users(cluster.master)).filter(({ tenant }) => tenant !== 'teama'),
+        (await users.rules(cluster.master)).filter(({ subject }) => subject !== 'User:teama-user'),
+        (await users.tenants(cluster.master)).slice(1).map(({ given }) => given),
+      ];
+      const rest = (await teams.readOthers()).filter((one) => !one.startsWith('['));
+      return [...rest, ...rows.map((row) => JSON.stringify(row))];
+    };
+    const dashboard = hidesPerson
+      ? await openCluster(cluster.runtimeOf(ADMIN), teams.config, undefined)
+      : teams.dashboard;
+    await body({ ...teams, dashboard, readOthers });
+  });
+}
+
 async function setUp(cluster: ClosedCluster) {
   const store = cluster.brokers.get(cluster.masterHost)?.store as MessageStore;
   const handles = new Map<string, string>();
@@ -73,6 +111,7 @@ async function setUp(cluster: ClosedCluster) {
   const admin = Admin.start(cluster.runtimeOf(ADMIN), { nameServers: NAME_SERVER });
   return {
     cluster,
+    config,
     dashboard: await openCluster(cluster.plain, config, ADMIN),
     own: copiesOf(store, 'teama', handles),
     others: copiesOf(store, 'teamb', handles),

@@ -1,0 +1,51 @@
+/**
+ * Hashes of the passwords of people: `scrypt:N:r:p:SALT:KEY`, with the last two in base64url. The text
+ * needs no quotes in YAML or in a shell.
+ */
+import { scrypt, scryptSync, timingSafeEqual } from 'node:crypto';
+
+interface Cost {
+  readonly N: number;
+  readonly r: number;
+  readonly p: number;
+}
+
+/** It needs 16 MiB, which a small container can spare. */
+const USUAL_COST: Cost = { N: 16_384, r: 8, p: 5 };
+const KEY_BYTES = 32;
+const MEMORY_BYTES_MAX = 64 * 1024 * 1024;
+const FORMAT = /^scrypt:([1-9]\d{1,5}):8:([1-9]|10):([\w-]{22,86}):([\w-]{43})$/;
+
+/** It blocks, so a server must not call it with the usual cost. `salt` has 16 to 64 bytes. */
+export function hashPassword(password: string, salt: Buffer, cost = USUAL_COST): string {
+  const key = scryptSync(password, salt, KEY_BYTES, cost);
+  const texts = [salt, key].map((bytes) => bytes.toString('base64url'));
+  return ['scrypt', cost.N, cost.r, cost.p, ...texts].join(':');
+}
+
+/** False also if a check would need too much time or memory. */
+export function isPasswordHash(text: string): boolean {
+  return findParts(text) !== undefined;
+}
+
+/** Runs on another thread. */
+export async function fitsHash(password: string, hash: string): Promise<boolean> {
+  const parts = findParts(hash);
+  if (parts === undefined) return false;
+  const options = { ...parts.cost, maxmem: 2 * MEMORY_BYTES_MAX };
+  const key = await new Promise<Buffer>((resolve, reject) => {
+    scrypt(password, parts.salt, KEY_BYTES, options, (error, bytes) =>
+      error === null ? resolve(bytes) : reject(error),
+    );
+  });
+  return timingSafeEqual(key, parts.key);
+}
+
+function findParts(hash: string) {
+  const [, blocks, passes, salt = '', key = ''] = FORMAT.exec(hash) ?? [];
+  const cost = { N: Number(blocks), r: 8, p: Number(passes) };
+  if (!Number.isInteger(Math.log2(cost.N)) || 128 * cost.N * cost.r > MEMORY_BYTES_MAX) {
+    return undefined;
+  }
+  return { cost, salt: Buffer.from(salt, 'base64url'), key: Buffer.from(key, 'base64url') };
+}

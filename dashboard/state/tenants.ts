@@ -1,0 +1,76 @@
+/**
+ * The tenants of the cluster, read from all masters every few seconds. It fails closed: a tenant has
+ * only the prefixes on which they agree, and none after `STALE_MS` without an answer.
+ */
+import { clusterUseOf } from '../../client/mod.ts';
+import type { TenantInfo, TenantLimit } from '../../protocol/bodies/mod.ts';
+import type { Runtime, Timer } from '../../runtime/mod.ts';
+import { gather, type LiveMasters } from './masters.ts';
+
+const PERIOD_MS = 5000;
+const STALE_MS = 30_000;
+
+export class Tenants {
+  readonly #runtime: Runtime;
+  readonly #masters: () => LiveMasters;
+  readonly #timer: Timer;
+  #all: ReadonlyMap<string, TenantInfo> = new Map();
+  /** When the reading of `#all` began. */
+  #readMs = -Infinity;
+
+  constructor(runtime: Runtime, masters: () => LiveMasters) {
+    this.#runtime = runtime;
+    this.#masters = masters;
+    this.#timer = runtime.clock.every(PERIOD_MS, () => void this.refresh());
+  }
+
+  get all(): ReadonlyMap<string, TenantInfo> {
+    return this.#runtime.clock.monotonicMs() - this.#readMs < STALE_MS ? this.#all : new Map();
+  }
+
+  refresh(): Promise<void> {
+    return this.#read().catch((error: unknown) =>
+      this.#runtime.internalErrors.contain('reading the tenants', error),
+    );
+  }
+
+  /** Empty while a broker group is silent, because a part of a sum would mislead. */
+  async readUse(): Promise<ReadonlyMap<string, Record<TenantLimit, number>>> {
+    const masters = this.#masters();
+    const { gaps, rows } = await gather(masters, async ({ address }) => [
+      await masters.users.tenantUse(address),
+    ]);
+    return clusterUseOf(gaps.length === 0 ? rows : []);
+  }
+
+  stop(): void {
+    this.#timer.cancel();
+  }
+
+  async #read(): Promise<void> {
+    const startMs = this.#runtime.clock.monotonicMs();
+    const masters = this.#masters();
+    const { rows } = await gather(masters, async ({ address }) => [
+      await masters.users.tenants(address),
+    ]);
+    if (rows.length === 0 || startMs < this.#readMs) return;
+    this.#all = agreedTenants(rows);
+    this.#readMs = startMs;
+  }
+}
+
+/** A master without any tenant, such as an older or a new one, has no say. */
+export function agreedTenants(
+  answers: readonly (readonly TenantInfo[])[],
+): Map<string, TenantInfo> {
+  const count = answers.filter((tenants) => tenants.length > 0).length;
+  const agreed = new Map<string, TenantInfo>();
+  for (const [name, [first, ...others]] of Map.groupBy(answers.flat(), (one) => one.name)) {
+    if (first === undefined || others.length + 1 < count) continue;
+    const prefixes = first.prefixes.filter((one) =>
+      others.every((it) => it.prefixes.includes(one)),
+    );
+    agreed.set(name, { ...first, prefixes });
+  }
+  return agreed;
+}

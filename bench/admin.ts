@@ -9,6 +9,7 @@ import {
   BENCH_TOPIC,
   signedFields,
 } from './frames.ts';
+import { SUBJECTS } from './sides/sign-in.ts';
 
 const QUERY_CONSUMER_OFFSET = 14;
 const UPDATE_CONSUMER_OFFSET = 15;
@@ -32,7 +33,7 @@ function ask(wire: Wire, { code, fields = {}, body }: Call): Promise<Answer> {
 export async function makeApplicationUser(address: string): Promise<void> {
   using wire = await Wire.connect(address);
   const { username } = APPLICATION;
-  const user = Buffer.from(JSON.stringify({ ...APPLICATION, userType: 'Normal' }));
+  const user = Buffer.from(JSON.stringify({ ...APPLICATION, ...SUBJECTS, userType: 'Normal' }));
   await ask(wire, { code: AUTH_CREATE_USER, fields: { username }, body: user });
   const subject = `User:${username}`;
   const entries = [

@@ -83,6 +83,9 @@ static void start_tls(struct connection *c) {
   static SSL_CTX *context;
   if (!context) context = SSL_CTX_new(TLS_client_method());
   c->tls = SSL_new(context);
+  if (plan.certificate && (SSL_use_certificate_file(c->tls, plan.certificate, SSL_FILETYPE_PEM) != 1 ||
+                           SSL_use_PrivateKey_file(c->tls, plan.certificate, SSL_FILETYPE_PEM) != 1))
+    refuse("-C needs a file with a certificate and its key");
   SSL_set_mode(c->tls, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   SSL_set_fd(c->tls, c->fd);
   if (SSL_connect(c->tls) != 1) refuse("the TLS handshake failed");
@@ -344,7 +347,7 @@ static int next_server(int *count) {
 
 void read_options(int count, char **arguments, const char *letters) {
   char known[64];
-  snprintf(known, sizeof known, "a:p:c:d:s:r:P:X:W:n:T%s", letters);
+  snprintf(known, sizeof known, "a:p:c:d:s:r:P:X:W:n:C:T%s", letters);
   for (int o; (o = getopt(count, arguments, known)) != -1;) switch (o) {
       case 'a': plan.addresses[next_server(&plan.address_count)] = optarg; break;
       case 'p': plan.port = atoi(optarg); break;
@@ -356,6 +359,7 @@ void read_options(int count, char **arguments, const char *letters) {
       case 'W': plan.warm_seconds = atof(optarg); break;
       case 'n': plan.answers_max = atol(optarg); break;
       case 'X': plan.proxy_pid = atoi(optarg); break;
+      case 'C': plan.certificate = optarg; break;
       case 'T': plan.has_tls = 1; break;
       case '?': exit(2);
       default: take_option(o, optarg);

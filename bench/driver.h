@@ -13,6 +13,7 @@
 //   -s sec -W sec        measured seconds, warm-up before them
 //   -n n                 ends earlier, after this many answers
 //   -T                   with TLS; only in a program that is built with WITH_OPENSSL
+//   -C file              with -T: a client certificate and its key
 //   -P pid -X pid        the broker and the proxy, to measure their CPU time; several -P add up
 #pragma once
 #include <stdint.h>
@@ -56,7 +57,7 @@ int take_input(struct connection *c, nanos arrived);
 // --- what the driver offers ---
 
 extern struct plan {
-  const char *addresses[SERVERS_MAX];
+  const char *addresses[SERVERS_MAX], *certificate;
   int address_count, broker_pids[SERVERS_MAX], broker_count;
   int port, connections, depth, proxy_pid, has_tls;
   double rate, seconds, warm_seconds;

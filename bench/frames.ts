@@ -19,6 +19,9 @@ export type Header = 'json' | 'binary';
 export interface User {
   readonly username: string;
   readonly password: string;
+  readonly token?: string;
+  /** A file with its certificate and key. */
+  readonly certificate?: string;
 }
 
 /** The users of a closed broker: one that may do everything, and one with rules for the load. */
@@ -104,7 +107,8 @@ function batchOf(body: Buffer, count: number): Buffer {
 
 /** The fields with the signature of `user`, sorted by their keys. */
 export function signedFields(user: User, fields: object, body: Buffer = Buffer.alloc(0)): Fields {
-  const entries = Object.entries({ ...fields, AccessKey: user.username, Signature: '' });
+  const token = user.token && { SecurityToken: user.token };
+  const entries = Object.entries({ ...fields, ...token, AccessKey: user.username, Signature: '' });
   const sorted = Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1)));
   const hmac = createHmac('sha1', user.password).update(Object.values(sorted).join(''));
   return { ...sorted, Signature: hmac.update(body).digest('base64') };

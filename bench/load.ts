@@ -194,6 +194,7 @@ function frameFile(folder: string, name: string, frame: Buffer): string[] {
 function generate(target: Target, shape: Shape, rest: readonly string[]): Promise<Load> {
   const { pid, otherPids = [], user, hasTls } = target;
   const closing = [...(user ? ['-K', user.password] : []), ...(hasTls ? ['-T'] : [])];
+  if (user?.certificate !== undefined) closing.push('-C', user.certificate);
   if (closing.length > 0) buildLoad(['closed-load']);
   const servers = [pid, ...otherPids].flatMap((one) => ['-P', one]);
   const options = [...servers, '-q', BENCH_QUEUES, ...closing, ...rest];

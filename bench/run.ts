@@ -45,6 +45,7 @@ export const sessions = {
   sync: { options: { flushDiskType: 'SYNC_FLUSH' } },
   tls: { security: 'tls' },
   users: { security: 'users' },
+  proofs: { security: 'users', hasProofs: true },
   quorum: { copies: 3, options: { allAckInSyncStateSet: 'true', minInSyncReplicas: 2 } },
   async: { copies: 3, options: { allAckInSyncStateSet: 'false' } },
   dledger: { copies: 3, isDledger: true, schedule: 'apart' },

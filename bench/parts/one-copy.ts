@@ -19,6 +19,7 @@ import {
   send,
   usageFigures,
 } from '../run.ts';
+import { usersIn } from '../sides/sign-in.ts';
 
 export const BACKLOG = backlogOf(400_000, 2000);
 export const PULLS: Preparation = {
@@ -203,6 +204,21 @@ export const oneCopyParts = {
     needs: [SENDS, SIGNED_TLS],
     run: (run) => sendBothShapes(run, 'authTls', sendByTls),
   },
+  'sign-in': {
+    session: 'proofs',
+    tier: 'long',
+    families: ['gantry'],
+    needs: [SENDS, SIGNED_TLS],
+    async run(run) {
+      const figures: Record<string, number> = {};
+      for (const [name, user] of Object.entries(usersIn(run.folder))) {
+        const load = await sendByTls(run, closed(run, 16, 16), user);
+        figures[`by${name}`] = acceptedPerSecond(load);
+        figures[`by${name}Cpu`] = load.brokerCpuUs;
+      }
+      return figures;
+    },
+  },
 } as const satisfies Readonly<Record<string, Part>>;
 
 async function pullBacklog(run: Run, name: 'pull' | 'authPull'): Promise<Figures> {
@@ -224,8 +240,8 @@ export async function sendBothShapes(run: Run, name: string, sendOne = send): Pr
   };
 }
 
-async function sendByTls(run: Run, shape: Shape): Promise<Load> {
-  const { address, pid, user } = run.bench;
+async function sendByTls(run: Run, shape: Shape, user = run.bench.user): Promise<Load> {
+  const { address, pid } = run.bench;
   const load = await sendLoad({ address, pid, user, hasTls: true }, shape, run.folder);
   run.ran(load);
   return load;

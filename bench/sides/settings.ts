@@ -11,6 +11,7 @@ import {
 import type { BrokerPlace } from '../../test/processes/broker-process.ts';
 import { ADMIN, type User } from '../frames.ts';
 import { SERVER_NAME, writeCertificate } from './certificate.ts';
+import { writeProofs } from './sign-in.ts';
 import { type Family, FROZEN_MS_MAX, type Setup } from './system.ts';
 
 type Options = NonNullable<BrokerPlace['options']>;
@@ -75,6 +76,7 @@ export function settingsOf(family: Family, setup: Setup, cluster: Cluster): Sett
     ...(tls && { 'tls.server.certPath': `${tls}/tls.crt`, 'tls.server.keyPath': `${tls}/tls.key` }),
     ...((security === 'users' || security === 'production') && USERS),
     ...(security === 'production' && { allAckInSyncStateSet: true, minInSyncReplicas: 2 }),
+    ...(setup.hasProofs && writeProofs(folder)),
     ...options,
   };
   return { broker, nameServer: {}, controller: { serverChannelMaxIdleTimeSeconds: 0 } };

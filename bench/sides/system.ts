@@ -19,6 +19,8 @@ export interface Setup {
    * so do the servers among themselves, as far as they can.
    */
   readonly security?: 'tls' | 'users' | 'production';
+  /** With `users`: a token and a certificate sign in too. */
+  readonly hasProofs?: boolean;
 }
 
 export interface Place {

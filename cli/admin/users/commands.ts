@@ -31,6 +31,13 @@ const membership = {
     'it has only the rights of its rules',
   ),
 };
+const subjects = {
+  tokenSubject: word('--token-subject <issuer:sub>', 'the tokens that sign it in, or "" for none'),
+  certificateSubject: word(
+    '--certificate-subject <name>',
+    'the client certificates that sign it in, such as CN=shop,O=acme or DNS:shop.example, or "" for none',
+  ),
+};
 const resource = argument('<resource>', 'such as Topic:orders, Group:billing*, Cluster:* or *');
 const isDefault = flag('--default', 'a default rule, which counts only if no other rule matches');
 
@@ -48,9 +55,10 @@ export const userCommands: CommandTable = {
       type,
       quota,
       ...membership,
+      ...subjects,
       passwordFile: word(
         '--password-file <file>',
-        'its password; without it, one is generated and printed',
+        'its password; without it or a subject, one is generated and printed',
       ),
     },
     run: async (it, given) => (await load()).create(it, given),
@@ -63,12 +71,14 @@ export const userCommands: CommandTable = {
       type,
       quota,
       ...membership,
+      ...subjects,
       status: choice('--status <status>', 'whether it may sign in', ['enable', 'disable']),
       passwordFile: word('--password-file <file>', 'its new password'),
       otherPasswordFile: word(
         '--other-password-file <file>',
         'a second password that is valid too',
       ),
+      dropPassword: flag('--drop-password', 'remove both passwords'),
       dropOtherPassword: flag('--drop-other-password', 'remove the second password'),
     },
     run: async (it, given) => (await load()).update(it, given),

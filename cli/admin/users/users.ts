@@ -20,6 +20,9 @@ interface UserOptions extends Selection {
   readonly status?: string | undefined;
   readonly passwordFile?: string | undefined;
   readonly otherPasswordFile?: string | undefined;
+  readonly tokenSubject?: string | undefined;
+  readonly certificateSubject?: string | undefined;
+  readonly dropPassword?: boolean | undefined;
   readonly dropOtherPassword?: boolean | undefined;
 }
 
@@ -44,6 +47,8 @@ const memberColumns: Columns<admin.UserRow> = {
   TENANT: ({ isTenantAdmin, tenant = '-' }) => (isTenantAdmin ? `${tenant} (admin)` : tenant),
 };
 
+const signInColumns: Columns<admin.UserRow> = { 'SIGNS IN BY': showProofs };
+
 const ruleColumns: Columns<admin.RuleRow> = {
   USER: ({ user }) => user,
   DECISION: ({ decision }) => decision,
@@ -63,29 +68,33 @@ const verdictColumns: Columns<admin.AccessVerdict> = {
 export async function showUsers(invocation: Invocation, selection: Selection): Promise<void> {
   const users = await withMasters(invocation, selection, admin.listUsers);
   const more = users.some(({ tenant }) => tenant !== undefined) ? memberColumns : {};
-  invocation.print(rowsText(invocation.form, users, { ...userColumns, ...more }));
+  const proofs = users.some((user) => showProofs(user) !== 'password') ? signInColumns : {};
+  invocation.print(rowsText(invocation.form, users, { ...userColumns, ...more, ...proofs }));
 }
 
 export async function create(invocation: Invocation, options: UserOptions): Promise<void> {
   const { user, type: userType, passwordFile, quota } = options;
   const given = readPassword(passwordFile);
-  const password = given ?? invocation.runtime.random.bytes(PASSWORD_BYTES).toString('base64url');
+  const isGenerated = given === undefined && !options.tokenSubject && !options.certificateSubject;
+  const password = isGenerated
+    ? invocation.runtime.random.bytes(PASSWORD_BYTES).toString('base64url')
+    : given;
   const showPassword = (): void => {
-    if (given !== undefined) return;
+    if (!isGenerated || password === undefined) return;
     invocation.note('Its password cannot be shown again');
     invocation.print(invocation.form === 'json' ? jsonText({ user, password }) : password);
   };
   const brokers = await withMasters(invocation, options, async (masters) => {
     const isKnown = (await admin.listUsers(masters)).some((row) => row.user === user);
     // A generated password would differ from that on the other brokers.
-    if (isKnown && given === undefined) {
+    if (isKnown && isGenerated) {
       const advice = 'To create it on brokers that lack it, give its password with --password-file';
       throw new CommandError('Failed', `User "${user}" exists already. ${advice}`);
     }
     try {
       return await admin.createUser(masters, user, {
-        ...membershipOf(options),
-        password,
+        ...settingsOf(options),
+        ...(password === undefined ? { hasPassword: false } : { password }),
         userType,
         quota,
       });
@@ -106,7 +115,7 @@ export async function update(invocation: Invocation, options: UserOptions): Prom
   const otherPassword = dropOtherPassword === true ? '' : readPassword(options.otherPasswordFile);
   const settings = { userType, userStatus, password, otherPassword, quota: options.quota };
   const reached = await onAll(invocation, options, (users, address) =>
-    users.updateUser(address, user, { ...settings, ...membershipOf(options) }),
+    users.updateUser(address, user, { ...settings, ...settingsOf(options) }),
   );
   invocation.note(`Changed user ${user} on ${reached.join(', ')}`);
 }
@@ -203,8 +212,15 @@ export function showLimits(limits: object): string {
   );
 }
 
-function membershipOf({ tenant, tenantAdmin }: UserOptions) {
-  return { tenant, isTenantAdmin: tenantAdmin };
+function settingsOf(options: UserOptions) {
+  const { certificateSubject, dropPassword, tenant, tenantAdmin, tokenSubject } = options;
+  const hasPassword = dropPassword === true ? false : undefined;
+  return { certificateSubject, hasPassword, tenant, isTenantAdmin: tenantAdmin, tokenSubject };
+}
+
+function showProofs({ certificateSubject, hasPassword, tokenSubject }: admin.UserRow): string {
+  const all = [hasPassword === false ? '' : 'password', tokenSubject, certificateSubject];
+  return all.filter(Boolean).join('; ') || 'nothing';
 }
 
 function policyTypeOf(options: RuleOptions): string {

@@ -106,8 +106,9 @@ export class GrpcServer {
       return REFUSED;
     }
     const { clock } = this.#parts;
-    const leftMs = tls?.names.length ? tls.endMs - RECONNECT_BEFORE_MS - clock.wallMs() : 0;
-    const renewal = leftMs > 0 ? clock.after(leftMs, () => session.drain()) : undefined;
+    const leftMs = tls?.names.length ? tls.endMs - clock.wallMs() : 0;
+    const stayMs = leftMs > RECONNECT_BEFORE_MS ? leftMs - RECONNECT_BEFORE_MS : leftMs;
+    const renewal = stayMs > 0 ? clock.after(stayMs, () => session.drain()) : undefined;
     const session: Session = new Session(
       this.#parts,
       connection,

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { vi } from 'vitest';
 import { Admin, UserAdmin } from '../../client/mod.ts';
+import { type UserInfo } from '../../protocol/bodies/mod.ts';
 import { makeCertificate } from '../../runtime/mod.ts';
 import { runBroker, startNameServer, startProxy } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
@@ -22,7 +23,11 @@ export class ClosedServers implements AsyncDisposable {
   readonly authorityFile = `${this.folder}/ca.pem`;
   readonly #servers: Running[] = [];
   readonly #net: string;
-  #trusted = '';
+  readonly authority = makeCertificate({
+    commonName: 'authority',
+    nowMs: Date.now(),
+    validDays: 2,
+  });
 
   /** `net` is the first three parts of an IPv4 address. */
   constructor(net: string) {
@@ -39,7 +44,11 @@ export class ClosedServers implements AsyncDisposable {
     return lines.filter((line) => line.includes('Refused a request'));
   }
 
-  async start(mode: 'enforcing' | 'permissive'): Promise<void> {
+  /** `more` are options of the broker and the proxy. */
+  async start(
+    mode: 'enforcing' | 'permissive',
+    more: Readonly<Record<string, string | boolean>> = {},
+  ): Promise<void> {
     const { folder, nameServer } = this;
     const options = {
       authenticationEnabled: true,
@@ -55,13 +64,17 @@ export class ClosedServers implements AsyncDisposable {
     const keep = (server: Running) => this.#servers.push(this.#open.use(server));
     keep(await startNameServer(nameServer, `${folder}/names`, options));
     // A message that is handed back comes again after a second.
-    const ofBroker = { ...options, messageDelayLevel: '1s 1s 1s 1s' };
+    const ofBroker = { ...options, ...more, messageDelayLevel: '1s 1s 1s 1s' };
     const place = { address: this.broker, folder: `${folder}/broker`, nameServer };
     keep(runBroker({ ...place, options: ofBroker }));
     await using admin = this.#admin();
     const create = () => admin.putTopic({ topic: FOREIGN_TOPIC, broker: this.broker });
     await vi.waitFor(create, { timeout: 60_000, interval: 200 });
-    const ofProxy = { address: this.grpcProxy, folder: `${folder}/proxy`, options };
+    const ofProxy = {
+      address: this.grpcProxy,
+      folder: `${folder}/proxy`,
+      options: { ...options, ...more },
+    };
     keep(await startProxy({ ...ofProxy, nameServers: nameServer }));
   }
 
@@ -69,7 +82,7 @@ export class ClosedServers implements AsyncDisposable {
    * Creates a topic and a Normal user with this name. The user has just the rules that
    * docs/guides/security.md names for sending, and for consuming in a group of that name.
    */
-  async addApplication(name: string): Promise<void> {
+  async addApplication(name: string, settings: UserInfo = { password: PASSWORD }): Promise<void> {
     await using admin = this.#admin();
     await admin.putTopic({
       topic: name,
@@ -80,7 +93,7 @@ export class ClosedServers implements AsyncDisposable {
     await admin.putTopic({ topic: `%RETRY%${name}`, broker: this.broker });
     const limits = { connectTimeoutMs: 30_000, callTimeoutMs: 30_000, connectionsMax: 1 };
     await using users = UserAdmin.start({ ...limits, ...this.#security() });
-    await users.createUser(this.broker, name, { password: PASSWORD });
+    await users.createUser(this.broker, name, settings);
     const entries = [
       { resource: `Topic:${name}`, actions: ['Pub', 'Sub'], decision: 'Allow' },
       { resource: `Group:${name}`, actions: ['Sub'], decision: 'Allow' },
@@ -97,16 +110,15 @@ export class ClosedServers implements AsyncDisposable {
   }
 
   #security() {
-    return { credentials: ADMIN, tls: { trusted: this.#trusted } };
+    return { credentials: ADMIN, tls: { trusted: this.authority.cert } };
   }
 
   #writeCertificates(): Record<string, string> {
     const validity = { nowMs: Date.now(), validDays: 2 };
-    const issuer = makeCertificate({ commonName: 'authority', ...validity });
+    const issuer = this.authority;
     const names = [1, 2, 3].map((host) => `${this.#net}.${host}`);
     const { cert, key } = makeCertificate({ commonName: 'servers', names, issuer, ...validity });
     const [certPath, keyPath] = [`${this.folder}/server.pem`, `${this.folder}/server.key`];
-    this.#trusted = issuer.cert;
     writeFileSync(this.authorityFile, issuer.cert);
     writeFileSync(certPath, cert);
     writeFileSync(keyPath, key);

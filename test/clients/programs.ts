@@ -30,6 +30,11 @@ export class ClientPrograms {
     return this.#run('go', 'transact', topic, tag, ...texts);
   }
 
+  /** Ends at the first send that fails. */
+  repeat(language: 'go' | 'java', topic: string): Running {
+    return this.#run(language, 'repeat', topic);
+  }
+
   consume(language: Language, topic: string, group: string, expression = '*'): Receiver {
     return new Receiver(this.#run(language, 'consume', topic, group, expression));
   }

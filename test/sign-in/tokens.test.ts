@@ -81,6 +81,7 @@ test('our client follows its token file, and its sends take the fast path', () =
     }
     expect(received).toBe(100);
     expect(allows.mock.results.filter(({ value }) => value).length).toBeGreaterThan(160);
+    expect(simulation.history.lines.filter((line) => line.includes('Refused a'))).toEqual([]);
   }));
 
 test('what is open ends with the token, unless the client has shown the next one for that user', () =>

@@ -86,6 +86,8 @@ export class World {
     const { cluster } = this;
     await cluster.addUser(name, 'Allow Pub,Sub Topic:orders', 'Allow Sub Group:*');
     await cluster.users.updateUser(cluster.master, name, settings);
+    // Until the slave has it.
+    await cluster.sleep(100);
   }
 
   withToken(accessKey: string, validMs: number, sub = accessKey) {

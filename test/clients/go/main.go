@@ -8,6 +8,7 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/apache/rocketmq-client-go/v2"
 	"github.com/apache/rocketmq-client-go/v2/consumer"
@@ -16,8 +17,11 @@ import (
 	"github.com/apache/rocketmq-client-go/v2/rlog"
 )
 
+// The library copies its credentials once, so it cannot follow the file.
+var token, _ = os.ReadFile(os.Getenv("TOKEN_FILE"))
+
 // The library does not sign if they are empty.
-var keys = primitive.Credentials{AccessKey: os.Getenv("ACCESS_KEY"), SecretKey: os.Getenv("SECRET_KEY")}
+var keys = primitive.Credentials{AccessKey: os.Getenv("ACCESS_KEY"), SecretKey: os.Getenv("SECRET_KEY"), SecurityToken: string(token)}
 
 func main() {
 	rlog.SetLogLevel("error")
@@ -26,6 +30,8 @@ func main() {
 	switch command {
 	case "send":
 		send(servers, arguments[1], arguments[2], arguments[3:])
+	case "repeat":
+		repeat(servers, arguments[1])
 	case "transact":
 		transact(servers, arguments[1], arguments[2], arguments[3:])
 	default:
@@ -53,6 +59,18 @@ func send(servers primitive.NsResolver, topic, tag string, texts []string) {
 		fmt.Println("sent", text)
 	}
 	must(sender.Shutdown())
+}
+
+func repeat(servers primitive.NsResolver, topic string) {
+	sender, err := rocketmq.NewProducer(producer.WithNsResolver(servers), producer.WithGroupName(topic), producer.WithCredentials(keys), producer.WithRetry(0))
+	must(err)
+	must(sender.Start())
+	for count := 0; ; count++ {
+		_, err := sender.SendSync(context.Background(), primitive.NewMessage(topic, []byte("x")))
+		must(err)
+		fmt.Println("sent", count)
+		time.Sleep(20 * time.Millisecond)
+	}
 }
 
 // Runs until SIGTERM, so that the broker can ask it.

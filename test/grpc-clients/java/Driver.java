@@ -2,7 +2,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.Closeable;
+import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
@@ -13,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
+import org.apache.rocketmq.client.apis.SessionCredentials;
 import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResultSuspend;
@@ -44,12 +49,22 @@ public final class Driver {
     String accessKey = System.getenv("ACCESS_KEY"), secretKey = System.getenv("SECRET_KEY");
     if (accessKey != null)
       builder.setCredentialProvider(new StaticSessionCredentialsProvider(accessKey, secretKey));
+    if (System.getenv("TOKEN_FILE") != null)
+      builder.setCredentialProvider(() -> new SessionCredentials(accessKey, secretKey, token()));
     config = builder.addClientProperty("driver", "java").build();
     var threads = Executors.newCachedThreadPool();
     new BufferedReader(new InputStreamReader(System.in, UTF_8))
         .lines()
         .forEach(line -> threads.execute(() -> answer(line.split(" "))));
     System.exit(0);
+  }
+
+  static String token() {
+    try {
+      return Files.readString(Path.of(System.getenv("TOKEN_FILE")));
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
   }
 
   static void answer(String[] words) {

@@ -1,4 +1,6 @@
 /** Runs the commands of ../README.md with the official gRPC client for Node. */
+
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import {
   ConsumeResult,
@@ -15,13 +17,19 @@ type Command = (topic: string, ...words: string[]) => Promise<unknown>;
 
 /** The package does not export its TransactionResolution. */
 const resolutions: Readonly<Record<string, number>> = { 'check-commit': 1, 'check-rollback': 2 };
-const { ACCESS_KEY: accessKey, SECRET_KEY: accessSecret = '' } = process.env;
+const { ACCESS_KEY: accessKey, SECRET_KEY: accessSecret = '', TOKEN_FILE: tokenFile } = process.env;
 const config = {
   endpoints: process.argv[2] ?? '',
   namespace: '',
   requestTimeout: Number(process.argv[3]) * 1000,
   ...(accessKey !== undefined && {
-    sessionCredentials: { accessKey, accessSecret },
+    sessionCredentials: {
+      accessKey,
+      accessSecret,
+      get securityToken() {
+        return tokenFile === undefined ? '' : readFileSync(tokenFile, 'utf8');
+      },
+    },
     sslEnabled: true,
   }),
 };

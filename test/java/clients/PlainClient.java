@@ -1,5 +1,7 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
@@ -15,14 +17,15 @@ import org.apache.rocketmq.remoting.RPCHook;
 
 /** The Java client with access keys, behind the command line of the programs in test/clients. */
 public final class PlainClient {
-  private static final RPCHook KEYS =
-      new AclClientRPCHook(
-          new SessionCredentials(System.getenv("ACCESS_KEY"), System.getenv("SECRET_KEY")));
+  private static final SessionCredentials CREDENTIALS =
+      new SessionCredentials(System.getenv("ACCESS_KEY"), System.getenv("SECRET_KEY"));
+  private static final RPCHook KEYS = new AclClientRPCHook(CREDENTIALS);
 
   public static void main(String[] args) {
     try {
       if (args[0].equals("send"))
         send(args[1], args[2], args[3], Arrays.copyOfRange(args, 4, args.length));
+      else if (args[0].equals("repeat")) repeat(args[1], args[2]);
       else consume(args[1], args[2], args[3], args[4]);
     } catch (Exception error) {
       for (Throwable one = error; one != null; one = one.getCause()) System.err.println(one);
@@ -44,6 +47,22 @@ public final class PlainClient {
       System.out.println("sent " + text);
     }
     sender.shutdown();
+  }
+
+  private static void repeat(String servers, String topic) throws Exception {
+    String tokenFile = System.getenv("TOKEN_FILE");
+    var sender = new DefaultMQProducer(topic, KEYS);
+    sender.setNamesrvAddr(servers);
+    sender.setSendMsgTimeout(60_000);
+    sender.setMqClientApiTimeout(60_000);
+    sender.setRetryTimesWhenSendFailed(0);
+    for (int count = 0; ; count++) {
+      if (tokenFile != null) CREDENTIALS.setSecurityToken(Files.readString(Path.of(tokenFile)));
+      if (count == 0) sender.start();
+      sender.send(new Message(topic, new byte[1]));
+      System.out.println("sent " + count);
+      Thread.sleep(20);
+    }
   }
 
   private static void consume(String servers, String topic, String group, String expression)

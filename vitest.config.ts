@@ -20,7 +20,7 @@ const longClusters = [
   'broker/failover/{full-disks,mistakes,recovery}.test.ts',
   'controller/containment.test.ts',
   'dashboard/teams.test.ts',
-  'test/{closed-cluster,closed-teams,closed-tenants,closed-retries,counted-requests,shared-users}.test.ts',
+  'test/{closed-cluster,closed-teams,closed-tenants,closed-retries,counted-requests,fair-shares,shared-users}.test.ts',
   'test/tenant-limits.test.ts',
   'broker/limits/shared-tables.test.ts',
   'test/{servers,sign-in}/*.test.ts',

@@ -26,7 +26,7 @@ import { Removals } from './removals.ts';
 import type { MembershipPorts, Replication } from './replication/replication.ts';
 import { openGroup, type ReplicaGroup } from './replication-mode.ts';
 import { timeSends } from './request-times.ts';
-import { chargeCopy, createShares } from './shares.ts';
+import { chargeOwners, createShares } from './shares.ts';
 import { Admission } from './storing/admission.ts';
 import { Intake } from './storing/intake.ts';
 import { SendAnswer } from './storing/send-answer.ts';
@@ -158,7 +158,7 @@ function createStoring(
   { runtime, config, store, metrics, schedule }: Base,
   admission: Admission,
   replication: Replication,
-  { users }: Tables,
+  { topics, users }: Tables,
 ): Storing {
   const shares = createShares(runtime.clock, config, store, () => replication.safeEnd);
   const answer = new SendAnswer({
@@ -174,7 +174,7 @@ function createStoring(
     counts: sent,
     onAnswered: timeSends(metrics),
     isShared: () => shares.isShared,
-    onCopy: (topic, bytes) => chargeCopy(shares, users.tenants, topic, bytes),
+    onCopy: chargeOwners(shares, users.tenants, topics),
     isAccepting: runtime.network.isAccepting,
     // `inSyncReplicas` and `allAckInSyncStateSet` can be changed while the broker runs.
     waitsForSafety:

@@ -40,6 +40,12 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
   const { pop, timers } = parts.delivery;
   observePop(pop);
   if (timers !== undefined) observeTimers(metrics, timers, parts.tables.timerCounts);
+  metrics.gantry_tenant_busy_seconds_total.observe(() =>
+    Array.from(parts.storing.shares.tenants, ([tenant, { usedMs }]) => ({
+      labels: { tenant },
+      value: usedMs / 1000,
+    })),
+  );
   const { counts } = server;
   observeLimits(metrics, server);
   metrics.gantry_remoting_connections.observe(() => [{ labels: {}, value: counts.connections }]);

@@ -241,6 +241,10 @@ export const brokerMetrics = {
   ...accessMetrics,
   ...internalErrorMetrics,
   ...refusalMetrics,
+  gantry_tenant_busy_seconds_total: counter(
+    'Time that a tenant was charged while others were active. The empty name stands for users without a tenant.',
+    ['tenant'],
+  ),
   gantry_remoting_connections: gauge('Number of open connections.'),
   gantry_remoting_malformed_total: counter('Connections closed because of malformed input.'),
 } as const;

@@ -5,11 +5,16 @@ import { type Clock, FairShares } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
 import type { BrokerConfig } from './config.ts';
 import type { Tenants } from './tenants/tenants.ts';
+import type { Topics } from './topics/topics.ts';
 
 /** Twice this much of one tenant may wait for its acknowledgement, or for a sync. */
-export const WINDOW_BYTES = { unsafe: 128 * 1024, unflushed: 2 * 1024 * 1024 } as const;
+const WINDOW_BYTES = { unsafe: 128 * 1024, unflushed: 2 * 1024 * 1024 } as const;
+/** With longer pauses between syncs, that window grows with them. */
+const SYNC_MS = 10;
 /** The time to find, read and store a due message, estimated. */
 const COPY = { ms: 0.01, bytesPerMs: 500_000 };
+/** The same to save and register a topic, and to create the files of a queue. */
+const TOPIC_MS = 3;
 
 type Guard = Pick<ServerParts, 'access' | 'fastAccess'>;
 
@@ -26,7 +31,12 @@ export function createShares(
 ): FairShares {
   const followers = [
     { end: safeEnd, windowBytes: WINDOW_BYTES.unsafe },
-    { end: () => store.flushedEnd, windowBytes: WINDOW_BYTES.unflushed },
+    {
+      end: () => store.flushedEnd,
+      get windowBytes() {
+        return WINDOW_BYTES.unflushed * Math.max(1, config.flushIntervalCommitLog / SYNC_MS);
+      },
+    },
   ];
   const log = { end: () => store.appendedEnd, followers };
   return new FairShares({ clock, log, percent: () => config.fairSharePercent });
@@ -65,13 +75,14 @@ export function withAccounts(
   };
 }
 
-/** For a message that the broker has stored again, such as a due timer or retry. */
-export function chargeCopy(
-  shares: FairShares,
-  tenants: Tenants,
-  topic: string,
-  bytes: number,
-): void {
-  const owner = shares.activeCount === 0 ? undefined : tenants.findOwner(topic);
-  if (owner) shares.chargeLater(shares.activate(owner), COPY.ms + bytes / COPY.bytesPerMs);
+/** Charges work in the background to the owners of topics. Returns the function for a stored copy. */
+export function chargeOwners(shares: FairShares, tenants: Tenants, topics: Topics) {
+  const charge = (topic: string, ms: number): void => {
+    const owner = shares.activeCount === 0 ? undefined : tenants.findOwner(topic);
+    if (owner) shares.chargeLater(shares.activate(owner), ms);
+  };
+  topics.listen((changed) => {
+    for (const { name } of changed) charge(name, TOPIC_MS);
+  });
+  return (topic: string, bytes: number): void => charge(topic, COPY.ms + bytes / COPY.bytesPerMs);
 }

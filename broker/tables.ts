@@ -98,6 +98,6 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
     sendQuotas: new RateQuotas({ clock, users, noteRefusal, tenants: sendLimits }, 'send'),
     receiveQuotas: new RateQuotas({ clock, users, noteRefusal, tenants: receiveRates }, 'receive'),
     delayTopic: new DelayTopic(topics, delayLevelsOf(config)),
-    timerTopic: new TimerTopic({ clock, config, topics }),
+    timerTopic: new TimerTopic({ clock, config, topics, tenants: users.tenants }),
   };
 }

@@ -3,7 +3,7 @@ import { integer } from './options.ts';
 
 export const shareOptions = {
   fairSharePercent: integer({
-    fallback: 60,
+    fallback: 75,
     min: 0,
     max: 100,
     doc: 'While several tenants are active, they divide this much of the time of the event loop by their weights. Less keeps latencies lower, and more allows higher rates. 0 switches fair shares off. An option of Gantry.',

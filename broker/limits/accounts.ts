@@ -60,6 +60,7 @@ export class Accounts {
   readonly #all = new Map<string, Account>();
   #byTopic = new WeakMap<object, Account | false>();
   #changes = 0;
+  #weights = 0;
   #prefixes = '[]';
   #ownership = 0;
   #lastRefusal: Failure | undefined;
@@ -100,7 +101,12 @@ export class Accounts {
     return tenant === undefined ? undefined : this.all.get(tenant);
   }
 
-  noteRefusal({ limit, max, tenant }: Use, used: number): void {
+  /** The weight of a tenant, as a part of all weights. */
+  partOf(tenant: string): number {
+    return (this.#parts.users.tenants.all.get(tenant)?.weight ?? 0) / this.#weights;
+  }
+
+  noteRefusal({ limit, max, tenant }: Pick<Use, 'limit' | 'max' | 'tenant'>, used: number): void {
     this.#parts.noteRefusal(`tenant.${limit}`, { tenant, used, allowed: max });
   }
 
@@ -116,6 +122,7 @@ export class Accounts {
   #followTenants(): void {
     const { all, changes } = this.#parts.users.tenants;
     this.#changes = changes;
+    this.#weights = [...all.values()].reduce((sum, { weight }) => sum + weight, 0);
     if (!this.#parts.config.authenticationEnabled) return;
     for (const name of this.#all.keys()) if (!all.has(name)) this.#all.delete(name);
     for (const [name, { limits }] of all) {

@@ -16,6 +16,7 @@ import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Accounts, Use } from './accounts.ts';
+import { type DiskShareParts, isAboveDiskShare, refuseForDisk } from './disk-shares.ts';
 import { TenantRates } from './rates.ts';
 
 /** Retries and dead letters may go above a limit, so that consumers can finish their messages. */
@@ -29,9 +30,9 @@ type Named = { readonly name: string } | undefined;
 
 export interface SendLimitParts {
   readonly clock: Clock;
-  readonly config: { readonly enableLmq: boolean };
+  readonly config: DiskShareParts['config'] & { readonly enableLmq: boolean };
   readonly accounts: Accounts;
-  readonly store: Pick<MessageStore, 'light'>;
+  readonly store: DiskShareParts['store'] & Pick<MessageStore, 'light'>;
 }
 
 export class SendLimits {
@@ -48,12 +49,14 @@ export class SendLimits {
   hasCredit(topic: Named, userName: string): boolean {
     const bytes = this.#findBytes(topic, userName);
     if (bytes !== undefined && this.#isFull(bytes, topic, userName)) return false;
+    if (bytes !== undefined && this.#fillsDisk(bytes, topic)) return false;
     return this.#rates.hasCredit(topic, userName);
   }
 
   requireCredit(topic: Named, userName: string): void {
     const bytes = this.#findBytes(topic, userName);
     if (bytes !== undefined && this.#isFull(bytes, topic, userName)) this.#refuse(bytes, userName);
+    if (bytes !== undefined && this.#fillsDisk(bytes, topic)) refuseForDisk(this.#parts, bytes);
     this.#rates.requireCredit(topic, userName);
   }
 
@@ -119,6 +122,13 @@ export class SendLimits {
     if (total < max * GRANTEES_FACTOR) return false;
     if (this.#isGrantee(use, userName)) return true;
     return total >= (topic && isDerivedTopic(topic.name) ? max * RETRIES_FACTOR : max);
+  }
+
+  #fillsDisk(bytes: Use, topic: Named): boolean {
+    if (!isAboveDiskShare(this.#parts, bytes, 1)) return false;
+    return (
+      !(topic && isDerivedTopic(topic.name)) || isAboveDiskShare(this.#parts, bytes, RETRIES_FACTOR)
+    );
   }
 
   #isGrantee(use: Use, userName: string): boolean {

@@ -53,7 +53,7 @@ export interface MetadataTables {
   readonly delays: Saved<DelayOffsetTable>;
   readonly timerCounts: Saved<TimerMetrics>;
   readonly modes: Saved<RequestModeTable>;
-  readonly users: Saved<UserTable>;
+  readonly users: Saved<UserTable> & { readonly tenants: { readonly all: { size: number } } };
   readonly orders: Saved<OrderInfoTable>;
   /** Undefined if they are not saved. */
   readonly locks: Saved<LockOwners> | undefined;
@@ -65,6 +65,9 @@ export interface MetadataParts {
   /** Port to the server: requests the end-of-turn work of this turn, which calls `settle`. */
   readonly schedule: () => void;
 }
+
+/** A tenant that creates topic after topic must not make the broker write a long table each time. */
+const SHARED_SMALL_TABLE = 100;
 
 /** RocketMQ takes quoted ids of logical queues for texts, and then cannot register its topics. */
 const mappingsCodec: TableCodec<TopicQueueMappingTable> = {
@@ -133,7 +136,8 @@ export class Metadata {
     const open = <T>(name: string, codec: TableCodec<T>, table: Saved<T>): TableFile<T> =>
       new TableFile(table, fileOf(name, codec), runtime.log);
     const { clock, disk, log } = runtime;
-    const topicsParts = { clock, disk, log, takeChange: () => topics.takeChange() };
+    const smallTable = () => (tables.users.tenants.all.size > 1 ? SHARED_SMALL_TABLE : undefined);
+    const topicsParts = { clock, disk, log, smallTable, takeChange: () => topics.takeChange() };
     const topicsFile = new TopicsFile(topicsParts, fileOf('topics.json', topicConfigTable));
     this.#topics = new TableFile(topics, topicsFile, runtime.log);
     this.#usersFile = open('gantry-users.json', userTable, tables.users);

@@ -28,7 +28,7 @@ interface World {
 function open(runtime: Runtime): World {
   const topics = new Topics(() => runtime.clock.wallMs(), noQueues);
   const whole = new MetadataFile(runtime, path, topicConfigTable);
-  const parts = { ...runtime, takeChange: () => topics.takeChange(), smallTable: 20 };
+  const parts = { ...runtime, takeChange: () => topics.takeChange(), smallTable: () => 20 };
   const file = new TableFile(topics, new TopicsFile(parts, whole), runtime.log);
   file.load();
   return { topics, file };

@@ -37,13 +37,12 @@ export interface TopicsFileParts extends FileParts {
   /** Returns the changes since the last call. */
   readonly takeChange: () => Pick<TopicChange, 'changed' | 'removed'>;
   /** Up to this many topics, the table is always written as a whole. */
-  readonly smallTable?: number;
+  readonly smallTable?: () => number | undefined;
 }
 
 export class TopicsFile implements SavedFile<TopicConfigTable> {
   readonly #parts: TopicsFileParts;
   readonly #whole: MetadataFile<TopicConfigTable>;
-  readonly #smallTable: number;
   /** New lines go to the first file. */
   #lines: readonly [LineFile, LineFile];
   /**
@@ -62,7 +61,6 @@ export class TopicsFile implements SavedFile<TopicConfigTable> {
   constructor(parts: TopicsFileParts, whole: MetadataFile<TopicConfigTable>) {
     this.#parts = parts;
     this.#whole = whole;
-    this.#smallTable = parts.smallTable ?? SMALL_TABLE;
     const folder = whole.path.slice(0, whole.path.lastIndexOf('/'));
     const open = (number: number) => new LineFile(parts, folder, `gantry-topics-${number}`);
     this.#lines = [open(0), open(1)];
@@ -99,7 +97,8 @@ export class TopicsFile implements SavedFile<TopicConfigTable> {
     const change = this.#parts.takeChange();
     const from = this.#saved;
     this.#saved = undefined;
-    if (from === undefined || content.topicConfigTable.size <= this.#smallTable) {
+    const smallTable = this.#parts.smallTable?.() ?? SMALL_TABLE;
+    if (from === undefined || content.topicConfigTable.size <= smallTable) {
       await this.#catchingUp;
       await this.#whole.save(content);
       this.#isOnDisk(content);

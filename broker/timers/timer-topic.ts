@@ -9,6 +9,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { Destination, Target } from '../delays/delay-topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { timerTopic } from './delivery.ts';
+import { type OwnersPort, SlotShares } from './slot-shares.ts';
 import { outOf, requestedMs, timeRequest } from './timed-message.ts';
 
 /** Where a message waits. */
@@ -21,6 +22,7 @@ export interface TimerTopicParts {
   readonly clock: Clock;
   readonly config: BrokerConfig;
   readonly topics: Topics;
+  readonly tenants: OwnersPort;
 }
 
 const OLD_TIMER_PROPERTIES = [
@@ -32,9 +34,11 @@ const OLD_TIMER_PROPERTIES = [
 
 export class TimerTopic {
   readonly #parts: TimerTopicParts;
+  readonly #shares: SlotShares;
 
   constructor(parts: TimerTopicParts) {
     this.#parts = parts;
+    this.#shares = new SlotShares(parts.config, parts.tenants);
   }
 
   /** Throws if the message requests a time that it cannot have. */
@@ -83,7 +87,10 @@ export class TimerTopic {
     if (topic.stored.nameBytes.length > TOPIC_BYTES_MAX) {
       throw new Failure('InternalError', 'the message is illegal: its topic is too long');
     }
-    const outMs = outOf(dueMs, config.timerPrecisionMs);
+    const askedMs = outOf(dueMs, config.timerPrecisionMs);
+    // A recall must be in the slot of its message.
+    const isRecall = properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY);
+    const outMs = isRecall ? askedMs : this.#shares.take(topic.name, askedMs);
     properties
       .set(PROPERTY.TIMER_OUT_MS, String(outMs))
       .set(PROPERTY.REAL_TOPIC, topic.name)

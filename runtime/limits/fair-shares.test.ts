@@ -112,7 +112,7 @@ test('work in the background slows its tenant, but does not stop it', () => {
   world.bring('plain', 1e6);
   world.bring('timed', 1e6, { laterMs: 1000 });
   world.pass(2000);
-  expect(world.msOf('plain') / world.msOf('timed')).toBeCloseTo(4, 0);
+  expect(world.msOf('plain') / world.msOf('timed')).toBeCloseTo(16, 0);
 });
 
 test('tenants keep a part of the time while other work makes each turn long', () => {

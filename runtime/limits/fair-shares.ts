@@ -18,11 +18,13 @@ export const DEBT_MS_MAX = 50;
 /** A tenant counts for this long after its last request. */
 export const ACTIVE_MS = 10_000;
 /** A step costs at least this, also where it takes no time, as in a simulation. */
-export const STEP_MS = 0.005;
+const STEP_MS = 0.005;
 /** Bounds what one long step, or work in the background, adds to a debt. */
 const CHARGE_MS_MAX = 250;
 /** Time that was not measured for an account is charged up to this multiple of what was. */
 const INDIRECT_FACTOR = 3;
+/** The same for work in the background. */
+const LATER_FACTOR = 15;
 /** The lines get at least this part of turns that other work makes long. */
 const PART_OF_LONG_TURNS = 1 / 4;
 const CHECK_MS = 1;
@@ -222,7 +224,7 @@ export class FairShares {
     const otherMs = Math.max(0, elapsedMs - stepsMs);
     const factor = 1 + Math.min(INDIRECT_FACTOR, otherMs / Math.max(stepsMs, STEP_MS));
     for (const account of this.#busy) {
-      const laterMs = Math.min(account.owedMs, account.turnMs * INDIRECT_FACTOR);
+      const laterMs = Math.min(account.owedMs, account.turnMs * LATER_FACTOR);
       const ms = account.turnMs * factor + laterMs;
       account.owedMs -= laterMs;
       account.debtMs += ms;

@@ -43,6 +43,8 @@ export class DiskGuard {
   #isFull = false;
   #hasFailed = false;
   #ratio = 0;
+  /** The size of the log's disk at the last check. */
+  logDiskBytes = 0;
   #cleaningRatio = 0;
   /** The end of the log, once it is open. */
   logEnd: (() => number) | undefined;
@@ -89,7 +91,8 @@ export class DiskGuard {
   }
 
   check(): void {
-    const { fullest, index, queues } = this.measure();
+    const { fullest, index, log, queues } = this.measure();
+    this.logDiskBytes = log.totalBytes;
     const { folder, usedRatio } = fullest;
     this.#cleaningRatio = Math.max(this.#measureLog().usedRatio, queues.usedRatio, index.usedRatio);
     this.#ratio = usedRatio;

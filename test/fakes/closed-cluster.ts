@@ -36,6 +36,8 @@ export interface ClosedOptions {
   readonly brokers?: readonly string[];
   readonly proxy?: readonly string[];
   readonly nameServer?: readonly string[];
+  /** Of each broker. */
+  readonly diskBytes?: number;
   /** See `Simulation`. */
   readonly mounted?: Readonly<Record<string, (host: Host) => string>>;
 }
@@ -53,10 +55,12 @@ export class ClosedCluster {
   #runtime: Runtime;
   readonly #clients = new Map<string, RemotingClient>();
 
-  constructor({ all = [], mounted = {} }: ClosedOptions) {
+  constructor({ all = [], diskBytes, mounted = {} }: ClosedOptions) {
     this.simulation = new Simulation(1, { eventsATurn: all.includes('useTLS=true') ? 1 : 64 });
     for (const entry of Object.entries(mounted)) this.simulation.mounted.set(...entry);
-    this.brokerHosts = [this.simulation.host('a'), this.simulation.host('b')];
+    this.brokerHosts = ['a', 'b'].map((name) =>
+      this.simulation.host(name, diskBytes ? { diskBytes } : {}),
+    );
     this.plain = this.simulation.host('clients').boot();
     this.#runtime = this.plain;
   }

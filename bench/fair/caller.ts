@@ -8,6 +8,11 @@ export const HOST = '127.0.0.1';
 export const QUEUES = 4;
 const buffer = Buffer.allocUnsafeSlow(262_144);
 
+export interface Caller {
+  readonly socket: Socket;
+  readonly write: (frames: readonly Buffer[]) => void;
+}
+
 export const userOf = (tenant: string): User => ({
   username: `${tenant}-app`,
   password: `${tenant}-password`,
@@ -30,7 +35,7 @@ export function numberIn(header: string, name: string): number {
 }
 
 /** `onAnswers` gets the headers of each read. Bodies are skipped. */
-export function connect(port: number, onAnswers: (headers: string[]) => void): Socket {
+export function connect(port: number, onAnswers: (headers: string[]) => void): Caller {
   let rest = Buffer.alloc(0);
   let at = 0;
   const callback = (count: number): boolean => {
@@ -54,5 +59,10 @@ export function connect(port: number, onAnswers: (headers: string[]) => void): S
     noDelay: true,
     onread: { buffer, callback },
   });
-  return socket.on('error', () => socket.destroy());
+  const write = (frames: readonly Buffer[]): void => {
+    socket.cork();
+    for (const frame of frames) socket.write(frame);
+    socket.uncork();
+  };
+  return { socket: socket.on('error', () => socket.destroy()), write };
 }

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pullFields } from '../../test/processes/message-fields.ts';
 import type { Call } from '../../test/processes/wire.ts';
 import { connect, numberIn, QUEUES, send, signedFrame } from './caller.ts';
+import { connectGrpc, grpcSend } from './grpc-caller.ts';
 import type { Servers } from './servers.ts';
 
 export interface Flood {
@@ -15,7 +16,7 @@ export interface Flood {
   readonly kinds?: number;
   /** Each connection ends after its answer, and a new one begins. */
   readonly reconnects?: boolean;
-  readonly hasProxy?: boolean;
+  readonly proxy?: 'remoting' | 'grpc';
   /** How long the broker works for it afterwards. */
   readonly laterMs?: number;
   readonly settings?: readonly string[];
@@ -26,7 +27,7 @@ export interface Flood {
 const TOPIC = 'loud-orders';
 const GROUP = 'loud-readers';
 const KIB = Buffer.alloc(1024, 'l');
-/** Messages of 4 KiB in each queue: 512 MiB. */
+/** Messages of 4 KiB in each queue. They fill more than eight files of 64 MiB. */
 const BACKLOG = 32_768;
 
 const sendsOf = (bytes: number, inFlight: number, properties = ''): Flood => ({
@@ -57,8 +58,8 @@ export const floods: Readonly<Record<string, Flood>> = {
   backlog: {
     connections: 16,
     inFlight: 16,
-    kinds: (QUEUES * BACKLOG) / 32,
-    settings: ['accessMessageInMemoryMaxRatio=0'],
+    kinds: (QUEUES * BACKLOG * 7) / 8 / 32,
+    settings: ['accessMessageInMemoryMaxRatio=0', `mappedFileSizeCommitLog=${2 ** 26}`],
     call: (n) => ({
       code: 11,
       fields: {
@@ -68,7 +69,7 @@ export const floods: Readonly<Record<string, Flood>> = {
     }),
     prepare: (servers) => new Flooder(sendsOf(4096, 16), servers).run((n) => n < QUEUES * BACKLOG),
     beforeEach: ({ store }) => {
-      for (const file of readdirSync(`${store}/commitlog`)) {
+      for (const file of readdirSync(`${store}/commitlog`).sort().slice(0, 8)) {
         execFileSync('dd', [
           `if=${store}/commitlog/${file}`,
           'status=none',
@@ -79,7 +80,8 @@ export const floods: Readonly<Record<string, Flood>> = {
     },
   },
   refused: { ...sendsOf(1024, 256), call: (n) => send('quiet-orders', n, KIB) },
-  proxy: { ...sendsOf(1024, 64), hasProxy: true },
+  proxy: { ...sendsOf(1024, 64), proxy: 'remoting' },
+  grpc: { ...sendsOf(1024, 64), proxy: 'grpc' },
 };
 
 function lock(n: number): Call {
@@ -89,6 +91,9 @@ function lock(n: number): Call {
   return { code: 41, body: Buffer.from(JSON.stringify(body)) };
 }
 
+/** Starts the requests of a connection. */
+type Begin = (onEnd: () => void) => void;
+
 export class Flooder {
   answers = 0;
   refusals = 0;
@@ -97,6 +102,9 @@ export class Flooder {
   readonly #servers: Servers;
   readonly #frames: Buffer[];
   #sent = 0;
+  #idle: Begin[] = [];
+  #goesOn = (): boolean => false;
+  #aheadMs = (): number => 0;
 
   constructor(flood: Flood, servers: Servers) {
     this.#flood = flood;
@@ -106,38 +114,55 @@ export class Flooder {
 
   /** Resolves when all its requests have ended. It sends at most `perMs` of them a millisecond. */
   async run(goesOn: (sent: number) => boolean, perMs = Infinity): Promise<void> {
-    const { connections, inFlight } = this.#flood;
-    const [first, startMs] = [this.#sent + connections * inFlight, performance.now()];
-    const aheadMs = () => (this.#sent - first) / perMs - (performance.now() - startMs);
+    const [first, startMs] = [this.#sent, performance.now()];
+    this.#goesOn = () => goesOn(this.#sent);
+    this.#aheadMs = () => (this.#sent - first) / perMs - (performance.now() - startMs);
     const keepBusy = async (): Promise<void> => {
-      while (goesOn(this.#sent)) await this.#connect(() => goesOn(this.#sent), aheadMs);
+      while (this.#goesOn()) await new Promise<void>(this.#idle.pop() ?? this.#connect());
     };
-    await Promise.all(Array.from({ length: connections }, keepBusy));
+    await Promise.all(Array.from({ length: this.#flood.connections }, keepBusy));
   }
 
-  async #connect(goesOn: () => boolean, aheadMs: () => number): Promise<void> {
-    const { inFlight, reconnects = false } = this.#flood;
+  #connect(): Begin {
+    const { inFlight, proxy, reconnects = false } = this.#flood;
     let open = 0;
-    const write = async (count: number): Promise<void> => {
+    let onEnd = (): void => undefined;
+    const add = async (count: number): Promise<void> => {
       open += count;
       const frames = Array.from({ length: count }, () => this.#next());
-      if (aheadMs() > 0) await sleep(aheadMs());
-      socket.cork();
-      for (const frame of frames) socket.write(frame);
-      socket.uncork();
+      if (this.#aheadMs() > 0) await sleep(this.#aheadMs());
+      write(frames);
     };
-    const socket = connect(this.#servers.port, (headers) => {
-      const refused = headers.filter((header) => numberIn(header, 'code') !== 0);
-      this.answers += headers.length;
-      this.refusals += refused.length;
-      this.lastRefusal = refused[0] ?? this.lastRefusal;
-      open -= headers.length;
-      if (goesOn() && !reconnects) void write(headers.length);
-      // A reset leaves no port in use.
-      else if (open === 0) socket.resetAndDestroy();
+    const begin: Begin = (resolve) => {
+      onEnd = resolve;
+      void add(inFlight);
+    };
+    const { socket, write } = (proxy === 'grpc' ? connectGrpc : connect)(
+      this.#servers.port,
+      (headers) => {
+        this.#count(headers);
+        open -= headers.length;
+        // A reset leaves no port in use.
+        if (reconnects) socket.resetAndDestroy();
+        else if (this.#goesOn()) void add(headers.length);
+        else if (open === 0) {
+          this.#idle.push(begin);
+          onEnd();
+        }
+      },
+    );
+    socket.on('close', () => {
+      this.#idle = this.#idle.filter((one) => one !== begin);
+      onEnd();
     });
-    void write(inFlight);
-    await new Promise((resolve) => socket.on('close', resolve));
+    return begin;
+  }
+
+  #count(headers: readonly string[]): void {
+    const refused = headers.filter((header) => numberIn(header, 'code') !== 0);
+    this.answers += headers.length;
+    this.refusals += refused.length;
+    this.lastRefusal = refused[0] ?? this.lastRefusal;
   }
 
   #next(): Buffer {
@@ -146,6 +171,7 @@ export class Flooder {
   }
 
   #build(n: number): Buffer {
+    if (this.#flood.proxy === 'grpc') return grpcSend('loud', KIB);
     return signedFrame('loud', this.#flood.call(n, this.#servers));
   }
 }

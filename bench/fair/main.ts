@@ -17,6 +17,8 @@ const { values: options, positionals } = parseArgs({
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '1' },
     warm: { type: 'string', default: '3' },
+    /** Measures only the rate of the flood, without the quiet tenant. */
+    alone: { type: 'boolean', default: false },
     folder: { type: 'string' },
     /** Also sends the flood to a second broker, at the rate that the first one has served. */
     control: { type: 'boolean', default: false },
@@ -32,9 +34,9 @@ interface Phase extends Seen {
 }
 
 async function start(stack: AsyncDisposableStack, flood: Flood, port: number) {
-  const { hasProxy = false, settings: ofBroker = [] } = flood;
+  const [hasProxy, ofBroker] = [flood.proxy !== undefined, flood.settings ?? []];
   const { folder, set: ofBoth } = options;
-  const onStarted = (pid: number) => pin(pid, '1');
+  const onStarted = (pid: number, hasClients: boolean) => pin(pid, hasClients ? '1' : '0');
   const servers = await startServers(stack, {
     port,
     folder,
@@ -57,8 +59,12 @@ function schedule(policy: string): void {
   execFileSync('chrt', [policy, '--all-tasks', '--pid', '0', String(process.pid)]);
 }
 
-function startQuiet(stack: AsyncDisposableStack, { port }: Servers): () => Promise<Seen> {
-  const child = fork(new URL('quiet.ts', import.meta.url), [String(port)]);
+function startQuiet(
+  stack: AsyncDisposableStack,
+  { port }: Servers,
+  { proxy }: Flood,
+): () => Promise<Seen> {
+  const child = fork(new URL('quiet.ts', import.meta.url), [String(port), proxy ?? '']);
   pin(child.pid ?? 0, '0');
   stack.defer(() => void child.kill());
   return async () => {
@@ -71,7 +77,8 @@ async function measure(name: string, flood: Flood): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const first = await start(stack, flood, 21_911);
   const second = options.control ? await start(stack, flood, 21_931) : undefined;
-  const report = startQuiet(stack, first.servers);
+  if (options.alone) return await measureAlone(name, first.flooder);
+  const report = startQuiet(stack, first.servers, flood);
   pin(process.pid, '0');
   stack.defer(() => pin(process.pid, '0,1'));
   schedule('--idle');
@@ -92,8 +99,11 @@ async function measure(name: string, flood: Flood): Promise<void> {
     if (side) await sleep(flood.laterMs ?? SETTLE_MS);
     return { ...seen, perMs: rate };
   };
-  const warm = await run(first, 1000 * Number(options.warm));
-  if (second) await run(second, PHASE_MS, warm.perMs);
+  // In two parts, so that the end and the start of a flood get warm too.
+  const warmMs = 500 * Number(options.warm);
+  for (const side of second ? [second, second, first, first] : [first, first]) {
+    await run(side, warmMs);
+  }
   const [quiet, flooded, control]: [Phase[], Phase[], Phase[]] = [[], [], []];
   // What the flood causes later must fall into its phase.
   const floodMs = PHASE_MS + (flood.laterMs ?? 0);
@@ -102,13 +112,33 @@ async function measure(name: string, flood: Flood): Promise<void> {
     flooded.push(await run(first, floodMs));
     if (second) control.push(await run(second, floodMs, flooded[round]?.perMs));
   }
-  const { answers, refusals, lastRefusal } = first.flooder;
+  printRow(name, { quiet, flooded, control }, failed, first.flooder);
+}
+
+function printRow(
+  name: string,
+  { quiet, flooded, control }: Record<'quiet' | 'flooded' | 'control', Phase[]>,
+  failed: number,
+  { answers, refusals, lastRefusal }: Flooder,
+): void {
   const rate = spreadOf(flooded.map(({ perMs }) => 1000 * perMs))?.median.toFixed(0);
   const refused = `${((100 * refusals) / answers).toFixed(0)} % ${/"remark":"(.{0,60})/.exec(lastRefusal)?.[1] ?? ''}`;
   console.log(
     `| ${[name, ...[quiet, flooded, control].map(textOf), failed, rate, refused].join(' | ')} |`,
   );
   if (failed > 0) process.exitCode = 1;
+}
+
+async function measureAlone(name: string, flooder: Flooder): Promise<void> {
+  const rateOf = async (ms: number): Promise<number> => {
+    const [startMs, before] = [performance.now(), flooder.answers];
+    await flooder.run(() => performance.now() < startMs + ms);
+    return (1000 * (flooder.answers - before)) / (performance.now() - startMs);
+  };
+  await rateOf(1000 * Number(options.warm));
+  console.log(
+    `| ${name} | | | | | ${(await rateOf(PHASE_MS * Number(options.rounds))).toFixed(0)} | |`,
+  );
 }
 
 /** The p50 and p99 of all calls, and the p99 of each round. */

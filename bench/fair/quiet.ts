@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pullFields } from '../../test/processes/message-fields.ts';
 import { connect, numberIn, QUEUES, send, signedFrame } from './caller.ts';
+import { connectGrpc, grpcSend } from './grpc-caller.ts';
 
 export interface Seen {
   readonly times: number[];
@@ -19,11 +20,14 @@ const BODY = Buffer.alloc(1024, 'q');
 const TIMEOUT_MS = 3000;
 const NO_MESSAGE = 19;
 const port = Number(process.argv[2]);
+const isGrpc = process.argv[3] === 'grpc';
+/** Through a proxy, a message needs three times the CPU time. */
+const pauseMs = process.argv[3] === '' ? 1 : 3;
 const open = new Map<number, { startMs: number; seen: Seen }>();
 let seen: Seen = { times: [], failed: 0, open: 0 };
 let sent = 0;
 
-const producer = connect(port, (headers) => {
+const producer = (isGrpc ? connectGrpc : connect)(port, (headers) => {
   const nowMs = performance.now();
   for (const header of headers) {
     const opaque = numberIn(header, 'opaque');
@@ -41,13 +45,14 @@ const consumer = connect(port, (headers) => {
     if (![0, NO_MESSAGE].includes(numberIn(header, 'code'))) seen.failed++;
     else pull(numberIn(header, 'opaque'), numberIn(header, 'nextBeginOffset'));
   }
-}).on('close', () => seen.failed++);
+});
+consumer.socket.on('close', () => seen.failed++);
 
 function pull(queueId: number, offset: number): void {
   const waiting = { sysFlag: 7, commitOffset: offset, suspendTimeoutMillis: 15_000 };
   const names = { consumerGroup: 'quiet-readers', bname: 'broker-a' };
   const fields = { ...pullFields(TOPIC, queueId, offset), ...waiting, ...names };
-  consumer.write(signedFrame('quiet', { code: 11, fields }, queueId));
+  consumer.write([signedFrame('quiet', { code: 11, fields }, queueId)]);
 }
 
 async function report(): Promise<void> {
@@ -60,9 +65,12 @@ async function report(): Promise<void> {
 
 for (let queueId = 0; queueId < QUEUES; queueId++) pull(queueId, 0);
 setInterval(() => {
-  const frame = signedFrame('quiet', send(TOPIC, ++sent, BODY), sent);
+  sent++;
+  const frame = isGrpc
+    ? grpcSend('quiet', BODY)
+    : signedFrame('quiet', send(TOPIC, sent, BODY), sent);
   seen.open++;
   open.set(sent, { startMs: performance.now(), seen });
-  producer.write(frame);
-}, 1);
+  producer.write([frame]);
+}, pauseMs);
 process.on('message', () => void report()).on('disconnect', () => process.exit());

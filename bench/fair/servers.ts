@@ -29,7 +29,7 @@ export interface Setup {
   readonly hasProxy: boolean;
   readonly ofBroker: readonly string[];
   readonly ofBoth: readonly string[];
-  readonly onStarted: (pid: number) => void;
+  readonly onStarted: (pid: number, hasClients: boolean) => void;
 }
 
 export async function startServers(stack: AsyncDisposableStack, setup: Setup): Promise<Servers> {
@@ -40,7 +40,7 @@ export async function startServers(stack: AsyncDisposableStack, setup: Setup): P
     const server = new Running([...command, ...settings]);
     stack.defer(async () => void (await server.stop('SIGKILL')));
     await server.seen(/"Ready"/);
-    setup.onStarted(server.pid);
+    setup.onStarted(server.pid, role === (hasProxy ? 'proxy' : 'broker'));
   };
   const common = [...CLOSED, `namesrvAddr=${HOST}:${port + 2}`, ...ofBoth];
   await start('nameserver', `listenPort=${port + 2}`, `kvConfigPath=${store}/kv.json`);
@@ -48,14 +48,14 @@ export async function startServers(stack: AsyncDisposableStack, setup: Setup): P
   await start('broker', ...common, 'brokerName=broker-a', ...place, ...ofBroker);
   using wire = await Wire.connect(`${HOST}:${port}`);
   await addTenant(wire, 'quiet');
-  const loudOffset = await addTenant(wire, 'loud');
+  await addTenant(wire, 'loud');
+  const loudOffset = await sendFirst(wire, 'loud');
   if (!hasProxy) return { port, store, loudOffset };
   await start('proxy', ...common, `remotingListenPort=${port + 3}`, `grpcServerPort=${port + 4}`);
   return { port: port + 3, store, loudOffset };
 }
 
-/** Returns the log offset of its first message. */
-async function addTenant(wire: Wire, tenant: string): Promise<number> {
+async function addTenant(wire: Wire, tenant: string): Promise<void> {
   const ask = ({ code }: { code: number }, fields: object, value: object) => {
     const body = Buffer.from(JSON.stringify(value));
     return wire.success({ code, fields: signedFields(ADMIN, fields, body), body });
@@ -80,6 +80,11 @@ async function addTenant(wire: Wire, tenant: string): Promise<number> {
     { topic, defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', ...queues },
     {},
   );
+}
+
+/** Returns the log offset of the message. */
+async function sendFirst(wire: Wire, tenant: string): Promise<number> {
+  const topic = `${tenant}-orders`;
   const first = await wire.exchange(signedFrame(tenant, send(topic, 0, Buffer.alloc(1024))), 1);
   if (first.code !== 0) throw new Error(`Cannot send as ${tenant}: ${first.remark}`);
   return Number.parseInt(first.fields['msgId']?.slice(-16) ?? '', 16);

@@ -32,6 +32,7 @@ const leftOut = byForm({
     ...longClusters,
     'admin/survey/topology-reader.test.ts',
     'broker/{backups,bad-requests,delivery-model,live-options,restoring}.test.ts',
+    'broker/{encrypted-backups,users/key-rotation}.test.ts',
     'broker/{changed,damaged}-files.test.ts',
     'broker/acting/{acting,lacking-messages,slave-commits}.test.ts',
     'broker/dledger/{conversion,dledger}.test.ts',

@@ -26,7 +26,6 @@ import {
 } from './core.ts';
 import { DelayService } from './delays/delay-service.ts';
 import { Duplicates } from './idempotence/duplicates.ts';
-import { KeyRotation } from './key-rotation.ts';
 import { openLight } from './light-queues.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
@@ -45,6 +44,7 @@ import { LateMessages } from './static-topics/late-messages.ts';
 import { storeOptions } from './store-options.ts';
 import { createTenantUse } from './tenant-use.ts';
 import { Transactions } from './transactions/transactions.ts';
+import { KeyRotation } from './users/key-rotation.ts';
 import { UserSharing } from './users/user-sharing.ts';
 
 export type BrokerParts = Awaited<ReturnType<typeof openParts>>;
@@ -127,8 +127,8 @@ function createKeyUsers(base: Base, core: Core, { openBucket }: PartsOptions) {
   const { group, journal } = core;
   const { users } = core.tables;
   const backups = openBucket && createBackups(base, { group, journal, users }, openBucket);
-  const parts = { runtime, metrics, store, schedule, users, role: group.role, journal, backups };
-  return { backups, keyRotation: new KeyRotation(parts) };
+  const named = { runtime, metrics, store, schedule, users, role: group.role, journal, backups };
+  return { backups, keyRotation: new KeyRotation(named) };
 }
 
 function createUserSharing({ runtime, config, store }: Base, core: Core): UserSharing {

@@ -146,6 +146,7 @@ export { proxyProperties } from './role-files/proxy-json.ts';
 export { CONFIG_FOLDER, formatRoleFile, hashText, parseRoleFile } from './role-files/role-file.ts';
 export {
   callTlsOf,
+  SECRET_FOLDERS,
   type SecretVolume,
   type SecuritySpec,
   secretsOf,

@@ -1,7 +1,14 @@
 /** The options that follow from `backup` and `restore` are options of a broker. */
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
-import { backupProperties, keyTable, readObject, restoreProperties } from '../manifest/mod.ts';
+import { KEYS_OF_POD } from '../cli/commands/backup.ts';
+import {
+  backupProperties,
+  keyTable,
+  readObject,
+  restoreProperties,
+  SECRET_FOLDERS,
+} from '../manifest/mod.ts';
 
 const place = {
   endpoint: 'https://s3.example.com',
@@ -55,4 +62,8 @@ test('a broker takes all of them, and changes only the times of backups while it
     'backupSchedule',
     'backupSuspended',
   ]);
+});
+
+test('`gantry backup` finds the keys of a pod', () => {
+  expect(KEYS_OF_POD).toBe(`${SECRET_FOLDERS.encryption}/keys`);
 });

@@ -28,7 +28,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       clients: ['metadata', 'config.ts', 'topics', 'filters'],
       storing: ['config.ts', 'topics'],
       tenants: ['metadata', 'config.ts'],
-      users: ['keys', 'metadata', 'config.ts', 'storing', 'tenants'],
+      users: ['keys', 'metadata', 'config.ts', 'metrics.ts', 'storing', 'tenants'],
       limits: [
         'metadata',
         'config.ts',

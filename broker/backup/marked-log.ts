@@ -47,9 +47,9 @@ export async function markLog(parts: MarkParts): Promise<MarkedLog> {
     timeMs,
     requireUnchanged: () => void requireTime(timeMs),
     hasEndOf(backup) {
-      const record = lastJournalRecordBefore(store, backup.end);
+      // All snapshots end with the same record. The queue may have damage, and is slow to search.
+      const storeMs = findSnapshotTime(store, backup.end - (end - lastRecord), backup.end);
       // After a wrong clock, a backup has a later time than its snapshot.
-      const storeMs = findSnapshotTime(store, record, backup.end);
       return backup.end <= end && storeMs !== undefined && storeMs <= backup.timeMs;
     },
   };

@@ -113,7 +113,7 @@ export function keyIdsOf(stored: StoredUser): string[] {
 
 /** An older broker may have replaced some of the texts. */
 export function isEncrypted(user: StoredUser): boolean {
-  return user.userStatus.startsWith(STATUS_MARK) || hasEncryptedText(user);
+  return user.userStatus[0] === STATUS_MARK || hasEncryptedText(user);
 }
 
 function hasEncryptedText({ otherPassword = '', password }: StoredUser): boolean {
@@ -121,7 +121,7 @@ function hasEncryptedText({ otherPassword = '', password }: StoredUser): boolean
 }
 
 function keyIdOf(text: string): string {
-  return (text.startsWith(PREFIX) ? ENCRYPTED.exec(text)?.[1] : undefined) ?? NO_KEY;
+  return (text.length > PADDED_LENGTH ? ENCRYPTED.exec(text)?.[1] : undefined) ?? NO_KEY;
 }
 
 function converted(user: StoredUser, convert: (field: Field, text: string) => string): StoredUser {

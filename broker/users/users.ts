@@ -65,7 +65,7 @@ export class Users {
   readonly passwords: StoredPasswords;
   /** The keys of the passwords in the file, and in its spare copy. */
   savedKeyIds: readonly (readonly string[])[] = [];
-  #keyIds: readonly string[] | undefined;
+  readonly #namesByKey = new Map<string, Set<string>>();
   readonly #configured: ConfiguredUsers;
   readonly #stored = this.tables.users.entries;
   /** The position of the last change of each name, in ascending order. */
@@ -82,7 +82,7 @@ export class Users {
 
   /** The keys of the stored passwords, sorted. */
   get keyIds(): readonly string[] {
-    return (this.#keyIds ??= [...new Set([...this.#stored.values()].flatMap(keyIdsOf))].sort());
+    return [...this.#namesByKey.keys()].sort();
   }
 
   /** Passwords and status are in their form on disk. */
@@ -259,9 +259,17 @@ export class Users {
     return { deleted: state.deleted };
   }
 
+  #noteKeys(name: string): void {
+    const [byKey, stored] = [this.#namesByKey, this.#stored.get(name)];
+    for (const [id, names] of byKey) if (names.delete(name) && names.size === 0) byKey.delete(id);
+    for (const id of stored ? keyIdsOf(stored) : []) {
+      byKey.set(id, (byKey.get(id) ?? new Set<string>()).add(name));
+    }
+  }
+
   #noteChange(name: string): void {
     const isKnown = this.#stored.has(name) || this.tables.deletedUsers.entries.has(name);
-    this.#keyIds = undefined;
+    this.#noteKeys(name);
     this.#withheld.delete(name);
     this.isUnsaved = true;
     this.#changes.delete(name);

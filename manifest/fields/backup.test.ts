@@ -4,6 +4,7 @@ import { kinds } from '../kinds/kinds.ts';
 import { brokerSetObjects } from '../objects/broker-set.ts';
 import { readKind, readObject } from '../reading/read-object.ts';
 import { backupProperties, restoreProperties } from '../role-files/backup.ts';
+import { securityProperties } from '../role-files/security.ts';
 
 const place = { endpoint: 'https://s3.example.com', bucket: 'mq' };
 const s3 = { ...place, secretName: 'keys' };
@@ -120,4 +121,14 @@ test('`gantry up` refuses both fields', () => {
   expect(readKind('RocketMQCluster', cluster, 'gantry up')).toMatchObject({
     problems: ['spec.backup', 'spec.restore'].map((path) => ({ path, isUnimplemented: true })),
   });
+});
+
+test('brokers do not start without the Secret of `encryption`, which a set may replace', () => {
+  const encryption = { secretName: 'at-rest' };
+  const brokerSets = [{ name: 'main' }, { name: 'own', encryption: { secretName: 'other' } }];
+  const [main, own] = setsOf({ encryption, brokerSets });
+  const path = main && securityProperties(main.spec)['encryptionKeyPath'];
+  const volume = podOf({ encryption, restore }).volumeAt(path?.replace(/\/keys$/, ''));
+  expect(volume).toEqual({ name: 'encryption', secret: encryption });
+  expect(own?.spec.encryption).toEqual({ secretName: 'other' });
 });

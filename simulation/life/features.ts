@@ -1,9 +1,12 @@
 /** What users do with a group, one row each: its settings, and clients with a model of its promises. */
+
+import { ENCRYPTING } from '../../test/stores/keys.ts';
 import { ACTING } from '../clusters/acting-pair.ts';
 import { GROUP_PORT } from './balanced-path.ts';
 import { AdminModel } from './models/admin-model.ts';
 import { BacklogModel } from './models/backlog-model.ts';
 import { BackupModel } from './models/backup-model.ts';
+import { EncryptionModel, WITH_SERVER_USER } from './models/encryption-model.ts';
 import { EscapeModel } from './models/escape-model.ts';
 import { KeyModel } from './models/key-model.ts';
 import { LiteModel } from './models/lite-model.ts';
@@ -138,6 +141,13 @@ const table = {
     },
   },
   tenants: { isClosed: true, needs: 'present version', create: (stage) => new TenantModel(stage) },
+  encryption: {
+    oneIn: 8,
+    needs: 'present version',
+    settings: [WITH_SERVER_USER],
+    newSettings: [ENCRYPTING],
+    create: (stage, earlier) => new EncryptionModel(stage, earlier),
+  },
 } as const satisfies Readonly<Record<string, Feature>>;
 
 export type FeatureName = keyof typeof table;

@@ -1,8 +1,10 @@
 /** The models reach the states that they are made for, and can fail. */
 import { afterEach, expect, test, vi } from 'vitest';
+import { KeyFile } from '../../broker/mod.ts';
 import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { MessageStore } from '../../store/mod.ts';
 import { liveWholeLife } from './life.ts';
+import type { EncryptionModel } from './models/encryption-model.ts';
 import type { PriorityModel } from './models/priority-model.ts';
 
 afterEach(() => void vi.restoreAllMocks());
@@ -39,4 +41,16 @@ test('the check fails if replicas do not get the tenants', async () => {
     features: ['tenants'],
   });
   expect(violation).toMatch(/the tenant \w+ is lost/);
+});
+
+test('keys are dropped during a life, and the check fails if they are not used', async () => {
+  const live = () =>
+    liveWholeLife(1, ['many faults at once'], { features: ['backups', 'encryption'] });
+  const { models, violation } = await live();
+  expect(violation).toBeUndefined();
+  expect((models.get('encryption') as EncryptionModel).dropped).toBeGreaterThan(0);
+  vi.spyOn(KeyFile.prototype, 'require').mockReturnValue(undefined);
+  expect((await live()).violation).toContain('the bucket has plain text');
+  vi.spyOn(KeyFile.prototype, 'current', 'get').mockReturnValue(undefined);
+  expect((await live()).violation).toContain('has a password in');
 });

@@ -1,11 +1,15 @@
 /** The servers of earlier releases run in the simulator, beside the present ones. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { CLOSED, ClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { checkOutEarlierRelease } from '../../test/processes/earlier-release.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
+import { ENCRYPTING, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
+import * as present from '../clusters/servers.ts';
 import { replay, seeds } from '../seeds.ts';
 import { loadCheckout } from './checkout.ts';
+import type { Version } from './cluster.ts';
 import type { FeatureName } from './features.ts';
 import { type LifeOptions, liveWholeLife } from './life.ts';
 import { modeNames } from './modes.ts';
@@ -77,3 +81,27 @@ test('the models notice that 0.1 alone undoes changes', async () => {
   const options = { version: first.version, features: FIRST_FEATURES };
   expect((await liveWholeLife(1, ['hand-over'], options)).violation).toMatch(/^hand-over: /);
 });
+
+test('an older broker admits nobody by an encrypted password, and loses none', () =>
+  ClosedCluster.run({ mounted: { [KEY_PATH]: () => keyLine(1) } }, async (it) => {
+    const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
+    const [host, address] = [await it.addGroup('other', [ENCRYPTING]), 'other:10911'];
+    const restart = (version: Version, ...more: string[]): Promise<void> => {
+      host.kill();
+      host.start(version.brokerProgram(host, [...CLOSED, ...present.SMALL_FILES, ...more]));
+      return it.sleep(3000);
+    };
+    const file = host.readFile(`${present.STORE}/config/gantry-users.json`);
+    const { password } = JSON.parse(file.toString()).users.shop;
+    await restart(second.version);
+    await using users = it.users;
+    await users.createUser(address, 'later', { password: 'saves the file' });
+    await expect(users.updateUser(address, 'shop', { userStatus: 'enable' })).rejects.toThrow(
+      '256',
+    );
+    for (const secretKey of [password, '', shop.secretKey]) {
+      expect((await it.send({ ...shop, secretKey }, 'orders', address)).remark).toContain('sign');
+    }
+    await restart(present, ENCRYPTING);
+    expect((await it.send(shop, 'orders', address)).code).toBe(0);
+  }));

@@ -20,7 +20,7 @@ export const NAME_SERVER = 'names:9876';
 /** The first bytes of a replica with the id 9. */
 export const REPLICA_HANDSHAKE = Buffer.from('00000001000000000000000000000009', 'hex');
 
-const CLOSED = [
+export const CLOSED = [
   'authenticationEnabled=true',
   'authorizationEnabled=true',
   'signAsRole=true',

@@ -130,6 +130,8 @@ export const targets: Readonly<Record<string, Target>> = {
   backups: {
     load: () => import('./targets/backups.ts'),
     sources: [
+      'broker/keys/key-file.ts',
+      'broker/backup/encrypted-archive.ts',
       'broker/backup/tar.ts',
       'broker/backup/restore.ts',
       'broker/backup/catalog.ts',

@@ -1,4 +1,4 @@
-/** A real S3 server, SeaweedFS, on free ports of 127.0.0.1, with one bucket and one user. */
+/** A real S3 server, SeaweedFS, on free ports of 127.0.0.1, with one bucket and two users. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -14,6 +14,15 @@ export const KEYS = {
   AWS_ACCESS_KEY_ID: 'key-of-the-tests',
   AWS_SECRET_ACCESS_KEY: 'secret-of-the-tests',
 } as const;
+/** Of a second user, who is no administrator. */
+export const WRITER_KEYS = { AWS_ACCESS_KEY_ID: 'writer', AWS_SECRET_ACCESS_KEY: 'of-the-writer' };
+const WRITER = {
+  name: 'writer',
+  credentials: [
+    { accessKey: WRITER_KEYS.AWS_ACCESS_KEY_ID, secretKey: WRITER_KEYS.AWS_SECRET_ACCESS_KEY },
+  ],
+  actions: ['List', 'Read', 'Write'],
+};
 
 const START_MS = 90_000;
 const SERVERS = ['master', 'volume', 'filer', 's3'];
@@ -45,7 +54,7 @@ export async function startSeaweed(
   const [accessKeyId, secretAccessKey] = [KEYS.AWS_ACCESS_KEY_ID, KEYS.AWS_SECRET_ACCESS_KEY];
   const credentials = [{ accessKey: accessKeyId, secretKey: secretAccessKey }];
   const users = JSON.stringify({
-    identities: [{ name: 'tests', credentials, actions: ['Admin'] }],
+    identities: [{ name: 'tests', credentials, actions: ['Admin'] }, WRITER],
   });
   mkdirSync(join(folder, 'data'), { recursive: true });
   const files = {

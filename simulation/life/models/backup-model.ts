@@ -1,6 +1,7 @@
 /** The group backs itself up all the time. In the end, a broker that is restored has every message. */
 import { listBackups } from '../../../broker/mod.ts';
 import { MemoryBucket } from '../../../test/s3/memory-bucket.ts';
+import type { Host } from '../../host.ts';
 import type { Stage } from '../stage.ts';
 import { MessageModel } from './message-model.ts';
 import { streams } from './streams.ts';
@@ -15,6 +16,9 @@ const RESTORING = [
 const BACKUP_MS = 120_000;
 
 export class BackupModel extends MessageModel {
+  /** The settings of the restored broker. */
+  readonly restoring = [...RESTORING];
+  restored: Host | undefined;
   readonly #stage: Stage;
   readonly #bucket = new MemoryBucket();
 
@@ -35,7 +39,8 @@ export class BackupModel extends MessageModel {
     const isBackedUp = async (): Promise<boolean> =>
       (await listBackups(bucket, 'DefaultCluster')).some(({ end }) => end >= logEnd);
     await cluster.require('a backup is taken', isBackedUp, BACKUP_MS);
-    const restored = cluster.startOutside('restored', RESTORING);
+    const restored = cluster.startOutside('restored', this.restoring);
+    this.restored = restored;
     const audit = this.audit(connectTo(() => [restored]));
     await this.#stage.complete('the restored broker shows its messages', audit);
   }

@@ -15,11 +15,14 @@ import { offerOf } from '../../../broker/backup/compacted.ts';
 import { download } from '../../../broker/backup/download.ts';
 import { restore } from '../../../broker/backup/restore.ts';
 import { BLOCK_BYTES, tarHeader } from '../../../broker/backup/tar.ts';
+import type { Key } from '../../../broker/keys/key.ts';
+import { decryptArchive, encryptArchive, KeyFile } from '../../../broker/mod.ts';
 import type { Bucket } from '../../../bucket/mod.ts';
 import { DiskError, type Runtime } from '../../../runtime/mod.ts';
 import { Simulation } from '../../../simulation/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
 import { MemoryBucket } from '../../s3/memory-bucket.ts';
+import { keyLine } from '../../stores/keys.ts';
 import type { Parsers } from '../parser.ts';
 import { sampleRecord } from '../sample-record.ts';
 
@@ -67,7 +70,30 @@ function repairChecksums(archive: Buffer): void {
   }
 }
 
+function keysOf(bytes: Buffer): KeyFile {
+  const file = { read: (into: Buffer) => bytes.copy(into), close: () => undefined };
+  return new KeyFile({ open: () => file } as never, '/keys');
+}
+
+const keyFile = keysOf(Buffer.from(keyLine(1)));
+const zeros = { below: () => 0, bytes: (count: number) => Buffer.alloc(count) };
+const emptyStore = [tarHeader({ name: 'gantry.json', bytes: 0 }), Buffer.alloc(BLOCK_BYTES)];
+
 export const parsers: Parsers = {
+  keyFile: {
+    samples: [`${keyLine(1)}\nnone\nlost 0123456789ab\n`],
+    refusals: [StoreError],
+    read: keysOf,
+  },
+  encryptedArchive: {
+    samples: [Buffer.concat([...encryptArchive(emptyStore, keyFile.current as Key, zeros)])],
+    refusals: [StoreError],
+    slowness: 2,
+    read: (input) =>
+      withBucket([], input, (_, { disk }) =>
+        restore(disk, '/data/store', decryptArchive(Readable.from([input]), keyFile)),
+      ),
+  },
   archive: {
     samples: [
       Buffer.concat(

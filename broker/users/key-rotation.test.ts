@@ -1,13 +1,12 @@
 /** Stored passwords, while the brokers of a cluster have different key files. */
 import { expect, test } from 'vitest';
-import { brokerRequests, type Credentials, roleCredentials } from '../protocol/mod.ts';
-import { replaceFile } from '../runtime/mod.ts';
-import { STORE } from '../simulation/clusters/servers.ts';
-import type { Host } from '../simulation/mod.ts';
-import { ClosedCluster, SERVERS } from '../test/fakes/closed-cluster.ts';
-import { metricsPageOf } from '../test/fakes/metrics-page.ts';
-import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../test/stores/keys.ts';
-import type { Broker } from './main.ts';
+import { brokerRequests, type Credentials, roleCredentials } from '../../protocol/mod.ts';
+import { replaceFile } from '../../runtime/mod.ts';
+import { STORE } from '../../simulation/clusters/servers.ts';
+import type { Host } from '../../simulation/mod.ts';
+import { ClosedCluster, SERVERS } from '../../test/fakes/closed-cluster.ts';
+import { metricsPageOf } from '../../test/fakes/metrics-page.ts';
+import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
 
 const [ONE, TWO] = [keyLine(1), keyLine(2)];
 const FILE = `${STORE}/config/gantry-users.json`;
@@ -61,12 +60,15 @@ test('the first key replaces plain text and older keys in all files, even if tho
     await mount(hosts, 'mistyped');
     await using users = it.users;
     await users.updateUser(it.master, 'shop', { otherPassword: 'the-second' });
+    const job = { hasPassword: false, tokenSubject: 'corp:job', certificateSubject: 'CN=job' };
+    await users.createUser(it.master, 'job', job);
     await mount(hosts, TWO);
     expect([...inFiles(idOf(ONE)), ...neededKeys(it)]).toEqual([idOf(TWO), idOf(TWO)]);
     await restart(it, hosts);
     expect(await admits(it, shop)).toBe(true);
     expect(await admits(it, { ...shop, secretKey: 'the-second' })).toBe(true);
     expect(hosts.flatMap((one) => filesWith('the-second', one))).toEqual([]);
+    expect(await users.findUser(it.master, 'job')).toMatchObject(job);
     await mount(hosts, 'none', TWO);
     expect([...inFiles(idOf(TWO)), ...inFiles('!enable')]).toEqual([]);
   }));
@@ -95,7 +97,7 @@ test('a new master without the key refuses the password, and keeps it through ch
 test('a start without the key is not ready, until the key is there or is given up', () =>
   run(ONE, async (it, mount, shop) => {
     const hosts = it.brokerHosts;
-    const readiness = () => hosts.map((host) => (it.brokers.get(host) as Broker).ready());
+    const readiness = () => hosts.map((host) => it.brokers.get(host)?.ready());
     for (const host of hosts) host.kill();
     await mount(hosts, TWO);
     await restart(it, hosts);

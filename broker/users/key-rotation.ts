@@ -9,14 +9,12 @@ import {
   type Slices,
   type Timer,
   visitInSlices,
-} from '../runtime/mod.ts';
-import { type MessageStore, StoreError } from '../store/mod.ts';
-import type { ScheduledBackups } from './backup/scheduled-backups.ts';
-import { NO_KEY } from './keys/key.ts';
-import type { KeyFile } from './keys/key-file.ts';
-import type { BrokerMeter } from './metrics.ts';
-import type { BrokerRole } from './role.ts';
-import type { Users } from './users/users.ts';
+} from '../../runtime/mod.ts';
+import { type MessageStore, StoreError } from '../../store/mod.ts';
+import { NO_KEY } from '../keys/key.ts';
+import type { KeyFile } from '../keys/key-file.ts';
+import type { BrokerMeter } from '../metrics.ts';
+import type { Users } from './users.ts';
 
 const PERIOD_MS = 1000;
 const USERS_PER_SLICE = 16;
@@ -26,9 +24,11 @@ interface RotationParts {
   readonly metrics: BrokerMeter;
   readonly store: MessageStore;
   readonly users: Users;
-  readonly role: BrokerRole;
+  readonly role: { readonly isMaster: boolean };
   readonly journal: { readonly isOn: boolean };
-  readonly backups: ScheduledBackups | undefined;
+  readonly backups:
+    | { readonly known: { readonly keyIds: readonly string[] } | undefined }
+    | undefined;
   readonly schedule: () => void;
 }
 

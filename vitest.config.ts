@@ -19,7 +19,7 @@ const longClusters = [
   'broker/{limits,poison-messages}.test.ts',
   'broker/failover/{full-disks,mistakes,recovery}.test.ts',
   'controller/containment.test.ts',
-  'dashboard/teams.test.ts',
+  'dashboard/{teams,tenants}.test.ts',
   'test/{closed-cluster,closed-teams,closed-tenants,closed-retries,counted-requests,fair-shares,shared-users}.test.ts',
   'test/tenant-limits.test.ts',
   'broker/limits/shared-tables.test.ts',

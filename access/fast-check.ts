@@ -176,6 +176,8 @@ export class FastCheck {
     for (let place = USER_KEYS.length; place < values.length; place++) {
       fields[this.#keys[place] as string] = values[place];
     }
+    // Reads of tools are audited.
+    if (fields['consumerGroup'] === TOOLS_GROUP) return false;
     const needs = needsOf(this.#name, this.#row, { fields } as Command, context);
     if (!guard.permits(signer, needs, host)) return false;
     if (values[CLIENT] === undefined) return true;
@@ -186,10 +188,10 @@ export class FastCheck {
 
 /**
  * The decoder may take an empty value for a missing one. What a retry topic needs depends on options,
- * which may change. Reads in the tools' group are audited.
+ * which may change.
  */
 function isUsual(value: string): boolean {
-  return value !== '' && value !== TOOLS_GROUP && !isRetryTopic(value);
+  return value !== '' && !isRetryTopic(value);
 }
 
 function prepareKeys(user: StoredUser): readonly SigningKey[] {

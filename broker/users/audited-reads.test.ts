@@ -79,7 +79,7 @@ test.each(['its period', 'the broker'])(
     ClosedCluster.run({}, async (cluster) => {
       const { ask, lines, user } = await watch(cluster);
       for (let at = 0; at < 200; at++) {
-        const topic = at === 150 ? 'salaries' : `decoy-${at}`;
+        const topic = at === 150 ? 'salaries' : `${at % 9 === 0 ? '%LMQ%' : ''}decoy-${at}`;
         await ask(asPerson(user, `p${at % 5}`), 'PULL_MESSAGE', { topic, queueId: `${at % 150}` });
       }
       if (ending === 'its period') await cluster.sleep(10_000);

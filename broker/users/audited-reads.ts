@@ -88,7 +88,8 @@ export class AuditedReads {
     // Names that a caller makes up must not earn it more records.
     const reader = { user, person: userType === 'Super' ? person : undefined };
     const ranges = rangesOf(request, fields);
-    if (!this.#audit.note(reader, isByOffset ? topic : summedAs(topics, topic), ranges)) return;
+    const summed = isByOffset ? topic : summedAs(store, topics, topic);
+    if (!this.#audit.note(reader, summed, ranges)) return;
     log.info('Allowed a read', {
       audit: true,
       request,
@@ -104,9 +105,9 @@ export class AuditedReads {
   }
 }
 
-function summedAs(topics: Tables['topics'], topic: string): string {
+function summedAs(store: MessageStore, topics: Tables['topics'], topic: string): string {
   const parent = splitLiteQueue(topic)?.[0] ?? topic;
-  return isLightName(parent) || topics.find(parent) === undefined ? '*' : parent;
+  return (isLightName(parent) ? store.light : topics).find(parent) === undefined ? '*' : parent;
 }
 
 /** Empty if the request names no offset. */

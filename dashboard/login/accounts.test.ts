@@ -99,3 +99,13 @@ test('a role counts only for the names of its own grant, and dead letters belong
   ]);
   expect([person.hasEverywhere('viewer'), person.hasEverywhere('reader')]).toEqual([true, false]);
 });
+
+test('a password that has fitted is worth nothing after its hash is replaced', async () => {
+  const simulation = new Simulation(1);
+  const runtime = simulation.host('host').boot();
+  const accounts = await open(runtime, HASH, 'adminPasswordPath');
+  await accounts.verify('admin', 'right');
+  replaceFile(runtime.disk, PATH, Buffer.from(HASH.replace(':16:', ':32:')));
+  await simulation.settle(sleep(runtime.clock, 5000));
+  expect(accounts.grantsOfAccount('admin', digestOf('right'))).toEqual([]);
+});

@@ -86,7 +86,7 @@ export class FastCheck {
     if (signer === undefined) return false;
     if (this.#isStillProved(signer, signIn, scan, buffer)) this.#key = undefined;
     else {
-      if (signIn.waitMsOf(this.signerName) > 0) return false;
+      if (!this.#mayTrySignature(signer, signIn)) return false;
       this.#key = this.#findKey(signer, scan, buffer, verifiedKey);
       if (this.#key === undefined) return false;
       signIn.userName = this.signerName;
@@ -153,6 +153,13 @@ export class FastCheck {
     const index = this.#tokenIndex;
     if (index < 0) return signIn.isStillProved(user, buffer, 0, 0);
     return signIn.isStillProved(user, buffer, scan.valueStart(index), scan.valueEnd(index));
+  }
+
+  /** A wrong one must be counted at once. A guesser could leave while its token is checked. */
+  #mayTrySignature({ tokenSubject }: StoredUser, signIn: SignIn): boolean {
+    if (signIn.userName === this.signerName) return true;
+    if (tokenSubject !== undefined && this.#tokenIndex >= 0) return false;
+    return signIn.waitMsOf(this.signerName) === 0;
   }
 
   /** The key of `user` with which the frame is signed. */

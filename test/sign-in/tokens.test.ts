@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
-import { FastCheck } from '../../access/mod.ts';
+import { FastCheck, RemotingGuard } from '../../access/mod.ts';
 import { Consumer, Producer } from '../../client/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { RemotingClient, ServerConnection } from '../../remoting/mod.ts';
 import { codeOf, RECEIVE } from '../../simulation/clusters/proxied-cluster.ts';
 import { ADMIN, NAME_SERVER, SERVERS } from '../fakes/closed-cluster.ts';
 import { metadataOf, TOKENS, WAYS, World } from './world.ts';
@@ -82,6 +82,41 @@ test('our client follows its token file, and its sends take the fast path', () =
     expect(received).toBe(100);
     expect(allows.mock.results.filter(({ value }) => value).length).toBeGreaterThan(160);
     expect(simulation.history.lines.filter((line) => line.includes('Refused a'))).toEqual([]);
+  }));
+
+test('a token is passed on neither to a broker nor to a consumer', () =>
+  World.run([], TOKENS, async (it) => {
+    const { cluster } = it;
+    await it.addUser('shop', { ...SHOP, userType: 'Super' });
+    const who = it.withToken('shop', 60_000);
+    using atBrokers = vi.spyOn(RemotingGuard.prototype, 'check');
+    for (const way of ['proxy', 'gRPC'] as const) expect(await it.sendOnce(way, who)).toBe('OK');
+    const relayed = JSON.stringify(atBrokers.mock.calls.map(([{ fields }]) => fields));
+    await using _consumer = await Consumer.start(cluster.runtimeOf(ADMIN), {
+      nameServers: NAME_SERVER,
+      host: '10.0.0.9',
+      instanceName: 'one',
+      group: 'billing',
+      subscriptions: { orders: '*' },
+      onMessage: () => undefined,
+    });
+    await cluster.sleep(1000);
+    using toConsumers = vi.spyOn(ServerConnection.prototype, 'call');
+    const fields = { consumerGroup: 'billing', clientId: '10.0.0.9@one' };
+    await cluster.call(who, { code: brokerRequests.GET_CONSUMER_RUNNING_INFO.code, fields });
+    const passedOn = relayed + JSON.stringify(toConsumers.mock.calls);
+    expect(passedOn).toMatch(/orders.*billing/);
+    expect(passedOn).not.toContain(who.securityToken);
+  }));
+
+test('the fast path tells nothing about a password while a token is checked', () =>
+  World.run([], TOKENS, async (it) => {
+    await it.addUser('shop', { tokenSubject: 'corp:shop' });
+    const who = { accessKey: 'shop', secretKey: 'shop-password', securityToken: 'a.b.c' };
+    using allows = vi.spyOn(FastCheck.prototype, 'allows');
+    const send = await it.connect('master', who);
+    expect([(await send()).said, (await send()).said]).toEqual(['OK', 'OK']);
+    expect(allows.mock.results).toMatchObject([false, false, true].map((value) => ({ value })));
   }));
 
 test('what is open ends with the token, unless the client has shown the next one for that user', () =>

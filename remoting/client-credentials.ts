@@ -11,16 +11,21 @@ export interface ClientCredentials extends Omit<Credentials, 'secretKey'> {
 
 const RELOAD_MS = 1000;
 
-/** The members of `given` may be getters. Throws a `Failure` if its file has no token. */
+/** The members of `given` are read for each request. Throws a `Failure` if its file has no token. */
 export function resolveCredentials(runtime: Runtime, given: ClientCredentials): Credentials {
-  const { person, secretKey, tokenFile } = given;
-  if (secretKey !== undefined && tokenFile === undefined) return given as Credentials;
+  const { tokenFile } = given;
   const current =
     tokenFile === undefined ? () => given.securityToken : watchToken(runtime, tokenFile);
   return {
-    accessKey: given.accessKey,
-    secretKey: secretKey ?? '',
-    ...(person !== undefined && { person }),
+    get accessKey() {
+      return given.accessKey;
+    },
+    get secretKey() {
+      return given.secretKey ?? '';
+    },
+    get person() {
+      return given.person;
+    },
     get securityToken() {
       return current();
     },

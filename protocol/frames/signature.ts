@@ -13,7 +13,7 @@ export interface Credentials {
   /** A token of an issuer that the servers trust. It is read for each request. */
   readonly securityToken?: string | undefined;
   /** For a dashboard: the person for whom the user calls, with rules that narrow its rights. */
-  readonly person?: string;
+  readonly person?: string | undefined;
 }
 
 export const ACCESS_KEY = 'AccessKey';

@@ -74,7 +74,7 @@ export {
   type SearchPosition,
 } from './admin/message-search.ts';
 export { type ControllerView, SurveyClient } from './admin/survey-client.ts';
-export { UserAdmin, type UserSettings } from './admin/user-admin.ts';
+export { UserAdmin, type UserSettings, type WholeUser } from './admin/user-admin.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
 export type { StartFrom } from './consumer/queue-consumer.ts';
 export { Reader, type ReaderOptions } from './consumer/reader.ts';

@@ -592,6 +592,9 @@ spec:
                         - None
                         - Optional
                         - Required
+                    clientCaSecretName:
+                      type: string
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                     dnsNames:
                       type: array
                       description: More names or IPv4 addresses for the certificate, such as those of load balancers.
@@ -619,6 +622,46 @@ spec:
                     adminSecretName:
                       type: string
                       description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    serviceAccounts:
+                      type: object
+                      description: The service accounts of this Kubernetes.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Whether their tokens sign Users in.
+                        audience:
+                          type: string
+                          description: What pods must ask for in their tokens; NAME.NAMESPACE.gantry of the cluster when left out.
+                          pattern: ^\S(.*\S)?$
+                          maxLength: 255
+                    issuers:
+                      type: array
+                      description: OIDC providers whose tokens sign Users in.
+                      maxItems: 15
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: By which Users refer to it.
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          url:
+                            type: string
+                            description: The claim `iss` of its tokens. Brokers and proxies fetch its keys from there.
+                            pattern: ^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[^?#\s]*)?$
+                            maxLength: 255
+                          audience:
+                            type: string
+                            description: A value that the claim `aud` must have.
+                            pattern: ^\S(.*\S)?$
+                            maxLength: 255
+                          caSecretName:
+                            type: string
+                            description: A Secret with `ca.crt`, if no public authority has signed its certificate.
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                      x-kubernetes-list-type: atomic
                     overlap:
                       type: string
                       description: How long each of the two steps lasts when the password of the servers is replaced; 10m when left out.
@@ -1215,6 +1258,9 @@ spec:
                             - None
                             - Optional
                             - Required
+                        clientCaSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                         serverName:
                           type: string
                           description: A name in the certificates of all servers. They check it when they call each other.
@@ -1233,6 +1279,9 @@ spec:
                         adminSecretName:
                           type: string
                           description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        issuersSecretName:
+                          type: string
+                          description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
@@ -1714,6 +1763,9 @@ spec:
                             - None
                             - Optional
                             - Required
+                        clientCaSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                         serverName:
                           type: string
                           description: A name in the certificates of all servers. They check it when they call each other.
@@ -1732,6 +1784,9 @@ spec:
                         adminSecretName:
                           type: string
                           description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        issuersSecretName:
+                          type: string
+                          description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
@@ -2280,6 +2335,9 @@ spec:
                             - None
                             - Optional
                             - Required
+                        clientCaSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                     brokerTls:
                       type: object
                       description: Encryption of its calls of name servers and brokers.
@@ -2311,6 +2369,9 @@ spec:
                         adminSecretName:
                           type: string
                           description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        issuersSecretName:
+                          type: string
+                          description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
@@ -3187,6 +3248,9 @@ spec:
                               - None
                               - Optional
                               - Required
+                          clientCaSecretName:
+                            type: string
+                            description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                           serverName:
                             type: string
                             description: A name in the certificates of all servers. They check it when they call each other.
@@ -3205,6 +3269,9 @@ spec:
                           adminSecretName:
                             type: string
                             description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                          issuersSecretName:
+                            type: string
+                            description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                           serverSecretName:
                             type: string
                             description: A Secret with the `username` and `password` with which servers call each other.
@@ -3602,6 +3669,10 @@ spec:
                   message: "all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
+                - rule: "!has(self.auth) || !has(self.auth.issuers) || self.auth.issuers.all(one, has(one.name) && has(one.url) && has(one.audience) && one.name != 'kubernetes' && self.auth.issuers.exists_one(other, has(other.name) && other.name == one.name))"
+                  message: each needs `url`, `audience` and a `name` of its own, other than kubernetes
+                  reason: FieldValueForbidden
+                  fieldPath: .auth.issuers
                 - rule: "!has(self.external) || (has(self.external.allowUnauthenticated) && self.external.allowUnauthenticated) || has(self.auth) && (has(self.auth.enabled) && self.auth.enabled) && !(has(self.auth.logOnly) && self.auth.logOnly)"
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, remove `external`, or set `external.allowUnauthenticated`"
                   reason: FieldValueForbidden
@@ -4256,6 +4327,9 @@ spec:
                         - None
                         - Optional
                         - Required
+                    clientCaSecretName:
+                      type: string
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                     serverName:
                       type: string
                       description: A name in the certificates of all servers. They check it when they call each other.
@@ -4277,6 +4351,9 @@ spec:
                     adminSecretName:
                       type: string
                       description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    issuersSecretName:
+                      type: string
+                      description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.
@@ -5076,6 +5153,9 @@ spec:
                         - None
                         - Optional
                         - Required
+                    clientCaSecretName:
+                      type: string
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                     serverName:
                       type: string
                       description: A name in the certificates of all servers. They check it when they call each other.
@@ -5097,6 +5177,9 @@ spec:
                     adminSecretName:
                       type: string
                       description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    issuersSecretName:
+                      type: string
+                      description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.
@@ -6358,6 +6441,9 @@ spec:
                         - None
                         - Optional
                         - Required
+                    clientCaSecretName:
+                      type: string
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                     serverName:
                       type: string
                       description: A name in the certificates of all servers. They check it when they call each other.
@@ -6379,6 +6465,9 @@ spec:
                     adminSecretName:
                       type: string
                       description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    issuersSecretName:
+                      type: string
+                      description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.
@@ -7866,6 +7955,9 @@ spec:
                         - None
                         - Optional
                         - Required
+                    clientCaSecretName:
+                      type: string
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                 brokerTls:
                   type: object
                   description: Encryption of its calls of name servers and brokers.
@@ -7904,6 +7996,9 @@ spec:
                     adminSecretName:
                       type: string
                       description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    issuersSecretName:
+                      type: string
+                      description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.
@@ -9349,11 +9444,41 @@ spec:
                   type: boolean
                   description: Whether it may sign in.
                   default: true
+                serviceAccountName:
+                  type: string
+                  description: A service account of this namespace, whose tokens sign it in.
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+                oidc:
+                  type: object
+                  description: The OIDC tokens that sign it in.
+                  properties:
+                    issuer:
+                      type: string
+                      description: One of `auth.issuers` of the cluster.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    subject:
+                      type: string
+                      description: The claim `sub`.
+                      pattern: ^\S(.*\S)?$
+                      maxLength: 255
+                  required:
+                    - issuer
+                    - subject
+                certificateSubject:
+                  type: string
+                  description: "The client certificates that sign it in: CN=shop,O=acme, URI:spiffe://…, DNS:… or email:…."
+                  pattern: ^\S(.*\S)?$
+                  maxLength: 255
                 password:
                   type: object
                   description: The secret key of its clients.
                   default: {}
                   properties:
+                    enabled:
+                      type: boolean
+                      description: Whether it has one. When left out, a user with a token or certificate has one only with `secretName`.
                     secretName:
                       type: string
                       description: Your own Secret with `password`, and perhaps a second valid one in `otherPassword`. When left out, the operator makes the Secret name-credentials.
@@ -9454,6 +9579,10 @@ spec:
               required:
                 - clusterRef
               x-kubernetes-validations:
+                - rule: "!has(self.oidc) || !has(self.serviceAccountName) && self.oidc.issuer != 'kubernetes'"
+                  message: for a service account, set only `serviceAccountName`
+                  reason: FieldValueForbidden
+                  fieldPath: .oidc
                 - rule: self.type != 'Super' || !has(self.clusterRef.__namespace__)
                   message: a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out
                   reason: FieldValueForbidden
@@ -9554,6 +9683,10 @@ spec:
                 secretName:
                   type: string
                   description: The Secret with its password.
+                  maxLength: 253
+                configMapName:
+                  type: string
+                  description: "Without a password: the ConfigMap with all that its clients need."
                   maxLength: 253
                 rotation:
                   type: object

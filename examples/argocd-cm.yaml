@@ -1,4 +1,4 @@
-# How Argo CD sees whether clusters, topics and groups are well. Merge it into its settings:
+# How Argo CD sees whether clusters, tenants, topics, groups and users are well. Merge it into its settings:
 #
 #   kubectl patch configmap argocd-cm -n argocd --patch-file examples/argocd-cm.yaml
 #

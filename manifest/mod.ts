@@ -10,6 +10,7 @@ export type { RecoverySpec } from './fields/operations.ts';
 export type { PodOptions } from './fields/pod.ts';
 export { limitsOf } from './fields/quota.ts';
 export type { Reference } from './fields/references.ts';
+export { KUBERNETES_ISSUER } from './fields/sign-in.ts';
 export type { StorageSpec } from './fields/storage.ts';
 export {
   activeGroups,
@@ -27,7 +28,7 @@ export {
   childrenOf,
   labelsOfChildren,
 } from './kinds/cluster-children.ts';
-export { securityNames } from './kinds/cluster-security.ts';
+export { issuerNames, securityNames, serviceAccountAudience } from './kinds/cluster-security.ts';
 export { type ConsumerGroup, consumerGroupName } from './kinds/consumer-group.ts';
 export { type Controller, timeoutsOf } from './kinds/controller.ts';
 export { type Definition, definitions } from './kinds/definitions.ts';
@@ -51,7 +52,7 @@ export {
 export { clusterManifest, type RocketMQCluster } from './kinds/rocketmq-cluster.ts';
 export { type Tenant, tenantName, tenantPrefixes } from './kinds/tenant.ts';
 export { TOPIC_ATTRIBUTE_FIELDS, type Topic, topicName } from './kinds/topic.ts';
-export { type User, userName } from './kinds/user.ts';
+export { findTokenSubject, hasPassword, type User, userName } from './kinds/user.ts';
 export {
   BROKER_FILE,
   BROKER_PORT,
@@ -146,6 +147,7 @@ export { proxyProperties } from './role-files/proxy-json.ts';
 export { CONFIG_FOLDER, formatRoleFile, hashText, parseRoleFile } from './role-files/role-file.ts';
 export {
   callTlsOf,
+  ISSUERS_FILE,
   SECRET_FOLDERS,
   type SecretVolume,
   type SecuritySpec,

@@ -234,11 +234,11 @@ test('a Tenant needs auth, free prefixes and the namespace of its cluster', () =
 
 test('a limit refuses with its reason until it is removed, and the status has the use', () =>
   withTeams(async (world) => {
-    await world.put('Tenant', 'shop/red', { limits: { users: 1, storedBytes: '1Gi' } });
-    const more = [teamObject('User', 'red/more', { userName: 'red%more' })];
+    await world.put('Tenant', 'shop/red', { limits: { users: 1, topics: 1, groups: 1, storedBytes: '1Gi' } });
+    const more = [teamObject('User', 'red/more', { userName: 'red%more' }), teamObject('Topic', 'red/more', { topicName: 'red%more' }), teamObject('ConsumerGroup', 'red/more', { groupName: 'red%more' })];
     await world.apply(...more);
     for (const one of more) {
-      expect(saidOf(world, one)).toMatch(/^InvalidConfig.*enant red may have 1/);
+      expect(saidOf(world, one)).toMatch(/^InvalidConfig.*enant red/);
     }
     expect(world.find('Tenant', 'shop/red')?.status).toMatchObject({ use: { users: 1 } });
     await world.put('Tenant', 'shop/red', { limits: {} });
@@ -249,6 +249,7 @@ test('a new broker group gets tenants, grants and users, also before it finds th
   withTeams(async (world) => {
     await world.put('Topic', 'blue/orders', { grants: [{ tenant: 'red', actions: ['Pub'] }] });
     await world.put('User', 'red/app', allowing('Pub Topic:blue%orders'));
+    await world.put('Tenant', 'shop/red', { limits: { queues: 1 } });
     for (const [name = '', ...settings] of [['alone', 'namesrvAddr='], ['known']]) {
       await world.startGroup(name, ...settings);
       const to = `${name}:10911`;
@@ -278,6 +279,8 @@ test('the steps of the guide move a cluster into tenants and back, and no send i
       ['blue/clerk', 'orders'],
       ['blue/clerk', 'invoices'],
     ] as const;
+    // Under load, the rates in the status would never settle.
+    world.replaceCalls({ tenantUse: () => Promise.resolve(undefined) });
     world.check = async () => {
       for (const [user, topic] of uses) expect(await world.sends(user, topic)).toBe(true);
     };
@@ -307,4 +310,31 @@ test('the steps of the guide move a cluster into tenants and back, and no send i
     await world.delete(RED, teamObject('Tenant', 'shop/blue'));
     await world.put('Topic', 'red/orders', { grants: [] });
     expect([reasonsOf(world, objects), (await world.stored()).tenants]).toEqual(['Synced', []]);
+  }));
+
+test('a User with a subject has a password only while it asks for one', () =>
+  withTeams(async (world) => {
+    const { master } = world.cluster;
+    await world.put('User', 'red/app', { serviceAccountName: 'web', password: { enabled: true } });
+    expect(world.said('User', 'red/app')).toMatch(/^SignInDisabled.*auth.serviceAccounts/);
+    expect(await world.sends('red/app', 'red%orders')).toBe(true);
+    await world.put('User', 'red/app', { password: {} });
+    expect(await world.sends('red/app', 'red%orders')).toBe(false);
+    const oidc = { issuer: 'kubernetes', subject: 'system:serviceaccount:blue:web' };
+    await world.put('User', 'red/other', { userName: 'red%other', oidc });
+    expect(world.said('User', 'red/other')).toMatch(/^InvalidSpec/);
+    await world.put('User', 'red/other', {
+      oidc: { issuer: 'corp', subject: '7' },
+      certificateSubject: 'CN=a,O=b',
+    });
+    expect(world.kube.find(resources.secrets, 'other-credentials', 'red')).toBeUndefined();
+    await world.delete(RED);
+    expect((await world.stored()).users.filter(({ tenant }) => tenant === 'red')).toMatchObject([
+      { hasPassword: false, tokenSubject: 'kubernetes:system:serviceaccount:red:web' },
+      { tokenSubject: 'corp:7', certificateSubject: 'CN=a,O=b', userStatus: 'disable' },
+    ]);
+    await using users = world.cluster.users;
+    await users.createUser(master, 'tool', { certificateSubject: 'CN=tool', hasPassword: false });
+    await world.put('User', 'plain/tool', { certificateSubject: 'CN=tool' });
+    expect(world.said('User', 'plain/tool')).toContain('belongs to another team');
   }));

@@ -14,7 +14,7 @@ image:
 replicas: 2
 
 watch:
-  # Namespaces whose clusters this operator runs; empty: its own. It gets a Role in each.
+  # Namespaces of its clusters and of their teams; empty: its own. It gets a Role in each.
   namespaces: []
   # All namespaces instead. It gets a ClusterRole.
   allNamespaces: false

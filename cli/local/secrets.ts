@@ -65,6 +65,8 @@ export function filesOf(
   const all: Record<SecretVolume, Readonly<Record<string, string>>> = {
     tls,
     'broker-tls': tls,
+    'client-authorities': { 'ca.crt': authority.cert },
+    'token-issuers': {},
     'server-user': { username: 'gantry-servers', password: serverPassword },
     'admin-user': { username: 'admin', password: adminPassword },
     encryption: { keys: secrets.encryptionKey ?? '' },

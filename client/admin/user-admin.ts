@@ -28,7 +28,7 @@ import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
 export type UserSettings = Omit<UserInfo, 'username' | 'bounds'>;
 
 /** With `hasPassword: false`, its `password` means nothing and may be empty. */
-type WholeUser = StoredUser & Pick<UserInfo, 'hasPassword'>;
+export type WholeUser = StoredUser & Pick<UserInfo, 'hasPassword'>;
 
 export class UserAdmin implements AsyncDisposable {
   readonly #calls: DirectCalls;

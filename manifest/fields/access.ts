@@ -3,6 +3,7 @@ import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import type { Rule } from '../schema/rule.ts';
 import { duration, oneOf, opaqueList } from '../schema/scalars.ts';
+import { issuerFields } from './sign-in.ts';
 
 const authFields = () => ({
   enabled: Type.Boolean({
@@ -25,6 +26,12 @@ export const authBlock = () =>
   block(
     {
       ...authFields(),
+      issuersSecretName: Type.Optional(
+        Type.String({
+          description:
+            'For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`.',
+        }),
+      ),
       serverSecretName: Type.Optional(
         Type.String({
           description:
@@ -38,6 +45,7 @@ export const authBlock = () =>
 export const clusterAuthBlock = () =>
   block({
     ...authFields(),
+    ...issuerFields(),
     overlap: duration({
       description:
         'How long each of the two steps lasts when the password of the servers is replaced; 10m when left out.',

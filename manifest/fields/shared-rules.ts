@@ -78,7 +78,19 @@ export function operatorOnly(does: string, ...fields: readonly string[]): Unimpl
 }
 
 /** Fields that name servers, controllers and brokers all refuse. */
+export const NO_TOKENS: UnimplementedField = {
+  path: 'spec.auth.issuersSecretName',
+  reason: 'only brokers and proxies check tokens',
+  remedy: 'leave it out',
+};
+
 export const unimplementedInEveryRole: readonly UnimplementedField[] = [
+  {
+    path: 'spec.auth.issuersSecretName',
+    reason: 'only the operator hands out the keys of `auth.issuers` and `auth.serviceAccounts`',
+    remedy: 'set `tokenIssuersPath` in `config` of brokers and proxies instead',
+    onlyIn: 'operator',
+  },
   {
     path: 'spec.tls.issuer.issuerRef',
     reason: 'only a RocketMQCluster asks cert-manager for a certificate',

@@ -52,6 +52,12 @@ export const tlsBlock = (mode: 'Disabled' | 'Permissive' = 'Disabled') =>
         default: 'None',
         description: 'Whether clients show a certificate.',
       }),
+      clientCaSecretName: Type.Optional(
+        Type.String({
+          description:
+            "A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.",
+        }),
+      ),
     },
     { default: {}, description: 'Transport encryption.' },
   );

@@ -88,7 +88,7 @@ function child(
   const inherited = new Map<string, unknown>(
     [
       ...INHERITED.map((field) => [field, spec[field]] as const),
-      ...Object.entries(securityFields(cluster, kind === 'Proxy')),
+      ...Object.entries(securityFields(cluster, kind)),
     ].filter(([field, value]) => given[field] === undefined && value !== undefined),
   );
   return {

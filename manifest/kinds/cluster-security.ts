@@ -3,7 +3,10 @@
  * certificates and passwords; a component gets the names of their Secrets. Pure.
  */
 import type { Metadata } from '../fields/metadata.ts';
+import { KUBERNETES_ISSUER } from '../fields/sign-in.ts';
 import type { RocketMQCluster } from './rocketmq-cluster.ts';
+
+type Role = 'NameServer' | 'Controller' | 'BrokerSet' | 'Proxy';
 
 /** The objects that a cluster makes, and the name by which its servers know each other. */
 export function securityNames({ name, namespace }: Pick<Metadata, 'name' | 'namespace'>) {
@@ -18,35 +21,53 @@ export function securityNames({ name, namespace }: Pick<Metadata, 'name' | 'name
     /** Has only the identity of proxies, which follows from the user of the servers. */
     proxySecret: `${name}-proxy-user`,
     adminSecret: `${name}-admin`,
+    /** The authorities of the servers and of the clients. */
+    trustSecret: `${name}-trusted-authorities`,
+    issuersSecret: `${name}-token-issuers`,
     serverName: `${name}-servers.${namespace}.svc`,
   };
+}
+
+/** Of all issuers whose tokens it accepts. */
+export function issuerNames({ spec: { auth } }: RocketMQCluster): string[] {
+  const names = auth?.issuers?.flatMap(({ name }) => name ?? []) ?? [];
+  return auth?.serviceAccounts?.enabled === true ? [KUBERNETES_ISSUER, ...names] : names;
+}
+
+/** Each cluster has its own by default, so that none can use the tokens of another's clients. */
+export function serviceAccountAudience({ metadata, spec }: RocketMQCluster): string {
+  return spec.auth?.serviceAccounts?.audience ?? `${metadata.name}.${metadata.namespace}.gantry`;
 }
 
 /** The fields of a component that follow from `tls` and `auth`. */
 export function securityFields(
   cluster: RocketMQCluster,
-  isProxy: boolean,
+  kind: Role,
 ): Readonly<Record<string, unknown>> {
-  return { ...tlsFields(cluster, isProxy), ...authFields(cluster, isProxy) };
+  return { ...tlsFields(cluster, kind === 'Proxy'), ...authFields(cluster, kind) };
 }
 
 function tlsFields({ metadata, spec }: RocketMQCluster, isProxy: boolean): object {
-  const { mode, clientAuth } = spec.tls ?? {};
+  const { mode, clientAuth, clientCaSecretName } = spec.tls ?? {};
   const common = { ...(mode && { mode }), ...(clientAuth && { clientAuth }) };
   if (mode === undefined || mode === 'Disabled') {
     return Object.keys(common).length === 0 ? {} : { tls: common };
   }
-  const { tlsSecret: secretName, serverName } = securityNames(metadata);
-  const tls = { ...common, issuer: { type: 'Secret', secretName } };
+  const { tlsSecret: secretName, serverName, trustSecret } = securityNames(metadata);
+  const clients = clientCaSecretName && { clientCaSecretName: trustSecret };
+  const tls = { ...common, ...clients, issuer: { type: 'Secret', secretName } };
   return isProxy
     ? { tls, brokerTls: { mode, secretName, serverName } }
     : { tls: { ...tls, serverName } };
 }
 
-function authFields({ metadata, spec }: RocketMQCluster, isProxy: boolean): object {
-  const { serverSecret, proxySecret, adminSecret } = securityNames(metadata);
+function authFields(cluster: RocketMQCluster, kind: Role): object {
+  const { metadata, spec } = cluster;
+  const { serverSecret, proxySecret, adminSecret, issuersSecret } = securityNames(metadata);
   const { enabled = false, logOnly = false, adminSecretName = adminSecret } = spec.auth ?? {};
   if (!enabled) return logOnly ? { auth: { logOnly } } : {};
-  if (isProxy) return { auth: { enabled, logOnly, serverSecretName: proxySecret } };
-  return { auth: { enabled, logOnly, serverSecretName: serverSecret, adminSecretName } };
+  const checksTokens = ['BrokerSet', 'Proxy'].includes(kind) && issuerNames(cluster).length > 0;
+  const common = { enabled, logOnly, ...(checksTokens && { issuersSecretName: issuersSecret }) };
+  if (kind === 'Proxy') return { auth: { ...common, serverSecretName: proxySecret } };
+  return { auth: { ...common, serverSecretName: serverSecret, adminSecretName } };
 }

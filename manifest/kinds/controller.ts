@@ -16,6 +16,7 @@ import {
   reservedRule,
 } from '../fields/role-config.ts';
 import {
+  NO_TOKENS,
   operatorOnly,
   storageTransitions,
   unimplementedInEveryRole,
@@ -118,5 +119,6 @@ export const controllerLocalTransitions: readonly LocalTransition<ControllerSpec
 
 export const controllerUnimplemented: readonly UnimplementedField[] = [
   ...operatorOnly('moves volumes', 'storage.migrate'),
+  NO_TOKENS,
   ...unimplementedInEveryRole,
 ];

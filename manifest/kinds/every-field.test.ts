@@ -103,7 +103,7 @@ const tls = {
   issuer: { type: 'Secret', secretName: 'tls' },
   serverName: 'servers',
 };
-const DEPENDENT = /^(?:tls\.(?:issuer|clientAuth|serverName)|auth\.\w+SecretName)/;
+const DEPENDENT = /^(?:tls\.(?:issuer|clientAuth|clientCa|serverName)|auth\.\w+SecretName)/;
 
 const kinds = {
   NameServer: { schema: nameServerSpec as Field, base: { storage: {} } },

@@ -18,7 +18,7 @@ import {
   reservedRule,
 } from '../fields/role-config.ts';
 import { serviceBlock } from '../fields/service.ts';
-import { storageTransitions, unimplementedInEveryRole } from '../fields/shared-rules.ts';
+import { NO_TOKENS, storageTransitions, unimplementedInEveryRole } from '../fields/shared-rules.ts';
 import { storageBlock } from '../fields/storage.ts';
 import { serverTlsBlock, serverTlsRules } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
@@ -78,5 +78,6 @@ export const nameServerUnimplemented: readonly UnimplementedField[] = [
     reason: 'name servers do not copy from each other, so their key-value settings would be lost',
     remedy: 'leave it out',
   },
+  NO_TOKENS,
   ...unimplementedInEveryRole,
 ];

@@ -11,6 +11,7 @@ import { encryptionBlock } from '../fields/encryption.ts';
 import { clusterExternalBlock, externalRules } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
+import { KUBERNETES_ISSUER } from '../fields/sign-in.ts';
 import { clusterTlsBlock } from '../fields/tls.ts';
 import { block, template, templateFields } from '../schema/block.ts';
 import type { Rule, UnimplementedField } from '../schema/rule.ts';
@@ -132,6 +133,18 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
       [...serversOf(spec), spec.proxy].every((one) => one?.auth === undefined),
     message:
       'all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`',
+  },
+  {
+    path: 'spec.auth.issuers',
+    cel: `!has(self.auth) || !has(self.auth.issuers) || self.auth.issuers.all(one, has(one.name) && has(one.url) && has(one.audience) && one.name != '${KUBERNETES_ISSUER}' && self.auth.issuers.exists_one(other, has(other.name) && other.name == one.name))`,
+    holds: ({ spec: { auth } }) =>
+      (auth?.issuers ?? []).every(
+        ({ name, url, audience }, index, all) =>
+          ![name, url, audience].includes(undefined) &&
+          name !== KUBERNETES_ISSUER &&
+          all.findIndex((other) => other.name === name) === index,
+      ),
+    message: `each needs \`url\`, \`audience\` and a \`name\` of its own, other than ${KUBERNETES_ISSUER}`,
   },
   ...externalRules,
   ...dashboardRules,

@@ -4,6 +4,7 @@ import { clusterReference, clusterReferenceTransition } from '../fields/cluster-
 import { entityManifestOf } from '../fields/metadata.ts';
 import { userQuota } from '../fields/quota.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
+import { KUBERNETES_ISSUER, subjectFields } from '../fields/sign-in.ts';
 import { block } from '../schema/block.ts';
 import type { Named, Rule, TransitionRule } from '../schema/rule.ts';
 import { dnsLabel, duration, listMap, oneOf } from '../schema/scalars.ts';
@@ -56,8 +57,15 @@ const userSpec = block({
     }),
   ),
   enabled: Type.Boolean({ default: true, description: 'Whether it may sign in.' }),
+  ...subjectFields(),
   password: block(
     {
+      enabled: Type.Optional(
+        Type.Boolean({
+          description:
+            'Whether it has one. When left out, a user with a token or certificate has one only with `secretName`.',
+        }),
+      ),
       secretName: Type.Optional(
         Type.String({
           description:
@@ -94,7 +102,26 @@ export function userName({ metadata, spec }: Named<UserSpec>): string {
   return spec.userName ?? metadata.name;
 }
 
+export function hasPassword({ spec }: Named<UserSpec>): boolean {
+  const subject = spec.serviceAccountName ?? spec.oidc ?? spec.certificateSubject;
+  return spec.password.enabled ?? (subject === undefined || spec.password.secretName !== undefined);
+}
+
+/** The tokens that sign it in. */
+export function findTokenSubject({ metadata, spec }: User): UserSpec['oidc'] {
+  if (spec.serviceAccountName === undefined) return spec.oidc;
+  const subject = `system:serviceaccount:${metadata.namespace}:${spec.serviceAccountName}`;
+  return { issuer: KUBERNETES_ISSUER, subject };
+}
+
 export const userRules: readonly Rule<UserSpec>[] = [
+  {
+    path: 'spec.oidc',
+    cel: `!has(self.oidc) || !has(self.serviceAccountName) && self.oidc.issuer != '${KUBERNETES_ISSUER}'`,
+    holds: ({ spec: { oidc, serviceAccountName } }) =>
+      oidc === undefined || (serviceAccountName === undefined && oidc.issuer !== KUBERNETES_ISSUER),
+    message: 'for a service account, set only `serviceAccountName`',
+  },
   {
     path: 'metadata.name',
     at: 'root',

@@ -18,7 +18,11 @@ export const SECRET_FOLDERS = {
   'server-user': '/etc/gantry-server-user',
   'admin-user': '/etc/gantry-admin-user',
   encryption: '/etc/gantry-encryption',
+  'client-authorities': '/etc/gantry-client-authorities',
+  'token-issuers': '/etc/gantry-token-issuers',
 } as const;
+
+export const ISSUERS_FILE = 'issuers.json';
 
 export type SecretVolume = keyof typeof SECRET_FOLDERS;
 
@@ -35,6 +39,8 @@ export function secretsOf({
     ['server-user', auth.enabled ? auth.serverSecretName : undefined],
     ['admin-user', auth.enabled ? auth.adminSecretName : undefined],
     ['encryption', encryption?.secretName],
+    ['client-authorities', tls.mode === 'Disabled' ? undefined : tls.clientCaSecretName],
+    ['token-issuers', auth.enabled ? auth.issuersSecretName : undefined],
   ];
   return all.filter((one): one is [SecretVolume, string] => one[1] !== undefined);
 }
@@ -63,13 +69,14 @@ export function securityProperties(spec: SecuritySpec): Properties {
   };
 }
 
-export function listenerProperties({ mode, clientAuth }: TlsSpec): Properties {
+export function listenerProperties({ mode, clientAuth, clientCaSecretName }: TlsSpec): Properties {
+  const trusted = SECRET_FOLDERS[clientCaSecretName === undefined ? 'tls' : 'client-authorities'];
   return {
     'tls.server.mode': mode.toLowerCase(),
     ...(clientAuth !== 'None' && {
       'tls.server.need.client.auth': clientAuth === 'Required' ? 'require' : 'optional',
       'tls.server.authClient': 'true',
-      'tls.server.trustCertPath': `${SECRET_FOLDERS.tls}/ca.crt`,
+      'tls.server.trustCertPath': `${trusted}/ca.crt`,
     }),
   };
 }
@@ -104,7 +111,8 @@ export function managementProperties(
  * `logOnly` also counts without `enabled`: it is a live option, and pods that still check requests
  * would otherwise begin to refuse those of their replaced peers.
  */
-export function authProperties({ enabled, logOnly, adminSecretName }: AuthSpec): Properties {
+export function authProperties(auth: AuthSpec): Properties {
+  const { enabled, logOnly, adminSecretName, issuersSecretName } = auth;
   return {
     ...(logOnly && { accessLogOnly: 'true' }),
     ...(enabled && {
@@ -113,6 +121,9 @@ export function authProperties({ enabled, logOnly, adminSecretName }: AuthSpec):
       signAsRole: 'true',
       serverUserPath: SECRET_FOLDERS['server-user'],
       ...(adminSecretName !== undefined && { adminUserPath: SECRET_FOLDERS['admin-user'] }),
+      ...(issuersSecretName !== undefined && {
+        tokenIssuersPath: `${SECRET_FOLDERS['token-issuers']}/${ISSUERS_FILE}`,
+      }),
     }),
   };
 }

@@ -77,6 +77,7 @@ export const userStatus = block({
   userName: text('The access key of its clients.'),
   tenant: text('The tenant that it has joined.'),
   secretName: text('The Secret with its password.'),
+  configMapName: text('Without a password: the ConfigMap with all that its clients need.'),
   rotation: rotation('Its password is being replaced.'),
 });
 

@@ -90,6 +90,7 @@ export const conditionTypes = {
       Conflict: 'The topic or group exists with other settings and may not be adopted.',
       Duplicate: 'An older object names the same topic or group.',
       NamespaceNotAllowed: 'The cluster does not allow objects of this namespace to point at it.',
+      SignInDisabled: 'The cluster does not accept the tokens or certificates that a User names.',
       NamespaceConflict: 'Two Tenants list one namespace, or one lists that of its cluster.',
       OutsideTenant: 'A name or rule leads out of its tenant, or into another one.',
       InvalidGrant: 'Only the owner of a topic grants it, and only to a tenant that exists.',

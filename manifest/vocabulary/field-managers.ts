@@ -19,7 +19,7 @@ export const fieldManagers = {
     name: 'gantry-consumergroup',
     doc: 'Status and finalizer of ConsumerGroups.',
   },
-  User: { name: 'gantry-user', doc: 'Status, finalizer and Secret of Users.' },
+  User: { name: 'gantry-user', doc: 'Status, finalizer, Secret and ConfigMap of Users.' },
   Tenant: { name: 'gantry-tenant', doc: 'Status and finalizer of Tenants.' },
 } as const satisfies Readonly<Record<string, FieldManagerRow>>;
 

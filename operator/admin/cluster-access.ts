@@ -11,11 +11,11 @@ import type {
   ElectionLoss,
   Grant,
   LightBacklog,
-  StoredUser,
   TenantChange,
   TenantInfo,
   TenantUse,
   TlsOptions,
+  WholeUser,
 } from '../../client/mod.ts';
 import type { BackupFacts } from './backup-facts.ts';
 
@@ -126,7 +126,7 @@ export interface ClusterAccess extends AsyncDisposable {
   ): Promise<ChangeAnswer | undefined>;
 
   /** With its passwords, which a broker tells only to the user of the servers. */
-  findUser(address: string, name: string, signal?: AbortSignal): Promise<Found<StoredUser>>;
+  findUser(address: string, name: string, signal?: AbortSignal): Promise<Found<WholeUser>>;
   putUser(
     address: string,
     user: NamedUser,
@@ -184,7 +184,7 @@ export type NamedTenant = TenantChange & { readonly name: string };
 
 export interface NamedUser {
   readonly name: string;
-  readonly user: StoredUser;
+  readonly user: WholeUser;
 }
 
 export type Settings = Readonly<Record<string, string>>;

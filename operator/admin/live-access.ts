@@ -13,11 +13,11 @@ import {
   lossOfElection,
   newGroupConfig,
   RemoteRefusal,
-  type StoredUser,
   type TenantInfo,
   type TenantUse,
   topicKind,
   UserAdmin,
+  type WholeUser,
 } from '../../client/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { AnswerTimeouts } from './answer-timeouts.ts';
@@ -309,7 +309,7 @@ class LiveAccess implements ClusterAccess {
     return change(signal, () => this.#admin.deleteGroup(address, group, { signal }));
   }
 
-  findUser(address: string, name: string, signal?: AbortSignal): Promise<Found<StoredUser>> {
+  findUser(address: string, name: string, signal?: AbortSignal): Promise<Found<WholeUser>> {
     return ask(signal, async () => (await this.#users.findUser(address, name)) ?? 'none');
   }
 

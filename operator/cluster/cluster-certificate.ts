@@ -6,36 +6,17 @@ import {
   clusterMetadata,
   dnsNamesOf,
   parseDurationMs,
-  type RocketMQCluster,
   securityNames,
 } from '../../manifest/mod.ts';
-import { applyChild, type Context, type KubeObject, resources, timeText } from '../kube/mod.ts';
+import { applyChild, resources, timeText } from '../kube/mod.ts';
 import { expiryMsOf, nextMounted, nextOffer, whyUnusable } from '../secrets/certificates.ts';
 import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
 import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
 import { groupCountOf, type LiveChild } from './components.ts';
 import { notIssued, readIssuance } from './issuance.ts';
-import { ownName, type Stalled } from './plan.ts';
-
-export interface Securing {
-  readonly object: KubeObject;
-  readonly cluster: RocketMQCluster;
-  readonly children: readonly LiveChild[];
-  /** The ports of pods that outside clients reach. */
-  readonly outerPorts: readonly number[];
-  readonly context: Context;
-}
-
-/** The result of keeping a certificate or the passwords. */
-export interface Kept<Status> {
-  /** Whether pods could start with the Secrets. */
-  readonly isAvailable: boolean;
-  readonly problem?: Stalled | undefined;
-  /** What it waits for, although nobody has to act. */
-  readonly waiting?: string | undefined;
-  readonly status?: Omit<NonNullable<Status>, 'mode'>;
-  readonly requeueAfterMs?: number;
-}
+import { ownName } from './plan.ts';
+import type { Kept, Securing } from './securing.ts';
+import { keepClientAuthorities } from './sign-in.ts';
 
 type Offer = Pick<Kept<never>, 'problem' | 'waiting'> & { readonly data?: SecretContent['data'] };
 
@@ -61,10 +42,11 @@ export async function keepCertificate(securing: Securing): Promise<Kept<ClusterS
     data: { 'ca.crt': mounted.data['ca.crt'] },
   };
   await applyChild(context, object, bundle);
+  const ofClients = await keepClientAuthorities(securing, mounted.data['ca.crt']);
   const expiryMs = expiryMsOf(mounted.data);
   return {
     isAvailable: true,
-    problem,
+    problem: problem ?? ofClients,
     waiting,
     status: {
       caBundle,

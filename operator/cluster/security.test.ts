@@ -3,6 +3,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { roleCredentials } from '../../client/mod.ts';
 import type { ClusterStatus } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/kube-context.ts';
+import { teamObject } from '../../test/tenants/team-objects.ts';
 import { KubeError, type KubeObject, resources, timeText } from '../kube/mod.ts';
 import { nextOffer } from '../secrets/certificates.ts';
 import { findSecret } from '../secrets/secret.ts';
@@ -223,4 +224,45 @@ test('the network policy opens only the ports for clients to others, and an empt
   expect(await portsOf({ clients: [], monitoring: [] })).toEqual([undefined]);
   await apply({ networkPolicy: { enabled: false } });
   expect(specOf('networkPolicies', 'orders')).toBeUndefined();
+});
+
+test('the keys of service accounts follow Kubernetes, stay while it refuses, and change no component', async () => {
+  const corp = { name: 'corp', url: 'https://login.test', audience: 'mq', caSecretName: 'corp' };
+  const spec = { auth: { enabled: true, serviceAccounts: { enabled: true }, issuers: [corp] } };
+  const file = async (name: string) =>
+    JSON.parse((await secret('orders-token-issuers'))[name] ?? '');
+  expect(said(await apply(spec), 'Stalled')).toContain('Secret "corp"');
+  const own = { name: 'kubernetes', issuer: 'https://kubernetes', audience: 'orders.shop.gantry' };
+  expect(await file('issuers.json')).toMatchObject([own]);
+  putSecret('corp', offered());
+  const keys = [{ kid: 'second' }];
+  world.tokenIssuer = () => Promise.resolve({ issuer: own.issuer, keys });
+  world.writes.length = 0;
+  await apply(spec);
+  world.tokenIssuer = () => Promise.reject(new KubeError('no', { status: 403, reason: '' }));
+  expect(said(await apply(spec), 'Stalled')).toContain('service-account-issuer-discovery');
+  expect(await file('kubernetes.jwks')).toEqual({ keys });
+  expect(await file('issuers.json')).toMatchObject([own, { issuer: corp.url }]);
+  expect(world.writes.filter((one) => one.startsWith('apply'))).toEqual([
+    'apply secrets shop/orders-token-issuers',
+  ]);
+});
+
+test("servers trust the clients' authority beside their own, and clients do not", async () => {
+  const spec = { tls: { mode: 'Enforcing', clientAuth: 'Optional', clientCaSecretName: 'apps' } };
+  expect(said(await apply(spec), 'Stalled')).toContain('Secret "apps"');
+  const { 'ca.crt': own } = await secret('orders-server-tls');
+  const apps = offered();
+  putSecret('apps', apps);
+  expect(said(await apply(spec), 'Stalled')).toBeUndefined();
+  expect((await secret('orders-trusted-authorities'))['ca.crt']).toBe(`${own}${apps['ca.crt']}`);
+  expect(world.find(resources.configMaps, 'orders-ca-bundle')?.data).toEqual({ 'ca.crt': own });
+});
+
+test('the network policy admits the namespaces of its Tenants', async () => {
+  for (const [team, name] of Object.entries({ red: 'orders', blue: 'other' })) {
+    world.put(teamObject('Tenant', `shop/${team}`, { clusterRef: { name }, namespaces: [team] }));
+  }
+  await apply({ networkPolicy: { enabled: true } });
+  expect(JSON.stringify(specOf('networkPolicies', 'orders'))).toContain('["shop","red"]');
 });

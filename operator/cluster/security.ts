@@ -15,9 +15,11 @@ import { msUntilNextStep, type RotationFacts, rotationStatus } from '../secrets/
 import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
 import { tenantsOf } from '../topics-and-groups/tenancy.ts';
 import { findApiProblem } from '../workload/refusals.ts';
-import { areReady, type Kept, keepCertificate, type Securing } from './cluster-certificate.ts';
+import { areReady, keepCertificate } from './cluster-certificate.ts';
 import type { Stalled } from './plan.ts';
+import type { Kept, Securing } from './securing.ts';
 import { nextSteps } from './security-steps.ts';
+import { keepIssuers } from './sign-in.ts';
 
 export interface Security {
   /** With the modes that the components are to have now. */
@@ -48,7 +50,7 @@ export async function secure(securing: Securing): Promise<Security> {
   return {
     cluster,
     problem: tls.problem ?? auth.problem ?? policy.problem,
-    pending: tls.waiting ?? pending,
+    pending: tls.waiting ?? auth.waiting ?? pending,
     status: statusOf(cluster, tls, auth),
     requeueAfterMs: Math.min(tls.requeueAfterMs ?? Infinity, auth.requeueAfterMs ?? Infinity),
   };
@@ -85,11 +87,13 @@ async function keepPasswords(securing: Securing): Promise<Kept<ClusterStatus['au
     : findSecret(context, { namespace: metadata.namespace, name: given }));
   const isAvailable = passwordsIn(admin) !== undefined && Boolean(admin?.data['username']);
   const message = `spec.auth.adminSecretName: expected a Secret "${given}" with the keys "username" and "password"`;
+  const { problem, waiting, requeueAfterMs = Infinity } = await keepIssuers(securing);
   return {
     isAvailable,
-    problem: isAvailable ? undefined : { reason: 'InvalidSecret', message },
+    waiting,
+    problem: isAvailable ? problem : { reason: 'InvalidSecret', message },
     status: { adminSecretName: given ?? adminSecret, ...rotationStatus(rotation, durations) },
-    requeueAfterMs: msUntilNextStep(rotation, facts),
+    requeueAfterMs: Math.min(msUntilNextStep(rotation, facts), requeueAfterMs),
   };
 }
 

@@ -176,7 +176,7 @@ function endOf({ validTo }: X509Certificate): number {
 }
 
 /** Each certificate once, in the same spelling. */
-function pemsIn(text: string | undefined): string[] {
+export function pemsIn(text: string | undefined): string[] {
   return [...new Set(certificatesIn(text).map(String))];
 }
 

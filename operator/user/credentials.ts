@@ -1,14 +1,18 @@
-/** The passwords of a `User`: from the Secret that it names, or from one that is made for it. */
+/**
+ * The passwords of a `User`: from the Secret that it names, or from one that is made for it. A User
+ * without a password gets a ConfigMap instead.
+ */
 import {
   annotations,
   clusterMetadata,
+  hasPassword,
   parseDurationMs,
   type StalledReason,
   securityNames,
   type User,
   userName,
 } from '../../manifest/mod.ts';
-import { type Context, ForeignObjectError, type KubeObject } from '../kube/mod.ts';
+import { applyChild, type Context, ForeignObjectError, type KubeObject } from '../kube/mod.ts';
 import { nextPasswords, type Passwords, passwordsIn } from '../secrets/passwords.ts';
 import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
 import { findSecret, updateSecret } from '../secrets/secret.ts';
@@ -23,7 +27,7 @@ export interface UserCredentials {
   readonly passwords?: Passwords | undefined;
   readonly problem?: { readonly reason: StalledReason; readonly message: string };
   readonly status?: object;
-  readonly requeueAfterMs: number;
+  readonly requeueAfterMs?: number;
 }
 
 interface Facts {
@@ -40,7 +44,7 @@ export async function credentialsOf(
 ): Promise<UserCredentials> {
   const { metadata, spec } = facts.user;
   const { secretName } = spec.password;
-  if (secretName !== undefined) {
+  if (secretName !== undefined && hasPassword(facts.user)) {
     const passwords = passwordsIn(
       await findSecret(context, { namespace: metadata.namespace, name: secretName }),
     );
@@ -51,7 +55,7 @@ export async function credentialsOf(
     return { passwords, ...problem, status: { secretName }, requeueAfterMs: OWN_SECRET_POLL_MS };
   }
   try {
-    return await generate(object, facts, context);
+    return await (hasPassword(facts.user) ? generate : publish)(object, facts, context);
   } catch (error) {
     if (!(error instanceof ForeignObjectError)) throw error;
     return {
@@ -59,6 +63,23 @@ export async function credentialsOf(
       requeueAfterMs: OWN_SECRET_POLL_MS,
     };
   }
+}
+
+async function publish(
+  object: KubeObject,
+  { user, cluster }: Facts,
+  context: Context,
+): Promise<UserCredentials> {
+  const { name, namespace } = user.metadata;
+  const configMapName = `${name}-connection`;
+  const map = {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: clusterMetadata({ name: cluster.clusterName, namespace }, configMapName),
+    data: { username: userName(user), ...(await connectionOf(cluster, context)) },
+  };
+  await applyChild(context, object, map);
+  return { passwords: { password: '', otherPassword: '' }, status: { configMapName } };
 }
 
 async function generate(

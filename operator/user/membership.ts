@@ -1,12 +1,13 @@
 /** Which user a `User` may manage, and its tenant and rules. Pure. */
-import type { StoredUser } from '../../client/mod.ts';
-import { type User, userName } from '../../manifest/mod.ts';
-import type { Stall } from '../kube/mod.ts';
+import type { WholeUser } from '../../client/mod.ts';
+import { hasPassword, type User, userName } from '../../manifest/mod.ts';
+import type { Caches, Stall } from '../kube/mod.ts';
 import type { LiveEntity } from '../topics-and-groups/kind.ts';
 import type { Seen } from '../topics-and-groups/observe.ts';
 import { outside, type Scope } from '../topics-and-groups/scope.ts';
 import { firstOf } from '../topics-and-groups/status.ts';
 import { type BoundedRules, boundedRules } from './bounded-rules.ts';
+import { whyNoSignIn } from './subjects.ts';
 
 export interface Membership extends Omit<BoundedRules, 'problems'> {
   /** Why nothing may be changed. */
@@ -15,12 +16,17 @@ export interface Membership extends Omit<BoundedRules, 'problems'> {
   readonly problem?: Stall | undefined;
 }
 
-export function membershipOf(object: LiveEntity, user: User, seen: Seen<StoredUser>): Membership {
+export function membershipOf(
+  object: LiveEntity,
+  user: User,
+  seen: Seen<WholeUser>,
+  caches: Caches,
+): Membership {
   const { observed, scope } = seen;
   if (observed.brokers.every(({ found }) => found === undefined)) {
     // Of two reasons, the name is the one that its author can mend.
     const isSecond = observed.olderDuplicate && scope.answers.length > 0 && !scope.awaited;
-    const refusal = isSecond ? whyForeignUser(object, userName(user), scope, []) : undefined;
+    const refusal = isSecond ? whyForeignUser(object, user, scope, []) : undefined;
     return { entries: [], tenant: undefined, refusal };
   }
   const present = usersOn(seen);
@@ -31,25 +37,33 @@ export function membershipOf(object: LiveEntity, user: User, seen: Seen<StoredUs
     ...problems,
   ];
   const problem = all.length === 0 ? undefined : outside(firstOf(all));
-  const foreign = whyForeignUser(object, userName(user), scope, present);
+  const foreign = whyForeignUser(object, user, scope, present);
   const isNew = !observed.isClaimed && present.length === 0;
-  return { ...rules, problem, refusal: foreign ?? (isNew ? problem : undefined) };
+  return {
+    ...rules,
+    problem: problem ?? whyNoSignIn(user, seen.cluster, caches),
+    refusal: foreign ?? (isNew ? problem : undefined),
+  };
 }
 
-export function usersOn({ observed }: Seen<StoredUser>): StoredUser[] {
+export function usersOn({ observed }: Seen<WholeUser>): WholeUser[] {
   return observed.brokers.flatMap(({ found }) => (typeof found === 'object' ? found : []));
 }
 
 function whyForeignUser(
   { status }: LiveEntity,
-  name: string,
+  user: User,
   { isTrusted, own, tenants }: Scope,
-  present: readonly StoredUser[],
+  present: readonly WholeUser[],
 ): Stall | undefined {
   if (isTrusted) return undefined;
   const isClaimed = status?.userName !== undefined;
-  const isOurs = ({ tenant }: StoredUser) =>
-    tenant ? tenant === (own?.name ?? status?.tenant) : isClaimed || own === undefined;
+  const name = userName(user);
+  // Equal settings prove whose user it is only with a password or a service account.
+  const mayProve =
+    own === undefined && (hasPassword(user) || user.spec.serviceAccountName !== undefined);
+  const isOurs = ({ tenant }: WholeUser) =>
+    tenant ? tenant === (own?.name ?? status?.tenant) : isClaimed || mayProve;
   if (!present.every(isOurs)) {
     return outside(`the user "${name}" belongs to another team: use another name`);
   }

@@ -1,5 +1,5 @@
 /** `User`: the same user, with the same passwords and rules, on every broker group of its cluster. */
-import type { StoredUser } from '../../client/mod.ts';
+import type { WholeUser } from '../../client/mod.ts';
 import { finalizers, readObject, type Tenant, type User, userName } from '../../manifest/mod.ts';
 import { assert } from '../../runtime/mod.ts';
 import {
@@ -38,7 +38,7 @@ import { findReservation } from './reserved-names.ts';
 import { differences, settingsOf } from './settings.ts';
 import { suspend } from './suspension.ts';
 
-const kind: EntityKind<StoredUser> = {
+const kind: EntityKind<WholeUser> = {
   noun: 'user',
   resource: resources.users,
   finalizer: finalizers.user.name,
@@ -62,7 +62,7 @@ export function userReconciler(): Reconciler<LiveEntity> {
   return {
     name: 'user',
     resource: resources.users,
-    owns: [resources.secrets],
+    owns: [resources.secrets, resources.configMaps],
     follows: [...followsOf(resources.users), GRANTS],
     reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
   };
@@ -92,11 +92,11 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
 async function sync(
   object: LiveEntity,
   user: User | undefined,
-  seen: Seen<StoredUser>,
+  seen: Seen<WholeUser>,
   context: Context,
 ) {
   const name = nameForClients(object);
-  const membership = user && membershipOf(object, user, seen);
+  const membership = user && membershipOf(object, user, seen, context.caches);
   const refusal = membership?.refusal;
   const credentials = refusal ? undefined : await findCredentials(object, user, seen, context);
   const observed = restricted(seen, refusal ?? credentials?.problem);
@@ -125,8 +125,8 @@ async function sync(
 /** The tenant is noted from the first write until no broker group has the user in it. */
 function claimOf(
   name: string,
-  seen: Seen<StoredUser>,
-  { actions, isSynced }: EntityPlan<StoredUser>,
+  seen: Seen<WholeUser>,
+  { actions, isSynced }: EntityPlan<WholeUser>,
 ): object {
   const written = actions.flatMap((action) => (action.kind === 'Put' ? action.settings : []));
   const tenant = (isSynced ? usersOn(seen) : written)[0]?.tenant || undefined;
@@ -153,7 +153,7 @@ async function wantedOf(user: User, context: Context): Promise<Wanted> {
 async function findCredentials(
   object: LiveEntity,
   user: User | undefined,
-  { observed, cluster }: Seen<StoredUser>,
+  { observed, cluster }: Seen<WholeUser>,
   context: Context,
 ): Promise<UserCredentials | undefined> {
   if (!user || observed.deletedForMs !== undefined || observed.brokers.length === 0) {
@@ -168,9 +168,9 @@ async function findCredentials(
 
 /** An object of another namespace may take over no user but those of its tenant. */
 function restricted(
-  { observed, scope }: Seen<StoredUser>,
+  { observed, scope }: Seen<WholeUser>,
   problem: Stall | undefined,
-): Observed<StoredUser> {
+): Observed<WholeUser> {
   const mayAdopt = observed.mayAdopt && (scope.isTrusted || scope.own !== undefined);
   return { ...observed, mayAdopt, unusable: observed.unusable ?? problem };
 }

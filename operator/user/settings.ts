@@ -1,18 +1,23 @@
 /** What a `User` should be on every broker, and how a broker's user differs. Pure. */
-import type { StoredUser } from '../../client/mod.ts';
-import { limitsOf, type User } from '../../manifest/mod.ts';
+import type { WholeUser } from '../../client/mod.ts';
+import { findTokenSubject, hasPassword, limitsOf, type User } from '../../manifest/mod.ts';
 import type { Passwords } from '../secrets/passwords.ts';
 import type { Membership } from './membership.ts';
 
 export function settingsOf(
-  { spec }: User,
+  user: User,
   { password, otherPassword }: Passwords,
   { entries, tenant = '' }: Membership,
-): StoredUser {
+): WholeUser {
+  const { spec } = user;
+  const token = findTokenSubject(user);
   const limits = limitsOf(spec.quota);
   return {
     password,
     otherPassword,
+    ...(!hasPassword(user) && { hasPassword: false }),
+    tokenSubject: token && `${token.issuer}:${token.subject}`,
+    certificateSubject: spec.certificateSubject,
     quota: limits.length === 0 ? undefined : Object.fromEntries(limits),
     tenant,
     isTenantAdmin: spec.type === 'TenantAdmin' && tenant !== '',
@@ -23,14 +28,13 @@ export function settingsOf(
 }
 
 /** Describes each difference for a person, without a password. */
-export function differences(wanted: StoredUser, is: StoredUser): string[] {
+export function differences(wanted: WholeUser, is: WholeUser): string[] {
   const [wantedRules, rules] = [rulesOf(wanted), rulesOf(is)];
   const changed = [...new Set([...wantedRules.keys(), ...rules.keys()])].filter(
     (resource) => wantedRules.get(resource) !== rules.get(resource),
   );
   const more = changed.length > SHOWN_MAX ? ` and ${changed.length - SHOWN_MAX} more` : '';
-  const hasPasswords =
-    wanted.password === is.password && (wanted.otherPassword ?? '') === (is.otherPassword ?? '');
+  const hasPasswords = passwordsOf(wanted) === passwordsOf(is);
   return [
     ...(hasPasswords ? [] : ['the passwords differ']),
     ...Object.entries(FIELDS)
@@ -45,19 +49,27 @@ export function differences(wanted: StoredUser, is: StoredUser): string[] {
 
 const SHOWN_MAX = 5;
 
-const FIELDS: Readonly<Record<string, (user: StoredUser) => string>> = {
+const FIELDS: Readonly<Record<string, (user: WholeUser) => string>> = {
   type: ({ isTenantAdmin, userType }) => (isTenantAdmin ? 'TenantAdmin' : userType),
   tenant: ({ tenant }) => tenant || 'not set',
+  'the subject of its tokens': ({ tokenSubject }) => tokenSubject || 'not set',
+  certificateSubject: ({ certificateSubject }) => certificateSubject || 'not set',
   quota: quotaOf,
 };
 
-function quotaOf({ quota }: StoredUser): string {
+function passwordsOf(user: WholeUser): string {
+  return user.hasPassword === false
+    ? ''
+    : JSON.stringify([user.password, user.otherPassword ?? '']);
+}
+
+function quotaOf({ quota }: WholeUser): string {
   const limits = limitsOf(quota).map((limit) => limit.join('='));
   return limits.join(',') || 'not set';
 }
 
 /** The text of each rule, by its resource. */
-function rulesOf({ policies }: StoredUser): Map<string, string> {
+function rulesOf({ policies }: WholeUser): Map<string, string> {
   return new Map(
     policies.flatMap(({ policyType, entries }) =>
       entries.map(({ resource, actions, decision, sourceIps = [] }) => [

@@ -2,7 +2,7 @@
  * A User that has joined a tenant, while its namespace does not clearly belong to that tenant. Its
  * user can then only be disabled or deleted, and it is disabled once the namespace has left.
  */
-import type { StoredUser } from '../../client/mod.ts';
+import type { WholeUser } from '../../client/mod.ts';
 import { type User, userName } from '../../manifest/mod.ts';
 import { type Context, KubeError, resources } from '../kube/mod.ts';
 import { signedIn } from '../secrets/signed-in.ts';
@@ -25,17 +25,17 @@ import {
 const RETRY_MS = 10_000;
 
 interface Facts {
-  readonly kind: EntityKind<StoredUser>;
+  readonly kind: EntityKind<WholeUser>;
   readonly object: LiveEntity;
   readonly user: User;
-  readonly seen: Seen<StoredUser>;
+  readonly seen: Seen<WholeUser>;
 }
 
 /** What the status says; undefined if the usual plan does that. */
 export async function suspend(
   facts: Facts,
   outer: Context,
-): Promise<EntityPlan<StoredUser> | undefined> {
+): Promise<EntityPlan<WholeUser> | undefined> {
   const { kind, object, user, seen } = facts;
   const tenant = object.status?.tenant;
   if (tenant === undefined) return undefined;
@@ -80,19 +80,19 @@ function hasLeft({ object, user, seen }: Facts, tenants: readonly DeclaredTenant
   return seen.cluster.state !== 'there' || tenants.find(isFormer)?.keepsRules !== true;
 }
 
-function onlyOf(tenant: string, broker: BrokerView<StoredUser>): BrokerView<StoredUser> {
+function onlyOf(tenant: string, broker: BrokerView<WholeUser>): BrokerView<WholeUser> {
   const isOfOther = typeof broker.found === 'object' && broker.found.tenant !== tenant;
   return isOfOther ? { ...broker, found: 'none' } : broker;
 }
 
 interface Disabling {
-  readonly acting: Acting<StoredUser>;
-  readonly brokers: readonly BrokerView<StoredUser>[];
+  readonly acting: Acting<WholeUser>;
+  readonly brokers: readonly BrokerView<WholeUser>[];
   readonly isOut: boolean;
 }
 
 async function disable(facts: Facts, { acting, brokers, isOut }: Disabling): Promise<void> {
-  const actions = brokers.flatMap(({ group, address, found }): EntityAction<StoredUser>[] => {
+  const actions = brokers.flatMap(({ group, address, found }): EntityAction<WholeUser>[] => {
     if (address === undefined || typeof found !== 'object' || found.userStatus !== 'enable') {
       return [];
     }

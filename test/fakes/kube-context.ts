@@ -43,6 +43,7 @@ export class KubeContext {
   /** Plurals of the kinds that add-ons have installed. */
   readonly addOns = new Set<string>();
   assignsUsers = false;
+  tokenIssuer = () => Promise.resolve({ issuer: 'https://kubernetes', keys: [{ kid: 'first' }] });
   nowMs = Date.parse('2026-01-01T00:00:00Z');
   readonly #objects = new Map<string, KubeObject>();
   #count = 0;
@@ -56,7 +57,10 @@ export class KubeContext {
       events: {
         record: (_object, { reason, message }) => this.events.push(`${reason}: ${message}`),
       },
-      platform: { assignsUsers: () => Promise.resolve(this.assignsUsers) },
+      platform: {
+        assignsUsers: () => Promise.resolve(this.assignsUsers),
+        tokenIssuer: () => this.tokenIssuer(),
+      },
       clock: {
         monotonicMs: () => this.nowMs,
         wallMs: () => this.nowMs,

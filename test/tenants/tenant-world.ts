@@ -55,7 +55,7 @@ export class TenantWorld {
     const { uid } = this.kube.put({
       ...owner,
       metadata: { name: 'it' },
-      spec: { allowedNamespaces },
+      spec: { allowedNamespaces, brokerSets: [{ name: 'main' }] },
     }).metadata;
     this.kube.put({
       apiVersion,

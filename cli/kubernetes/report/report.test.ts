@@ -40,7 +40,14 @@ test('a report has what there is, without secrets, and a list of it', async () =
   expect(output).toContain('Look through it before you send it');
   expect(output).toContain(read('contents.txt').trimEnd());
   expect(readdirSync(folder)).toEqual(
-    expect.arrayContaining(['cluster.yaml', 'pods.yaml', 'versions.yaml', 'events.txt', 'logs']),
+    expect.arrayContaining([
+      'cluster.yaml',
+      'pods.yaml',
+      'tenants.yaml',
+      'versions.yaml',
+      'events.txt',
+      'logs',
+    ]),
   );
   expect(read('logs/orders-main-0-0.log')).toBe('it started with password=(left out)\n');
   expect(read('events.txt')).toBe(

@@ -26,6 +26,11 @@ const RENDERED = [
   'poddisruptionbudgets',
 ];
 
+const ENTITIES = {
+  'topics and groups': 'topics.gantrymq.io,consumergroups.gantrymq.io',
+  tenants: 'tenants.gantrymq.io',
+};
+
 const NOTICE = `Look through it before you send it to anybody.
 Secrets were not read; passwords, tokens, keys and environment variables are left out. Names of
 topics, groups and nodes, addresses, and whatever was logged are in it.`;
@@ -52,7 +57,9 @@ export async function report(
     ...live.components,
   ]);
   await folder.collect('versions', () => addVersions(it));
-  await folder.collect('topics and groups', () => addTopics(it));
+  for (const [what, kinds] of Object.entries(ENTITIES)) {
+    await folder.collect(what, () => addEntities(it, what, kinds));
+  }
   for (const plural of RENDERED) {
     await folder.collect(plural, async () => {
       const objects = await listObjects(kubectl, [plural, podsOf(name)]);
@@ -77,11 +84,14 @@ interface Entity extends KubeObject {
   readonly spec?: { readonly clusterRef?: { readonly name?: string } };
 }
 
-async function addTopics({ kubectl, live, folder }: Report): Promise<void> {
-  const kinds = 'topics.gantrymq.io,consumergroups.gantrymq.io';
+async function addEntities(
+  { kubectl, live, folder }: Report,
+  what: string,
+  kinds: string,
+): Promise<void> {
   const all = await listObjects<Entity>(kubectl, [kinds]);
   const own = all.filter(({ spec }) => spec?.clusterRef?.name === live.cluster.metadata.name);
-  folder.writeObjects('topics-and-groups.yaml', 'topics and groups', own);
+  folder.writeObjects(`${what.replaceAll(' ', '-')}.yaml`, what, own);
 }
 
 /** Claims outlive their cluster, so they have no label of it. */

@@ -348,6 +348,9 @@ spec:
                         - None
                         - Optional
                         - Required
+                    clientCaSecretName:
+                      type: string
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                 brokerTls:
                   type: object
                   description: Encryption of its calls of name servers and brokers.
@@ -386,6 +389,9 @@ spec:
                     adminSecretName:
                       type: string
                       description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    issuersSecretName:
+                      type: string
+                      description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.

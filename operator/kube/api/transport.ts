@@ -137,7 +137,7 @@ class Exchange {
       if (this.#isOver) return;
       const headers: OutgoingHttpHeaders = {
         ...(options.headers as OutgoingHttpHeaders),
-        accept: 'application/json',
+        accept: 'application/json, application/jwk-set+json',
         'user-agent': userAgent,
         ...(body === undefined
           ? {}

@@ -109,6 +109,7 @@ const secured = (spec: fc.Arbitrary<object>): fc.Arbitrary<object> =>
   fc
     .tuple(spec, fc.oneof({ arbitrary: fc.constant({}), weight: 4 }, some({ tls, auth })))
     .map(([one, more]) => ({ ...one, ...more }));
+const ISSUER = { name: 'a', url: 'https://login.test', audience: 'a' };
 const ofComponent = oneOf({}, {}, { tls: {} }, { auth: {} });
 
 /** Specs with the fields that rules check. The schema checks all other fields. */
@@ -145,7 +146,18 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
           ),
         }),
       }),
-      auth: some({ enabled: fc.boolean(), logOnly: fc.boolean() }),
+      auth: some({
+        enabled: fc.boolean(),
+        logOnly: fc.boolean(),
+        issuers: oneOf(
+          [],
+          [ISSUER],
+          [ISSUER],
+          [ISSUER, ISSUER],
+          [{ name: 'a' }],
+          [{ ...ISSUER, name: 'kubernetes' }],
+        ),
+      }),
       external: fc.record(
         {
           type: oneOf('NodePort', 'LoadBalancer'),
@@ -235,7 +247,14 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
     )
     .map(([needed, rest]) => ({ ...needed, ...rest })),
   User: fc.record(
-    { clusterRef, userName: oneOf('it', 'b'), type: oneOf('Normal', 'Super'), tenant: oneOf('a') },
+    {
+      clusterRef,
+      userName: oneOf('it', 'b'),
+      type: oneOf('Normal', 'Super'),
+      tenant: oneOf('a'),
+      serviceAccountName: oneOf('a'),
+      oidc: fc.record({ issuer: oneOf('kubernetes', 'corp'), subject: oneOf('a') }),
+    },
     { requiredKeys: ['clusterRef'] },
   ),
   Tenant: fc.record({ clusterRef, tenantName: oneOf('it', 'b') }, { requiredKeys: ['clusterRef'] }),

@@ -1,5 +1,7 @@
 /** An operator with older CRDs works without the missing fields or names them (simulated pods). */
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { teamObject } from '../../tenants/team-objects.ts';
 import { converged } from '../campaigns/operations.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
@@ -35,6 +37,21 @@ test('without a field that somebody sets is named', async () => {
   expect(message).toContain('update');
   await restore();
   await converged({ world, namespace: 'default' });
+});
+
+test('without the kind Tenant is no hindrance, and the kind is noticed when it comes', async () => {
+  const file = fileURLToPath(new URL('../../../crds/tenants.yaml', import.meta.url));
+  await world.server.kubectl(['delete', '-f', file]);
+  await world.operator.restart();
+  await world.server.apply(clusterManifest({ annotations: { roll: '2' } }));
+  await converged({ world, namespace: 'default' });
+  expect(await world.operator.isReady()).toBe(true);
+  await world.server.kubectl(['apply', '--server-side', '-f', file]);
+  await world.server.kubectl(['wait', '--for=condition=Established', '-f', file]);
+  await world.server.apply(
+    JSON.stringify(teamObject('Tenant', 'default/red', { clusterRef: { name: 'other' } })),
+  );
+  await world.awaitCondition('tenants', 'red', { type: 'Ready', reason: 'ClusterNotFound' });
 });
 
 /** Removes fields from spec and status of broker sets; the returned function restores them. */

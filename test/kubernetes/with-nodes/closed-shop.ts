@@ -48,8 +48,16 @@ export class ClosedShop extends Namespace implements AsyncDisposable {
 
   /** Installs the operator and the cluster `it`, with these fields. */
   async install(fields: object): Promise<void> {
+    await this.prepare();
+    await this.createCluster(fields);
+  }
+
+  async prepare(...chartOptions: readonly string[]): Promise<void> {
     await Namespace.create(this.nodes, this.name);
-    await this.installOperator();
+    await this.installOperator(...chartOptions);
+  }
+
+  async createCluster(fields: object): Promise<void> {
     const brokerSets = [
       { name: 'main', replicas: 3, storage: { size: '1Gi' }, update: { settle: '1s' } },
     ];

@@ -591,6 +591,9 @@ spec:
                         - None
                         - Optional
                         - Required
+                    clientCaSecretName:
+                      type: string
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                     dnsNames:
                       type: array
                       description: More names or IPv4 addresses for the certificate, such as those of load balancers.
@@ -618,6 +621,46 @@ spec:
                     adminSecretName:
                       type: string
                       description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    serviceAccounts:
+                      type: object
+                      description: The service accounts of this Kubernetes.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Whether their tokens sign Users in.
+                        audience:
+                          type: string
+                          description: What pods must ask for in their tokens; NAME.NAMESPACE.gantry of the cluster when left out.
+                          pattern: ^\S(.*\S)?$
+                          maxLength: 255
+                    issuers:
+                      type: array
+                      description: OIDC providers whose tokens sign Users in.
+                      maxItems: 15
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: By which Users refer to it.
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          url:
+                            type: string
+                            description: The claim `iss` of its tokens. Brokers and proxies fetch its keys from there.
+                            pattern: ^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[^?#\s]*)?$
+                            maxLength: 255
+                          audience:
+                            type: string
+                            description: A value that the claim `aud` must have.
+                            pattern: ^\S(.*\S)?$
+                            maxLength: 255
+                          caSecretName:
+                            type: string
+                            description: A Secret with `ca.crt`, if no public authority has signed its certificate.
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                      x-kubernetes-list-type: atomic
                     overlap:
                       type: string
                       description: How long each of the two steps lasts when the password of the servers is replaced; 10m when left out.
@@ -1214,6 +1257,9 @@ spec:
                             - None
                             - Optional
                             - Required
+                        clientCaSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                         serverName:
                           type: string
                           description: A name in the certificates of all servers. They check it when they call each other.
@@ -1232,6 +1278,9 @@ spec:
                         adminSecretName:
                           type: string
                           description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        issuersSecretName:
+                          type: string
+                          description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
@@ -1713,6 +1762,9 @@ spec:
                             - None
                             - Optional
                             - Required
+                        clientCaSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                         serverName:
                           type: string
                           description: A name in the certificates of all servers. They check it when they call each other.
@@ -1731,6 +1783,9 @@ spec:
                         adminSecretName:
                           type: string
                           description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        issuersSecretName:
+                          type: string
+                          description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
@@ -2279,6 +2334,9 @@ spec:
                             - None
                             - Optional
                             - Required
+                        clientCaSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                     brokerTls:
                       type: object
                       description: Encryption of its calls of name servers and brokers.
@@ -2310,6 +2368,9 @@ spec:
                         adminSecretName:
                           type: string
                           description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        issuersSecretName:
+                          type: string
+                          description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
@@ -3186,6 +3247,9 @@ spec:
                               - None
                               - Optional
                               - Required
+                          clientCaSecretName:
+                            type: string
+                            description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
                           serverName:
                             type: string
                             description: A name in the certificates of all servers. They check it when they call each other.
@@ -3204,6 +3268,9 @@ spec:
                           adminSecretName:
                             type: string
                             description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                          issuersSecretName:
+                            type: string
+                            description: "For brokers and proxies: a Secret with `issuers.json`, the file of the option `tokenIssuersPath`."
                           serverSecretName:
                             type: string
                             description: A Secret with the `username` and `password` with which servers call each other.
@@ -3601,6 +3668,10 @@ spec:
                   message: "all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
+                - rule: "!has(self.auth) || !has(self.auth.issuers) || self.auth.issuers.all(one, has(one.name) && has(one.url) && has(one.audience) && one.name != 'kubernetes' && self.auth.issuers.exists_one(other, has(other.name) && other.name == one.name))"
+                  message: each needs `url`, `audience` and a `name` of its own, other than kubernetes
+                  reason: FieldValueForbidden
+                  fieldPath: .auth.issuers
                 - rule: "!has(self.external) || (has(self.external.allowUnauthenticated) && self.external.allowUnauthenticated) || has(self.auth) && (has(self.auth.enabled) && self.auth.enabled) && !(has(self.auth.logOnly) && self.auth.logOnly)"
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, remove `external`, or set `external.allowUnauthenticated`"
                   reason: FieldValueForbidden

@@ -108,11 +108,41 @@ spec:
                   type: boolean
                   description: Whether it may sign in.
                   default: true
+                serviceAccountName:
+                  type: string
+                  description: A service account of this namespace, whose tokens sign it in.
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+                oidc:
+                  type: object
+                  description: The OIDC tokens that sign it in.
+                  properties:
+                    issuer:
+                      type: string
+                      description: One of `auth.issuers` of the cluster.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    subject:
+                      type: string
+                      description: The claim `sub`.
+                      pattern: ^\S(.*\S)?$
+                      maxLength: 255
+                  required:
+                    - issuer
+                    - subject
+                certificateSubject:
+                  type: string
+                  description: "The client certificates that sign it in: CN=shop,O=acme, URI:spiffe://…, DNS:… or email:…."
+                  pattern: ^\S(.*\S)?$
+                  maxLength: 255
                 password:
                   type: object
                   description: The secret key of its clients.
                   default: {}
                   properties:
+                    enabled:
+                      type: boolean
+                      description: Whether it has one. When left out, a user with a token or certificate has one only with `secretName`.
                     secretName:
                       type: string
                       description: Your own Secret with `password`, and perhaps a second valid one in `otherPassword`. When left out, the operator makes the Secret name-credentials.
@@ -213,6 +243,10 @@ spec:
               required:
                 - clusterRef
               x-kubernetes-validations:
+                - rule: "!has(self.oidc) || !has(self.serviceAccountName) && self.oidc.issuer != 'kubernetes'"
+                  message: for a service account, set only `serviceAccountName`
+                  reason: FieldValueForbidden
+                  fieldPath: .oidc
                 - rule: self.type != 'Super' || !has(self.clusterRef.__namespace__)
                   message: a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out
                   reason: FieldValueForbidden
@@ -313,6 +347,10 @@ spec:
                 secretName:
                   type: string
                   description: The Secret with its password.
+                  maxLength: 253
+                configMapName:
+                  type: string
+                  description: "Without a password: the ConfigMap with all that its clients need."
                   maxLength: 253
                 rotation:
                   type: object

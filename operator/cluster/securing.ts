@@ -1,0 +1,25 @@
+/** What the steps share that keep the Secrets of a cluster. */
+import type { RocketMQCluster } from '../../manifest/mod.ts';
+import type { Context, KubeObject } from '../kube/mod.ts';
+import type { LiveChild } from './components.ts';
+import type { Stalled } from './plan.ts';
+
+export interface Securing {
+  readonly object: KubeObject;
+  readonly cluster: RocketMQCluster;
+  readonly children: readonly LiveChild[];
+  /** The ports of pods that outside clients reach. */
+  readonly outerPorts: readonly number[];
+  readonly context: Context;
+}
+
+/** The result of keeping a certificate or the passwords. */
+export interface Kept<Status> {
+  /** Whether pods could start with the Secrets. */
+  readonly isAvailable: boolean;
+  readonly problem?: Stalled | undefined;
+  /** What it waits for, although nobody has to act. */
+  readonly waiting?: string | undefined;
+  readonly status?: Omit<NonNullable<Status>, 'mode'>;
+  readonly requeueAfterMs?: number;
+}

@@ -9939,7 +9939,7 @@ spec:
                       - actions
                 keepExistingRules:
                   type: boolean
-                  description: "For moving running applications in: Users keep the rules that they have, also those that lead into or out of this tenant. Their status names these rules."
+                  description: "For moving running applications in: Users keep the rules that they have, also those that lead into or out of this tenant. Their status names these rules. No grant of its topics is removed."
                   default: false
                 deletionPolicy:
                   type: string

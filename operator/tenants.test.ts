@@ -118,6 +118,32 @@ test('only the owner grants a topic, and the end of a grant blocks no other chan
     expect((await world.stored()).tenants.flatMap(({ received }) => received)).toEqual([]);
   }));
 
+test('a grant of a Tenant outlasts the move of its topic into another, until that is closed', () =>
+  withTeams(async (world) => {
+    await world.put('Topic', 'plain/news', {});
+    await world.put('Tenant', 'shop/red', { grants: [{ topic: 'news', actions: ['Pub'] }] });
+    await world.put('User', 'red/app', allowing('Pub Topic:news'));
+    for (const keepExistingRules of [true, false]) {
+      await world.put('Tenant', 'shop/press', {
+        prefixes: ['news'],
+        namespaces: ['plain'],
+        keepExistingRules,
+      });
+      expect(await world.sends('red/app', 'news')).toBe(keepExistingRules);
+    }
+  }));
+
+test('a second object for a user neither blocks it nor keeps it from being disabled', () =>
+  withTeams(async (world) => {
+    await world.put('User', 'plain/old', allowing('Pub Topic:news'));
+    await world.put('Topic', 'plain/news', {});
+    await world.put('Tenant', 'shop/press', { prefixes: ['news'], namespaces: ['plain'] });
+    await world.put('User', 'plain/second', { userName: 'old', enabled: false });
+    expect(await world.sends('plain/old', 'news')).toBe(true);
+    await world.put('Tenant', 'shop/press', { namespaces: [] });
+    expect(await world.sends('plain/old', 'news')).toBe(false);
+  }));
+
 test('a status shows the lag of no group of another team', () =>
   withTeams(async (world) => {
     const real = world.access;
@@ -234,8 +260,14 @@ test('a Tenant needs auth, free prefixes and the namespace of its cluster', () =
 
 test('a limit refuses with its reason until it is removed, and the status has the use', () =>
   withTeams(async (world) => {
-    await world.put('Tenant', 'shop/red', { limits: { users: 1, topics: 1, groups: 1, storedBytes: '1Gi' } });
-    const more = [teamObject('User', 'red/more', { userName: 'red%more' }), teamObject('Topic', 'red/more', { topicName: 'red%more' }), teamObject('ConsumerGroup', 'red/more', { groupName: 'red%more' })];
+    await world.put('Tenant', 'shop/red', {
+      limits: { users: 1, topics: 1, groups: 1, storedBytes: '1Gi' },
+    });
+    const more = [
+      teamObject('User', 'red/more', { userName: 'red%more' }),
+      teamObject('Topic', 'red/more', { topicName: 'red%more' }),
+      teamObject('ConsumerGroup', 'red/more', { groupName: 'red%more' }),
+    ];
     await world.apply(...more);
     for (const one of more) {
       expect(saidOf(world, one)).toMatch(/^InvalidConfig.*enant red/);
@@ -249,7 +281,6 @@ test('a new broker group gets tenants, grants and users, also before it finds th
   withTeams(async (world) => {
     await world.put('Topic', 'blue/orders', { grants: [{ tenant: 'red', actions: ['Pub'] }] });
     await world.put('User', 'red/app', allowing('Pub Topic:blue%orders'));
-    await world.put('Tenant', 'shop/red', { limits: { queues: 1 } });
     for (const [name = '', ...settings] of [['alone', 'namesrvAddr='], ['known']]) {
       await world.startGroup(name, ...settings);
       const to = `${name}:10911`;
@@ -259,6 +290,8 @@ test('a new broker group gets tenants, grants and users, also before it finds th
       });
       expect(await world.sends('red/app', 'blue%orders', to)).toBe(true);
       world.serve(name);
+      // A limit below the use keeps no topic from the next group.
+      await world.put('Tenant', 'shop/red', { limits: { queues: 1 } });
     }
     await world.apply();
     expect(reasonsOf(world, TEAMS)).toBe('Synced');

@@ -42,7 +42,7 @@ const tenantSpec = block({
   keepExistingRules: Type.Boolean({
     default: false,
     description:
-      'For moving running applications in: Users keep the rules that they have, also those that lead into or out of this tenant. Their status names these rules.',
+      'For moving running applications in: Users keep the rules that they have, also those that lead into or out of this tenant. Their status names these rules. No grant of its topics is removed.',
   }),
   deletionPolicy: oneOf(['Retain', 'Delete'], {
     default: 'Retain',

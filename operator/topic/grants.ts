@@ -1,5 +1,6 @@
 /** The grants of a tenant's topic are those of its `Topic`. They end before the topic is deleted. */
 import { ownsName } from '../../access/mod.ts';
+import type { Grant } from '../../client/mod.ts';
 import { type Topic, topicName } from '../../manifest/mod.ts';
 import type { Context } from '../kube/mod.ts';
 import type { EntityPlan } from '../topics-and-groups/actions.ts';
@@ -20,9 +21,14 @@ export async function keepGrants(
   if (!isOurs || observed.brokers.length === 0 || scope.isUnknown) return NO_GRANTS;
   const name = topicName(topic);
   const grants = isDeleted ? [] : (topic.spec.grants ?? []);
-  if (!scope.tenants.some((one) => ownsName(one, name))) {
+  const owner = scope.tenants.find((one) => ownsName(one, name));
+  if (owner === undefined) {
     return grants.length === 0 ? NO_GRANTS : { refusals: [NO_OWNER], isChanged: false };
   }
   const wanted = grants.map((one) => ({ actions: one.actions, tenant: one.tenant, topic: name }));
-  return await syncGrants(scope, { wanted, isCovered: (one) => one.topic === name }, context);
+  // A topic that moves into a tenant may have grants from the time when it had no owner.
+  const keepsOthers = owner.keepsRules && !isDeleted;
+  const isCovered = (one: Grant) =>
+    one.topic === name && (!keepsOthers || grants.some(({ tenant }) => tenant === one.tenant));
+  return await syncGrants(scope, { wanted, isCovered }, context);
 }

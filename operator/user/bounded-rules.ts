@@ -6,7 +6,6 @@
  */
 import { findRule, ownsName, rulesOf, startsOfNames, whyOutside } from '../../access/mod.ts';
 import type { PolicyEntry, StoredUser, TenantInfo } from '../../client/mod.ts';
-import { assert } from '../../runtime/mod.ts';
 import type { KnownTenant, Scope } from '../topics-and-groups/scope.ts';
 
 export interface BoundedRules {
@@ -14,6 +13,13 @@ export interface BoundedRules {
   /** Undefined also while it keeps a rule that leads out of its tenant. */
   readonly tenant: string | undefined;
   readonly problems: readonly string[];
+}
+
+interface Facts {
+  readonly own: TenantInfo | undefined;
+  readonly keepsRules: boolean;
+  /** The tenants into which the resource of the rule reaches. */
+  readonly reached: ReturnType<typeof reachedBy>;
 }
 
 /** What becomes of one action of one rule. */
@@ -26,9 +32,7 @@ interface Verdict {
 
 /** With more, brokers might refuse the rules for their size, and the wildcard would stay open. */
 const DENIALS_MAX = 600;
-const EVERY_TOPIC = rulesOf([
-  { entries: [{ resource: 'Topic:*', actions: ['All'], decision: 'Allow' }] },
-]);
+const EVERY_TOPIC = allowingAll('Topic:*');
 const FOR_NOW = 'kept for now by `keepExistingRules`';
 
 /** `present` is the user on each broker group that has it. */
@@ -43,10 +47,16 @@ export function boundedRules(
       .flatMap(({ policies }) => policies.flatMap(({ entries }) => entries.flatMap(byAction)))
       .map(textOf),
   );
-  const judged = wanted.map((entry) => ({
-    entry,
-    verdicts: byAction(entry).map((one) => judge(one, scope, existing.has(textOf(one)))),
-  }));
+  const { isTrusted, own, tenants } = scope;
+  const keepsRules = tenants.some((one) => one.name === own?.name && one.keepsRules);
+  const others = isTrusted || (own && !keepsRules) ? [] : tenants;
+  const judged = wanted.map((entry) => {
+    const facts = { own, keepsRules, reached: reachedBy(entry.resource, others) };
+    return {
+      entry,
+      verdicts: byAction(entry).map((one) => judge(one, facts, existing.has(textOf(one)))),
+    };
+  });
   const all = judged.flatMap(({ verdicts }) => verdicts);
   const denied = new Set(all.flatMap((one) => one.denied ?? []));
   const kept = judged.flatMap(({ entry, verdicts }) => {
@@ -74,35 +84,16 @@ function textOf({ actions, decision, resource }: PolicyEntry): string {
   return `${decision} ${actions.join()} ${resource}`;
 }
 
-function judge(entry: PolicyEntry, scope: Scope, exists: boolean): Verdict {
+function judge(entry: PolicyEntry, { own, keepsRules, reached }: Facts, exists: boolean): Verdict {
   if (entry.decision === 'Deny') return { isKept: true };
-  if (scope.own !== undefined) return judgeMember(entry, scope, scope.own, exists);
-  return judgeOutsider(entry, scope.isTrusted ? [] : scope.tenants, exists);
-}
-
-function judgeMember(
-  entry: PolicyEntry,
-  { isTrusted, tenants }: Scope,
-  own: TenantInfo,
-  exists: boolean,
-): Verdict {
+  if (own === undefined) return judgeOutsider(entry, reached, exists);
   const problem = whyOutside(own, entry);
   if (problem === undefined) return { isKept: true };
-  const mayStay = exists && tenants.some(({ name, keepsRules }) => name === own.name && keepsRules);
-  const verdict = mayStay
-    ? judgeOutsider(entry, isTrusted ? [] : tenants, true)
-    : { isKept: false };
+  const verdict = exists && keepsRules ? judgeOutsider(entry, reached, true) : { isKept: false };
   return { ...verdict, problem: verdict.isKept ? `${problem} (${FOR_NOW})` : problem };
 }
 
-function judgeOutsider(
-  entry: PolicyEntry,
-  tenants: readonly KnownTenant[],
-  exists: boolean,
-): Verdict {
-  const reached = tenants
-    .map((tenant) => ({ tenant, denials: denialsFor(entry, tenant) }))
-    .filter(({ denials }) => denials?.length !== 0);
+function judgeOutsider(entry: PolicyEntry, reached: Facts['reached'], exists: boolean): Verdict {
   const closed = reached.filter(({ tenant }) => !(exists && tenant.keepsRules));
   const first = closed[0] ?? reached[0];
   if (first === undefined) return { isKept: true };
@@ -114,11 +105,21 @@ function judgeOutsider(
   return canBeDenied ? { isKept: true, problem, denied } : { isKept: false, problem };
 }
 
+function reachedBy(resource: string, tenants: readonly KnownTenant[]) {
+  return allowingAll(resource)
+    .flatMap((rule) => tenants.map((tenant) => ({ tenant, denials: denialsFor(rule, tenant) })))
+    .filter(({ denials }) => denials?.length !== 0);
+}
+
+function allowingAll(resource: string) {
+  return rulesOf([{ entries: [{ resource, actions: ['All'], decision: 'Allow' }] }]);
+}
+
 /** The denials that keep a rule out of the tenant; undefined if nothing would be left of it. */
-function denialsFor(entry: PolicyEntry, tenant: KnownTenant): string[] | undefined {
-  const [rule] = rulesOf([{ entries: [entry] }]);
-  assert(rule !== undefined, 'a rule for each entry');
-  const { type, name, isPrefix } = rule;
+function denialsFor(
+  { type, name, isPrefix }: ReturnType<typeof rulesOf>[number],
+  tenant: KnownTenant,
+): string[] | undefined {
   const below = (of: 'Topic' | 'Group') =>
     startsOfNames(tenant, of).flatMap((start) => (start.startsWith(name) ? `${of}:${start}*` : []));
   if (type === undefined) return ['Cluster:*', 'Namespace:*', ...below('Topic'), ...below('Group')];

@@ -9,6 +9,7 @@ import { signedIn } from '../secrets/signed-in.ts';
 import { type Acting, act } from '../topics-and-groups/act.ts';
 import type { EntityAction, EntityPlan } from '../topics-and-groups/actions.ts';
 import { clusterView } from '../topics-and-groups/cluster-view.ts';
+import { clusterKeyOf, entitiesOf } from '../topics-and-groups/duplicates.ts';
 import type { EntityKind, LiveEntity } from '../topics-and-groups/kind.ts';
 import { askAll, type BrokerView, type Seen } from '../topics-and-groups/observe.ts';
 import { stalled } from '../topics-and-groups/plan.ts';
@@ -47,7 +48,7 @@ export async function suspend(
   }
   const context = await signedIn(outer, cluster.namespace, cluster.security);
   const acting = { kind, object, name: userName(user), cluster, context };
-  const places = seen.observed.olderDuplicate === undefined ? cluster.groups : [];
+  const places = isTakenOver(facts, context) ? [] : cluster.groups;
   const brokers = (await askAll(kind, places, acting.name, context)).map((one) =>
     onlyOf(tenant, one),
   );
@@ -78,6 +79,12 @@ function hasLeft({ object, user, seen }: Facts, tenants: readonly DeclaredTenant
   const now = tenantsWith(tenants, namespace);
   if (now.length > 0) return !now.some(isFormer);
   return seen.cluster.state !== 'there' || tenants.find(isFormer)?.keepsRules !== true;
+}
+
+/** Another object that only names the user does not count. */
+function isTakenOver({ object, user }: Facts, { caches }: Context): boolean {
+  const other = entitiesOf(caches, resources.users, clusterKeyOf(object)).get(userName(user));
+  return other?.status?.userName !== undefined && other.metadata.uid !== object.metadata.uid;
 }
 
 function onlyOf(tenant: string, broker: BrokerView<WholeUser>): BrokerView<WholeUser> {

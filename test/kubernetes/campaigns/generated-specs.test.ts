@@ -40,7 +40,7 @@ const ONLY = process.env['GANTRY_CAMPAIGN_FIELDS'];
 /** Values that only rules refuse: changes of an object's identity, and contradictions. */
 const forbidden: Partial<Record<Plural, RegExp>> = {
   rocketmqclusters:
-    /^(?:nameServer|controller|proxy|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$|^tls\.issuer\.(?:secretName|issuerRef\..*)$|\.storage\.(?:storageClassName|ephemeral\..*)$|\]\.groupPrefix$|^restore\./,
+    /^(?:nameServer|controller|proxy|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$|^tls\.issuer\.(?:secretName|issuerRef\..*)$|\.storage\.(?:storageClassName|ephemeral\..*)$|\]\.groupPrefix$|^restore\.|^auth\.issuers/,
   nameservers:
     /^(?:tls\.mode|auth\.enabled|storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
   brokersets:

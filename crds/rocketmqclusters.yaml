@@ -631,7 +631,7 @@ spec:
                         audience:
                           type: string
                           description: What pods must ask for in their tokens; NAME.NAMESPACE.gantry of the cluster when left out.
-                          pattern: ^\S(.*\S)?$
+                          pattern: ^[A-Za-z0-9]\S*$
                           maxLength: 255
                     issuers:
                       type: array
@@ -653,7 +653,7 @@ spec:
                           audience:
                             type: string
                             description: A value that the claim `aud` must have.
-                            pattern: ^\S(.*\S)?$
+                            pattern: ^[A-Za-z0-9]\S*$
                             maxLength: 255
                           caSecretName:
                             type: string

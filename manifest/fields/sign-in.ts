@@ -14,11 +14,19 @@ const line = (description: string) =>
     description,
   });
 
+const audience = (description: string) =>
+  Type.String({
+    pattern: '^[A-Za-z0-9]\\S*$',
+    expected: 'a name or an address, without spaces',
+    maxLength: 255,
+    description,
+  });
+
 export const issuerFields = () => ({
   serviceAccounts: block(
     {
       enabled: Type.Boolean({ description: 'Whether their tokens sign Users in.' }),
-      audience: line(
+      audience: audience(
         'What pods must ask for in their tokens; NAME.NAMESPACE.gantry of the cluster when left out.',
       ),
     },
@@ -34,7 +42,7 @@ export const issuerFields = () => ({
         description:
           'The claim `iss` of its tokens. Brokers and proxies fetch its keys from there.',
       }),
-      audience: line('A value that the claim `aud` must have.'),
+      audience: audience('A value that the claim `aud` must have.'),
       caSecretName: dnsName(
         'A Secret with `ca.crt`, if no public authority has signed its certificate.',
       ),

@@ -1,5 +1,5 @@
 /**
- * A closed cluster is backed up to a real S3 server under load and across a failover, is deleted, and
+ * An encrypted cluster is backed up to a real S3 server under load and across a failover, is deleted, and
  * is restored to a whole minute under another name. The tests go on from each other.
  */
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Scratch } from '../../processes/scratch.ts';
 import { BUCKET, KEYS, type Seaweed, startSeaweed } from '../../s3/seaweed.ts';
+import { idOf, keyLine } from '../../stores/keys.ts';
 import { CLUSTER, run } from '../api-server.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
 import { until } from '../until.ts';
@@ -15,6 +16,8 @@ import { Namespace, print, SLOW_MS } from './namespace.ts';
 const PROGRAM = join(import.meta.dirname, 'stored-program.ts');
 const CONTROL_HOST = '10.200.0.1';
 const MINUTE_MS = 60_000;
+/** Encryption adds a salt and a tag to each object. */
+const ADDED_BYTES = 32;
 const small = { storage: { size: '1Gi' }, update: { settle: '1s' } };
 const SPEC = {
   nameServer: { replicas: 1 },
@@ -25,6 +28,7 @@ const SPEC = {
   ],
   tls: { mode: 'Enforcing' },
   auth: { enabled: true },
+  encryption: { secretName: 'at-rest' },
   networkPolicy: { enabled: true },
   deletionPolicy: 'Delete',
 };
@@ -92,6 +96,7 @@ beforeAll(async () => {
   shop = await Namespace.create(nodes, 'shop');
   await shop.installOperator();
   await applySecret('s3', { ...KEYS, AWS_SECRET_ACCESS_KEY: 'mistyped' });
+  await applySecret('at-rest', { keys: keyLine(1) });
   await applySecret('s3-ca', { 'ca.crt': seaweed.authority });
   await create('RocketMQCluster', 'orders', { ...SPEC, backup: { s3, suspend: true } });
   await create('Topic', 'ledger', { clusterRef: { name: 'orders' } });
@@ -149,10 +154,19 @@ test('replicas take backups under load, and after a failover only what is new', 
   const names = (await seaweed.client.listObjects('/', 'mq/orders/log/')) ?? [];
   const parts = names.filter(({ Key }) => Key.includes('/orders-main-0/'));
   const ends = parts.map(({ Key }) => Number(Key.split('_')[1]));
-  expect(parts.reduce((sum, { Size }) => sum + Size, 0)).toBe(Math.max(...ends));
+  expect(parts.reduce((sum, { Size }) => sum + Size - ADDED_BYTES, 0)).toBe(Math.max(...ends));
   await shop.condition('rmq', 'orders', { type: 'BackedUp', reason: 'Current' });
   print(`first backup ${JSON.stringify(first)}; second ${JSON.stringify(second)}`);
   print(await shop.kubectl('get', 'rmq', '-o', 'wide'));
+});
+
+test('a new key in the Secret reaches the passwords without a restart', async () => {
+  const pods = await shop.brokerPods();
+  await applySecret('at-rest', { keys: `${keyLine(2)}\n${keyLine(1)}` });
+  await shop.until('pod', 'orders-single-0-0', async () =>
+    (await shop.kubectl('logs', 'orders-single-0-0')).includes(`"key":"${idOf(keyLine(2))}"`),
+  );
+  expect(await shop.brokerPods()).toEqual(pods);
 });
 
 test('a time that the backups do not cover is refused in the status', async () => {

@@ -27,6 +27,9 @@ import {
 import { DelayService } from './delays/delay-service.ts';
 import { Duplicates } from './idempotence/duplicates.ts';
 import { openLight } from './light-queues.ts';
+import { StoreCounts } from './limits/counts.ts';
+import { observeUse, useHandlers } from './limits/shown-use.ts';
+import { UseSharing } from './limits/use-sharing.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
 import { PopService } from './pop/pop-service.ts';
@@ -42,7 +45,6 @@ import type { SendingParts } from './sending/parts.ts';
 import { UniqueKeys } from './sending/unique-keys.ts';
 import { LateMessages } from './static-topics/late-messages.ts';
 import { storeOptions } from './store-options.ts';
-import { createTenantUse } from './tenant-use.ts';
 import { Transactions } from './transactions/transactions.ts';
 import { KeyRotation } from './users/key-rotation.ts';
 import { UserSharing } from './users/user-sharing.ts';
@@ -144,6 +146,48 @@ function createUserSharing({ runtime, config, store }: Base, core: Core): UserSh
     role: group.role,
     hasEmptyLog: store.writtenEnd === 0,
   });
+}
+
+/** The parts that count, share and show what tenants use. */
+function createTenantUse(base: Base, core: Core, transactions: Transactions) {
+  const { runtime, config, store, metrics } = base;
+  const { accounts, connections, delays, tableLimits, timerCounts, topics, users } = core.tables;
+  const { nameServers, otherBrokers } = core;
+  const { role } = core.group;
+  const sharing = new UseSharing({
+    runtime,
+    config,
+    accounts,
+    tableLimits,
+    role,
+    nameServers,
+    otherBrokers,
+  });
+  const counts = new StoreCounts({
+    runtime,
+    accounts,
+    store,
+    topics,
+    delays,
+    timerCounts,
+    transactions,
+  });
+  const shown = { accounts, connections, sharing, tableLimits, users };
+  // A slave may have got a retry topic before its group.
+  role.onChange(() => tableLimits.recount());
+  return {
+    handlers: useHandlers(shown),
+    start(): void {
+      observeUse(shown, metrics, role);
+      if (!config.authenticationEnabled) return;
+      counts.start();
+      sharing.start();
+    },
+    stop(): void {
+      counts.stop();
+      sharing.stop();
+    },
+  };
 }
 
 type Delivery = ReturnType<typeof createDelivery>;

@@ -1,6 +1,6 @@
 /** Removes what the parts of a broker keep for a topic or a group that an operator has deleted. */
 
-import { Failure, popRetryTopic, popRetryTopicV1 } from '../protocol/mod.ts';
+import { Failure, popRetryTopic, popRetryTopicV1, retryTopic } from '../protocol/mod.ts';
 import { changeState } from '../runtime/mod.ts';
 import type { BrokerParts } from './components.ts';
 import { forgetSizes } from './message-sizes.ts';
@@ -65,12 +65,23 @@ export async function forgetGroup(
     // The group may have an offset only in the retry topic.
     removePopRetries(parts, name, topic.startsWith(prefix) ? topic.slice(prefix.length) : topic);
   }
+  removeRetriesOfTenant(parts, name);
   offsets.forgetGroup(name);
   if ((await pop.restart(({ group }) => group === name)) && !hasLightOffsets) return;
   throw new Failure(
     'ServiceNotAvailable',
     `Cannot delete the offsets of ${name}: the log is not writable, try again later`,
   );
+}
+
+/** A group counts for its tenant while it has this topic. Only a person deletes its dead letters. */
+function removeRetriesOfTenant(parts: BrokerParts, group: string): void {
+  const { accounts, offsets, topics } = parts.tables;
+  const retries = accounts.findOwner(group) && topics.find(retryTopic(group));
+  // The name may also be that of another group's POP retries.
+  if (retries === undefined || offsets.hasOthers(retries.name, group)) return;
+  topics.remove(retries.name);
+  forgetTopic(parts, retries);
 }
 
 function removePopRetries(parts: BrokerParts, group: string, topic: string): void {

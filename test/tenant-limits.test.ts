@@ -165,7 +165,7 @@ test('a tenant around existing topics has their use, also after a failover and a
     });
   }));
 
-test('deleting makes room, and a group counts until its retry topic is gone', () =>
+test('deleting makes room, and a group counts until its dead letters are gone', () =>
   ClosedCluster.run({}, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({
       topics: 1,
@@ -177,10 +177,11 @@ test('deleting makes room, and a group counts until its retry topic is gone', ()
       'Cannot set topic alpha-new: tenant alpha uses 1 topics, and its limit topics is 1',
     );
     await alpha.require('HEART_BEAT');
+    await alpha.setTopic('%DLQ%alpha-main-group');
     await alpha.require('DELETE_TOPIC_IN_BROKER');
     await alpha.require('DELETE_SUBSCRIPTIONGROUP');
     expect(await alpha.use()).toMatchObject({ topics: 0, queues: 0, groups: 1, storedBytes: 0 });
-    await alpha.require('DELETE_TOPIC_IN_BROKER', { topic: '%RETRY%alpha-main-group' });
+    await alpha.require('DELETE_TOPIC_IN_BROKER', { topic: '%DLQ%alpha-main-group' });
     await alpha.require('HEART_BEAT', { group: 'alpha-new' });
     const topicConfigList = ['alpha-1', 'alpha-2'].map((topicName) => ({ topicName }));
     const list = alpha.require('UPDATE_AND_CREATE_TOPIC_LIST', { body: { topicConfigList } });

@@ -2,6 +2,7 @@
 
 import { heartbeatData } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
+import { RemotingClient, signing } from '../../../remoting/mod.ts';
 import { DiskError } from '../../../runtime/mod.ts';
 import { pullHeader } from '../../fakes/broker-world.ts';
 import { plantBug } from '../../fakes/planted-bug.ts';
@@ -96,8 +97,11 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
       'accessLogOnly=true',
       `initAuthenticationUser={"username":"a","password":"b"}`,
     ]);
-    const tenant = Buffer.from('{"prefixes":["orders"],"limits":{"topics":1}}');
-    await cluster.ask('AUTH_PUT_TENANT', { subject: 'shop' }, tenant);
+    const { at, simulation } = cluster;
+    const runtime = signing(simulation.host('admin').boot(), { accessKey: 'a', secretKey: 'b' });
+    const body = Buffer.from('{"prefixes":["orders"],"limits":{"topics":1}}');
+    const [client, request] = [new RemotingClient(runtime), { header: { subject: 'shop' }, body }];
+    await simulation.settle(client.request(at, brokerRequests.AUTH_PUT_TENANT, request));
     return pass(cluster, 20);
   },
   GantryDiskFilling: async () => pass(await filled(0.82), 15),

@@ -1,10 +1,32 @@
 /** Whose share the requests of a user count against. */
+import { brokerRequests, type Command, Failure } from '../protocol/mod.ts';
 import type { Account, FairShares } from '../runtime/mod.ts';
 import type { KnownUser } from './roles.ts';
+
+/** A request is never interrupted, and these take time for each entry of their lists. */
+const LISTS = ['HEART_BEAT', 'LOCK_BATCH_MQ', 'UNLOCK_BATCH_MQ', 'BATCH_ACK_MESSAGE'] as const;
+const LIST_BYTES_MAX = 256 * 1024;
 
 /** Servers and administrators of the cluster have none. Nor has anybody until a tenant has had work. */
 export function findAccount(shares: FairShares, user: KnownUser | undefined): Account | undefined {
   if (user === undefined) return shares.refused;
   if (user.bounds === undefined && shares.tenants.size === 0) return undefined;
   return user.userType === 'Super' ? undefined : shares.activate(user.bounds);
+}
+
+/**
+ * Comes before the access check, which decodes the list too. So `named` is not verified yet, and an
+ * unknown user gets the same answer as one of a tenant.
+ */
+export function findListRefusal(
+  shares: FairShares,
+  { body, code }: Command,
+  named: KnownUser | undefined,
+): Failure | undefined {
+  if (body.length <= LIST_BYTES_MAX) return undefined;
+  const name = LISTS.find((one) => brokerRequests[one].code === code);
+  const isBound = named === undefined ? shares.tenants.size > 0 : named.tenant !== undefined;
+  if (name === undefined || !isBound) return undefined;
+  const sizes = `its body has ${body.length} bytes, and a tenant may send ${LIST_BYTES_MAX}`;
+  return new Failure('NoPermission', `Cannot serve ${name}: ${sizes}; use several clients`);
 }

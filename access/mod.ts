@@ -1,4 +1,4 @@
-export { findAccount } from './account.ts';
+export { findAccount, findListRefusal } from './account.ts';
 export { type AddressRange, isInRanges, parseRange } from './address-range.ts';
 export { type AuditParts, accessMetrics, showAccessMetrics } from './audit.ts';
 export { ConfiguredUsers, ownCredentialsOf } from './configured-users.ts';

@@ -1,5 +1,7 @@
 /** Charges the work of a broker to the tenants that cause it, for fair shares (ADR 63). */
-import { findAccount, type KnownUser } from '../access/mod.ts';
+
+import { findAccount, findListRefusal, type KnownUser } from '../access/mod.ts';
+import { ACCESS_KEY } from '../protocol/mod.ts';
 import type { ServerConnection, ServerParts } from '../remoting/mod.ts';
 import { type Clock, FairShares } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
@@ -61,7 +63,8 @@ export function withAccounts(
     ...guard,
     shares,
     access(command, connection) {
-      const refusal = access(command, connection);
+      const signer = users.find(command.fields[ACCESS_KEY] ?? '');
+      const refusal = findListRefusal(shares, command, signer) ?? access(command, connection);
       if (refusal instanceof Promise) return refusal;
       if (refusal && connection.account === shares.newcomers) connection.account = shares.refused;
       assign(connection);

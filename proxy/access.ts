@@ -6,6 +6,7 @@ import {
   clientFieldsOf,
   Expiry,
   findAccount,
+  findListRefusal,
   type Need,
   RemotingGuard,
   type Tokens,
@@ -204,7 +205,9 @@ export class ProxyAccess {
     const userName = command.fields[ACCESS_KEY] ?? '';
     const signIn = this.#guard.signInOf(connection);
     const decide = (user: StoredUser | undefined): Command | Promise<void> => {
-      const refusal = this.#guard.checkSigner(command, connection, user);
+      const refusal =
+        findListRefusal(this.#shares, command, user) ??
+        this.#guard.checkSigner(command, connection, user);
       if (refusal instanceof Promise) return refusal;
       if (refusal !== undefined) throw refusal;
       const {

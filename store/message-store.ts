@@ -351,11 +351,6 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return this.parts.guard.measure();
   }
 
-  /** As of the last check. */
-  get diskUse(): { readonly ratio: number; readonly logDiskBytes: number } {
-    return this.parts.guard;
-  }
-
   facts(): StoreFacts {
     const { dispatch, guard, log, logStart, wasCrash, wasOwnCrash, wasOurs } = this.parts;
     return {

@@ -236,6 +236,11 @@ export class StoredMessages {
     return record === undefined || isPadding(record) ? undefined : record;
   }
 
+  /** As of the last check. */
+  get diskUse(): { readonly ratio: number; readonly logDiskBytes: number } {
+    return this.parts.guard;
+  }
+
   /** Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic. */
   findServedRecord(offset: number): Buffer | undefined {
     const record = this.findRecord(offset);

@@ -110,6 +110,16 @@ test('refused requests are charged to who has signed in, never to the user that 
     expect(changed).toEqual([expect.stringContaining('tenant="loud"')]);
   }));
 
+test('a long list of a tenant is refused before it is decoded', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const { loud } = await addTenants(cluster);
+    const request = { code: brokerRequests.LOCK_BATCH_MQ.code, body: Buffer.alloc(262_145) };
+    for (const address of [cluster.master, 'proxy:8080']) {
+      expect((await cluster.call(loud, request, address)).remark).toContain('a tenant may send');
+    }
+    expect((await cluster.call(ADMIN, request)).remark).not.toContain('a tenant may send');
+  }));
+
 test('crowded timers of a tenant move to the next seconds, and can still be recalled', () =>
   ClosedCluster.run(
     { brokers: ['tenantTimersPerSecond=10', 'recallMessageEnable=true'] },
@@ -121,6 +131,9 @@ test('crowded timers of a tenant move to the next seconds, and can still be reca
         const properties = `UNIQ_KEY\u0001key${n}\u0002TIMER_DELIVER_MS\u0001${dueMs}\u0002`;
         return cluster.call(who, sendOf(who.accessKey, 1, properties));
       };
+      // These are refused for their empty bodies, and take no place.
+      const empty = sendOf('loud', 0, `TIMER_DELIVER_MS\u0001${dueMs}\u0002`);
+      for (let n = 0; n < 3; n++) await cluster.call(loud, empty);
       const answers = await Promise.all(Array.from({ length: 25 }, (_, n) => send(loud, n)));
       await send(quiet, 99);
       const fields = { topic: 'loud', recallHandle: answers[15]?.fields['recallHandle'] ?? '' };

@@ -83,6 +83,11 @@ export interface PullParts {
   readonly zoneReads: ZoneReads;
 }
 
+/** While a pull waits for the turn of its tenant, its data may leave the memory again. */
+const LOADS_MAX = 3;
+/** A tenant pays for the time of the disk, as if it had this speed. */
+const COLD_BYTES_PER_MS = 150_000;
+
 /** The numbers of a pull request. */
 export interface PullParameters extends Asked {
   readonly connection: ServerConnection;
@@ -112,8 +117,8 @@ export class ActivePull extends HeldPull {
   /** All messages before this offset were examined and do not match. */
   #offset: number;
   #status: PullStatus = 'NO_MESSAGE_IN_QUEUE';
-  /** Whether the requested data has been read from disk in the background. */
-  #isLoaded = false;
+  /** How often its data may still be read from disk in the background. */
+  #loadsLeft = LOADS_MAX;
   /** Whether its group has read so much old data that it had to wait for the next period. */
   #hasWaited = false;
   /** A filter examines only the messages that were loaded for it. */
@@ -270,9 +275,9 @@ export class ActivePull extends HeldPull {
 
   /** Returns true if the data must first be read from disk; the pull then continues by itself. */
   #waitsForDisk(): boolean {
-    if (this.#isLoaded || read.messages === 0) return false;
+    if (this.#loadsLeft === 0 || read.messages === 0) return false;
     return this.#parts.store.readAhead(read, () => {
-      this.#isLoaded = true;
+      this.#loadsLeft = this.connection.account?.isLimited === true ? this.#loadsLeft - 1 : 0;
       this.connection.runInShare(() => {
         if (!this.isAbandoned) this.giveUp();
       });
@@ -376,6 +381,8 @@ export class ActivePull extends HeldPull {
       this.#refuse(new Failure('FlowControl', CROWDED));
       return;
     }
+    const { account } = connection;
+    if (read.isFarBehind) account?.shares.chargeLater(account, read.bytes / COLD_BYTES_PER_MS);
     const outcome = this.#outcome();
     if (messages === 0) {
       const at = connection.reserve(PULL_HEADER_BYTES_MAX);

@@ -17,8 +17,14 @@ export class SlotShares {
   readonly #config: BrokerConfig;
   readonly #tenants: OwnersPort;
   readonly #counts = new Map<string, Map<number, number>>();
+  /** The last message counts once the timer topic has grown: it may have been refused. */
+  #lastCounts: Map<number, number> | undefined;
+  #lastSlotMs = 0;
+  #lastEnd = 0;
+  readonly #queueEnd: () => number;
 
-  constructor(config: BrokerConfig, tenants: OwnersPort) {
+  constructor(config: BrokerConfig, tenants: OwnersPort, queueEnd: () => number) {
+    this.#queueEnd = queueEnd;
     this.#config = config;
     this.#tenants = tenants;
   }
@@ -27,6 +33,7 @@ export class SlotShares {
   take(topic: string, outMs: number): number {
     const { tenantTimersPerSecond, timerPrecisionMs } = this.#config;
     const isShared = this.#tenants.all.size > 1 && tenantTimersPerSecond > 0;
+    this.#countLast();
     const owner = isShared ? this.#tenants.findOwner(topic) : undefined;
     if (owner === undefined) return outMs;
     const counts = this.#counts.get(owner.name) ?? new Map<number, number>();
@@ -34,8 +41,17 @@ export class SlotShares {
     const countMax = (tenantTimersPerSecond * timerPrecisionMs) / 1000;
     let slotMs = outMs;
     while ((counts.get(slotMs) ?? 0) >= countMax) slotMs += timerPrecisionMs;
-    counts.set(slotMs, (counts.get(slotMs) ?? 0) + 1);
-    if (counts.size > SLOTS_MAX) counts.delete(counts.keys().next().value as number);
+    this.#lastCounts = counts;
+    this.#lastSlotMs = slotMs;
+    this.#lastEnd = this.#queueEnd();
     return slotMs;
+  }
+
+  #countLast(): void {
+    const counts = this.#lastCounts;
+    this.#lastCounts = undefined;
+    if (counts === undefined || this.#queueEnd() <= this.#lastEnd) return;
+    counts.set(this.#lastSlotMs, (counts.get(this.#lastSlotMs) ?? 0) + 1);
+    if (counts.size > SLOTS_MAX) counts.delete(counts.keys().next().value as number);
   }
 }

@@ -38,7 +38,8 @@ export class TimerTopic {
 
   constructor(parts: TimerTopicParts) {
     this.#parts = parts;
-    this.#shares = new SlotShares(parts.config, parts.tenants);
+    const queueEnd = () => timerTopic(parts.topics).stored.queue(0).nextOffset;
+    this.#shares = new SlotShares(parts.config, parts.tenants, queueEnd);
   }
 
   /** Throws if the message requests a time that it cannot have. */

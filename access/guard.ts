@@ -12,7 +12,7 @@ import type { KnownUser } from './roles.ts';
 import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
 import { type AccessSettings, listOf } from './settings.ts';
 import { type Stranger } from './sign-in/sign-in.ts';
-import { describeBounds, withinTenant } from './tenant-bounds.ts';
+import { describeBounds, isFreeForTenant, withinTenant } from './tenant-bounds.ts';
 
 export interface Attempt {
   /** The name of the request, and the name by which whitelists know it. */
@@ -215,9 +215,17 @@ function wrongSignature(userName: string): string {
   return `Cannot sign in as User:${shown(userName)}: check signature failed. The user is not found or is disabled, or the password, token or certificate is wrong.`;
 }
 
-function whyDenied({ userName, user, needs, remote: { host } }: Attempt): string | undefined {
+function whyDenied(attempt: Attempt): string | undefined {
+  const {
+    request,
+    userName,
+    user,
+    needs,
+    remote: { host },
+  } = attempt;
   if (user?.userType === 'Super') return undefined;
-  for (const need of needs()) {
+  const isFree = (need: Need) => user?.bounds && isFreeForTenant(user.bounds, request, need);
+  for (const need of needs().filter((one) => !isFree(one))) {
     const rule = user && findRuleOf(user, need, host);
     if (rule?.isAllowed === true) continue;
     const why =

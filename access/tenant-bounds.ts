@@ -3,7 +3,7 @@
  * prefixes, and the topics that were granted to it. Pure.
  */
 import type { PolicyEntry, TenantInfo } from '../protocol/bodies/mod.ts';
-import { isSystemGroup, isSystemTopic } from '../protocol/mod.ts';
+import { isSystemGroup, isSystemTopic, TOOLS_GROUP } from '../protocol/mod.ts';
 import { type Need, rulesOf } from './rules.ts';
 
 export type TenantBounds = Pick<TenantInfo, 'name' | 'prefixes' | 'received'>;
@@ -12,11 +12,14 @@ export const GRANT_ACTIONS = ['Pub', 'Sub', 'Get'] as const;
 
 /** Retries, dead letters and light queues belong to the tenant of the name after these marks. */
 const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
+const OF_READERS = ['PULL_MESSAGE', 'CHECK_CLIENT_CONFIG'];
+const OF_SUBSCRIBERS = ['HEART_BEAT', 'Telemetry'];
+const OF_REPLIES = /^[^%]*_REPLY_TOPIC$/;
 
 /** The part of a topic's or group's name that decides its tenant; empty if no tenant can own it. */
 export function ownedPartOf(name: string): string {
   const part = name.startsWith('%') ? name.replace(MARKS, '') : name;
-  const isShared = isSystemTopic(part) || isSystemGroup(part) || part.endsWith('_REPLY_TOPIC');
+  const isShared = isSystemTopic(part) || isSystemGroup(part) || OF_REPLIES.test(part);
   return isShared ? '' : part;
 }
 
@@ -42,6 +45,19 @@ export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need
   const granted = need.type === 'Topic' ? grantedActions(tenant, need.name) : [];
   const actions = need.actions.filter((one) => granted.includes(one));
   return actions.length === 0 ? undefined : { ...need, actions };
+}
+
+/**
+ * What the users of a tenant need no right for. Tools read in a group that nobody owns. And a client
+ * names all its subscriptions at once, so a revoked grant would otherwise end them all.
+ */
+export function isFreeForTenant(
+  { revoked }: TenantInfo,
+  request: string,
+  { name, type }: Need,
+): boolean {
+  if (type === 'Group') return name === TOOLS_GROUP && OF_READERS.includes(request);
+  return type === 'Topic' && OF_SUBSCRIBERS.includes(request) && revoked?.includes(name) === true;
 }
 
 /** Why a user of the tenant may not get this rule; undefined if it may. Throws a `Failure`. */

@@ -136,6 +136,10 @@ test('a reply leaves its tenant only along a grant, whoever has used the client 
     expect((await reply()).remark).toContain('not found');
     await it.users.putGrant(it.master, { tenant: 'bank', topic: TOPIC, actions: ['Pub'] });
     expect((await reply()).code).toBe(SUCCESS);
+    const third = await it.addTenant('third');
+    await it.users.putGrant(it.master, { tenant: 'shop', topic: 'third', actions: ['Sub'] });
+    await join(it, third);
+    expect((await reply()).remark).toContain('not found');
     const ofShop = await join(it, shop);
     await reply();
     expect([ofBank.length, ofShop.length]).toEqual([1, 1]);

@@ -1,6 +1,7 @@
 /** Tenants and their administrators. `closed-teams.test.ts` tries the requests of applications. */
 import { expect, test } from 'vitest';
 import * as groups from '../cli/admin/groups/changes.ts';
+import { resetGroup } from '../cli/admin/groups/offset-reset.ts';
 import * as topics from '../cli/admin/topics/changes.ts';
 import * as tenants from '../cli/admin/users/tenants.ts';
 import * as users from '../cli/admin/users/users.ts';
@@ -10,6 +11,7 @@ import {
   type RequestRow,
   responseCodes,
 } from '../protocol/mod.ts';
+import { pullOf, requestOf } from '../simulation/life/group-client.ts';
 import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from './fakes/closed-cluster.ts';
 import { FakeInvocation } from './fakes/invocation.ts';
 
@@ -52,6 +54,12 @@ test('a team serves itself with commands, in all broker groups', () =>
     await tenants.describe(team, { tenant: 'shop' });
     await users.check(team, { user: 'lead', action: 'Pub', resource: 'Topic:orders' });
     expect(team.printed.join('\n')).toMatch(/topics +1 +5[^]*no +it is outside of tenant shop/);
+    await resetGroup(team, 'shop%billing', { topic: 'shop%orders', to: 'first' }, agree);
+    await expect(
+      tenants.update(platform, { tenant: 'shop', prefix: ['old'] }, (what) =>
+        Promise.reject(new Error(what)),
+      ),
+    ).rejects.toThrow('Take shop% from');
     await topics.deleteTopic(team, 'shop%orders', {});
     await groups.deleteGroup(team, 'shop%billing', {});
     // A route that was left over would refuse this.
@@ -112,6 +120,28 @@ test('a revoked grant ends at once, also in a group that was down', () =>
     expect(first.remark).toContain('outside of tenant bank');
     // The rule that has lost its grant blocks no other change.
     await users.update(terminalOf(it), { user: 'bank', status: 'disable' });
+  }));
+
+test('a revoked grant ends the reads of applications and tools, but not the heartbeats', () =>
+  ClosedCluster.run({}, async (it) => {
+    const [bank, topic] = [await it.addTenant('bank'), 'orders'];
+    await it.send(ADMIN, topic);
+    const consumerDataSet = [
+      { groupName: 'bank', subscriptionDataSet: [{ topic, subString: '*' }] },
+    ];
+    const requests = [
+      requestOf('HEART_BEAT', {}, JSON.stringify({ clientID: 'one', consumerDataSet })),
+      ...['bank', 'TOOLS_CONSUMER'].map((group) =>
+        requestOf('PULL_MESSAGE', pullOf(topic, 0, group)),
+      ),
+    ];
+    const served = () =>
+      Promise.all(requests.map(async (one) => (await it.call(bank, one)).code === SUCCESS));
+    expect(await served()).toEqual([false, false, false]);
+    await it.users.putGrant(it.master, { tenant: 'bank', topic, actions: ['Sub'] });
+    expect(await served()).toEqual([true, true, true]);
+    await it.users.putGrant(it.master, { tenant: 'bank', topic, actions: [] });
+    expect(await served()).toEqual([true, false, false]);
   }));
 
 test.each([

@@ -6,6 +6,7 @@ import {
   type MessageQueue,
   type PopQueueState,
   type QueueStatus,
+  RemoteRefusal,
   type StartFrom,
   showQueue,
 } from '../../client/mod.ts';
@@ -118,8 +119,14 @@ export async function setStartOffsets(
 /** Without this setting, a broker resets only all queues, only to a time, and only with members. */
 async function requireServerSideReset(masters: Masters): Promise<void> {
   const unable = await masters.askAll(async ({ address, brokerName }) => {
-    const settings = await masters.admin.brokerConfig(address);
-    return settings.get('useServerSideResetOffset') === 'false' ? [brokerName] : [];
+    // The users of a tenant may not read them.
+    const settings = await masters.admin.brokerConfig(address).catch((error: unknown) => {
+      if (error instanceof RemoteRefusal && error.message.includes('outside of tenant')) {
+        return undefined;
+      }
+      throw error;
+    });
+    return settings?.get('useServerSideResetOffset') === 'false' ? [brokerName] : [];
   });
   const names = unable.flat().join(', ');
   if (names === '') return;

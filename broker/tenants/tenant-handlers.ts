@@ -84,7 +84,7 @@ export function tenantHandlers(
     AUTH_LIST_TENANTS: ({ command }) => {
       const own = findAdministered(command);
       const shown = [...tenants.all.values()].filter(({ name }) => (own ?? name) === name);
-      return { body: tenantList.encode(shown) };
+      return { body: tenantList.encode(shown.map(({ revoked: _revoked, ...tenant }) => tenant)) };
     },
 
     AUTH_PUT_GRANT: ({ header: { actions = '', resource, subject }, command }) =>

@@ -11,7 +11,7 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { UsersTable } from '../metadata/users-table.ts';
 
-/** The oldest deletion is dropped. A group that was down since before it brings that entry back. */
+/** Of users, and of tenants and grants. A group that has missed a dropped one brings that entry back. */
 const DELETIONS_MAX = 10_000;
 
 interface Index {
@@ -64,6 +64,25 @@ export class Tenants {
     this.#dropOldDeletions();
   }
 
+  /**
+   * The keys of the deletions above the limit. They are the oldest of the tenant that has the most, so
+   * no tenant can push out those of another.
+   */
+  findSurplus(versions: ReadonlyMap<string, number>): string[] {
+    if (versions.size <= DELETIONS_MAX) return [];
+    const counts = new Map<TenantInfo | undefined, number>();
+    const ranked = [...versions]
+      .sort((one, other) => other[1] - one[1] || (one[0] > other[0] ? -1 : 1))
+      .map(([key]) => {
+        const owner = this.findOwner(key.slice(key.indexOf(' ') + 1));
+        const rank = (counts.get(owner) ?? 0) + 1;
+        counts.set(owner, rank);
+        return { key, rank };
+      });
+    ranked.sort((one, other) => one.rank - other.rank);
+    return ranked.slice(DELETIONS_MAX).map(({ key }) => key);
+  }
+
   get #index(): Index {
     return (this.#built ??= indexOf(this.table.entries));
   }
@@ -71,8 +90,8 @@ export class Tenants {
   #dropOldDeletions(): void {
     if (this.table.entries.size <= DELETIONS_MAX) return;
     const deleted = [...this.table.entries].filter(([, one]) => !one.grant && !one.settings);
-    deleted.sort((one, other) => other[1].version - one[1].version || (one[0] < other[0] ? -1 : 1));
-    for (const [key] of deleted.slice(DELETIONS_MAX)) this.table.set(key, undefined);
+    const versions = new Map(deleted.map(([key, { version }]) => [key, version]));
+    for (const key of this.findSurplus(versions)) this.table.set(key, undefined);
   }
 }
 
@@ -83,13 +102,23 @@ export function grantKeyOf({ tenant, topic }: Omit<Grant, 'actions'>): string {
 function indexOf(entries: ReadonlyMap<string, TenantEntry>): Index {
   const sorted = [...entries].sort(([one], [other]) => (one < other ? -1 : 1));
   const tenants = sorted.flatMap(([name, { settings }]) =>
-    settings ? { ...settings, name, given: [] as Grant[], received: [] as Grant[] } : [],
+    settings
+      ? {
+          ...settings,
+          name,
+          given: [] as Grant[],
+          received: [] as Grant[],
+          revoked: [] as string[],
+        }
+      : [],
   );
   const byName = new Map(tenants.map((one) => [one.name, one]));
   const byPrefix = new Map(tenants.flatMap((one) => one.prefixes.map((prefix) => [prefix, one])));
   const lengths = [...new Set(Array.from(byPrefix.keys(), ({ length }) => length))];
   const index = { byName, byPrefix, lengths: lengths.sort((one, other) => other - one) };
-  for (const [, { grant }] of sorted) {
+  for (const [key, { grant }] of sorted) {
+    const [tenant = '', topic] = key.split(' ');
+    if (topic && !grant) byName.get(tenant)?.revoked.push(topic);
     if (grant === undefined) continue;
     byName.get(grant.tenant)?.received.push(grant);
     byName.get(findOwnerIn(index, grant.topic)?.name ?? '')?.given.push(grant);

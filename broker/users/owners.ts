@@ -50,14 +50,14 @@ export class Owners {
 
   /**
    * Of the users that have the client id to which a reply goes, the first in the sender's tenant, or
-   * else the first that can have sent it a request through a granted topic.
+   * else the only one that can have sent it a request through a granted topic.
    */
   findAddressee(sender: string, holders: readonly string[]): string | undefined {
     const tenantOf = (name: string) => this.#users.find(name)?.tenant;
     const own = tenantOf(sender);
+    const others = holders.filter((one) => this.#shareTopic(one, sender));
     return (
-      holders.find((one) => tenantOf(one) === own) ??
-      holders.find((one) => this.#shareTopic(tenantOf(one), own))
+      holders.find((one) => tenantOf(one) === own) ?? (others.length === 1 ? others[0] : undefined)
     );
   }
 
@@ -70,18 +70,18 @@ export class Owners {
     return owner?.userStatus !== 'enable' && this.#users.find(userName)?.tenant === tenant;
   }
 
-  #shareTopic(producer: string | undefined, consumer: string | undefined): boolean {
+  /** Both need a rule for the topic, because a tenant can get a grant that it has not asked for. */
+  #shareTopic(producerName: string, consumerName: string): boolean {
+    const [producer, consumer] = [this.#users.find(producerName), this.#users.find(consumerName)];
     // A user without a tenant needs no grant.
-    if (producer === undefined || consumer === undefined) return true;
-    const { tenants } = this.#users;
-    const grantedTo = (tenant: string, action: string): string[] =>
-      (tenants.all.get(tenant)?.received ?? [])
-        .filter(({ actions, topic }) => actions.includes(action) && ownedPartOf(topic) !== '')
-        .map(({ topic }) => topic);
-    const [sent, read] = [grantedTo(producer, 'Pub'), new Set(grantedTo(consumer, 'Sub'))];
-    return (
-      sent.some((topic) => read.has(topic) || tenants.findOwner(topic)?.name === consumer) ||
-      [...read].some((topic) => tenants.findOwner(topic)?.name === producer)
-    );
+    if (producer?.tenant === undefined || consumer?.tenant === undefined) return true;
+    return [producer, consumer]
+      .flatMap(({ bounds }) => bounds?.received ?? [])
+      .some(
+        ({ topic }) =>
+          ownedPartOf(topic) !== '' &&
+          isEverPermitted(producer, topicNeed(topic, ['pub'])) &&
+          isEverPermitted(consumer, topicNeed(topic, ['sub'])),
+      );
   }
 }

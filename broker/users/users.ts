@@ -33,8 +33,6 @@ import { UsersTable } from '../metadata/users-table.ts';
 import { Tenants } from '../tenants/tenants.ts';
 import { keyIdsOf, type StoredPasswords } from './stored-passwords.ts';
 
-/** The oldest deletion is dropped. A group that was down since before it brings that user back. */
-const DELETIONS_MAX = 10_000;
 /** An answer to another group ends after this. */
 const PAGE_BYTES = 256 * 1024;
 /** Precedes the key of a tenant or grant in the list of changes. No name of a user has it. */
@@ -178,11 +176,9 @@ export class Users {
     const { deletedUsers, users } = this.tables;
     deletedUsers.set(name, deleted === 0 ? undefined : deleted);
     users.set(name, user && this.passwords.encrypt(name, user, this.#stored.get(name)));
-    if (deletedUsers.entries.size <= DELETIONS_MAX) return;
-    const [oldest] = [...deletedUsers.entries].reduce((one, other) =>
-      (one[1] === other[1] ? one[0] < other[0] : one[1] < other[1]) ? one : other,
-    );
-    deletedUsers.set(oldest, undefined);
+    for (const key of this.tenants.findSurplus(deletedUsers.entries)) {
+      deletedUsers.set(key, undefined);
+    }
   }
 
   /** Returns whether the user has got the current key now. */

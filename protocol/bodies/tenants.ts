@@ -51,6 +51,8 @@ export const tenantInfo = body({
   name: text,
   prefixes: listOf(text),
   received: listOf(grant),
+  /** Only for the check of a user: the topics whose grants to it have ended. */
+  revoked: maybe(listOf(text)),
   weight: whole,
 });
 export type TenantInfo = BodyOf<typeof tenantInfo>;

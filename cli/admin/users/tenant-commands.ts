@@ -49,7 +49,8 @@ export const tenantCommands: CommandTable = {
     doc: 'change a tenant; what is left out stays',
     arguments: { tenant },
     options: settings,
-    run: async (it, given) => (await load()).update(it, given),
+    asks: true,
+    run: async (it, given, consent) => (await load()).update(it, given, consent),
   }),
   delete: command({
     doc: 'delete a tenant that has no users; its topics and groups stay',
@@ -59,7 +60,7 @@ export const tenantCommands: CommandTable = {
     run: async (it, given, consent) => (await load()).remove(it, given, consent),
   }),
   grant: command({
-    doc: 'open a topic to a tenant, whose users can then get rules for it',
+    doc: 'open a topic to a tenant, whose users can then get rules for it; replaces its earlier grant',
     arguments: { tenant, actions: argument('<actions>', 'Pub, Sub or Get, with commas'), topic },
     options: { cluster },
     run: async (it, given) => (await load()).grant(it, given),

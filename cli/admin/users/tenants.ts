@@ -65,8 +65,18 @@ export async function create(invocation: Invocation, options: TenantOptions): Pr
   invocation.note(`Created tenant ${tenant} on ${await put(invocation, options)}`);
 }
 
-export async function update(invocation: Invocation, options: TenantOptions): Promise<void> {
-  await requireTenant(invocation, options);
+export async function update(
+  invocation: Invocation,
+  options: TenantOptions,
+  consent: Consent,
+): Promise<void> {
+  const { name, prefixes } = await requireTenant(invocation, options);
+  const lost = prefixes.filter((one) => options.prefix?.every((kept) => !one.startsWith(kept)));
+  if (lost.length > 0) {
+    await consent(
+      `Take ${lost.join(', ')} from tenant ${name}, and delete the grants of these names`,
+    );
+  }
   invocation.note(`Changed tenant ${options.tenant} on ${await put(invocation, options)}`);
 }
 

@@ -59,7 +59,7 @@ export async function openCluster(
         forPerson(connections.of(personFieldOf(person, tenant)));
       const connection = connectionFor();
       const reads: Call['reads'] = {
-        read: (key, keepMs, read) => shared.read([grants, key], keepMs, read),
+        read: (key, keepMs, read) => shared.read([grants, key], keepMs, read, grants[0]?.tenant),
         forget: () => shared.forget(),
       };
       const summaries = new Summaries(person, connection, forPerson(own));

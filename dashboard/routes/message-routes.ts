@@ -50,8 +50,9 @@ export const messageRoutes: readonly Route[] = [
     run: async (call, { topic, format, ...selection }) => {
       const { contentType, header, print } = EXPORT_FORMATS[format];
       const messages = await readAll(call, topic, selection);
-      // The text is a part of the bodies that it finds.
-      auditTopics(call, 'export', [{ topic }], { ...selection, text: selection.text && '******' });
+      // These quote the bodies and properties that they find.
+      const hidden = { text: selection.text && '******', sql: selection.sql && '******' };
+      auditTopics(call, 'export', [{ topic }], { ...selection, ...hidden });
       async function* body(signal: AbortSignal): AsyncGenerator<string> {
         yield header;
         for await (const message of auditExport(call, messages)) {

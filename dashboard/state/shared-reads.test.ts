@@ -31,3 +31,14 @@ test('few reads run at a time, and too many are refused at once', () =>
     expect(most).toBe(16);
     expect(all.filter(({ status }) => status === 'rejected')).toHaveLength(84);
   }));
+
+test('the reads of one tenant leave room for others', () =>
+  simulated(1, async ({ clock }) => {
+    const reads = new SharedReads(clock);
+    const read = (tenant: string, key: number) =>
+      reads.read([tenant, key], 0, () => sleep(clock, 10).then(() => key), tenant);
+    const flood = Promise.allSettled(Array.from({ length: 300 }, (_, key) => read('shop', key)));
+    expect(await read('bank', 1)).toBe(1);
+    await flood;
+    expect(await read('shop', 2)).toBe(2);
+  }));

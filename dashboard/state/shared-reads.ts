@@ -7,12 +7,16 @@ import { ApiError } from '../api/api-error.ts';
 
 const RUNNING_MAX = 16;
 const WAITING_MAX = 200;
+/** Running and waiting reads of one tenant's people. */
+const OF_TENANT_MAX = 48;
+const BUSY = 'Too many requests wait for the brokers: try again later';
 const KEPT_MAX = 200;
 
 export class SharedReads {
   readonly #clock: Clock;
   readonly #reads = new Map<string, Promise<unknown>>();
   readonly #waiting: (() => void)[] = [];
+  readonly #ofTenants = new Map<string, number>();
   #running = 0;
 
   constructor(clock: Clock) {
@@ -20,11 +24,16 @@ export class SharedReads {
   }
 
   /** A result or error serves all callers with this key, until `keepMs` after it has come. */
-  read<T>(key: readonly unknown[], keepMs: number, read: () => Promise<T>): Promise<T> {
+  read<T>(
+    key: readonly unknown[],
+    keepMs: number,
+    read: () => Promise<T>,
+    tenant?: string,
+  ): Promise<T> {
     const id = JSON.stringify(key);
     const known = this.#reads.get(id);
     if (known !== undefined) return known as Promise<T>;
-    const result = this.#run(read);
+    const result = tenant === undefined ? this.#run(read) : this.#runFor(tenant, read);
     const forget = (): void => {
       if (this.#reads.get(id) === result) this.#reads.delete(id);
     };
@@ -42,11 +51,18 @@ export class SharedReads {
     this.#reads.clear();
   }
 
+  async #runFor<T>(tenant: string, read: () => Promise<T>): Promise<T> {
+    const count = (): number => this.#ofTenants.get(tenant) ?? 0;
+    if (count() >= OF_TENANT_MAX) throw new ApiError('Busy', BUSY);
+    this.#ofTenants.set(tenant, count() + 1);
+    return this.#run(read).finally(() => this.#ofTenants.set(tenant, count() - 1));
+  }
+
   async #run<T>(read: () => Promise<T>): Promise<T> {
     if (this.#running < RUNNING_MAX) this.#running++;
     else if (this.#waiting.length < WAITING_MAX) {
       await new Promise<void>((go) => this.#waiting.push(go));
-    } else throw new ApiError('Busy', 'Too many requests wait for the brokers: try again later');
+    } else throw new ApiError('Busy', BUSY);
     try {
       return await read();
     } finally {

@@ -20,6 +20,7 @@ export class Gate {
   /** The path below which the dashboard is served, without a last slash. */
   readonly prefix: string;
   readonly #config: DashboardConfig;
+  readonly #closings = new WeakMap<FastifyRequest['socket'], AbortController>();
   readonly #sessions: Sessions;
   readonly #publicUrl: URL | undefined;
   readonly #log: Log;
@@ -63,9 +64,17 @@ export class Gate {
     const [, encoded] = /^Basic (.+)$/i.exec(request.headers.authorization ?? '') ?? [];
     if (person !== undefined || encoded === undefined) return person;
     const [name = '', ...rest] = Buffer.from(encoded, 'base64').toString().split(':');
-    return this.#sessions.findPersonOf(
-      await this.#sessions.requirePassword(name, rest.join(':'), this.clientOf(request)),
-    );
+    return this.#sessions.findPersonOf(await this.requirePassword(request, name, rest.join(':')));
+  }
+
+  /** Rejects with an `ApiError` if the password is wrong or was not checked. */
+  requirePassword(request: FastifyRequest, name: string, password: string): Promise<Proof> {
+    const { socket } = request;
+    const closing = this.#closings.get(socket) ?? new AbortController();
+    if (!this.#closings.has(socket)) socket.once('close', () => closing.abort());
+    this.#closings.set(socket, closing);
+    if (socket.destroyed) closing.abort();
+    return this.#sessions.requirePassword(name, password, this.clientOf(request), closing.signal);
   }
 
   /** The IP address of the sender, for the audit and the limit on wrong passwords. */

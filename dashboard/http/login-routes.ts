@@ -42,7 +42,7 @@ export function addLoginRoutes(server: FastifyInstance, parts: LoginParts): void
     if (misfit !== undefined) throw new ApiError('BadRequest', `Cannot log in: ${misfit}`);
     const { name, password } = request.body as Shape<typeof loginInput>;
     const client = gate.clientOf(request);
-    const proof = await sessions.requirePassword(name, password, client);
+    const proof = await gate.requirePassword(request, name, password);
     gate.logIn(request, reply, proof);
     audit.record({
       person: name,

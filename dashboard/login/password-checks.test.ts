@@ -23,7 +23,12 @@ function open(runtime: Runtime) {
     const answer = await checks.isRight(name, password, client).catch(String);
     return [answer, clock.monotonicMs() - startMs > 5000 ? 'slow' : 'quick'].join(' ');
   };
-  return { attempt, hashes };
+  const giveUp = (password: string, afterMs: number) => {
+    const closing = new AbortController();
+    clock.after(afterMs, () => closing.abort());
+    return checks.isRight('ann', password, '192.0.2.1', closing.signal).catch(String);
+  };
+  return { attempt, giveUp, hashes };
 }
 
 test('beside a guesser at its source the right password is slow, and elsewhere it is quick', () =>
@@ -61,4 +66,15 @@ test('all requests of a script cost one hash', () =>
     const answers = await Promise.all(Array.from({ length: 50 }, () => attempt('right')));
     expect(new Set([...answers, await attempt('right')])).toEqual(new Set(['true quick']));
     expect(hashes.count).toBe(1);
+  }));
+
+test('an attempt that leaves before its turn is not checked, and keeps nobody out', () =>
+  simulated(1, async (runtime) => {
+    const { attempt, giveUp, hashes } = open(runtime);
+    for (let guess = 0; guess < 20; guess++) {
+      void giveUp(`${guess}`, 50);
+      await sleep(runtime.clock, 60);
+    }
+    void giveUp('right', 50);
+    expect([await attempt('right'), hashes.count]).toEqual(['true slow', 6]);
   }));

@@ -2,6 +2,7 @@
  * Decides when a password is checked. After a few failures, the attempts of one source at one account
  * wait for their turn, whether they are right or wrong: a quicker answer would tell a guesser which.
  * Hashes are computed one at a time. An attempt for which no queue has room is refused.
+ * One whose connection closes before its turn is neither checked nor counted.
  */
 import { createHash } from 'node:crypto';
 import { findIp } from '../../protocol/mod.ts';
@@ -26,7 +27,7 @@ export class PasswordChecks {
   readonly #forgivenMs = new Float64Array(FAILURE_COUNTERS);
   readonly #salt: Buffer;
   /** Equal attempts, such as the parallel requests of a script, count as one. */
-  readonly #pending = new Map<string, { source: string; isRight: Promise<boolean> }>();
+  readonly #pending = new Map<string, { source: string; isRight: Promise<boolean | undefined> }>();
   #lastHash: Promise<unknown> = Promise.resolve();
 
   constructor({ clock, random }: Runtime, accounts: Checked) {
@@ -36,7 +37,13 @@ export class PasswordChecks {
   }
 
   /** Rejects with an `ApiError` if too many attempts wait. */
-  async isRight(name: string, password: string, client: string): Promise<boolean> {
+  async isRight(
+    name: string,
+    password: string,
+    client: string,
+    closed?: AbortSignal,
+  ): Promise<boolean> {
+    if (closed?.aborted) throw tooMany();
     // One machine can choose any address of its IPv6 network.
     const source = findIp(client)?.toString('hex', 0, 8) ?? client;
     const pair = createHash('sha256').update(this.#salt).update(`${source} ${name}`).digest();
@@ -50,15 +57,23 @@ export class PasswordChecks {
     if (waitMs <= 0 && isKnown()) return true;
     const key = Buffer.concat([pair, digest]).toString('base64');
     const same = this.#pending.get(key);
-    if (same !== undefined) return same.isRight;
+    if (same !== undefined) {
+      return (await same.isRight) ?? this.isRight(name, password, client, closed);
+    }
     // It counts as failed until it is proved right, also if it is refused next.
     this.#forgivenMs[counter] = forgivenMs + FAILURE_MS;
     this.#requireRoom(source);
-    const isRight = this.#verifyAfter(waitMs, name, password).then(isKnown);
+    const isRight = this.#verifyAfter(waitMs, name, password, closed)
+      .then((isChecked) => {
+        const answer = isChecked ? isKnown() : undefined;
+        if (answer !== false) {
+          this.#forgivenMs[counter] = (this.#forgivenMs[counter] ?? 0) - FAILURE_MS;
+        }
+        return answer;
+      })
+      .finally(() => this.#pending.delete(key));
     this.#pending.set(key, { source, isRight });
-    if (!(await isRight.finally(() => this.#pending.delete(key)))) return false;
-    this.#forgivenMs[counter] = (this.#forgivenMs[counter] ?? 0) - FAILURE_MS;
-    return true;
+    return (await isRight) ?? Promise.reject(tooMany());
   }
 
   #requireRoom(source: string): void {
@@ -68,11 +83,19 @@ export class PasswordChecks {
     }
   }
 
-  async #verifyAfter(waitMs: number, name: string, password: string): Promise<void> {
-    if (waitMs > 0) await sleep(this.#clock, waitMs);
+  /** False if it has given up its turn. One that needs no turn has been compared already. */
+  async #verifyAfter(
+    waitMs: number,
+    name: string,
+    password: string,
+    closed?: AbortSignal,
+  ): Promise<boolean> {
+    if (waitMs > 0) await sleep(this.#clock, waitMs, closed).catch(() => undefined);
+    if (closed?.aborted) return false;
     const verify = (): Promise<void> => this.#accounts.verify(name, password);
     this.#lastHash = this.#lastHash.then(verify, verify);
     await this.#lastHash;
+    return true;
   }
 }
 

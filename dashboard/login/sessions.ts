@@ -31,8 +31,13 @@ export class Sessions {
   }
 
   /** Rejects with an `ApiError` if the password is wrong, or if too many attempts wait. */
-  async requirePassword(name: string, password: string, client: string): Promise<Proof> {
-    const isRight = await this.#checks.isRight(name, password, client);
+  async requirePassword(
+    name: string,
+    password: string,
+    client: string,
+    closed?: AbortSignal,
+  ): Promise<Proof> {
+    const isRight = await this.#checks.isRight(name, password, client, closed);
     if (isRight) return { name, passwordDigest: digestOf(password) };
     throw new ApiError('WrongPassword', 'The name or the password is wrong');
   }

@@ -171,6 +171,19 @@ test.each([
   }
 });
 
+test('wrong passwords whose connections have closed do not fill the queue', async () => {
+  using scratch = new Scratch();
+  await using _dashboard = await serve(scratch.path, {});
+  const outcomes = new Set<unknown>();
+  for (let guess = 0; guess < 12; guess++) {
+    const headers = { authorization: `Basic ${btoa(`ann:${guess}`)}`, connection: 'close' };
+    const signal = guess < 5 ? null : AbortSignal.timeout(150);
+    const answer = fetch(`http://${DASHBOARD}/api/session`, { headers, signal });
+    outcomes.add(await answer.then(({ status }) => status).catch(() => 'given up'));
+  }
+  expect([...outcomes]).toEqual([401, 'given up']);
+});
+
 test.each(['nginx', '10.0.0.0/33', '0.0.0.0/0'])('%s is refused as a proxy', (trustedProxies) => {
   using scratch = new Scratch();
   expect(() => serve(scratch.path, { trustedProxies })).toThrow('CIDR range');

@@ -37,7 +37,7 @@ const users = new Map<string, StoredUser>([
 const findUser = (name: string) => users.get(name);
 
 function checks() {
-  const { clock, log } = new Simulation(1).host('broker').boot();
+  const { clock, random, log } = new Simulation(1).host('broker').boot();
   let nowMs = 0;
   clock.monotonicMs = () => nowMs;
   const context = { clusterName: 'cluster', topicAt: () => undefined };
@@ -48,7 +48,7 @@ function checks() {
   } as AccessSettings;
   const metrics = meter(accessMetrics);
   const tables = [brokerRequests];
-  const remoting = new RemotingGuard({ clock, log, metrics, settings, tables, ...context });
+  const remoting = new RemotingGuard({ clock, random, log, metrics, settings, tables, ...context });
   const parts = { guard: remoting.guard, context, findUser };
   const fast = new Map(
     (['SEND_MESSAGE_V2', 'PULL_MESSAGE'] as const).map((name) => [

@@ -159,7 +159,7 @@ export class FastCheck {
   #mayTrySignature({ tokenSubject }: StoredUser, signIn: SignIn): boolean {
     if (signIn.userName === this.signerName) return true;
     if (tokenSubject !== undefined && this.#tokenIndex >= 0) return false;
-    return signIn.waitMsOf(this.signerName) === 0;
+    return !signIn.isSlowed(this.signerName);
   }
 
   /** The key of `user` with which the frame is signed. */

@@ -23,7 +23,7 @@ export interface Attempt {
   readonly userName: string;
   readonly user: KnownUser | undefined;
   /** Undefined if it is that user. */
-  readonly identify: () => Stranger | undefined;
+  readonly identify: (refusesStranger: () => boolean) => Stranger | undefined;
   /** Why this user may not make the request, whatever its rules say. */
   readonly forbidden?: string | undefined;
   /** Throws a `Failure` if the request is malformed. */
@@ -79,7 +79,9 @@ export class Guard {
   /** Why the request is refused; undefined if it is served. */
   check(attempt: Attempt): Failure | undefined {
     const { listedAs } = attempt;
-    const stranger = this.identifies(listedAs) ? attempt.identify() : undefined;
+    const stranger = this.identifies(listedAs)
+      ? attempt.identify(() => !this.#onlyLogs(attempt))
+      : undefined;
     if (stranger !== undefined) return this.#refuseStranger(stranger, attempt);
     if (attempt.forbidden !== undefined) {
       const reason = `User:${shown(attempt.userName)} has no permission for ${attempt.request}: ${attempt.forbidden}.`;

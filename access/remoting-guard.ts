@@ -20,6 +20,7 @@ import {
   type Disk,
   formatAddress,
   parseAddress,
+  type Random,
   SampledWarning,
 } from '../runtime/mod.ts';
 import { showAccessMetrics } from './audit.ts';
@@ -39,6 +40,7 @@ import {
 } from './sign-in/sign-in.ts';
 
 export interface RemotingGuardParts extends GuardParts, NeedContext {
+  readonly random: Random;
   readonly tables: readonly RequestTable[];
   readonly tokens?: SignInParts['tokens'];
 }
@@ -53,8 +55,6 @@ type Caller = Pick<Attempt, 'remote' | 'userName' | 'user' | 'identify'>;
 type Known = Pick<Attempt, 'request' | 'listedAs' | 'isChange'> & { readonly row: RequestRow };
 export type FindUser = (name: string) => StoredUser | undefined;
 
-/** Then the connection is closed: a client with the right password again would wait behind its old requests. */
-const SLOWED_MS_MAX = 60_000;
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
 /** Noted at the check, because the caller may be changed or deleted before its request is served. */
 const administered = new WeakMap<Command, string>();
@@ -79,7 +79,7 @@ export class RemotingGuard {
   constructor(parts: RemotingGuardParts) {
     this.guard = new Guard(parts);
     this.#context = parts;
-    this.#signInParts = { ...parts, failures: new FailedSignIns(parts.clock) };
+    this.#signInParts = { ...parts, failures: new FailedSignIns(parts.clock, parts.random) };
     const warning = new SampledWarning(
       parts,
       'Closed connections whose token or certificate expired',
@@ -152,12 +152,10 @@ export class RemotingGuard {
     };
     const wait = this.#identifies(command) ? signIn.prepare(claim) : undefined;
     if (wait !== undefined) return wait;
-    const identify = () => signIn.identify(claim);
+    const identify: Caller['identify'] = (refuses) => signIn.identify(claim, refuses);
     const refusal = this.#check(command, { remote: connection.remote, userName, user, identify });
-    if (signIn.userName !== userName) {
-      if (signIn.slowedMs > SLOWED_MS_MAX) connection.close();
-    } else if (this.signerOf(command) !== '') {
-      this.#expiry.note(connection, userName, signIn.endMs, connection);
+    if (signIn.userName === userName && this.signerOf(command) !== '') {
+      this.#expiry.note(connection, userName, signIn, connection);
       return refusal ?? whyReconnect(command, signIn);
     }
     return refusal;
@@ -226,7 +224,7 @@ function subjectOf({ fields }: Command): string | undefined {
  * options. So the requests of applications are open. Undefined if authentication is off.
  */
 export function configuredAccess(
-  parts: GuardParts & { readonly disk: Disk },
+  parts: GuardParts & { readonly disk: Disk; readonly random: Random },
   table: RequestTable,
 ): ((command: Command, connection: Closable) => Decision) | undefined {
   showAccessMetrics(parts.metrics);

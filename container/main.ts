@@ -111,7 +111,7 @@ function listen(
   };
   return RemotingServer.listen(runtime, options, {
     access: configuredAccess(
-      { clock: runtime.clock, disk, log, metrics: meter, settings: config },
+      { clock: runtime.clock, disk, log, random: runtime.random, metrics: meter, settings: config },
       containerRequests,
     ),
     dispatcher: dispatcher(runtime, containerRequests, containerHandlers(parts), {

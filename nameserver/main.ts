@@ -135,7 +135,7 @@ async function listen(
   const { clock, disk, log } = runtime;
   const server = await RemotingServer.listen(runtime, options, {
     access: configuredAccess(
-      { clock, disk, log, metrics: meter, settings: parts.config },
+      { clock, disk, log, random: runtime.random, metrics: meter, settings: parts.config },
       nameServerRequests,
     ),
     dispatcher: dispatcher(runtime, nameServerRequests, handlers, { onDone: timeRequests(meter) }),

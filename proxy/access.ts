@@ -134,6 +134,7 @@ export class ProxyAccess {
     this.#guard = new RemotingGuard({
       clock,
       log,
+      random: runtime.random,
       metrics,
       settings: config,
       tokens,
@@ -155,14 +156,17 @@ export class ProxyAccess {
     call: Call,
     bytes: number,
   ): Fields | Promise<Fields> {
-    const [clientId = '', authorization = '', time = '', token] = call.metadata;
+    const [clientId = '', authorization = '', time = '', ownToken] = call.metadata;
     const userName = AUTHORIZATION.user.exec(authorization)?.[1] ?? '';
     const signature = AUTHORIZATION.signature.exec(authorization)?.[1] ?? '';
     const listedAs = `apache.rocketmq.v2.${name}${name === 'Telemetry' ? 'Command' : 'Request'}`;
     const signIn = this.#guard.signInOf(call.connection);
     const stream = name === 'Telemetry' ? this.#streams.get(call) : undefined;
+    const findLastToken = () =>
+      stream?.signedInMs === undefined ? undefined : this.#expiry.findToken(clientId, userName);
     const decide = (user: StoredUser | undefined): Fields | Promise<void> => {
       const { guard } = this.#guard;
+      const token = findLastToken() ?? ownToken;
       const claim: Claim = {
         userName,
         user,
@@ -180,19 +184,15 @@ export class ProxyAccess {
         remote: call.remote,
         userName,
         user,
-        identify: () => signIn.identify(claim),
+        identify: (refuses) => signIn.identify(claim, refuses),
         needs: () => needsOfCalls[name](request),
         isChange: false,
       });
       if (refusal !== undefined) throw new StatusError('UNAUTHORIZED', refusal.message);
       if (!guard.verifies(listedAs)) return {};
       if (stream !== undefined) stream.signedInMs ??= nowMs;
-      this.#expiry.note(
-        clientId,
-        userName,
-        signIn.endMs,
-        WAITING_CALLS.has(name) ? call : undefined,
-      );
+      const open = WAITING_CALLS.has(name) ? call : undefined;
+      this.#expiry.note(clientId, userName, { endMs: signIn.endMs, token }, open);
       const named = this.#admit(userName, user, call.connection, call.remote);
       return name === 'ForwardMessageToDeadLetterQueue' ? this.#handBack(named, listedAs) : named;
     };

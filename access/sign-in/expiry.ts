@@ -12,8 +12,12 @@ interface Ending<Open> {
   end(open: Open, userName: string): void;
 }
 
-interface Entry<Open> {
+interface Proof {
   endMs: number;
+  token?: string | undefined;
+}
+
+interface Entry<Open> extends Proof {
   readonly open: Set<Open>;
 }
 
@@ -29,7 +33,7 @@ export class Expiry<Client, Open> {
   }
 
   /** Call it for each request that has signed in. `endMs` is infinite for a password. */
-  note(client: Client, userName: string, endMs: number, open?: Open): void {
+  note(client: Client, userName: string, { endMs, token }: Proof, open?: Open): void {
     let entry = this.#clients.get(client)?.get(userName);
     if (entry === undefined) {
       if (open === undefined || endMs === Number.POSITIVE_INFINITY) return;
@@ -39,8 +43,14 @@ export class Expiry<Client, Open> {
       this.#watch(endMs);
     }
     entry.endMs = Math.max(entry.endMs, endMs);
+    entry.token = token;
     if (open !== undefined) entry.open.add(open);
     if (endMs === Number.POSITIVE_INFINITY) this.#clients.get(client)?.delete(userName);
+  }
+
+  /** The last one with which a client that has something open has signed in. */
+  findToken(client: Client, userName: string): string | undefined {
+    return this.#clients.get(client)?.get(userName)?.token;
   }
 
   #watch(endMs: number): void {

@@ -3,9 +3,9 @@ import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { FailedSignIns } from './failed-sign-ins.ts';
 
-test('made-up names clear no debt; time does, and so do very many other addresses', () =>
-  simulated(1, async ({ clock }) => {
-    const failures = new FailedSignIns(clock);
+test('other names and addresses neither clear a debt nor add to it; time clears it', () =>
+  simulated(1, async ({ clock, random }) => {
+    const failures = new FailedSignIns(clock, random);
     const repeat = (
       times: number,
       host = (_index: number) => 'a',
@@ -16,9 +16,12 @@ test('made-up names clear no debt; time does, and so do very many other addresse
     };
     expect(repeat(10)).toEqual([0, 0]);
     expect(repeat(5)).toEqual([500, 0]);
-    expect(repeat(500, undefined, String)).toEqual([500, 2000]);
+    expect(repeat(500, undefined, String)).toEqual([500, 0]);
+    expect(repeat(500, undefined, () => 'x'.repeat(200))).toEqual([500, 0]);
+    failures.add('a', 'shop')();
+    expect(repeat(0)).toEqual([500, 0]);
     await sleep(clock, 10_000);
     expect(repeat(0)).toEqual([0, 0]);
-    expect(repeat(500)).toEqual([2000, 0]);
-    expect(repeat(4096, String)).toEqual([0, 0]);
+    expect(repeat(500)).toEqual([1000, 0]);
+    expect(repeat(4096, String)).toEqual([1000, 0]);
   }));

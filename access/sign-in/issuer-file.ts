@@ -87,7 +87,7 @@ function membersOf(value: unknown): Readonly<Record<string, unknown>> {
 
 function parseJson(text: string, source: string): unknown {
   try {
-    return JSON.parse(text);
+    return JSON.parse(text.replace(/^\uFEFF/, ''));
   } catch {
     return refuse(source, 'JSON');
   }

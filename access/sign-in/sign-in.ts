@@ -13,7 +13,7 @@ import {
   sleep,
   type TlsPeer,
 } from '../../runtime/mod.ts';
-import type { FailedSignIns } from './failed-sign-ins.ts';
+import { FAILURE_MS, type FailedSignIns } from './failed-sign-ins.ts';
 import { passwordsOf } from './passwords.ts';
 import { type CheckedToken, TOKEN_LENGTH_MAX, type Tokens } from './tokens.ts';
 
@@ -25,7 +25,6 @@ export interface Peer {
 export interface SignInParts {
   readonly clock: Clock;
   readonly failures: FailedSignIns;
-  readonly settings: { readonly accessLogOnly: boolean };
   readonly tokens?: Tokens | undefined;
 }
 
@@ -51,6 +50,11 @@ export interface Stranger {
 const EARLY_MS = 60_000;
 const SHOWN_MAX = 256;
 const WRONG: Stranger = { reason: 'The signature is wrong.' };
+const UNCHECKED: Stranger = {
+  reason:
+    'Cannot sign in now: check signature failed too often on this connection. Try again in a second.',
+  isTold: true,
+};
 const NO_TLS: Stranger = {
   reason: 'Cannot sign in with a token: expected a connection with TLS, or tokensWithoutTls=true.',
   isTold: true,
@@ -62,16 +66,17 @@ export class SignIn {
   userName: string | undefined;
   /** When the proof of that request expires; infinite for a password. */
   endMs = Number.POSITIVE_INFINITY;
-  /** For how long it has waited since a request last needed no wait. */
-  slowedMs = 0;
   readonly #parts: SignInParts;
   /** Set if that proof was the certificate, or else the token in `#tokenBytes`. */
   #proved: StoredUser | undefined;
   #isByToken = false;
   #token: CheckedToken | undefined;
   #tokenBytes: Buffer | undefined;
-  /** The user for which it has waited. Good for one check. */
-  #waitedFor: string | undefined;
+  /** A wait that has ended. Good for one check, which counts as failed from the start of the wait. */
+  #waited: { userName: string; waitMs: number; takeBack: () => void } | undefined;
+  /** After a slowed failure, requests are refused instead of slowed, so that they do not pile up. */
+  #refusesUntilMs = 0;
+  #isUnchecked = false;
   /** One that begins shortly before its certificate expires has no later certificate. */
   #mayRenew: boolean;
 
@@ -81,33 +86,35 @@ export class SignIn {
     this.#mayRenew = !this.#isCertificateEnding();
   }
 
-  /** For how long a request of this user must not be checked. */
-  waitMsOf(userName: string): number {
-    if (userName === this.userName || userName === this.#waitedFor || userName === '') return 0;
-    return this.#parts.failures.waitMsOf(this.peer.remote.host, userName);
+  /** Whether a request of this user must wait for its check, or has done so. */
+  isSlowed(userName: string): boolean {
+    return this.#waited?.userName === userName || this.#waitMsOf(userName) > 0;
   }
 
   prepare(claim: Claim): Promise<void> | undefined {
     const { userName } = claim;
-    const waitMs = this.waitMsOf(userName);
+    const { clock, failures } = this.#parts;
+    const waitMs = this.#waited?.userName === userName ? 0 : this.#waitMsOf(userName);
+    this.#isUnchecked = waitMs > 0 && clock.monotonicMs() < this.#refusesUntilMs;
+    if (this.#isUnchecked) return undefined;
     if (waitMs === 0) return this.#prepareToken(claim);
-    this.slowedMs += waitMs;
-    return sleep(this.#parts.clock, waitMs).then(() => void (this.#waitedFor = userName));
+    const takeBack = failures.add(this.peer.remote.host, userName);
+    return sleep(clock, waitMs).then(() => void (this.#waited = { userName, waitMs, takeBack }));
   }
 
-  /** Undefined if the request is from its user. */
-  identify(claim: Claim): Stranger | undefined {
+  /** Undefined if the request is from its user. A failure counts only if it is refused. */
+  identify(claim: Claim, refusesStranger: () => boolean): Stranger | undefined {
     const { userName, user } = claim;
     if (userName === '') return whyNotEnabled(userName, user);
-    if (this.#waitedFor === undefined) this.slowedMs = 0;
-    this.#proved = this.#waitedFor = undefined;
+    if (this.#isUnchecked) return UNCHECKED;
+    this.#proved = undefined;
     const stranger = whyNotEnabled(userName, user) ?? this.#prove(claim, user as StoredUser);
     this.userName = stranger === undefined ? userName : undefined;
+    this.#endWait(userName);
     if (stranger === undefined) return undefined;
-    const { failures, settings } = this.#parts;
     // A client whose token has expired must go on at once when it has the next one.
     const mayBeGuess = stranger.isTold !== true || passwordsOf(user).length > 0;
-    if (mayBeGuess && !settings.accessLogOnly) failures.add(this.peer.remote.host, userName);
+    if (mayBeGuess && refusesStranger()) this.#parts.failures.add(this.peer.remote.host, userName);
     return claim.token && this.#lacksTls ? NO_TLS : stranger;
   }
 
@@ -130,6 +137,20 @@ export class SignIn {
     if (!isByCertificate || !this.#mayRenew || !this.#isCertificateEnding()) return false;
     this.#mayRenew = false;
     return true;
+  }
+
+  #waitMsOf(userName: string): number {
+    if (userName === this.userName || userName === '') return 0;
+    return this.#parts.failures.waitMsOf(this.peer.remote.host, userName);
+  }
+
+  #endWait(userName: string): void {
+    if (this.#waited?.userName !== userName) return;
+    const { takeBack, waitMs } = this.#waited;
+    this.#waited = undefined;
+    takeBack();
+    if (this.userName === userName) return;
+    this.#refusesUntilMs = this.#parts.clock.monotonicMs() + Math.max(waitMs, FAILURE_MS);
   }
 
   #isCertificateEnding(): boolean {
@@ -203,7 +224,7 @@ export class SignIn {
         reason: `Expected a token for ${subject}, is for ${outcome.subject.slice(0, SHOWN_MAX)}.`,
       };
     }
-    if (atMs < outcome.startMs - EARLY_MS) {
+    if (this.#parts.clock.wallMs() < outcome.startMs - EARLY_MS) {
       return { reason: 'Cannot sign in: the token is not valid yet.', isTold: true };
     }
     return atMs < outcome.endMs ? outcome.endMs : expired('token', atMs - outcome.endMs);

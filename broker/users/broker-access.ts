@@ -62,9 +62,10 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
     popsOldRetryTopics: () =>
       !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1,
   };
+  const { random } = parts.plain;
   const tables = [brokerRequests, dledgerRequests];
   const guardWith = (settings: BrokerConfig, tokens?: Tokens) =>
-    new RemotingGuard({ clock, log, metrics, settings, tables, tokens, ...context });
+    new RemotingGuard({ clock, random, log, metrics, settings, tables, tokens, ...context });
   if (!config.authenticationEnabled) {
     return behindProxy(guardWith({ ...config, authorizationEnabled: true }), users);
   }

@@ -2,8 +2,7 @@
  * Requests that wait for their user, for the check of their token, or after failed sign-ins. Those of
  * one user on one connection are checked one after another, in their order.
  *
- * Bounds: when a slowed request fails, all that wait behind it are refused unchecked, so none waits
- * for long. Slowed requests may take `bytesMax`, and so may all others.
+ * Bounds: Slowed requests may take `bytesMax`, and so may all others.
  */
 import type { SignIn } from '../../access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
@@ -23,7 +22,6 @@ interface Check<T> {
 interface Line {
   last: Promise<unknown>;
   count: number;
-  hasFailed: boolean;
 }
 
 /** The memory of a request without its body, estimated. */
@@ -42,7 +40,7 @@ export class WaitingChecks {
   run<T>(check: Check<T>): T | Promise<T> {
     const { signIn, userName, user } = check;
     const isBehind = this.#lines.get(signIn)?.has(userName) === true;
-    const mustWait = isBehind || user instanceof Promise || signIn.waitMsOf(userName) > 0;
+    const mustWait = isBehind || user instanceof Promise || signIn.isSlowed(userName);
     const outcome = mustWait ? Promise.resolve(user) : check.decide(user);
     if (!(outcome instanceof Promise)) return outcome;
     // Its turn reports the error.
@@ -53,12 +51,12 @@ export class WaitingChecks {
   #enqueue<T>(check: Check<T>, first: Promise<unknown>): Promise<T> {
     const { signIn, userName } = check;
     const lines = this.#lines.get(signIn) ?? new Map<string, Line>();
-    const kind = signIn.waitMsOf(userName) > 0 ? 'slowed' : 'others';
+    const kind = signIn.isSlowed(userName) ? 'slowed' : 'others';
     const bytes = check.bytes + REQUEST_BYTES;
     // One small request of each connection always has room, or a guesser could lock others out.
     const isModest = lines.size === 0 && check.bytes <= REQUEST_BYTES;
     if (this.#bytes[kind] > this.#bytesMax && !isModest) refuse('too many wait to sign in');
-    const line = lines.get(userName) ?? { last: Promise.resolve(), count: 0, hasFailed: false };
+    const line = lines.get(userName) ?? { last: Promise.resolve(), count: 0 };
     this.#lines.set(signIn, lines.set(userName, line));
     this.#bytes[kind] += bytes;
     line.count++;
@@ -66,27 +64,19 @@ export class WaitingChecks {
       this.#bytes[kind] -= bytes;
       if (--line.count === 0) lines.delete(userName);
     };
-    const decided = line.last.then(() => takeTurn(check, first, line));
+    const decided = line.last.then(() => takeTurn(check, first));
     line.last = decided.then(leave, leave);
     return decided;
   }
 }
 
-async function takeTurn<T>(check: Check<T>, first: Promise<unknown>, line: Line): Promise<T> {
-  const { signIn, userName } = check;
-  if (line.hasFailed) refuse('too many sign-ins of this user have failed on this connection');
+async function takeTurn<T>(check: Check<T>, first: Promise<unknown>): Promise<T> {
   await first;
   const user = await check.user;
-  const isSlowed = signIn.waitMsOf(userName) > 0;
-  try {
-    for (;;) {
-      const outcome = check.decide(user);
-      if (!(outcome instanceof Promise)) return outcome;
-      await outcome;
-    }
-  } catch (error) {
-    line.hasFailed = isSlowed && signIn.userName !== userName;
-    throw error;
+  for (;;) {
+    const outcome = check.decide(user);
+    if (!(outcome instanceof Promise)) return outcome;
+    await outcome;
   }
 }
 

@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
 import { ADMIN, NAME_SERVER } from '../fakes/closed-cluster.ts';
-import { World } from './world.ts';
+import { TOKENS, WAYS, World } from './world.ts';
 
 const SECONDS = 6;
+const CHECKED = 'Cannot sign in as User';
+const GUESS = { ...ADMIN, secretKey: 'guess' };
 
-test('guesses are slowed on every way in, and the right password waits two seconds at most', () =>
+test('guesses are slowed on every way in, and the right password waits a second at most', () =>
   World.run([], [], async (it) => {
     const { cluster } = it;
     const elsewhere = cluster.simulation.host('elsewhere').boot();
@@ -26,7 +28,8 @@ test('guesses are slowed on every way in, and the right password waits two secon
         const guess = async (send: typeof signedIn): Promise<void> => {
           while (it.nowMs < endMs) {
             const { said } = await send();
-            if (said.includes('check signature failed') && it.nowMs < endMs) checked++;
+            if (said.includes(CHECKED) && it.nowMs < endMs) checked++;
+            else await cluster.sleep(300);
           }
         };
         const guessing = Array.from({ length: connections }, async () => {
@@ -38,22 +41,53 @@ test('guesses are slowed on every way in, and the right password waits two secon
         expect(await waitOf(await it.connect(way, who, elsewhere))).toBe(0);
         expect(await waitOf(await it.connect(way, ADMIN))).toBe(0);
         // A right guess must not be faster than a wrong one.
-        expect(await waitOf(await it.connect(way, who))).toBe(connections === 1 ? 0 : 2);
+        expect(await waitOf(await it.connect(way, who))).toBe(connections === 1 ? 0 : 1);
         await Promise.all(guessing);
         expect(checked).toBeGreaterThan(10);
-        expect(checked).toBeLessThan(12 + connections + SECONDS * Math.max(10, connections / 2));
+        expect(checked).toBeLessThan(12 + connections + SECONDS * Math.max(10, connections));
       }
     }
   }));
 
-test('a name server slows guesses too, and closes a connection that has failed for a minute', () =>
-  World.run([], [], async ({ cluster }) => {
-    const guess = () => cluster.call({ ...ADMIN, secretKey: 'guess' }, { code: 319 }, NAME_SERVER);
-    const startMs = cluster.plain.clock.monotonicMs();
-    let count = 0;
-    while (count < 1000 && (await Promise.all([guess(), guess(), guess()]).catch(() => false))) {
-      count += 3;
+test('the right password or token does not wait behind the old requests of its connection', () =>
+  World.run([], TOKENS, async (it) => {
+    for (const way of WAYS) {
+      await it.addUser(way, { tokenSubject: `corp:${way}` });
+      for (const right of [{ secretKey: `${way}-password` }, it.withToken(way, 900_000)]) {
+        const who = it.withToken(way, -2000);
+        const send = await it.connect(way, who);
+        const old = Array.from({ length: 80 }, send);
+        await it.cluster.sleep(500);
+        Object.assign(who, right);
+        const startMs = it.nowMs;
+        expect((await send()).said).toBe('OK');
+        expect(it.nowMs - startMs).toBeLessThan(200);
+        for (const { said } of await Promise.all(old)) expect(said).toContain('Cannot sign in');
+      }
     }
-    expect(count).toBeLessThan(700);
-    expect(cluster.plain.clock.monotonicMs() - startMs).toBeGreaterThan(60_000);
   }));
+
+test('attempts that wait together are checked one after another, up to the longest wait', () =>
+  World.run([], [], async (it) => {
+    let checked = 0;
+    const guess = () => it.sendOnce('master', GUESS).then(() => checked++);
+    const all = Array.from({ length: 60 }, guess);
+    await it.cluster.sleep(800);
+    expect(checked).toBeLessThan(21);
+    await Promise.all(all);
+  }));
+
+test('name servers slow guesses too; a cluster that only logs counts what it refuses', async () => {
+  const countChecked = async ({ cluster }: World, code: number, address: string) => {
+    const guess = () => cluster.call(GUESS, { code, fields: { username: 'nobody' } }, address);
+    const answers = await Promise.all(Array.from({ length: 50 }, guess));
+    return answers.filter(({ remark }) => remark?.includes(CHECKED)).length;
+  };
+  await World.run([], [], async (it) => {
+    expect(await countChecked(it, 319, NAME_SERVER)).toBe(12);
+  });
+  await World.run(['accessLogOnly=true'], [], async (it) => {
+    for (let count = 0; count < 20; count++) expect(await it.sendOnce('master', GUESS)).toBe('OK');
+    expect(await countChecked(it, 3003, it.cluster.master)).toBe(12);
+  });
+});

@@ -22,7 +22,8 @@ async function start(more: object) {
     page: { issuer: ENTRY.issuer, jwks_uri: 'https://server/keys' },
   };
   const keys = () => JSON.stringify({ keys: issuer.keys });
-  simulation.mounted.set('/issuers', () => JSON.stringify([{ ...ENTRY, ...more }]));
+  // Some editors begin a file with a byte order mark.
+  simulation.mounted.set('/issuers', () => `\uFEFF${JSON.stringify([{ ...ENTRY, ...more }])}`);
   simulation.mounted.set('/ca', () => authority).set('/keys', () => (site.isUp ? keys() : '{'));
   const { network } = simulation.host('server').boot();
   const listening = network.listen({ host: '0.0.0.0', port: 443 }, (connection) => {

@@ -220,3 +220,25 @@ test('an old gRPC signature is refused, but a stream outlives its signature', ()
     await it.cluster.sleep(100);
     expect(stream.responses.map(codeOf)).toEqual(['OK', 'OK']);
   }));
+
+test('a stream outlives the key of its first token only if its client has shown a later one', () =>
+  World.run([], TOKENS, async (it) => {
+    const { cluster, issuer } = it;
+    await it.addUser('shop', SHOP);
+    const first = it.withToken('shop', 900_000);
+    const renewed = await it.grpc(first);
+    const streams = [renewed, await it.grpc(first)].map((one) => one.open('Telemetry', SETTINGS));
+    await cluster.sleep(100);
+    issuer.addKey();
+    issuer.keys.pop();
+    await cluster.sleep(6000);
+    const securityToken = issuer.token('shop', it.nowMs + 90_000, { nbf: it.nowMs / 1000 + 58 });
+    renewed.metadata = metadataOf({ ...first, securityToken }, it.nowMs);
+    await renewed.call('Heartbeat', { clientType: 1 });
+    for (const stream of streams) stream.write(SETTINGS);
+    renewed.metadata = metadataOf(first, it.nowMs);
+    streams.push(renewed.open('Telemetry', SETTINGS));
+    await cluster.sleep(100);
+    const answers = streams.map(({ responses }) => responses.map(codeOf).join());
+    expect(answers).toEqual(['OK,OK', 'OK,UNAUTHORIZED', 'UNAUTHORIZED']);
+  }));

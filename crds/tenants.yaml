@@ -158,7 +158,7 @@ spec:
                     storedBytes:
                       type: string
                       description: Size of its stored messages, such as 100Gi.
-                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                     sendMessages:
                       type: integer
@@ -168,7 +168,7 @@ spec:
                     sendBytes:
                       type: string
                       description: Bytes of bodies that may be sent in a second, such as 10Mi.
-                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                     receiveMessages:
                       type: integer
@@ -178,7 +178,7 @@ spec:
                     receiveBytes:
                       type: string
                       description: Bytes of messages that may be received in a second.
-                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                 weight:
                   type: integer

@@ -9678,7 +9678,7 @@ spec:
                   maxLength: 253
                 tenant:
                   type: string
-                  description: The tenant that it has joined.
+                  description: Its tenant, also while the user cannot join it.
                   maxLength: 253
                 secretName:
                   type: string
@@ -9878,7 +9878,7 @@ spec:
                     storedBytes:
                       type: string
                       description: Size of its stored messages, such as 100Gi.
-                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                     sendMessages:
                       type: integer
@@ -9888,7 +9888,7 @@ spec:
                     sendBytes:
                       type: string
                       description: Bytes of bodies that may be sent in a second, such as 10Mi.
-                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                     receiveMessages:
                       type: integer
@@ -9898,7 +9898,7 @@ spec:
                     receiveBytes:
                       type: string
                       description: Bytes of messages that may be received in a second.
-                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                 weight:
                   type: integer

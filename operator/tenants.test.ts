@@ -8,7 +8,7 @@ import {
 } from '../test/tenants/team-objects.ts';
 import { TenantWorld } from '../test/tenants/tenant-world.ts';
 import { consumerGroupReconciler } from './consumergroup/reconciler.ts';
-import { KubeError, keyText, resources } from './kube/mod.ts';
+import { KubeError, type KubeObject, keyText, resources } from './kube/mod.ts';
 import { tenantReconciler } from './tenant/reconciler.ts';
 import { topicReconciler } from './topic/reconciler.ts';
 import { userReconciler } from './user/reconciler.ts';
@@ -25,6 +25,7 @@ const saidOf = (world: TenantWorld, { kind, metadata }: TeamObject) =>
 const reasonsOf = (world: TenantWorld, objects: readonly TeamObject[]) =>
   [...new Set(objects.map((one) => saidOf(world, one).split(':')[0]))].join();
 const OF_RED = TEAMS.filter(({ metadata }) => metadata.namespace === 'red');
+const DATA_OF_RED = OF_RED.filter(({ kind }) => kind !== 'User');
 const RED = teamObject('Tenant', 'shop/red', { namespaces: ['red'] });
 
 const withTeams = (body: (world: TenantWorld) => Promise<void>) =>
@@ -199,6 +200,12 @@ const WITHOUT_TENANT: readonly [string, (world: TenantWorld) => unknown, string,
     true,
   ],
   [
+    'is invalid',
+    (world) => world.put('Tenant', 'shop/red', { limits: { storedBytes: '100m' } }),
+    'TenantNotReady',
+    true,
+  ],
+  [
     'is unknown to brokers that are too old',
     (world) =>
       world.replaceCalls({
@@ -224,22 +231,22 @@ test.each(WITHOUT_TENANT)(
       expect(await world.sends('red/app', 'red%orders')).toBe(false);
       await world.delete(...OF_RED);
       expect(OF_RED.filter(({ kind, metadata }) => world.find(kind, keyText(metadata)))).toEqual(
-        [],
+        reasons === 'TenantNotReady' ? DATA_OF_RED : [],
       );
       expect(await world.stored()).toMatchObject({ topics, groups });
       expect(await world.access.findUser(world.cluster.master, 'red%app')).toBe('none');
     }),
 );
 
-test('nothing is deleted while no broker tells the tenants, and users work again with their Tenant', () =>
+test('no data is deleted while no broker tells the tenants, and users work again with their Tenant', () =>
   withTeams(async (world) => {
     await world.delete(RED);
     await world.apply(RED);
     expect(await world.sends('red/app', 'red%orders')).toBe(true);
     const stored = await world.stored();
     world.replaceCalls({ tenants: () => Promise.resolve(undefined) });
-    await world.delete(...OF_RED);
-    expect([await world.stored(), reasonsOf(world, OF_RED)]).toEqual([stored, 'Deleting']);
+    await world.delete(...DATA_OF_RED);
+    expect([await world.stored(), reasonsOf(world, DATA_OF_RED)]).toEqual([stored, 'Deleting']);
   }));
 
 test('a Tenant needs auth, free prefixes and the namespace of its cluster', () =>
@@ -345,13 +352,18 @@ test('the steps of the guide move a cluster into tenants and back, and no send i
     expect([reasonsOf(world, objects), (await world.stored()).tenants]).toEqual(['Synced', []]);
   }));
 
-test('a User with a subject has a password only while it asks for one', () =>
+test('a User with a subject has a password only while it asks for one, or the cluster refuses the subject', () =>
   withTeams(async (world) => {
     const { master } = world.cluster;
     await world.put('User', 'red/app', { serviceAccountName: 'web', password: { enabled: true } });
     expect(world.said('User', 'red/app')).toMatch(/^SignInDisabled.*auth.serviceAccounts/);
     expect(await world.sends('red/app', 'red%orders')).toBe(true);
     await world.put('User', 'red/app', { password: {} });
+    expect(await world.sends('red/app', 'red%orders')).toBe(true);
+    const auth = { enabled: true, serviceAccounts: { enabled: true } };
+    const cluster = world.kube.find(resources.rocketMQClusters, 'it') as KubeObject;
+    world.kube.put({ ...cluster, spec: { ...(cluster.spec as object), auth } });
+    await world.apply();
     expect(await world.sends('red/app', 'red%orders')).toBe(false);
     const oidc = { issuer: 'kubernetes', subject: 'system:serviceaccount:blue:web' };
     await world.put('User', 'red/other', { userName: 'red%other', oidc });

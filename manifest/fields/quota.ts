@@ -7,11 +7,22 @@ import { integer, quantity } from '../schema/scalars.ts';
 const count = (description: string) => Type.Optional(integer(1, 1_000_000_000, { description }));
 const size = (description: string) => Type.Optional(quantity({ description }));
 
-const rates = () => ({
+/** Without the suffix m, which means thousandths: 100m would be one byte. */
+const wholeSize = (description: string) =>
+  Type.Optional(
+    Type.String({
+      pattern: '^[0-9]+(\\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$',
+      expected: 'a size such as 100Mi or 20Gi',
+      maxLength: 32,
+      description,
+    }),
+  );
+
+const rates = (bytes = size) => ({
   sendMessages: count('Messages that may be sent in a second.'),
-  sendBytes: size('Bytes of bodies that may be sent in a second, such as 10Mi.'),
+  sendBytes: bytes('Bytes of bodies that may be sent in a second, such as 10Mi.'),
   receiveMessages: count('Messages that may be received in a second.'),
-  receiveBytes: size('Bytes of messages that may be received in a second.'),
+  receiveBytes: bytes('Bytes of messages that may be received in a second.'),
 });
 
 export const topicQuota = () =>
@@ -39,8 +50,8 @@ export const tenantLimits = () =>
         connections: count('Connections of its users, to each broker and each proxy.'),
         locks: count('Locks of queues, on each broker group.'),
         timers: count('Messages that wait for their time.'),
-        storedBytes: size('Size of its stored messages, such as 100Gi.'),
-        ...rates(),
+        storedBytes: wholeSize('Size of its stored messages, such as 100Gi.'),
+        ...rates(wholeSize),
       },
       { description: 'What it may use of the whole cluster.' },
     ),

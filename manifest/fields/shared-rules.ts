@@ -84,13 +84,15 @@ export const NO_TOKENS: UnimplementedField = {
   remedy: 'leave it out',
 };
 
+export const ISSUER_KEYS: UnimplementedField = {
+  path: 'spec.auth.issuersSecretName',
+  reason: 'only the operator hands out the keys of token issuers',
+  remedy: 'set `tokenIssuersPath` in `config` of brokers and proxies instead',
+  onlyIn: 'operator',
+};
+
 export const unimplementedInEveryRole: readonly UnimplementedField[] = [
-  {
-    path: 'spec.auth.issuersSecretName',
-    reason: 'only the operator hands out the keys of `auth.issuers` and `auth.serviceAccounts`',
-    remedy: 'set `tokenIssuersPath` in `config` of brokers and proxies instead',
-    onlyIn: 'operator',
-  },
+  ISSUER_KEYS,
   {
     path: 'spec.tls.issuer.issuerRef',
     reason: 'only a RocketMQCluster asks cert-manager for a certificate',

@@ -3,6 +3,7 @@
  * NameServer, a Controller, BrokerSets and a Proxy from it. It passes on only what its user wrote:
  * other fields get their defaults on the component, where an autoscaler or a person may set them.
  */
+
 import Type, { type Static } from 'typebox';
 import { clusterAuthBlock, clusterNetworkPolicyBlock, monitoringBlock } from '../fields/access.ts';
 import { backupBlock, bucketRules, clusterRestoreBlock } from '../fields/backup.ts';
@@ -11,6 +12,7 @@ import { encryptionBlock } from '../fields/encryption.ts';
 import { clusterExternalBlock, externalRules } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
+import { ISSUER_KEYS } from '../fields/shared-rules.ts';
 import { KUBERNETES_ISSUER } from '../fields/sign-in.ts';
 import { clusterTlsBlock } from '../fields/tls.ts';
 import { block, template, templateFields } from '../schema/block.ts';
@@ -164,6 +166,8 @@ export const clusterUnimplemented: readonly UnimplementedField[] = [
     works: [undefined, false],
     onlyIn: 'operator',
   },
+  { ...ISSUER_KEYS, path: 'spec.auth.serviceAccounts.enabled', works: [undefined, false] },
+  { ...ISSUER_KEYS, path: 'spec.auth.issuers', works: [undefined, []] },
   {
     path: 'spec.allowedNamespaces',
     reason: 'only the operator manages topics and groups',

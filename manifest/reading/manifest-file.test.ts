@@ -221,6 +221,15 @@ describe('what `gantry up` cannot do', () => {
     `);
   });
 
+  test.each([
+    ['serviceAccounts', '{ enabled: true }'],
+    ['issuers', '[{ name: corp, url: "https://login.example.com", audience: mq }]'],
+  ])('names auth.%s, and not the field that follows from it', (field, value) => {
+    const text = cluster(`  brokerSets: [{ name: a, replicas: 1 }]
+  auth: { enabled: true, ${field}: ${value} }`);
+    expect(problemsIn(text)).toEqual([expect.stringMatching(`spec.auth.${field}[.:].*gantry up`)]);
+  });
+
   test('is accepted where it says what holds anyway', () => {
     const text = cluster(`  brokerSets: [{ name: a, replicas: 1, drain: { policy: Automatic } }]
   tls: { mode: Disabled }

@@ -3,7 +3,10 @@
  * is checked again, because the installed CRD may be older than the operator. Fields that the API
  * server sets are ignored.
  */
+
+import { ISSUER_KEYS } from '../fields/shared-rules.ts';
 import { childrenOf } from '../kinds/cluster-children.ts';
+import { issuerNames } from '../kinds/cluster-security.ts';
 import { type KindName, kinds, type Read } from '../kinds/kinds.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import { isTooDeep, LEVELS_MAX } from '../schema/depth.ts';
@@ -77,14 +80,18 @@ export function readKind<Name extends KindName>(
 
 /** Problems of the components, each with its path in the RocketMQCluster. */
 function problemsOfChildren(cluster: RocketMQCluster, runner: Runner): Problem[] {
+  // The cluster refuses the fields from which this one follows.
+  const derived = runner !== 'operator' && issuerNames(cluster).length > 0 && ISSUER_KEYS.path;
   return childrenOf(cluster).flatMap(({ kind, manifest, placeOf }) => {
     const read = readKind(kind, manifest, runner);
     if ('manifest' in read) return [];
-    return read.problems.map((problem) => {
-      const { path } = problem;
-      const field = path === 'kind' ? '' : /^spec\.?(.*)$/.exec(path)?.[1];
-      return { ...problem, path: field === undefined ? 'metadata.name' : placeOf(field) };
-    });
+    return read.problems
+      .filter(({ path }) => path !== derived)
+      .map((problem) => {
+        const { path } = problem;
+        const field = path === 'kind' ? '' : /^spec\.?(.*)$/.exec(path)?.[1];
+        return { ...problem, path: field === undefined ? 'metadata.name' : placeOf(field) };
+      });
   });
 }
 

@@ -75,7 +75,7 @@ export type ConsumerGroupStatus = Static<typeof consumerGroupStatus>;
 export const userStatus = block({
   ...entityFields,
   userName: text('The access key of its clients.'),
-  tenant: text('The tenant that it has joined.'),
+  tenant: text('Its tenant, also while the user cannot join it.'),
   secretName: text('The Secret with its password.'),
   configMapName: text('Without a password: the ConfigMap with all that its clients need.'),
   rotation: rotation('Its password is being replaced.'),

@@ -57,7 +57,7 @@ export const annotations = {
   managed: {
     name: 'gantrymq.io/managed',
     by: 'person',
-    doc: '`"false"` on a Topic, ConsumerGroup, User or Tenant: the brokers are left as they are.',
+    doc: '`"false"` on a Topic, ConsumerGroup, User or Tenant: the brokers are left as they are. A User still loses the rights that Tenants take from its namespace.',
   },
   replaceAuthority: {
     name: 'gantrymq.io/replace-authority',

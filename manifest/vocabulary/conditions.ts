@@ -29,7 +29,7 @@ export const conditionTypes = {
       Synced: 'All brokers have the topic or group as the spec says.',
       ClusterNotFound: 'The cluster that `clusterRef` names does not exist.',
       ClusterNotReady: 'The cluster that `clusterRef` names does not serve yet.',
-      TenantNotReady: 'The brokers do not have its tenant yet.',
+      TenantNotReady: 'The brokers do not have its tenant yet, or its Tenant is invalid.',
       BrokersUnreachable: 'Not every broker answered; the message names those that did not.',
       Unmanaged: 'An annotation keeps the operator from changing it.',
     },

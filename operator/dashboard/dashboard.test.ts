@@ -122,6 +122,18 @@ test('the list has what the operator manages, and a change of it restarts nothin
   expect(woken).toEqual([[{ namespace: 'shop', name: 'orders' }], []]);
 });
 
+test("of a tenant's objects, the list has only those that brokers have accepted", async () => {
+  putEntity('Tenant', 'shop/red', { clusterRef: { name: 'orders' }, namespaces: ['red'] });
+  const topics = [0, 1].map((brokers) => {
+    const topicName = `red%${brokers}`;
+    const topic = putEntity('Topic', `red/on-${brokers}`, { topicName });
+    return { ...topic, status: { topicName, brokers } };
+  });
+  for (const topic of topics) world.put(topic);
+  await putCluster({ dashboard: {} });
+  expect(JSON.parse(managed()).topics).toEqual({ 'red%1': 'red/on-1' });
+});
+
 const randomName = (seed: string, length: number) =>
   createHash('shake256', { outputLength: length }).update(seed).digest('hex').slice(0, length);
 

@@ -28,6 +28,7 @@ import {
   entitiesOf,
   nameForClients,
 } from '../topics-and-groups/duplicates.ts';
+import { tenantsOf } from '../topics-and-groups/tenancy.ts';
 import type { LiveConfigMap } from '../workload/observe.ts';
 
 const PAUSE_MS = 3000;
@@ -46,10 +47,10 @@ export interface KeptList {
   readonly requeueAfterMs: number;
 }
 
-/** Only clusters with a dashboard care, and only about names. */
+/** Only clusters with a dashboard care, and only about what the list shows. */
 export const managedFollows: readonly Follow[] = Object.values(TABLES).map((resource) => ({
   resource,
-  matter: (object) => nameForClients(object as EntityObject),
+  matter: (object) => [nameForClients(object as EntityObject), isAccepted(object)],
   keysOf: (changed, caches) => {
     const key = clusterKeyOf(changed as EntityObject);
     const cluster = caches
@@ -85,11 +86,24 @@ export async function keepManagedList(
   return { isTooLarge, requeueAfterMs: Infinity };
 }
 
-/** Sorted, so that equal lists give equal text. */
+/** Whether a broker has or had it as the spec says. */
+function isAccepted({ status }: KubeObject): boolean {
+  const { brokers = 0, syncedAt } = (status ?? {}) as { brokers?: number; syncedAt?: string };
+  return brokers > 0 || syncedAt !== undefined;
+}
+
+/**
+ * Sorted, so that equal lists give equal text. Of a tenant's objects only accepted ones count, since
+ * its limits do not bound the others.
+ */
 function tablesOf(cluster: KubeObject, { caches }: Context): ManagedTables {
+  const ofTenants = new Set(tenantsOf(caches, keyOf(cluster)).flatMap((one) => one.namespaces));
   const tableOf = (resource: Resource) =>
     Object.fromEntries(
       [...entitiesOf(caches, resource, keyOf(cluster))]
+        .filter(
+          ([, object]) => !ofTenants.has(object.metadata.namespace ?? '') || isAccepted(object),
+        )
         .sort(([one], [other]) => (one < other ? -1 : 1))
         .map(([name, object]) => [name, keyText(keyOf(object))]),
     );

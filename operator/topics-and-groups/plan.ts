@@ -183,7 +183,7 @@ export function stalled<Settings>(reason: StalledReason, message: string): Entit
   };
 }
 
-function waiting<Settings>(
+export function waiting<Settings>(
   phase: Phase,
   reason: (StatedCondition & { readonly type: 'Ready' })['reason'],
   message: string,

@@ -16,7 +16,7 @@ export function planRemoval<Settings>(
   observed: Observed<Settings>,
   deletedForMs: number,
 ): EntityPlan<Settings> {
-  const { brokers } = observed;
+  const { awaited, brokers } = observed;
   const nothing = { phase: 'Deleting' as const, conditions: [], isSynced: false };
   // The object is gone with the last finalizer: there is no status to write.
   if (!observed.hasFinalizer) return { ...nothing, actions: [] };
@@ -42,7 +42,10 @@ export function planRemoval<Settings>(
     return { ...nothing, actions: [{ kind: 'Forget' }, drop] };
   }
   const message =
-    silent.length > 0 ? `no answer from ${silent.join(', ')}` : 'it is being removed from brokers';
+    awaited ??
+    (silent.length > 0
+      ? `no answer from ${silent.join(', ')}`
+      : 'it is being removed from brokers');
   return {
     ...nothing,
     actions: removals,
@@ -59,7 +62,6 @@ function whyReleased(observed: Observed<unknown>): string | undefined {
   const { cluster, olderDuplicate, unusable } = observed;
   if (!observed.wantsFinalizer) return 'deletionPolicy is not Delete';
   if (unusable !== undefined) return 'its spec cannot be used';
-  if (observed.awaited !== undefined) return 'the brokers do not have its tenant';
   if (cluster.state === 'missing') return `cluster ${cluster.shown} is gone`;
   if (cluster.state === 'deleting') return `cluster ${cluster.shown} is being deleted`;
   if (cluster.state === 'notAllowed') return `cluster ${cluster.shown} does not allow it`;

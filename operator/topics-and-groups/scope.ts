@@ -9,7 +9,13 @@ import { describeBounds, ownsName, withinTenant } from '../../access/mod.ts';
 import type { TenantInfo } from '../../client/mod.ts';
 import type { Context, Stall } from '../kube/mod.ts';
 import type { ClusterView, GroupPlace } from './cluster-view.ts';
-import { type DeclaredTenant, tenantsOf, tenantsWith, whyContested } from './tenancy.ts';
+import {
+  type DeclaredTenant,
+  tenantsOf,
+  tenantsWith,
+  whyContested,
+  whyUnknown,
+} from './tenancy.ts';
 
 export type KnownTenant = Pick<DeclaredTenant, 'name' | 'prefixes' | 'keepsRules'>;
 
@@ -150,6 +156,7 @@ function whyRefused(
 
 /** A broker that lacks the tenant would not keep its users inside. */
 function withOwn(scope: Scope, name: string, declared: DeclaredTenant | undefined): Scope {
+  if (declared?.isValid === false) return { ...scope, awaited: whyUnknown(name) };
   if (scope.isUnknown) return scope;
   const found = scope.answers.map(({ tenants }) => tenants.find((one) => one.name === name));
   const [own] = found;

@@ -1,9 +1,14 @@
 /** The Tenant objects of a cluster, and which of them a namespace belongs to. Pure. */
-import { readObject, tenantName, tenantPrefixes } from '../../manifest/mod.ts';
+import { readObject, tenantPrefixes } from '../../manifest/mod.ts';
 import { type Caches, type Follow, type Key, type KubeObject, resources } from '../kube/mod.ts';
 
 export interface LiveTenant extends KubeObject {
-  readonly spec: { readonly clusterRef: { readonly name: string } };
+  readonly spec: {
+    readonly clusterRef: { readonly name: string; readonly namespace?: string };
+    readonly tenantName?: string;
+    readonly namespaces?: readonly string[];
+    readonly keepExistingRules?: boolean;
+  };
   readonly status?: {
     readonly tenantName?: string;
     readonly prefixes?: readonly string[];
@@ -21,6 +26,8 @@ export interface DeclaredTenant {
   /** Whether this object manages the tenant of that name. */
   readonly isClaimed: boolean;
   readonly keepsRules: boolean;
+  /** With a spec that this operator cannot use, its namespaces wait. */
+  readonly isValid: boolean;
 }
 
 /** Only those in the namespace of the cluster count, so no team can declare one. */
@@ -33,19 +40,24 @@ export function tenantsOf(caches: Caches, cluster: Key): DeclaredTenant[] {
 
 export function tenantsAmong(objects: readonly LiveTenant[], cluster: string): DeclaredTenant[] {
   return objects.flatMap((object) => {
+    const { metadata, spec, status } = object;
+    if (spec.clusterRef.name !== cluster || spec.clusterRef.namespace !== undefined) return [];
     const read = readObject('Tenant', object);
-    if (!('manifest' in read) || object.spec.clusterRef.name !== cluster) return [];
-    const { metadata, status } = object;
-    const { manifest } = read;
+    const { tenantName = metadata.name, namespaces = [], keepExistingRules = false } = spec;
     return {
-      name: tenantName(manifest),
+      name: tenantName,
       objectName: metadata.name,
-      prefixes: status?.prefixes ?? tenantPrefixes(manifest),
-      namespaces: metadata.deletionTimestamp === undefined ? manifest.spec.namespaces : [],
+      prefixes: status?.prefixes ?? ('manifest' in read ? tenantPrefixes(read.manifest) : []),
+      namespaces: metadata.deletionTimestamp === undefined ? namespaces : [],
       isClaimed: status?.tenantName !== undefined,
-      keepsRules: manifest.spec.keepExistingRules,
+      keepsRules: keepExistingRules,
+      isValid: 'manifest' in read,
     };
   });
+}
+
+export function whyUnknown(tenant: string): string {
+  return `the spec of tenant ${tenant} cannot be used; the status of its Tenant says why`;
 }
 
 export function tenantsWith(

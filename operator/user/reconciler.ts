@@ -32,11 +32,13 @@ import {
   withRefusals,
 } from '../topics-and-groups/status.ts';
 import type { LiveTenant } from '../topics-and-groups/tenancy.ts';
+import { findClaim } from './claim.ts';
 import { credentialsOf, type UserCredentials } from './credentials.ts';
 import { membershipOf, usersOn } from './membership.ts';
 import { findReservation } from './reserved-names.ts';
+import { withRevocation } from './revocation.ts';
 import { differences, settingsOf } from './settings.ts';
-import { suspend } from './suspension.ts';
+import { keepingPassword } from './subjects.ts';
 
 const kind: EntityKind<WholeUser> = {
   noun: 'user',
@@ -68,16 +70,20 @@ export function userReconciler(): Reconciler<LiveEntity> {
   };
 }
 
-async function reconcile(object: LiveEntity, context: Context): Promise<Outcome> {
-  const read = readObject('User', object);
+async function reconcile(live: LiveEntity, context: Context): Promise<Outcome> {
+  const read = readObject('User', live);
   const user = 'manifest' in read ? read.manifest : undefined;
   const wanted: Wanted =
     'manifest' in read ? await wantedOf(read.manifest, context) : { unusable: read };
+  const isReserved = user !== undefined && 'unusable' in wanted;
+  const claim = isReserved ? undefined : findClaim(live, context.caches);
+  const object = await noteTenant(live, claim?.tenant, context);
   const seen = await observeEntity(kind, object, wanted, context);
-  const suspended = user && (await suspend({ kind, object, user, seen }, context));
-  const { said, status } = suspended
-    ? { said: suspended, status: {} }
-    : await sync(object, user, seen, context);
+  const apply = () =>
+    sync(object, user && keepingPassword(user, seen, context.caches), seen, context);
+  const { said, status } = await (claim
+    ? withRevocation({ kind, object, claim, observed: seen.observed }, context, apply)
+    : apply());
   if (said.conditions.length > 0) {
     const { userName: claimed, tenant } = object.status ?? {};
     const fields = Object.entries({ userName: claimed, tenant, ...status });
@@ -87,6 +93,18 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
     });
   }
   return earliestOf(said.requeueAfterMs);
+}
+
+/** Written first, because any later step may fail. */
+async function noteTenant(
+  object: LiveEntity,
+  tenant: string | undefined,
+  context: Context,
+): Promise<LiveEntity> {
+  if (tenant === undefined || tenant === object.status?.tenant) return object;
+  const status = { ...object.status, tenant };
+  await writeStatus(context, resources.users, object, status);
+  return { ...object, status };
 }
 
 async function sync(
@@ -122,14 +140,16 @@ async function sync(
   };
 }
 
-/** The tenant is noted from the first write until no broker group has the user in it. */
+/** The tenant is noted until neither its namespace nor the user on any broker group is in it. */
 function claimOf(
   name: string,
   seen: Seen<WholeUser>,
   { actions, isSynced }: EntityPlan<WholeUser>,
 ): object {
   const written = actions.flatMap((action) => (action.kind === 'Put' ? action.settings : []));
-  const tenant = (isSynced ? usersOn(seen) : written)[0]?.tenant || undefined;
+  const tenant =
+    (isSynced ? usersOn(seen) : written)[0]?.tenant ||
+    (isSynced ? seen.scope.own?.name : undefined);
   return {
     ...(actions.some((action) => action.kind === 'Claim') && { userName: name }),
     ...((isSynced || tenant !== undefined) && { tenant }),

@@ -1,6 +1,8 @@
 /** Whether the cluster accepts the tokens and certificates that a `User` names. Pure. */
+import type { WholeUser } from '../../client/mod.ts';
 import {
   findTokenSubject,
+  hasPassword,
   issuerNames,
   type RocketMQCluster,
   readObject,
@@ -8,21 +10,39 @@ import {
 } from '../../manifest/mod.ts';
 import { type Caches, resources, type Stall } from '../kube/mod.ts';
 import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
+import type { Seen } from '../topics-and-groups/observe.ts';
 
-export function whyNoSignIn(
+/** A password ends only when the cluster accepts what replaces it, or when the spec says so. */
+export function keepingPassword(
   user: User,
-  { clusterName: name, namespace }: ClusterView,
+  { cluster, observed }: Seen<WholeUser>,
   caches: Caches,
-): Stall | undefined {
-  const read = readObject(
-    'RocketMQCluster',
-    caches.of(resources.rocketMQClusters).find({ namespace, name }),
+): User {
+  const { spec } = user;
+  if (hasPassword(user) || spec.password.enabled === false || !observed.isClaimed) return user;
+  const hasOne = observed.brokers.some(
+    ({ found }) => typeof found === 'object' && found.hasPassword !== false,
   );
+  const isAccepted =
+    'manifest' in readCluster(cluster, caches) && !whyNoSignIn(user, cluster, caches);
+  if (!hasOne || isAccepted) return user;
+  return { ...user, spec: { ...spec, password: { ...spec.password, enabled: true } } };
+}
+
+export function whyNoSignIn(user: User, cluster: ClusterView, caches: Caches): Stall | undefined {
+  const read = readCluster(cluster, caches);
   const message =
     'manifest' in read
       ? (whyNoToken(user, read.manifest) ?? whyNoCertificate(user, read.manifest))
       : undefined;
   return message === undefined ? undefined : { reason: 'SignInDisabled', message };
+}
+
+function readCluster({ clusterName: name, namespace }: ClusterView, caches: Caches) {
+  return readObject(
+    'RocketMQCluster',
+    caches.of(resources.rocketMQClusters).find({ namespace, name }),
+  );
 }
 
 function whyNoToken(user: User, cluster: RocketMQCluster): string | undefined {

@@ -342,7 +342,7 @@ spec:
                   maxLength: 253
                 tenant:
                   type: string
-                  description: The tenant that it has joined.
+                  description: Its tenant, also while the user cannot join it.
                   maxLength: 253
                 secretName:
                   type: string

@@ -1,0 +1,62 @@
+/**
+ * The user that a `User` has made in a cluster with tenants, and the tenant that answers for it. Pure.
+ *
+ * Invariant: it follows from the status, `clusterRef` and the Tenants, none of which a team can change.
+ */
+import { type Caches, resources } from '../kube/mod.ts';
+import { type ClusterView, clusterView } from '../topics-and-groups/cluster-view.ts';
+import { clusterKeyOf, entitiesOf } from '../topics-and-groups/duplicates.ts';
+import type { LiveEntity } from '../topics-and-groups/kind.ts';
+import { type DeclaredTenant, tenantsOf, tenantsWith } from '../topics-and-groups/tenancy.ts';
+
+export interface Claim {
+  readonly name: string;
+  readonly namespace: string;
+  /** With its brokers, also if the namespace is not allowed. */
+  readonly cluster: ClusterView;
+  readonly isAllowed: boolean;
+  /** The first tenant of its namespace, whether or not the user could join it. */
+  readonly tenant: string | undefined;
+  /** The Tenants of the cluster. */
+  readonly tenants: readonly DeclaredTenant[];
+}
+
+export function findClaim(object: LiveEntity, caches: Caches): Claim | undefined {
+  const { metadata, spec, status } = object;
+  if (status?.userName === undefined) return undefined;
+  const { namespace = '' } = metadata;
+  const key = clusterKeyOf(object);
+  const tenants = tenantsOf(caches, key);
+  const isAllowed = clusterView(caches, namespace, spec.clusterRef).state === 'there';
+  const hasTenants = tenants.length > 0 || 'tenant' in spec;
+  if (status.tenant === undefined && !(isAllowed && hasTenants)) return undefined;
+  const cluster = clusterView(caches, key.namespace ?? '', spec.clusterRef);
+  const claim = { name: status.userName, namespace, cluster, isAllowed, tenants };
+  const tenant = status.tenant ?? findListing(claim);
+  return cluster.state === 'there' ? { ...claim, tenant } : undefined;
+}
+
+/** The only tenant that lists the namespace now. */
+function findListing(claim: Omit<Claim, 'tenant'>): string | undefined {
+  const { cluster, namespace, tenants } = claim;
+  const [first, second] = namespace === cluster.namespace ? [] : tenantsWith(tenants, namespace);
+  return first?.isValid && second === undefined ? first.name : undefined;
+}
+
+/** With `keepExistingRules`, one of the `allowedNamespaces` takes its users back out of the tenant. */
+export function namespaceState(claim: Claim): 'kept' | 'takenBack' | 'unknown' {
+  const { cluster, isAllowed, namespace, tenant, tenants } = claim;
+  if (tenant === undefined || namespace === cluster.namespace) return 'kept';
+  const own = tenants.filter(({ name }) => name === tenant);
+  if (own.some(({ isValid }) => !isValid)) return 'unknown';
+  const now = tenantsWith(tenants, namespace);
+  const isKept =
+    now.length > 0 ? now.some((one) => own.includes(one)) : isAllowed && own[0]?.keepsRules;
+  return isKept ? 'kept' : 'takenBack';
+}
+
+/** Another object that only names the user does not count. */
+export function isTakenOver(object: LiveEntity, { name }: Claim, caches: Caches): boolean {
+  const other = entitiesOf(caches, resources.users, clusterKeyOf(object)).get(name);
+  return other?.status?.userName !== undefined && other.metadata.uid !== object.metadata.uid;
+}

@@ -1,0 +1,162 @@
+/**
+ * Takes rights from a claimed user: disables it, narrows its rules, or deletes it (ADR 64).
+ *
+ * Invariants: it starts from what the brokers have, so it needs no valid spec, no Secret and no
+ * membership; it never gives a right.
+ */
+import type { WholeUser } from '../../client/mod.ts';
+import type { User } from '../../manifest/mod.ts';
+import { type Context, KubeError, resources } from '../kube/mod.ts';
+import { signedIn } from '../secrets/signed-in.ts';
+import { act } from '../topics-and-groups/act.ts';
+import type { EntityAction, EntityPlan } from '../topics-and-groups/actions.ts';
+import type { EntityKind, LiveEntity } from '../topics-and-groups/kind.ts';
+import { askAll, type BrokerView, type Observed } from '../topics-and-groups/observe.ts';
+import { stalled, waiting } from '../topics-and-groups/plan.ts';
+import { planRemoval } from '../topics-and-groups/removal.ts';
+import { observeScope, type Scope } from '../topics-and-groups/scope.ts';
+import { withRefusals } from '../topics-and-groups/status.ts';
+import { type LiveTenant, tenantsAmong, whyUnknown } from '../topics-and-groups/tenancy.ts';
+import { boundedRules } from './bounded-rules.ts';
+import { type Claim, isTakenOver, namespaceState } from './claim.ts';
+import { differences } from './settings.ts';
+
+const RETRY_MS = 10_000;
+
+interface Facts {
+  readonly kind: EntityKind<WholeUser>;
+  readonly object: LiveEntity;
+  readonly claim: Claim;
+  readonly observed: Observed<WholeUser>;
+}
+
+interface Result {
+  readonly said: EntityPlan<WholeUser>;
+  readonly status?: object;
+}
+
+/**
+ * `sync` applies the spec, if the namespace may. It goes first, so that a new rule is there before
+ * the wildcard that it replaces is removed.
+ */
+export async function withRevocation(
+  facts: Facts,
+  outer: Context,
+  sync: () => Promise<Result>,
+): Promise<Result> {
+  const { claim, observed } = facts;
+  const { namespace, security } = claim.cluster;
+  const context = claim.isAllowed ? outer : await signedIn(outer, namespace, security);
+  if (observed.deletedForMs !== undefined) {
+    await revoke(facts, context);
+    return { said: await remove(facts, observed.deletedForMs, context) };
+  }
+  const result =
+    findSuspension(claim) ??
+    (await sync().catch(async (error: unknown) => {
+      await revoke(facts, context);
+      throw error;
+    }));
+  if (result.said.isSynced) return result;
+  const said = withRefusals(result.said, await revoke(facts, context));
+  // A broker group may not have answered.
+  return { ...result, said: { ...said, requeueAfterMs: said.requeueAfterMs ?? 3 * RETRY_MS } };
+}
+
+function findSuspension(claim: Claim): Result | undefined {
+  const { namespace, tenant = '' } = claim;
+  const state = namespaceState(claim);
+  if (state === 'kept') return undefined;
+  if (state === 'unknown') {
+    return { said: waiting('Pending', 'TenantNotReady', whyUnknown(tenant)) };
+  }
+  const message = `namespace ${namespace} no longer belongs to tenant ${tenant}, which disables its users: list it in that Tenant again, or delete this User`;
+  return { said: { ...stalled('NamespaceNotAllowed', message), requeueAfterMs: RETRY_MS } };
+}
+
+/** Returns the refusals of brokers. */
+async function revoke(facts: Facts, context: Context): Promise<string[]> {
+  const { kind, object, claim, observed } = facts;
+  const brokers = await askBrokers(facts, context);
+  const present = brokers.flatMap(({ found }) => (typeof found === 'object' ? found : []));
+  if (!present.some(({ userStatus }) => userStatus === 'enable')) return [];
+  const disables =
+    (observed.isManaged && specOf(object).enabled === false) || (await isTakenBack(claim, context));
+  const scope = present.every(({ tenant }) => tenant) ? undefined : await findScope(claim, context);
+  const actions = brokers.flatMap(({ group, address, found }): EntityAction<WholeUser>[] => {
+    if (address === undefined || typeof found !== 'object') return [];
+    const settings = disables ? { ...found, userStatus: 'disable' } : narrowed(found, scope);
+    const put = { group, address, settings, differences: differences(settings, found) };
+    return put.differences.length === 0 ? [] : [{ kind: 'Put', why: 'change', ...put }];
+  });
+  return await act({ ...claim, kind, object, context }, actions);
+}
+
+async function remove(facts: Facts, deletedForMs: number, context: Context) {
+  const { kind, object, claim } = facts;
+  const observed = {
+    ...facts.observed,
+    cluster: claim.cluster,
+    brokers: await askBrokers(facts, context),
+    wantsFinalizer: specOf(object).deletionPolicy !== 'Retain',
+    olderDuplicate: isTakenOver(object, claim, context.caches) ? 'another User' : undefined,
+    unusable: undefined,
+    awaited: undefined,
+  };
+  const plan = planRemoval(observed, deletedForMs);
+  return withRefusals(plan, await act({ ...claim, kind, object, context }, plan.actions));
+}
+
+/** As written, and perhaps invalid. */
+function specOf({ spec }: LiveEntity): Partial<Record<keyof User['spec'], unknown>> {
+  return spec;
+}
+
+/** A user of another tenant counts as absent. */
+async function askBrokers(
+  { kind, object, claim }: Facts,
+  context: Context,
+): Promise<BrokerView<WholeUser>[]> {
+  const { cluster, name, namespace } = claim;
+  if (isTakenOver(object, claim, context.caches)) return [];
+  const isOurs = ({ tenant }: WholeUser) =>
+    !tenant || tenant === claim.tenant || namespace === cluster.namespace;
+  const brokers = await askAll(kind, cluster.groups, name, context);
+  return brokers.map(({ group, address, found }) => ({
+    group,
+    address,
+    found: typeof found === 'object' && !isOurs(found) ? 'none' : found,
+  }));
+}
+
+/** Undefined while it is not clear what the namespace may reach. */
+async function findScope(claim: Claim, context: Context): Promise<Scope | undefined> {
+  if (namespaceState(claim) !== 'kept') return undefined;
+  const scope = await observeScope(claim.cluster, { namespace: claim.namespace }, context);
+  return scope.isUnknown || scope.awaited || scope.refusal ? undefined : scope;
+}
+
+/** The brokers keep a member inside its tenant. */
+function narrowed(user: WholeUser, scope: Scope | undefined): WholeUser {
+  if (scope === undefined || user.tenant) return user;
+  const policies = user.policies.flatMap((policy) => {
+    const { entries } = boundedRules(policy.entries, scope, [user]);
+    return entries.length === 0 ? [] : { ...policy, entries };
+  });
+  return { ...user, policies };
+}
+
+/** The cache is also empty while the operator may not read Tenants, which must stop no application. */
+async function isTakenBack(claim: Claim, { client }: Context): Promise<boolean> {
+  if (namespaceState(claim) !== 'takenBack') return false;
+  const { namespace, clusterName } = claim.cluster;
+  try {
+    const objects = await client.list<LiveTenant>(resources.tenants, { namespace });
+    return (
+      namespaceState({ ...claim, tenants: tenantsAmong(objects, clusterName) }) === 'takenBack'
+    );
+  } catch (error) {
+    if (error instanceof KubeError && [403, 404].includes(error.status)) return false;
+    throw error;
+  }
+}

@@ -18,7 +18,13 @@ export { hasRole, type KnownUser, mayReadPasswords } from './roles.ts';
 export { choose, findRule, type Need, needOf, policyTypeOf, resourceOf, rulesOf } from './rules.ts';
 export { listOf, proxySendersOf } from './settings.ts';
 export { Expiry } from './sign-in/expiry.ts';
-export { isUsablePassword, makeUnusablePassword, passwordsOf } from './sign-in/passwords.ts';
+export {
+  isUsablePassword,
+  isWithheld,
+  makeUnusablePassword,
+  makeWithheldPassword,
+  passwordsOf,
+} from './sign-in/passwords.ts';
 export type { Claim, SignIn } from './sign-in/sign-in.ts';
 export { Tokens } from './sign-in/tokens.ts';
 export {

@@ -2,6 +2,7 @@
 import type { Bucket, BucketSettings } from '../bucket/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
+import { BackupKeys } from './backup/backup-keys.ts';
 import type { Manifest, Origin } from './backup/catalog.ts';
 import { encryptedBucket } from './backup/encrypted-bucket.ts';
 import { LogFiles } from './backup/log-files.ts';
@@ -11,6 +12,7 @@ import { ScheduledBackups, type ScheduleParts } from './backup/scheduled-backups
 import { upload } from './backup/upload.ts';
 import type { BrokerConfig } from './config.ts';
 import type { MetadataJournal } from './journal/journal.ts';
+import { NO_KEY } from './keys/key.ts';
 import type { BrokerMeter } from './metrics.ts';
 import { parseTime } from './options/times.ts';
 import type { ReplicaGroup } from './replication-mode.ts';
@@ -42,20 +44,18 @@ export function createBackups(
   const { runtime, config, store, metrics } = sources;
   keepRestored(sources);
   if (config.backupEndpoint === '') return undefined;
+  const keys = new BackupKeys(users, store);
   const backups = new ScheduledBackups({
+    keys,
     clock: runtime.clock,
     log: runtime.log,
     config,
     origin: originOf(config),
     cutoffMs: (ageMs) => store.expiry.cutoffMs(ageMs),
     open: async (signal) =>
-      encryptedBucket(
-        runtime,
-        await open(bucketOf(config, 'backup'), signal),
-        users.passwords.keys,
-      ),
+      encryptedBucket(runtime, await open(bucketOf(config, 'backup'), signal), keys.file),
     isChosen: () => isChosen(group),
-    take: takeFrom(sources, { group, journal, users }),
+    take: takeFrom(sources, { group, journal, users }, keys),
   });
   store.keepFor({ name: 'the next backup', neededFrom: () => backups.neededFrom() });
   observeBackups(metrics, runtime.clock, backups);
@@ -101,6 +101,7 @@ function isChosen({ replication }: ReplicaGroup): Promise<boolean> {
 function takeFrom(
   { runtime, config, store, metrics }: Sources,
   { group, journal, users }: Group,
+  keys: BackupKeys,
 ): ScheduleParts['take'] {
   const { role, replication } = group;
   const { mappedFileSizeCommitLog, timerPrecisionMs } = config;
@@ -112,12 +113,17 @@ function takeFrom(
       ? (await journal.writeSnapshot())?.snapshotEnd
       : replication.follower.askForSnapshot();
   return async (bucket, backups, signal) => {
-    const keyIdsBefore = users.keyIds;
+    const [keyIdsBefore, last] = [users.keyIds, backups.at(-1)];
+    const chooseKey = () => keys.file.chooseForBackup([last?.keyId ?? NO_KEY, ...users.keyIds]);
+    // Attempts that are refused anyway must not fill the log with snapshots.
+    chooseKey();
     const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });
     // The master of a new group has waited for a replica, which is the better choice now.
     if (!(await isChosen(group))) return undefined;
-    const key = users.passwords.keys.current;
-    const passwordKeyIds = [...new Set([...keyIdsBefore, ...users.keyIds])];
+    const key = chooseKey();
+    const passwordKeyIds = [
+      ...new Set([...keyIdsBefore, ...users.keyIds, ...keys.usedSince(last)]),
+    ];
     const files = new LogFiles({
       key,
       runtime,

@@ -147,3 +147,42 @@ test.each([
   expect((await world.infoOf(host)).get('backupFailure') ?? '').toMatch(failure);
   expect(await it.restored()).toContain('last');
 });
+
+test('a broker that has lost its option takes no plain backup', async () => {
+  const { world, host, ...it } = await start(ONE);
+  await world.call(host, 'AUTH_DELETE_USER', { username: 'shop' });
+  host.kill();
+  await world.startAlone(BACKED_UP, host);
+  await world.askForBackup(host);
+  await world.simulation.run(5000);
+  expect((await world.infoOf(host)).get('backupFailure')).toContain('no key file is named');
+  expect(it.keyIds()).toEqual([idOf(ONE)]);
+});
+
+test('a dropped key is reported until it is given up, and a backup without it follows at once', async () => {
+  const { world, host, ...it } = await start(ONE);
+  const droppedMs = world.nowMs;
+  await it.mount(TWO);
+  await world.simulation.run(10_000);
+  const [info, backups] = [await world.infoOf(host), await world.backups()];
+  expect(info.get('backupFailure')).toContain(`need the key ${idOf(ONE)}`);
+  expect(Number(info.get('backupFromTimestamp'))).toBeGreaterThan(droppedMs);
+  expect(await it.restored()).toContain('private');
+  await it.mount(TWO, `lost ${idOf(ONE)}`);
+  await world.simulation.run(40_000);
+  expect((await world.infoOf(host)).has('backupFailure')).toBe(false);
+  expect(await world.backups()).toEqual(backups);
+});
+
+test('a key that passwords had only between two backups is needed, also after a restart', async () => {
+  const { world, host, ...it } = await start(ONE);
+  const needed = async () => (await world.infoOf(host)).get('encryptionKeysOfBackups');
+  await it.mount(TWO, ONE);
+  await it.mount(keyLine(3), TWO, ONE);
+  expect(await needed()).toContain(idOf(TWO));
+  await world.simulation.run(5000);
+  host.kill();
+  await world.startAlone([...BACKED_UP, ENCRYPTING], host);
+  await world.simulation.run(3000);
+  expect(await needed()).toContain(idOf(TWO));
+});

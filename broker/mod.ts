@@ -1,5 +1,5 @@
 export { findUnsupportedParts, hasRocketmqCrashed } from '../store/mod.ts';
-export { backUp } from './backup/back-up.ts';
+export { backUp, keyIdsOfStore } from './backup/back-up.ts';
 export { listBackups, neededKeyIds } from './backup/catalog.ts';
 export { windowsOf } from './backup/coverage.ts';
 export { decryptArchive, encryptArchive } from './backup/encrypted-archive.ts';

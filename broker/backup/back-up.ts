@@ -15,6 +15,7 @@
  */
 import { type Disk, DiskError, type OpenFile } from '../../runtime/mod.ts';
 import { compactedQueuesIn, hasSeveralLogFolders, StoreError } from '../../store/mod.ts';
+import { KEY_ID, PASSWORD_PREFIX } from '../keys/key.ts';
 import { BLOCK_BYTES, paddingAfter, tarHeader } from './tar.ts';
 
 const CHUNK_BYTES = 256 * 1024;
@@ -48,6 +49,21 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
   // people see whether an archive is complete.
   yield* small('abort', Buffer.from('0'));
   yield Buffer.alloc(2 * BLOCK_BYTES);
+}
+
+/** The keys of its passwords. A save renames the file to its spare copy. */
+export function keyIdsOfStore(disk: Disk, folder: string): string[] {
+  requireStore(disk, folder);
+  const path = `${folder}/config/gantry-users.json`;
+  return [path, `${path}.bak`].flatMap((one) => keyIdsIn(readIfThere(disk, one).toString()));
+}
+
+/** In the text of a file of users, which may be damaged. */
+function keyIdsIn(text: string): string[] {
+  const found = text.matchAll(
+    new RegExp(`[pP]assword":\\s*"${PASSWORD_PREFIX}(${KEY_ID}):[^"]{256}`, 'g'),
+  );
+  return Array.from(found, ([, id = '']) => id);
 }
 
 function requireStore(disk: Disk, folder: string): void {

@@ -46,7 +46,7 @@ export async function removeWithKey(
   if (backups.slice(-1).every(needsKey)) {
     throw new StoreError(
       'Backup',
-      `Cannot remove the backups of ${origin.group} (id ${origin.id}) with the key ${keyId}: the last one needs it. Wait for a backup with another key`,
+      `Cannot remove the backups of ${origin.group} (id ${origin.id}) with the key ${keyId}: the last one needs it. Wait for a backup with another key. If the group is gone, delete its folders in the bucket`,
     );
   }
   const names = backups.filter(needsKey).map(backupKey);

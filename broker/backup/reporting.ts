@@ -3,7 +3,10 @@ import type { Clock } from '../../runtime/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ScheduledBackups } from './scheduled-backups.ts';
 
-type State = Pick<ScheduledBackups, 'dueMs' | 'failure' | 'failures' | 'known' | 'takenMs'>;
+type State = Pick<
+  ScheduledBackups,
+  'dueMs' | 'failure' | 'failures' | 'known' | 'missingKey' | 'takenMs' | 'windows'
+>;
 
 export function observeBackups(metrics: BrokerMeter, clock: Clock, backups: State): void {
   const secondsSince = (timeMs: number | undefined) =>
@@ -16,15 +19,21 @@ export function observeBackups(metrics: BrokerMeter, clock: Clock, backups: Stat
 }
 
 /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. What is not known is left out. */
-export function backupInfo({ dueMs, failure, known }: State): Record<string, string> {
+export function backupInfo({
+  dueMs,
+  failure,
+  known,
+  missingKey,
+  windows,
+}: State): Record<string, string> {
   const entries = Object.entries({
     backupDueTimestamp: Number.isFinite(dueMs) ? dueMs : undefined,
-    backupFailure: failure,
-    backupWindows: known?.windows.length,
+    backupFailure: failure ?? missingKey,
+    backupWindows: windows?.length,
     backupLastTimestamp: known?.last?.timeMs,
     backupLastBytes: known?.last?.addedBytes,
-    backupFromTimestamp: known?.windows.at(-1)?.fromMs,
-    backupGapTimestamp: known?.windows.at(-2)?.untilMs,
+    backupFromTimestamp: windows?.at(-1)?.fromMs,
+    backupGapTimestamp: windows?.at(-2)?.untilMs,
   });
   return Object.fromEntries(
     entries.flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),

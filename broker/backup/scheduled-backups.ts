@@ -10,6 +10,7 @@ import { type Clock, DiskError, type Log, NetworkError, type Timer } from '../..
 import { StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { nextScheduled, parseTime, showTime } from '../options/times.ts';
+import type { BackupKeys } from './backup-keys.ts';
 import { type Backup, listBackups, neededKeyIds, type Origin } from './catalog.ts';
 import { type Window, windowsOf } from './coverage.ts';
 import { removeExpired } from './pruning.ts';
@@ -34,6 +35,7 @@ export interface ScheduleParts {
     | 'backupSuspended'
   >;
   readonly origin: Origin;
+  readonly keys: BackupKeys;
   /** What has a time before the result is older than `ageMs`. */
   readonly cutoffMs: (ageMs: number) => number;
   readonly open: (signal: AbortSignal) => Promise<Bucket>;
@@ -50,7 +52,7 @@ export interface ScheduleParts {
 /** What the bucket had at the last look. */
 export interface Known {
   readonly last: Backup | undefined;
-  readonly windows: readonly Window[];
+  readonly all: readonly Backup[];
   readonly keyIds: readonly string[];
 }
 
@@ -70,6 +72,10 @@ export class ScheduledBackups {
   /** Why the last attempt failed; undefined if it did not. */
   failure: string | undefined;
   failures = 0;
+  /** Says which key the backups need and the file lacks. */
+  missingKey: string | undefined;
+  /** Since when a change of keys calls for a backup. */
+  #dueForKeysMs = NEVER;
 
   constructor(parts: ScheduleParts) {
     this.#parts = parts;
@@ -102,9 +108,21 @@ export class ScheduledBackups {
     const lastMs = this.takenMs;
     const requestedMs = parseTime(backupRequestedAt) ?? 0;
     return Math.min(
-      backupSuspended ? NEVER : this.#nextAfter(lastMs),
+      backupSuspended ? NEVER : Math.min(this.#nextAfter(lastMs), this.#dueForKeysMs),
       requestedMs > (lastMs ?? 0) ? Math.max(requestedMs, lastMs ?? this.#startMs) : NEVER,
     );
+  }
+
+  /** What the keys of the file can restore. */
+  get windows(): readonly Window[] | undefined {
+    const { keys } = this.#parts;
+    return this.known && windowsOf(this.known.all.filter(({ keyId }) => !keys.isDropped(keyId)));
+  }
+
+  /** The keys that the backups need, or will need for the time since the last one. */
+  get keyIds(): readonly string[] | undefined {
+    const { known } = this;
+    return known && [...new Set([...known.keyIds, ...this.#parts.keys.usedSince(known.last)])];
   }
 
   /** The log offset from which the next backup needs the log, to continue the last one. */
@@ -138,6 +156,7 @@ export class ScheduledBackups {
     const { clock } = this.#parts;
     // The clock may have been ahead at the start.
     this.#startMs = Math.min(this.#startMs, clock.wallMs());
+    this.#checkKeys();
     if (this.#isBusy || this.#isSettled() || clock.monotonicMs() < this.#nextTryMs) return;
     this.#isBusy = true;
     try {
@@ -189,7 +208,17 @@ export class ScheduledBackups {
     const ageMs = this.known ? 0 : Math.max(0, clock.wallMs() - (last?.writtenMs ?? NEVER));
     if (last?.sum !== this.known?.last?.sum) this.#seenMs = clock.monotonicMs() - ageMs;
     const keyIds = [...new Set(backups.flatMap(neededKeyIds))];
-    this.known = { last, windows: windowsOf(backups), keyIds };
+    this.known = { last, all: [...backups], keyIds };
+    this.#checkKeys();
+  }
+
+  #checkKeys(): void {
+    const { clock, keys, log } = this.#parts;
+    const isDue = keys.callsForBackup(this.known?.last);
+    this.#dueForKeysMs = isDue ? Math.min(this.#dueForKeysMs, clock.wallMs()) : NEVER;
+    const reason = keys.explainMissing(this.keyIds ?? []);
+    if (reason && reason !== this.missingKey) log.error('A key of backups is missing', { reason });
+    this.missingKey = reason;
   }
 
   #report({ timeMs, followsMs, start, end, addedBytes }: Backup, before: Backup | undefined): void {

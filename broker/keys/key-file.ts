@@ -9,11 +9,14 @@ import { KEY_BYTES, KEY_ID, Key, NO_KEY } from './key.ts';
 
 const FILE_BYTES_MAX = 16 * 1024;
 const KEY_LINE = /^[A-Za-z\d+/]{43}=$/;
+const DISABLED_KEY = /^\s*#\s*[A-Za-z\d+/]{43}=/;
+/** What `>>` makes of a file without a final line break. */
+const KEY_IN_COMMENT = /^[^#]*#[^\n]*[A-Za-z\d+/]{43}=/;
 const LOST_LINE = new RegExp(`^lost (${KEY_ID})$`);
 const EXPECTED = `expected ${KEY_BYTES} bytes in base64, as from \`gantry keygen\`, or "${NO_KEY}"`;
 
 export class KeyFile {
-  /** Empty if there is no file. That is like a file with only `none`. */
+  /** Empty if there is no file. That is like only `none`, as long as nothing is encrypted. */
   readonly path: string;
   /** In the order of the file. */
   ids: readonly string[] = [NO_KEY];
@@ -50,6 +53,20 @@ export class KeyFile {
     throw new StoreError('Backup', `${what} ${reason}`);
   }
 
+  /** Only the line `none` turns encryption off, not a forgotten option. `usedIds` are those of the data. */
+  findRefusal(usedIds: readonly string[]): string | undefined {
+    const id = this.path === '' ? usedIds.find((one) => one !== NO_KEY) : undefined;
+    const remedy = `Name it. For plain text, put "${NO_KEY}" into its first line`;
+    return id && `the key ${id} is in use, ${this.remedy}. ${remedy}`;
+  }
+
+  /** Throws `StoreError` for a refusal. */
+  chooseForBackup(usedIds: readonly string[]): Key | undefined {
+    const refusal = this.findRefusal(usedIds);
+    if (refusal === undefined) return this.current;
+    throw new StoreError('Backup', `Cannot take a backup: ${refusal}`);
+  }
+
   /** Follows the id of a missing key in a message. */
   get remedy(): string {
     return this.path === ''
@@ -64,7 +81,7 @@ export class KeyFile {
     const keys: (Key | undefined)[] = [];
     const lostIds: string[] = [];
     for (const [index, whole] of text.split('\n').entries()) {
-      const line = (whole.split('#', 1)[0] ?? '').trim();
+      const line = this.#withoutComment(whole, index + 1);
       const lostId = LOST_LINE.exec(line)?.[1];
       if (lostId !== undefined) lostIds.push(lostId);
       else if (line === NO_KEY) keys.push(undefined);
@@ -75,6 +92,15 @@ export class KeyFile {
     this.#take(keys);
     [this.#text, this.lostIds] = [text, lostIds];
     return true;
+  }
+
+  #withoutComment(line: string, number: number): string {
+    if (KEY_IN_COMMENT.test(line.replace(DISABLED_KEY, '#'))) {
+      throw this.#unusable(
+        `line ${number} has a key in its comment, expected a line break before it`,
+      );
+    }
+    return (line.split('#', 1)[0] ?? '').trim();
   }
 
   #take(keys: readonly (Key | undefined)[]): void {

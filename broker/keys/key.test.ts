@@ -47,7 +47,7 @@ test('a large text is converted in slices', () => {
 });
 
 test('the first key of a file encrypts, and a bad change leaves the keys as they are', () => {
-  const keys = keysOf(`\ufeff# ours\r\n${ONE}\r\n\r\n${TWO}\nnone`);
+  const keys = keysOf(`\ufeff# ours\r\n# ${keyLine(3)}\n${ONE}\r\n\r\n${TWO}\nnone`);
   replaceFile(disk, keys.path, `${TWO}\nhalf`);
   expect(() => keys.reload()).toThrow('line 2 is no key');
   expect([keys.current?.id, keys.ids]).toEqual([idOf(ONE), [idOf(ONE), idOf(TWO), 'none']]);
@@ -56,6 +56,10 @@ test('the first key of a file encrypts, and a bad change leaves the keys as they
 test.each([
   ['it has no key', '# empty'],
   ['line 1 is no key, expected 32 bytes in base64', ONE.slice(1)],
+  ...[TWO, `${TWO} `, `# ${TWO}`, '# ours'].map((end) => [
+    'line 1 has a key in its comment',
+    end + ONE,
+  ]),
   ['expected at most 16384 bytes', `${ONE}\n`.repeat(300)],
 ])('a file is refused without a quotation: %s', (reason, text) => {
   expect(() => keysOf(text)).toThrow(new RegExp(`^(?!.*${ONE.slice(4, 20)}).*${reason}`));

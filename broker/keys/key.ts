@@ -14,6 +14,8 @@ export const NO_KEY = 'none';
 export const KEY_ID_LENGTH = 12;
 /** The source of a regular expression. */
 export const KEY_ID = `[\\da-f]{${KEY_ID_LENGTH}}`;
+/** Precedes the id of the key in a stored password. */
+export const PASSWORD_PREFIX = '~~~encrypted:';
 
 const CIPHER = 'aes-256-gcm';
 const NONCE_BYTES = 12;

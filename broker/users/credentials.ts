@@ -1,5 +1,5 @@
 /** Changes what a user signs in with: its passwords, and the subjects of tokens and certificates. */
-import { isUsablePassword, makeUnusablePassword } from '../../access/mod.ts';
+import { isUsablePassword, isWithheld, makeUnusablePassword } from '../../access/mod.ts';
 import type { StoredUser, UserInfo } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
@@ -54,6 +54,9 @@ function changedPasswords(user: StoredUser, changes: UserInfo) {
   const otherPassword = (changes.otherPassword ?? user.otherPassword) || undefined;
   if (password === '' || [password, otherPassword ?? ''].some(isTooLong)) {
     refuse(`expected 1 to ${PASSWORD_LENGTH_MAX} characters`);
+  }
+  if ([changes.password, changes.otherPassword].some(isWithheld)) {
+    refuse('it only stands for a missing one, expected the real one');
   }
   if (changes.otherPassword && !isUsablePassword(password)) {
     refuse('a second one needs a first one, and this user has none');

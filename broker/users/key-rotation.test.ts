@@ -2,9 +2,15 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, type Credentials, roleCredentials } from '../../protocol/mod.ts';
 import { replaceFile } from '../../runtime/mod.ts';
-import { STORE } from '../../simulation/clusters/servers.ts';
+import { brokerProgram, SMALL_FILES, STORE } from '../../simulation/clusters/servers.ts';
 import type { Host } from '../../simulation/mod.ts';
-import { ClosedCluster, SERVERS } from '../../test/fakes/closed-cluster.ts';
+import {
+  ADMIN,
+  CLOSED,
+  ClosedCluster,
+  NAME_SERVER,
+  SERVERS,
+} from '../../test/fakes/closed-cluster.ts';
 import { metricsPageOf } from '../../test/fakes/metrics-page.ts';
 import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
 
@@ -88,8 +94,8 @@ test('a new master without the key refuses the password, and keeps it through ch
     await using users = it.users;
     await users.updateUser(it.master, 'shop', { quota: { connections: 9 } });
     expect(filesWith(text, it.masterHost)).toContain(FILE);
-    const other = await it.addGroup('other');
-    expect(await users.findUser('other:10911', 'shop')).toBeUndefined();
+    const other = await it.addGroup('other', [ENCRYPTING]);
+    expect(await admits(it, shop, other)).toBe(false);
     await mount([it.masterHost], TWO, ONE);
     expect([await admits(it, shop), await admits(it, shop, other)]).toEqual([true, true]);
   }));
@@ -136,4 +142,78 @@ test('an encrypted password is not valid for another user', () =>
     await restart(it, [other]);
     expect(await admits(it, shop, other)).toBe(true);
     expect(await admits(it, { ...shop, accessKey: 'copy' }, other)).toBe(false);
+  }));
+
+test('a group without a key file stores no password of an encrypted cluster', () =>
+  run(ONE, async (it, _, shop) => {
+    await using users = it.users;
+    await users.updateUser(it.master, 'admin', { quota: { connections: 99 } });
+    const other = await it.addGroup('other');
+    const startWith = (...more: string[]): Promise<void> => {
+      other.kill();
+      other.start(
+        brokerProgram(other, [...CLOSED, ...SMALL_FILES, `namesrvAddr=${NAME_SERVER}`, ...more]),
+      );
+      return it.sleep(5000);
+    };
+    const secretKey = JSON.parse(other.readFile(FILE).toString()).users.shop.password;
+    expect(await admits(it, { ...shop, secretKey }, other)).toBe(false);
+    expect(it.simulation.history.lines.join()).toContain('without their passwords');
+    await startWith(ENCRYPTING);
+    expect([await admits(it, shop, other), await admits(it, ADMIN, other)]).toEqual([true, true]);
+    await startWith();
+    const body = Buffer.from(JSON.stringify({ password: shop.secretKey }));
+    const request = {
+      code: brokerRequests.AUTH_UPDATE_USER.code,
+      fields: { username: 'shop' },
+      body,
+    };
+    expect((await it.call(SERVERS, request, 'other:10911')).remark).toContain(
+      'no key file is named',
+    );
+    expect(filesWith(shop.secretKey, other)).toEqual([]);
+  }));
+
+test('all but an unreadable password reaches groups and proxies, and no group loses its own', () =>
+  run(ONE, async (it, mount, shop) => {
+    const other = await it.addGroup('other', [ENCRYPTING]);
+    const hosts = [...it.brokerHosts, other];
+    const request = {
+      code: brokerRequests.GET_MAX_OFFSET.code,
+      fields: { topic: 'TBW102', queueId: '0', bname: 'group' },
+    };
+    const proxyAdmits = async () => (await it.call(shop, request, 'proxy:8080')).code === 0;
+    await using users = it.users;
+    await users.updateUser(it.master, 'shop', { userType: 'Super' });
+    await it.sleep(3000);
+    expect(await proxyAdmits()).toBe(true);
+    for (const host of hosts) host.kill();
+    await mount(hosts, TWO, `lost ${idOf(ONE)}`);
+    await restart(it, hosts);
+    expect(await proxyAdmits()).toBe(true);
+    await users.updateUser(it.master, 'shop', { userStatus: 'disable' });
+    await it.sleep(11_000);
+    expect((await users.findUser('other:10911', 'shop'))?.userStatus).toBe('disable');
+    expect(await proxyAdmits()).toBe(false);
+    await users.updateUser(it.master, 'shop', { userStatus: 'enable' });
+    await mount([other], TWO, ONE);
+    expect([await admits(it, shop), await admits(it, shop, other)]).toEqual([true, true]);
+  }));
+
+test('a replica with a new disk and a wrong key does not stay ready', () =>
+  run(ONE, async (it, mount) => {
+    const replica = it.brokerHosts.find((host) => host !== it.masterHost) as Host;
+    replica.kill();
+    replica.replaceDisk();
+    await mount([replica], TWO);
+    it.brokers.delete(replica);
+    replica.restart();
+    let isReady: boolean | undefined;
+    for (let probes = 0; probes < 2000; probes++) {
+      await it.sleep(5);
+      isReady = it.brokers.get(replica)?.ready();
+    }
+    expect(isReady).toBe(false);
+    await mount([replica], ONE);
+    expect(it.brokers.get(replica)?.ready()).toBe(true);
   }));

@@ -25,10 +25,8 @@ interface RotationParts {
   readonly store: MessageStore;
   readonly users: Users;
   readonly role: { readonly isMaster: boolean };
-  readonly journal: { readonly isOn: boolean };
-  readonly backups:
-    | { readonly known: { readonly keyIds: readonly string[] } | undefined }
-    | undefined;
+  readonly journal: Readonly<Record<'isInstalled' | 'isOn' | 'needsSnapshot', boolean>>;
+  readonly backups: { readonly keyIds: readonly string[] | undefined } | undefined;
   readonly schedule: () => void;
 }
 
@@ -64,7 +62,13 @@ export class KeyRotation {
 
   /** False from a start with a wrong file until it is mended, which stops a rolling update. */
   get isReady(): boolean {
-    return (this.#hasHadKeys ||= this.#missingIds().length === 0);
+    if (this.#hasHadKeys) return true;
+    const { journal, role } = this.#parts;
+    const hasKeys = this.#missingIds().length === 0;
+    // Only the users of its master show whether a replica has the right file.
+    this.#hasHadKeys =
+      hasKeys && (role.isMaster || (!journal.needsSnapshot && journal.isInstalled));
+    return hasKeys;
   }
 
   /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. */
@@ -90,7 +94,7 @@ export class KeyRotation {
   #needs(): Record<'backups' | 'passwords', string[]> {
     const { backups, users } = this.#parts;
     return {
-      backups: backups === undefined ? [] : (backups.known?.keyIds ?? this.#keys.ids).toSorted(),
+      backups: backups === undefined ? [] : (backups.keyIds ?? this.#keys.ids).toSorted(),
       passwords: [...new Set([...users.keyIds, ...users.savedKeyIds.flat()])].sort(),
     };
   }

@@ -7,17 +7,17 @@
  * status `enable`, and changes no user whose password is longer than 256 characters. When it merges
  * equal versions, the lower text wins: so the mark stays, and a real password replaces the text.
  */
+import { isWithheld, makeWithheldPassword } from '../../access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import { type Runtime, SampledWarning } from '../../runtime/mod.ts';
-import { KEY_ID, NO_KEY, withoutPauses } from '../keys/key.ts';
+import { KEY_ID, NO_KEY, PASSWORD_PREFIX, withoutPauses } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 
 const FIELDS = ['password', 'otherPassword'] as const;
 type Field = (typeof FIELDS)[number];
 
-const PREFIX = '~~~encrypted:';
 /** No request can set a password of this length. */
-const ENCRYPTED = new RegExp(`^${PREFIX}(${KEY_ID}):.{256}`);
+const ENCRYPTED = new RegExp(`^${PASSWORD_PREFIX}(${KEY_ID}):.{256}`);
 /** Gives that length, and hides the length of the password. */
 const PADDED_LENGTH = 160;
 const STATUS_MARK = '!';
@@ -72,7 +72,16 @@ export class StoredPasswords {
 
   /** For a result of `decrypt`. */
   isUnreadable(user: StoredUser): boolean {
-    return this.#unreadable !== undefined && FIELDS.some((one) => user[one] === this.#unreadable);
+    return FIELDS.some((one) => isWithheld(user[one]) || (user[one] ?? '') === this.#unreadable);
+  }
+
+  /** For a result of `decrypt`. The versions stay, so an older password ends in other groups too. */
+  withhold(user: StoredUser, which: 'all' | 'unreadable'): StoredUser {
+    return converted(user, (_, plain) =>
+      which === 'all' || plain === this.#unreadable
+        ? makeWithheldPassword(this.#runtime.random)
+        : plain,
+    );
   }
 
   explain(stored: StoredUser): string {
@@ -81,7 +90,7 @@ export class StoredPasswords {
 
   #explain(missingId: string | undefined): string {
     return missingId === undefined
-      ? 'it is damaged, or was encrypted for another user. Set it again'
+      ? 'it is damaged, was encrypted for another user, or has not come from another group. Set it again'
       : `it is encrypted with the key ${missingId}, ${this.keys.remedy}`;
   }
 
@@ -90,18 +99,18 @@ export class StoredPasswords {
     if (key === undefined) return plain;
     const padded = Buffer.from(JSON.stringify(plain).padEnd(PADDED_LENGTH));
     const bytes = withoutPauses(key.encrypt(`${field} ${name}`, padded, this.#runtime.random));
-    return `${PREFIX}${key.id}:${bytes.toString('base64')}`;
+    return `${PASSWORD_PREFIX}${key.id}:${bytes.toString('base64')}`;
   }
 
   #decryptText(name: string, field: Field, text: string): string {
     const id = keyIdOf(text);
     if (id === NO_KEY) return text;
     const key = this.keys.find(id);
-    const bytes = Buffer.from(text.slice(`${PREFIX}${id}:`.length), 'base64');
+    const bytes = Buffer.from(text.slice(`${PASSWORD_PREFIX}${id}:`.length), 'base64');
     const padded = key && withoutPauses(key.decrypt(`${field} ${name}`, bytes));
     if (padded !== undefined) return JSON.parse(padded.toString()) as string;
     this.#warning.raise({ user: name, reason: this.#explain(key ? undefined : id) });
-    // Sorts last, so the same version from another group replaces it.
+    // Sorts after real passwords, so the same version from another group replaces it.
     return (this.#unreadable ??= `\uffff${this.#runtime.random.bytes(32).toString('hex')}`);
   }
 }

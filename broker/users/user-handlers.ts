@@ -95,11 +95,13 @@ export function userHandlers(parts: UserParts): UserHandlers {
     AUTH_DELETE_USER: ({ header: { username }, command }) =>
       save(parts, command, username, () => ({ user: undefined })),
 
-    AUTH_GET_USER: ({ header: { username }, command }) => {
+    AUTH_GET_USER: ({ header: { mayWithhold, username }, command }) => {
       const user = findShown(users, command, username);
       if (user === undefined) return {};
       const isTold = users.tellsPassword(parts.config, user, command);
-      const { password, otherPassword } = isTold ? users.passwordsFor(command, username, user) : {};
+      const { password, otherPassword } = isTold
+        ? users.passwordsFor(command, username, user, mayWithhold)
+        : {};
       const bounds = user.bounds && { ...user.bounds, given: [] };
       return {
         body: userInfo.encode({ ...infoOf(username, user), bounds, password, otherPassword }),
@@ -219,6 +221,7 @@ async function save(
   const { user, named = [] } = decideWithinTenant(users, command, name, decide);
   requireChangeable(parts, atArrival, name, user);
   const stored = users.stateOf(name);
+  requireKeyFile(users, stored.user, user);
   const initial = stored.user === undefined && stored.deleted === 0 && users.findInitial(name);
   const before = initial ? initialState(initial) : stored;
   // Anybody may change the users of an open broker. Without versions, no other group takes them.
@@ -229,6 +232,13 @@ async function save(
   users.set(name, state);
   await metadata.saved();
   return {};
+}
+
+function requireKeyFile(users: Users, before?: StoredUser, user?: StoredUser): void {
+  const refusal = users.passwords.keys.findRefusal(users.keyIds);
+  const kept = new Set([undefined, before?.password, before?.otherPassword]);
+  if (refusal === undefined || (kept.has(user?.password) && kept.has(user?.otherPassword))) return;
+  refuse('store a password', refusal);
 }
 
 function decideWithinTenant(

@@ -24,6 +24,7 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import { NO_KEY } from '../keys/key.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import { decrypt, encrypt, keyOf } from './encryption.ts';
 import { KnownGroups } from './known-groups.ts';
@@ -119,6 +120,7 @@ export class UserSharing {
       ...users.changesAfter(asked.process === process ? asked.position : 0),
       brokerGroups: users.tables.brokerGroups.entries,
       isNew: this.groups.isNew,
+      keyId: users.passwords.keys.current?.id,
       process,
     };
     return encrypt(key, userChanges.encode(changes, 'standard'), runtime.random);
@@ -212,14 +214,12 @@ export class UserSharing {
   }
 
   #take(group: string, source: Source, changes: UserChanges): void {
-    const { brokerGroups, states, tenants, ...last } = changes;
+    const { brokerGroups, states: _states, tenants, ...last } = changes;
     const { runtime, users } = this.#parts;
     const differing: string[] = [];
     for (const [name, known] of brokerGroups) this.groups.merge(name, known);
     if (tenants) users.tenants.merge(tenants);
-    // Only an older broker passes on the form on disk.
-    const plain = [...states].filter(([, { user }]) => !(user && isEncrypted(user)));
-    for (const [name, theirs] of plain) {
+    for (const [name, theirs] of this.#storable(group, changes)) {
       const merged = merge(users.stateOf(name), theirs);
       users.set(name, merged);
       source.older.delete(name);
@@ -234,6 +234,22 @@ export class UserSharing {
       users: differing.slice(0, NAMES_SHOWN_MAX),
       remedy: 'Delete them, and create again those that you need',
     });
+  }
+
+  #storable(group: string, { keyId = NO_KEY, states }: UserChanges): [string, UserState][] {
+    const { runtime, users } = this.#parts;
+    // Only an older broker passes on the form on disk.
+    const plain = [...states].filter(([, { user }]) => !(user && isEncrypted(user)));
+    const reason = users.passwords.keys.findRefusal([keyId, ...users.keyIds]);
+    if (reason === undefined || plain.length === 0) return plain;
+    runtime.log.error('Takes the users of a broker group without their passwords', {
+      group,
+      reason,
+    });
+    return plain.map(([name, { deleted, user }]) => [
+      name,
+      { deleted, user: user && users.passwords.withhold(user, 'all') },
+    ]);
   }
 
   /**

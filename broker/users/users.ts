@@ -42,6 +42,8 @@ export class Users {
   isUnsaved = false;
   /** Called when the journal has changed an entry. */
   onJournalChange = (): void => undefined;
+  /** Called when the last password with this key changes or goes. */
+  onKeyLeft = (_id: string): void => undefined;
   readonly tenants: Tenants = new Tenants((key) => {
     this.isUnsaved = true;
     this.#bounded = new WeakMap();
@@ -68,7 +70,7 @@ export class Users {
   readonly #stored = this.tables.users.entries;
   /** The position of the last change of each name, in ascending order. */
   readonly #changes = new Map<string, number>();
-  /** Users that another group did not get, because a password could not be decrypted. */
+  /** Users whose password another group did not get, because it could not be decrypted. */
   readonly #withheld = new Set<string>();
   #position = 0;
   #bounded = new WeakMap<StoredUser, KnownUser>();
@@ -144,13 +146,14 @@ export class Users {
   }
 
   /**
-   * Throws if a password cannot be decrypted, so that a proxy keeps the one that it knows. The operator
+   * Throws if a password cannot be decrypted, unless the caller accepts a withheld one. The operator
    * gets none, and sets it again.
    */
-  passwordsFor(command: Command, name: string, user: KnownUser): UserInfo {
+  passwordsFor(command: Command, name: string, user: KnownUser, mayWithhold = false): UserInfo {
     const stored = this.#stored.get(name);
     if (stored === undefined || !this.passwords.isUnreadable(user)) return user;
     if (this.findSigner(command)?.role === 'operator') return {};
+    if (mayWithhold) return this.passwords.withhold(user, 'unreadable');
     const reason = this.passwords.explain(stored);
     throw new Failure('ServiceNotAvailable', `Cannot read the password of ${name}: ${reason}`);
   }
@@ -252,12 +255,16 @@ export class Users {
     const state = this.stateOf(name);
     if (state.user === undefined || !this.passwords.isUnreadable(state.user)) return state;
     this.#withheld.add(name);
-    return { deleted: state.deleted };
+    return { ...state, user: this.passwords.withhold(state.user, 'unreadable') };
   }
 
   #noteKeys(name: string): void {
     const [byKey, stored] = [this.#namesByKey, this.#stored.get(name)];
-    for (const [id, names] of byKey) if (names.delete(name) && names.size === 0) byKey.delete(id);
+    for (const [id, names] of byKey) {
+      if (!names.delete(name) || names.size > 0) continue;
+      byKey.delete(id);
+      this.onKeyLeft(id);
+    }
     for (const id of stored ? keyIdsOf(stored) : []) {
       byKey.set(id, (byKey.get(id) ?? new Set<string>()).add(name));
     }

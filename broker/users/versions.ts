@@ -5,6 +5,7 @@
  * a version, and the higher one wins. A version without a value says that the part was removed. A
  * part without a version was stored by an older or an open broker, and stays in its group.
  */
+import { isWithheld } from '../../access/mod.ts';
 import {
   type PolicyEntry,
   type StoredUser,
@@ -75,7 +76,8 @@ function mergeParts(own: StoredUser | undefined, other: StoredUser): StoredUser 
   for (const [part, version] of other.versions ?? []) {
     const lead = version - (versions.get(part) ?? 0);
     const wins = lead === 0 ? winsTie(part, offered, parts) : lead > 0;
-    if (version === INITIAL ? own !== undefined : !wins) continue;
+    const isInitial = version === INITIAL && !isWithheld(parts.get(part));
+    if (isInitial ? own !== undefined : !wins) continue;
     versions.set(part, version);
     parts.set(part, offered.get(part));
   }

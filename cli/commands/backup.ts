@@ -5,6 +5,7 @@ import {
   decryptArchive,
   encryptArchive,
   KeyFile,
+  keyIdsOfStore,
   makeKeyLine,
   restore,
 } from '../../broker/mod.ts';
@@ -27,7 +28,7 @@ export async function backup(store: string, flags: KeyFlags): Promise<void> {
   // If the reader closes the pipe early, `written` rejects with the error.
   process.stdout.on('error', () => undefined);
   const { disk, random } = nodeRuntime();
-  const key = keysOf(disk, flags).current;
+  const key = keysOf(disk, flags).chooseForBackup(keyIdsOfStore(disk, resolve(store)));
   // The shell has made the file, and a backup has the passwords.
   disk.makePrivate?.('/dev/stdout');
   const archive = backUp(disk, resolve(store));

@@ -9,7 +9,7 @@ import {
   restoreFromBucket,
   windowsOf,
 } from '../../broker/mod.ts';
-import { type Bucket, type BucketSettings, openBucket } from '../../bucket/mod.ts';
+import { type Bucket, BucketError, type BucketSettings, openBucket } from '../../bucket/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { CommandError } from '../command-error.ts';
 import { configuration } from '../configuration.ts';
@@ -101,7 +101,7 @@ export async function prune(flags: PruneFlags): Promise<void> {
   const real = await openBucket(runtime, settingsOf(flags));
   const cutoffMs = (ageMs: number): number => runtime.clock.wallMs() - ageMs;
   const { id, all } = await chooseBackups(real, flags);
-  for (const [group, backups] of Map.groupBy(all, (backup) => backup.group)) {
+  const pruneGroup = async (group: string, backups: typeof all): Promise<void> => {
     let objects = 0;
     const bucket: Pick<Bucket, 'list' | 'remove'> = {
       list: (prefix) => real.list(prefix),
@@ -116,7 +116,15 @@ export async function prune(flags: PruneFlags): Promise<void> {
       : removeWithKey(bucket, origin, backups, keyId));
     const counts = `${backups.length - kept.length} of ${backups.length} backups, ${objects} objects`;
     print(`${group}: ${dryRun ? 'would remove' : 'removed'} ${counts}`);
+  };
+  const failures: string[] = [];
+  for (const [group, backups] of Map.groupBy(all, (backup) => backup.group)) {
+    await pruneGroup(group, backups).catch((error: unknown) => {
+      if (!(error instanceof BucketError || (error as Error).name === 'StoreError')) throw error;
+      failures.push(`${group}: ${(error as Error).message}`);
+    });
   }
+  if (failures.length > 0) throw new CommandError('Failed', failures.join('\n'));
 }
 
 function requireOneRule({ days, keyId }: PruneFlags): void {

@@ -106,6 +106,8 @@ export const userChanges = body({
   hasMore: bool,
   /** The group began empty, so it means nothing if it lacks a user. */
   isNew: bool,
+  /** The key with which the group stores passwords. */
+  keyId: maybe(text),
   position: whole,
   process: text,
   states: tableOf(userState),

@@ -1,5 +1,5 @@
 /** Requests of operators to a broker about users, access rules and tenants. */
-import { long, optional, text } from '../codecs/fields.ts';
+import { flag, long, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
 import { nothing } from './shared-fields.ts';
@@ -42,7 +42,11 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
-    request: user,
+    request: header({
+      username: text,
+      /** Only in Gantry: a password that the broker cannot read is withheld, and is no error. */
+      mayWithhold: optional(flag),
+    }),
     response: nothing,
   },
   AUTH_LIST_USER: {

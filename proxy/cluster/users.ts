@@ -1,5 +1,5 @@
 /** The users of the cluster, as its brokers know them. */
-import { ConfiguredUsers } from '../../access/mod.ts';
+import { ConfiguredUsers, isWithheld } from '../../access/mod.ts';
 import { aclInfo, type StoredUser, userInfo } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { type Runtime, SampledWarning } from '../../runtime/mod.ts';
@@ -45,23 +45,27 @@ export class Users {
   }
 
   /**
-   * A new broker group lacks users for a while, so masters are asked until one has the user. Throws
-   * if the one that had it does not answer; the cache then keeps the user.
+   * A new broker group lacks users for a while, so masters are asked until one has the whole user.
+   * Throws if the one that had it does not answer; the cache then keeps the user.
    */
   async #load(name: string, before: Found = {}): Promise<Found> {
     const { masters } = this.#cluster;
     const rank = (one: string) => (masters.hasFailed(one) ? 2 : Number(one !== before.brokerName));
     const names = (await masters.names()).sort((one, other) => rank(one) - rank(other));
     const failures = new Map<string, Error>();
+    let partial: Found | undefined;
     for (const brokerName of names) {
       try {
         const user = await masters.callOnce(brokerName, (address) => this.#read(address, name));
-        if (user !== undefined) return { user, brokerName };
+        if (user === undefined) continue;
+        if (![user.password, user.otherPassword].some(isWithheld)) return { user, brokerName };
+        partial ??= { user: withKnownPasswords(user, before.user), brokerName };
       } catch (error) {
         ignoreFailure(error);
         failures.set(brokerName, error as Error);
       }
     }
+    if (partial !== undefined) return partial;
     if (failures.size < names.length && !failures.has(before.brokerName ?? '')) return {};
     throw failures.values().next().value ?? noBroker();
   }
@@ -71,7 +75,10 @@ export class Users {
     const common = { what: 'read a user', timeoutMs: TIMEOUT_MS };
     const subject = `User:${username}`;
     const [user, acl] = await Promise.all([
-      remoting.request(address, brokerRequests.AUTH_GET_USER, { ...common, header: { username } }),
+      remoting.request(address, brokerRequests.AUTH_GET_USER, {
+        ...common,
+        header: { username, mayWithhold: true },
+      }),
       remoting.request(address, brokerRequests.AUTH_GET_ACL, { ...common, header: { subject } }),
     ]);
     if (user.body.length === 0) return undefined;
@@ -80,4 +87,13 @@ export class Users {
     const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
     return password ? { ...settings, password, userType, userStatus, policies } : undefined;
   }
+}
+
+/** Clients go on while a key is on its way to the brokers. */
+function withKnownPasswords(user: StoredUser, known = user): StoredUser {
+  return {
+    ...user,
+    password: (isWithheld(user.password) ? known : user).password,
+    otherPassword: (isWithheld(user.otherPassword) ? known : user).otherPassword,
+  };
 }

@@ -74,6 +74,7 @@ test('no password or body is readable, and copies work after the old key is gone
   writeFileSync(at('keys'), `${next}\n${old}`);
   const names = async () => ((await bucket.listObjects()) ?? []).map(({ Key }) => Key);
   await expect.poll(async () => (await names()).join()).toContain(`.${idOf(next)}.json`);
+  await expect(run('backup original/store > archive')).rejects.toThrow('no key file is named');
   await run('backup --keys keys original/store > archive');
   await original.process.stop();
   expect(original.process.output).not.toContain('Backups fail');
@@ -92,8 +93,12 @@ test('no password or body is readable, and copies work after the old key is gone
   await expect(run(`${prune} writer`)).rejects.toThrow('403 AccessDenied');
   expect(await run(`${prune} writer --dry-run`)).toMatch(/would remove [1-9]/);
   expect(await run(`backups prune --days 1 ${from} s3`)).toContain('removed 0 of');
-  await run(`${prune} s3`);
-  expect((await names()).join()).not.toContain(idOf(old));
+  const link = '0'.repeat(16);
+  const removed = `DefaultCluster/backups/first/gone/1_0_0_1_${link}_1_${link}.${idOf(old)}.json`;
+  await bucket.putObject(removed, '{}');
+  await expect(run(`${prune} s3`)).rejects.toThrow(/gone: .*the last one needs it/);
+  expect((await names()).filter((name) => name.includes(idOf(old)))).toEqual([removed]);
+  await run(`${prune} s3 --group broker-a`);
 
   writeFileSync(at('keys'), next);
   optionFile(at('copy.conf'), { ...options, storePathRootDir: at('copy/store') });

@@ -1,0 +1,62 @@
+/** Compares the keys that backups need with the key file, and with the keys of the passwords. */
+import type { MessageStore } from '../../store/mod.ts';
+import { NO_KEY } from '../keys/key.ts';
+import type { KeyFile } from '../keys/key-file.ts';
+import { type Backup, neededKeyIds } from './catalog.ts';
+
+interface Users {
+  readonly passwords: { readonly keys: KeyFile };
+  readonly keyIds: readonly string[];
+  onKeyLeft: (id: string) => void;
+}
+
+export class BackupKeys {
+  readonly file: KeyFile;
+  readonly #users: Users;
+  readonly #store: MessageStore;
+  /** The log offset until which passwords had each key. */
+  readonly #usedUntil = new Map<string, number>();
+
+  constructor(users: Users, store: MessageStore) {
+    this.file = users.passwords.keys;
+    this.#users = users;
+    this.#store = store;
+    users.onKeyLeft = (id) => {
+      if (id !== NO_KEY) this.#usedUntil.set(id, store.appendedEnd);
+    };
+  }
+
+  /** The keys that passwords have got and left since `last`. A restore to that time needs them. */
+  usedSince(last: Backup | undefined): string[] {
+    if (last === undefined) return [];
+    const ids: string[] = [];
+    for (const [id, offset] of this.#usedUntil) {
+      // The log may have been cut.
+      const end = Math.min(offset, this.#store.appendedEnd);
+      this.#usedUntil.set(id, end);
+      if (end >= last.end && !neededKeyIds(last).includes(id)) ids.push(id);
+    }
+    return ids.filter((id) => !this.#users.keyIds.includes(id));
+  }
+
+  /** Whether a new backup would name a key that only this process knows of, or get rid of a dropped one. */
+  callsForBackup(last: Backup | undefined): boolean {
+    if (last === undefined) return false;
+    const avoidable = (last.otherKeyIds ?? []).filter((id) => !this.#users.keyIds.includes(id));
+    const hasDropped = [last.keyId, ...avoidable].some((id) => this.isDropped(id));
+    return hasDropped || this.usedSince(last).length > 0;
+  }
+
+  /** Without a file, encryption was turned off, and the keys are kept elsewhere. */
+  isDropped(id = NO_KEY): boolean {
+    return id !== NO_KEY && this.file.path !== '' && !this.file.ids.includes(id);
+  }
+
+  explainMissing(neededIds: readonly string[]): string | undefined {
+    const { lostIds, remedy } = this.file;
+    const id = neededIds.find((one) => this.isDropped(one) && !lostIds.includes(one));
+    return (
+      id && `Some backups need the key ${id}, ${remedy}, or give them up with the line "lost ${id}"`
+    );
+  }
+}

@@ -11,6 +11,8 @@ export interface CountedConnection {
 const SWEEP_MS = 100;
 /** Users that have left are forgotten after this time. */
 const SWEEP_OF_ALL_MS = 60_000;
+/** The administrators of a tenant share this many above its limit, so that they can make room. */
+const SPARE_CONNECTIONS = 4;
 
 interface Counted {
   readonly connections: Set<CountedConnection>;
@@ -23,15 +25,17 @@ export class ConnectionQuota {
   readonly #noteRefusal: (limit: string, facts: Facts) => void;
   readonly #ofUsers: Connections;
   readonly #ofTenants: Connections;
+  readonly #spare: Connections;
 
   constructor(clock: Clock, noteRefusal: (limit: string, facts: Facts) => void) {
     this.#noteRefusal = noteRefusal;
     this.#ofUsers = new Connections(clock);
     this.#ofTenants = new Connections(clock);
+    this.#spare = new Connections(clock);
   }
 
   countOfTenant(name: string): number {
-    return this.#ofTenants.of(name).size;
+    return this.#ofTenants.of(name).size + this.#spare.of(name).size;
   }
 
   /** Counts the connection if there is room. One that is counted stays, also under a lower quota. */
@@ -60,13 +64,16 @@ export class ConnectionQuota {
     const isNew = userMax !== undefined && !this.#ofUsers.has(name, connection);
     if (isNew && this.#ofUsers.of(name).size >= userMax) return 'user';
     const tenant = user?.bounds;
-    if (tenant !== undefined && !this.#ofTenants.has(tenant.name, connection)) {
-      const open = this.#ofTenants.of(tenant.name);
-      if (open.size >= (tenant.limits.get('connections') ?? Infinity)) return tenant;
-      open.add(connection);
-    }
+    if (tenant !== undefined && !this.#joins(tenant, user, connection)) return tenant;
     if (isNew) this.#ofUsers.of(name).add(connection);
     return undefined;
+  }
+
+  #joins({ limits, name }: TenantInfo, user: User, connection: CountedConnection): boolean {
+    const isAdmin = user?.isTenantAdmin === true;
+    if (isAdmin && this.#spare.has(name, connection)) return true;
+    if (this.#ofTenants.admits(name, connection, limits.get('connections'))) return true;
+    return isAdmin && this.#spare.admits(name, connection, SPARE_CONNECTIONS);
   }
 }
 
@@ -85,6 +92,14 @@ class Connections {
 
   has(name: string, connection: CountedConnection): boolean {
     return this.#byName.get(name)?.connections.has(connection) === true;
+  }
+
+  admits(name: string, connection: CountedConnection, max = Infinity): boolean {
+    if (this.has(name, connection)) return true;
+    const open = this.of(name);
+    if (open.size >= max) return false;
+    open.add(connection);
+    return true;
   }
 
   /** Those that were open a moment ago. */

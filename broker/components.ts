@@ -79,6 +79,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const base = { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule };
     const core = createCore(base, options);
     const { tables, group, storing, logTables, journal, clients, delivered, otherBrokers } = core;
+    heldMemory.tenants = tables.accounts;
     const { topics, timerCounts } = tables;
     const counted = { config, topics, sent: storing.sent, delivered, timerCounts };
     const delivery = createDelivery(base, core);
@@ -151,7 +152,7 @@ function createUserSharing({ runtime, config, store }: Base, core: Core): UserSh
 /** The parts that count, share and show what tenants use. */
 function createTenantUse(base: Base, core: Core, transactions: Transactions) {
   const { runtime, config, store, metrics } = base;
-  const { accounts, connections, delays, tableLimits, timerCounts, topics, users } = core.tables;
+  const { accounts, connections, delays, tableLimits, topics, users } = core.tables;
   const { nameServers, otherBrokers } = core;
   const { role } = core.group;
   const sharing = new UseSharing({
@@ -169,8 +170,9 @@ function createTenantUse(base: Base, core: Core, transactions: Transactions) {
     store,
     topics,
     delays,
-    timerCounts,
-    transactions,
+    config,
+    timers: core.timers,
+    halves: transactions.halves,
   });
   const shown = { accounts, connections, sharing, tableLimits, users };
   // A slave may have got a retry topic before its group.

@@ -237,7 +237,7 @@ export class StoredMessages {
   }
 
   /** As of the last check. */
-  get diskUse(): { readonly ratio: number; readonly logDiskBytes: number } {
+  get diskUse(): Readonly<Record<'checkedEnd' | 'logDiskBytes' | 'ratio', number>> {
     return this.parts.guard;
   }
 

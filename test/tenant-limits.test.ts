@@ -248,17 +248,28 @@ test('a grantee uses its own rate and locks, and leaves a quarter to the owner',
     expect([...(await users.tenantUse(cluster.master)).keys()]).toEqual(['alpha']);
   }));
 
-test('connections count on each server, and limits hold through a proxy', () =>
+test('connections count on each server, administrators have four more, and limits hold through a proxy', () =>
   ClosedCluster.run({}, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({ connections: 1, storedBytes: 3000 });
     await alpha.send();
     await cluster.sleep(1000);
     expect(await countAccepted('storedBytes', () => alpha.send({ at: 'proxy:8080' }))).toBe(2);
-    const second = new Application(cluster, alpha.user, 'main');
+    const member = await cluster.addUser('alpha-app', 'Allow Pub,Sub,Get Topic:alpha*');
+    await using users = cluster.users;
+    await users.updateUser(cluster.master, 'alpha-app', { tenant: 'alpha' });
+    await cluster.sleep(11_000);
     for (const address of [cluster.master, 'proxy:8080']) {
       const request = { header: { topic: 'alpha-main', queueId: 0, bname: 'group' } };
-      const { remark } = await second.call(brokerRequests.GET_MAX_OFFSET, request, address);
-      expect(remark).toContain('tenant alpha uses 1 connections, and its limit connections is 1');
+      const connect = (user = alpha.user) =>
+        new Application(cluster, user, 'main').call(
+          brokerRequests.GET_MAX_OFFSET,
+          request,
+          address,
+        );
+      expect((await connect(member)).remark).toContain(
+        'tenant alpha uses 1 connections, and its limit connections is 1',
+      );
+      for (const code of [0, 0, 0, 0, 215]) expect((await connect()).code).toBe(code);
     }
-    expect(await alpha.use()).toMatchObject({ connections: 1 });
+    expect(await alpha.use()).toMatchObject({ connections: 5 });
   }));

@@ -1,6 +1,8 @@
 /**
  * The memory of waiting pulls and pops, which depends on their filters. The last quarter is for
  * connections with few. A request that gets none is answered at once.
+ *
+ * A tenant gets three quarters of the memory and of the places that the others leave.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
@@ -10,18 +12,24 @@ export const FILTER_BYTES_PER_CHARACTER = 8;
 /** A connection that has this much of the last quarter gets no more. */
 const OWN_BYTES = 1_048_576;
 
-/** What a connection has of the last quarter. */
+/** A tenant may have this many times what is still free. */
+const TENANT_FACTOR = 3;
+
+/** What a tenant has, or what another connection has of the last quarter. */
 export interface Share {
   bytes: number;
+  count: number;
 }
 
 export class HeldMemory {
   readonly #bytesMax: number;
   readonly #noteRefusal: NoteRefusal;
-  readonly #shares = new WeakMap<Address, Share>();
+  readonly #shares = new WeakMap<object, Share>();
   /** For the first three quarters. */
-  readonly #common: Share = { bytes: 0 };
+  readonly #common: Share = { bytes: 0, count: 0 };
   #bytes = 0;
+  /** Port to `limits/`. */
+  tenants: Record<'findOfUser' | 'findOwner', (name: string) => object | undefined> | undefined;
 
   constructor(bytesMax: number, noteRefusal: NoteRefusal) {
     this.#bytesMax = bytesMax;
@@ -29,26 +37,34 @@ export class HeldMemory {
   }
 
   /** Returns the share to pass to `giveBack`; undefined if there is no room. */
-  take(remote: Address, bytes: number): Share | undefined {
+  take(remote: Address, bytes: number, tenant?: object, freePlaces = Infinity): Share | undefined {
     const total = this.#bytes + bytes;
-    const share = total > (this.#bytesMax * 3) / 4 ? this.#shareOf(remote) : this.#common;
-    if (total > this.#bytesMax || (share !== this.#common && share.bytes + bytes > OWN_BYTES)) {
+    const isCommon = tenant === undefined && total <= (this.#bytesMax * 3) / 4;
+    const share = isCommon ? this.#common : this.#shareOf(tenant ?? remote);
+    const hasEnough =
+      tenant === undefined
+        ? !isCommon && share.bytes + bytes > OWN_BYTES
+        : share.count >= TENANT_FACTOR * freePlaces ||
+          share.bytes + bytes > TENANT_FACTOR * (this.#bytesMax - total);
+    if (total > this.#bytesMax || hasEnough) {
       this.#noteRefusal('longPolls', { remote: formatAddress(remote) });
       return undefined;
     }
     this.#bytes = total;
     share.bytes += bytes;
+    share.count++;
     return share;
   }
 
   giveBack(share: Share, bytes: number): void {
     this.#bytes -= bytes;
     share.bytes -= bytes;
+    share.count--;
   }
 
-  #shareOf(remote: Address): Share {
-    const share = this.#shares.get(remote) ?? { bytes: 0 };
-    this.#shares.set(remote, share);
+  #shareOf(holder: object): Share {
+    const share = this.#shares.get(holder) ?? { bytes: 0, count: 0 };
+    this.#shares.set(holder, share);
     return share;
   }
 }

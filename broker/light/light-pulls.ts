@@ -256,7 +256,8 @@ export class LightPulls {
     const bytes = HELD_BYTES + 2 * (header.subscription?.length ?? 0);
     let share: Share | undefined;
     const reserve = (): boolean => {
-      share = heldMemory.take(connection.remote, bytes);
+      const tenant = heldMemory.tenants?.findOfUser(connection.userName);
+      share = heldMemory.take(connection.remote, bytes, tenant, this.#polling.freePlaces);
       if (share !== undefined && waited.pulls++ === 0) this.#waited.set(name, waited);
       return share !== undefined;
     };

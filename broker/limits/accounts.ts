@@ -31,6 +31,10 @@ export class Use {
   added = 0;
   /** What other brokers have reported, if the limit is for their sum. */
   elsewhere = 0;
+  /** Only for bytes: what the delivery of waiting messages will add on this broker. */
+  reserved = 0;
+  /** Only for bytes: those sent to topics without an owner, by the number of the log's file. */
+  inLogFiles: Map<number, number> | undefined = undefined;
   /** Only for a rate: this broker's part of it, and what is left of that. See `rates.ts`. */
   share = Infinity;
   credit = Infinity;
@@ -64,6 +68,10 @@ export class Accounts {
   #prefixes = '[]';
   #ownership = 0;
   #lastRefusal: Failure | undefined;
+  /** Like `Use.reserved`, for all topics. */
+  reservedBytes = 0;
+  /** Light queues that count already, because waiting messages will create them. */
+  reservedQueues: ReadonlySet<string> = new Set();
 
   constructor(parts: AccountParts) {
     this.#parts = parts;
@@ -99,6 +107,16 @@ export class Accounts {
   findOfUser(name: string): Account | undefined {
     const tenant = this.all.size === 0 ? undefined : this.#parts.users.stored.get(name)?.tenant;
     return tenant === undefined ? undefined : this.all.get(tenant);
+  }
+
+  /** Whether the tenant of the group owns the topic, or has a grant for it. */
+  reaches(group: string, topic: string): boolean {
+    const { tenants } = this.#parts.users;
+    const tenant = tenants.findOwner(group);
+    if (tenant === undefined) return false;
+    return (
+      tenant === tenants.findOwner(topic) || tenant.received.some((one) => one.topic === topic)
+    );
   }
 
   /** The weight of a tenant, as a part of all weights. */

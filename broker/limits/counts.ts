@@ -3,28 +3,28 @@
  * remove a message has to report it, and no count needs a file.
  */
 import type { TenantLimit } from '../../protocol/bodies/mod.ts';
-import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import { continueSoon, DiskError, type Runtime, type Timer } from '../../runtime/mod.ts';
-import { type ConsumeQueue, type MessageStore, StoreError } from '../../store/mod.ts';
-import type { DelayProgress } from '../delays/delay-progress.ts';
-import type { TimerCounts } from '../timers/timer-counts.ts';
+import { type ConsumeQueue, StoreError } from '../../store/mod.ts';
 import type { Topics } from '../topics/topics.ts';
-import type { Account, Accounts } from './accounts.ts';
+import type { Account } from './accounts.ts';
+import { type DiskShareParts, isDiskTight } from './disk-shares.ts';
 import { type Counting, QueueCounter } from './queue-counter.ts';
+import {
+  WAITING_TOPICS,
+  type Waiting,
+  WaitingMessages,
+  type WaitingParts,
+} from './waiting-messages.ts';
 
 const ITEMS_A_TURN = 256;
 /** The pause after a count. An item takes about a microsecond. */
 const PAUSE = { minMs: 1000, msPerItem: 0.01 };
-const WAITING_TOPICS = [SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC];
 
-export interface CountParts {
+export interface CountParts extends WaitingParts {
   readonly runtime: Pick<Runtime, 'clock' | 'internalErrors'>;
-  readonly accounts: Accounts;
-  readonly store: MessageStore;
+  readonly config: WaitingParts['config'] &
+    DiskShareParts['config'] & { readonly mappedFileSizeCommitLog: number };
   readonly topics: Topics;
-  readonly delays: DelayProgress;
-  readonly timerCounts: TimerCounts;
-  readonly transactions: { readonly open: ReadonlyMap<string, number> };
 }
 
 type Totals = Map<Account | undefined, number>;
@@ -33,7 +33,7 @@ type Row = readonly [TenantLimit, (totals: Totals) => Counting];
 export class StoreCounts {
   readonly #parts: CountParts;
   readonly #bytes: QueueCounter;
-  readonly #delayed: QueueCounter;
+  readonly #waiting: WaitingMessages;
   /** The topics whose queues on disk were opened. */
   readonly #opened = new WeakSet<object>();
   readonly #timers = new Map<Row, Timer>();
@@ -45,10 +45,9 @@ export class StoreCounts {
   ];
 
   constructor(parts: CountParts) {
-    const { accounts, store, topics } = parts;
     this.#parts = parts;
-    this.#bytes = new QueueCounter({ accounts, store, topics }, 'bytes');
-    this.#delayed = new QueueCounter({ accounts, store, topics }, 'messages');
+    this.#bytes = new QueueCounter(parts);
+    this.#waiting = new WaitingMessages(parts);
   }
 
   start(): void {
@@ -90,15 +89,19 @@ export class StoreCounts {
     const totals: Totals = new Map();
     yield* count(totals);
     for (const [account, added] of before) {
-      account[limit].counted = totals.get(account) ?? 0;
+      account[limit].counted = Math.max(0, totals.get(account) ?? 0);
       account[limit].added -= added;
     }
   }
 
   *#countBytes(totals: Totals): Counting {
     const { accounts, store } = this.#parts;
+    this.#countUnowned(totals);
+    const reserve = yield* this.#countReserved();
     // Reading all their records is too much work for a metric alone.
-    const isLimited = [...accounts.all.values()].some((one) => one.storedBytes.max < Infinity);
+    const isLimited =
+      isDiskTight(this.#parts) ||
+      [...accounts.all.values()].some((one) => one.storedBytes.max < Infinity);
     for (const name of store.topicNames) {
       const isCounted = WAITING_TOPICS.includes(name) ? isLimited : accounts.findOwner(name);
       for (const queue of isCounted ? yield* this.#queuesOf(name) : []) {
@@ -111,22 +114,65 @@ export class StoreCounts {
       }
       yield 1;
     }
+    reserve();
   }
 
-  *#countTimers(totals: Totals): Counting {
-    const { delays, timerCounts, transactions } = this.#parts;
-    for (const [topic, count] of transactions.open) yield this.#add(totals, topic, count);
-    for (const [topic] of timerCounts.all()) {
-      yield this.#add(totals, topic, timerCounts.waitingFor(topic));
+  #countUnowned(totals: Totals): void {
+    const { accounts, config, store } = this.#parts;
+    for (const account of accounts.all.values()) {
+      const files = account.storedBytes.inLogFiles;
+      for (const [file, bytes] of files ?? []) {
+        if ((file + 1) * config.mappedFileSizeCommitLog <= store.minOffset) files?.delete(file);
+        else totals.set(account, (totals.get(account) ?? 0) + bytes);
+      }
     }
-    for (const queue of yield* this.#queuesOf(SCHEDULE_TOPIC)) {
-      const first = Math.max(queue.minOffset, delays.next(queue.queueId + 1));
-      yield* this.#delayed.count(queue, first, totals);
+  }
+
+  /** Returns the step that applies the result. What is reserved meanwhile stays. */
+  *#countReserved(): Counting<() => void> {
+    const { accounts } = this.#parts;
+    const changes = new Map(
+      Array.from(accounts.all.values(), (one) => [one, -one.storedBytes.reserved]),
+    );
+    let changeOfAll = -accounts.reservedBytes;
+    yield* this.#visitWaiting(({ bytes, owner }) => {
+      changeOfAll += bytes;
+      if (owner && changes.has(owner)) changes.set(owner, (changes.get(owner) ?? 0) + bytes);
+    });
+    return () => {
+      accounts.reservedBytes += changeOfAll;
+      for (const [{ storedBytes }, change] of changes) storedBytes.reserved += change;
+    };
+  }
+
+  #countTimers(totals: Totals): Counting {
+    return this.#visitWaiting(({ messages, owner }) => {
+      totals.set(owner, (totals.get(owner) ?? 0) + messages);
+    });
+  }
+
+  *#visitWaiting(visit: (waiting: Waiting) => void): Counting {
+    for (const name of WAITING_TOPICS) {
+      for (const queue of yield* this.#queuesOf(name)) {
+        for (const waiting of yield* this.#waiting.findIn(queue)) {
+          visit(waiting);
+          yield 1 + (waiting.lightQueues?.size ?? 0);
+        }
+      }
     }
   }
 
   *#countLightQueues(totals: Totals): Counting {
-    for (const queues of this.#parts.store.light.list('')) {
+    const { accounts, store } = this.#parts;
+    const reserved = new Set<string>();
+    yield* this.#visitWaiting(({ lightQueues = [] }) => {
+      for (const name of lightQueues) reserved.add(name);
+    });
+    for (const name of reserved) {
+      yield this.#add(totals, name, Number(store.light.nextOffset(name) === 0));
+    }
+    accounts.reservedQueues = reserved;
+    for (const queues of store.light.list('')) {
       for (const { name } of queues) this.#add(totals, name, 1);
       yield 1 + 4 * queues.length;
     }

@@ -1,5 +1,5 @@
 /**
- * Counts the messages or bytes of queues by topic, in the background. Sizes come from the entries of a
+ * Counts the bytes of queues by topic, in the background. Sizes come from the entries of a
  * queue. Only where messages of all topics wait, each record is read for its real topic.
  */
 import { isSystemTopic, PROPERTY } from '../../protocol/mod.ts';
@@ -28,14 +28,12 @@ type Owner = Account | undefined;
 
 export class QueueCounter {
   readonly #parts: QueueCounterParts;
-  readonly #unit: 'bytes' | 'messages';
   readonly #run = new QueueEntries();
   /** The sums hold while the things in `basis` stay the same. */
   #known = new WeakMap<ConsumeQueue, { basis: unknown[]; sums: QueueSums<Owner> }>();
 
-  constructor(parts: QueueCounterParts, unit: 'bytes' | 'messages') {
+  constructor(parts: QueueCounterParts) {
     this.#parts = parts;
-    this.#unit = unit;
     // Other messages will get the offsets of the lost ones.
     parts.store.observe({ onLost: () => void (this.#known = new WeakMap()) });
   }
@@ -82,7 +80,7 @@ export class QueueCounter {
     do {
       queue.entries(end, from + count - end, run);
       for (let index = 0; index < run.count && end < from + count; index++) {
-        if (run.isMessage(index)) sum += this.#amountOf(run.size(index));
+        if (run.isMessage(index)) sum += run.size(index);
         end += queue.topic.hasBatches ? (run.messages[index] as number) : 1;
       }
     } while (run.count > 0 && end < from + count);
@@ -99,12 +97,8 @@ export class QueueCounter {
       if (!run.isMessage(index) || !isInLog) continue;
       const topic = store.properties.find(logOffset, size)?.get(PROPERTY.REAL_TOPIC);
       const owner = accounts.findOwner(topic ?? '');
-      sums.set(owner, (sums.get(owner) ?? 0) + this.#amountOf(size));
+      sums.set(owner, (sums.get(owner) ?? 0) + size);
     }
     return { from, end: from + run.count, sums };
-  }
-
-  #amountOf(size: number): number {
-    return this.#unit === 'bytes' ? size : 1;
   }
 }

@@ -4,7 +4,7 @@
  * what it has accepted. `counts.ts` replaces the amounts that are added here with exact ones.
  */
 import {
-  DELAY_PROPERTIES,
+  Failure,
   HALF_TOPIC,
   isDerivedTopic,
   isLiteQueue,
@@ -18,6 +18,7 @@ import type { Topic } from '../topics/topic.ts';
 import type { Accounts, Use } from './accounts.ts';
 import { type DiskShareParts, isAboveDiskShare, refuseForDisk } from './disk-shares.ts';
 import { TenantRates } from './rates.ts';
+import { copiesToCome } from './waiting-messages.ts';
 
 /** Retries and dead letters may go above a limit, so that consumers can finish their messages. */
 const RETRIES_FACTOR = 2;
@@ -26,11 +27,15 @@ const GRANTEES_FACTOR = 3 / 4;
 /** What a record has at least besides its body. */
 const RECORD_BYTES = 128;
 
+type Uncounted = 'liteTopics' | 'timers';
 type Named = { readonly name: string } | undefined;
 
 export interface SendLimitParts {
   readonly clock: Clock;
-  readonly config: DiskShareParts['config'] & { readonly enableLmq: boolean };
+  readonly config: DiskShareParts['config'] & {
+    readonly enableLmq: boolean;
+    readonly mappedFileSizeCommitLog: number;
+  };
   readonly accounts: Accounts;
   readonly store: DiskShareParts['store'] & Pick<MessageStore, 'light'>;
 }
@@ -61,40 +66,86 @@ export class SendLimits {
   }
 
   count(topic: Named, userName: string, messages: number, bytes: number): void {
-    const use = this.#findBytes(topic, userName);
-    if (use !== undefined) use.added += bytes + messages * RECORD_BYTES;
+    this.countStored(topic, userName, messages, bytes);
     this.#rates.count(topic, userName, messages, bytes);
+  }
+
+  countStored(topic: Named, userName: string, messages: number, bytes: number): void {
+    const use = this.#findBytes(topic, userName);
+    if (use === undefined) return;
+    const size = bytes + messages * RECORD_BYTES;
+    use.added += size;
+    if (topic === undefined || this.#accounts.findOfTopic(topic) !== undefined) return;
+    const { config, store } = this.#parts;
+    const file = Math.floor(store.appendedEnd / config.mappedFileSizeCommitLog);
+    use.inLogFiles ??= new Map();
+    use.inLogFiles.set(file, (use.inLogFiles.get(file) ?? 0) + size);
+  }
+
+  /** Keeps room for the delivery of a stored message, which cannot be refused. */
+  reserve(topic: Topic, storedIn: Topic, properties: PropertyLookup, bytes: number): void {
+    if (this.#accounts.all.size === 0) return;
+    const size = (bytes + RECORD_BYTES) * copiesToCome(storedIn.name, properties);
+    const owner = this.#accounts.findOfTopic(topic);
+    this.#accounts.reservedBytes += size;
+    if (owner !== undefined) owner.storedBytes.reserved += size;
   }
 
   /**
    * Takes the timer and the new light queues of a message for `topic` that is about to be stored in
-   * `storedIn`. If a limit has no room, takes nothing and returns it.
+   * `storedIn`. If a limit has no room, takes nothing and returns it; only its name if it cannot
+   * count the message.
    */
   take(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string) {
     if (this.#accounts.all.size === 0) return undefined;
     const owner = this.#accounts.findOfTopic(topic);
-    const timers = owner && hasDelay(storedIn, properties) ? owner.timers : undefined;
-    if (timers !== undefined && this.#isFull(timers, topic, userName)) return timers;
+    const copies = copiesToCome(storedIn.name, properties);
+    if (copies === 0) return this.#takeLightQueues(topic, properties, userName);
+    if (owner === undefined) {
+      const limited = this.#findLimited('timers', userName);
+      return limited ?? this.#takeLightQueues(topic, properties, userName);
+    }
+    const { timers } = owner;
+    if (this.#isFull(timers, topic, userName)) return timers;
     const full = this.#takeLightQueues(topic, properties, userName);
-    if (timers !== undefined && full === undefined) timers.added++;
-    return full;
+    if (full !== undefined) return full;
+    // Most transactions end before the next count. Those of the owner can block nobody else.
+    const isBrief = storedIn.name === HALF_TOPIC && copies === 1;
+    if (!isBrief || this.#isGrantee(timers, userName)) timers.added++;
+    return undefined;
   }
 
   /** Like `take`, but throws a `Failure`. */
   require(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string): void {
     const full = this.take(topic, storedIn, properties, userName);
-    if (full !== undefined) this.#refuse(full, userName);
+    if (full === undefined) return;
+    if (typeof full !== 'string') this.#refuse(full, userName);
+    throw new Failure(
+      'NoPermission',
+      `Cannot store the message: the tenant of user ${userName} has the limit ${full}, which cannot count it in a topic without an owner. Send a plain message, or use a topic of a tenant`,
+    );
   }
 
-  #takeLightQueues(topic: Topic, properties: PropertyLookup, userName: string): Use | undefined {
+  /** What has no owner is not counted, so a sender with a limit for it may not add it. */
+  #findLimited(limit: Uncounted, userName: string): Uncounted | undefined {
+    const max = this.#accounts.findOfUser(userName)?.[limit].max ?? Infinity;
+    return max < Infinity ? limit : undefined;
+  }
+
+  #takeLightQueues(topic: Topic, properties: PropertyLookup, userName: string) {
     const { config, store } = this.#parts;
     const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
     const listed = config.enableLmq ? properties.get(PROPERTY.INNER_MULTI_DISPATCH) : undefined;
     if ((liteTopic ?? listed) === undefined || !topic.stored.feedsLightQueues) return undefined;
     const names = listed?.split(',').filter((name) => !isLiteQueue(name)) ?? [];
     if (liteTopic !== undefined) names.push(liteQueueOf(topic.name, liteTopic));
-    const fresh = names.filter((name) => store.light.nextOffset(name) === 0);
-    return fresh.length === 0 ? undefined : this.#takeNames(topic, fresh, userName);
+    const fresh = names.filter(
+      (name) => store.light.nextOffset(name) === 0 && !this.#accounts.reservedQueues.has(name),
+    );
+    if (fresh.length === 0) return undefined;
+    const isOwned = fresh.every((name) => this.#accounts.findOwner(name) !== undefined);
+    const limited = isOwned ? undefined : this.#findLimited('liteTopics', userName);
+    return limited ?? this.#takeNames(topic, fresh, userName);
   }
 
   #takeNames(topic: Topic, names: readonly string[], userName: string): Use | undefined {
@@ -114,11 +165,12 @@ export class SendLimits {
 
   #findBytes(topic: Named, userName: string): Use | undefined {
     const accounts = this.#accounts;
-    return (topic ? accounts.findOfTopic(topic) : accounts.findOfUser(userName))?.storedBytes;
+    return ((topic && accounts.findOfTopic(topic)) ?? accounts.findOfUser(userName))?.storedBytes;
   }
 
   #isFull(use: Use, topic: Named, userName: string): boolean {
-    const { max, total } = use;
+    const { max } = use;
+    const total = use.total + use.reserved;
     if (total < max * GRANTEES_FACTOR) return false;
     if (this.#isGrantee(use, userName)) return true;
     return total >= (topic && isDerivedTopic(topic.name) ? max * RETRIES_FACTOR : max);
@@ -137,13 +189,6 @@ export class SendLimits {
 
   #refuse(use: Use, userName: string): never {
     const more = this.#isGrantee(use, userName) ? '. Other tenants may fill three quarters' : '';
-    return this.#accounts.refuse('store the message', use, use.total, more);
+    return this.#accounts.refuse('store the message', use, use.total + use.reserved, more);
   }
-}
-
-/** The commit of a transaction cannot be refused, so its delay counts when it begins. */
-function hasDelay({ name, stored }: Topic, properties: PropertyLookup): boolean {
-  if (name !== HALF_TOPIC) return stored.isDelayTopic || stored.isTimerTopic;
-  for (const property of DELAY_PROPERTIES) if (properties.has(property)) return true;
-  return false;
 }

@@ -156,15 +156,21 @@ export class TableLimits {
     if (use !== undefined) use.counted += change;
   }
 
-  /** A retry topic of POP has a topic after its group. */
+  /** A retry topic of POP has a topic that its group can read after that group. Any other name is a group. */
   #findGroup(derived: string): string {
     const { accounts, groups, topics } = this.#parts;
     const rest = withoutMark(derived);
     const isGroup = (name: string): boolean =>
       accounts.findOwner(name) !== undefined &&
       (groups.peek(name) !== undefined || this.names.amountOf(`groups ${name}`) > 0);
-    const separator = [...rest.matchAll(/[+_]/g)].find(
-      ({ index }) => topics.find(rest.slice(index + 1)) && isGroup(rest.slice(0, index)),
+    const isOfPop = (group: string, topic: string): boolean =>
+      isRetryTopic(derived) &&
+      !isRetryTopic(topic) &&
+      topics.find(topic) !== undefined &&
+      isGroup(group) &&
+      accounts.reaches(group, topic);
+    const separator = [...rest.matchAll(/[+_]/g)].find(({ index }) =>
+      isOfPop(rest.slice(0, index), rest.slice(index + 1)),
     );
     return this.#groupOf.get(derived) ?? rest.slice(0, separator?.index);
   }

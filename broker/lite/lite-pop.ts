@@ -290,10 +290,12 @@ export class LitePop implements WaitingPop {
     const leftMs = this.#deadlineMs - clock.monotonicMs();
     if (leftMs <= 0) return this.#end('nothing');
     if (this.#held === undefined) {
-      const hasRoom = waiting.size < config.maxPopPollingSize;
-      const share = hasRoom
-        ? heldMemory.take(this.#request.connection.remote, HELD_BYTES)
-        : undefined;
+      const free = config.maxPopPollingSize - waiting.size;
+      const tenant = heldMemory.tenants?.findOfUser(this.#request.userName);
+      const share =
+        free > 0
+          ? heldMemory.take(this.#request.connection.remote, HELD_BYTES, tenant, free)
+          : undefined;
       if (share === undefined) return this.#end('full');
       // Timers of the same length share a list.
       const roundedMs = leftMs > TIMER_STEP_MS ? leftMs - (leftMs % TIMER_STEP_MS) : leftMs;

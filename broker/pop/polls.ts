@@ -89,7 +89,9 @@ export class Polls {
     ) {
       return false;
     }
-    const share = heldMemory.take(poll.connection.remote, bytesOf(poll));
+    const tenant = heldMemory.tenants?.findOwner(poll.group);
+    const free = config.maxPopPollingSize - this.#held;
+    const share = heldMemory.take(poll.connection.remote, bytesOf(poll), tenant, free);
     if (share === undefined) return false;
     const line = known ?? this.#addLine(poll);
     line.polls.set(poll, { deadline: clock.after(waitMs, () => this.#giveUp(poll)), share });

@@ -206,9 +206,11 @@ export class ActivePull extends HeldPull {
     const terms = this.#terms;
     const { heldMemory } = this.#parts;
     const { remote } = this.#parameters.connection;
+    const tenant = heldMemory.tenants?.findOfUser(this.#userName);
     terms.heldPulls++;
-    terms.share ??= heldMemory.take(remote, terms.bytes);
-    this.#share = terms.share && heldMemory.take(remote, HELD_BYTES);
+    terms.share ??= heldMemory.take(remote, terms.bytes, tenant);
+    this.#share =
+      terms.share && heldMemory.take(remote, HELD_BYTES, tenant, this.#parts.polling.freePlaces);
     if (this.#share === undefined) this.release();
     return this.#share !== undefined;
   }

@@ -73,6 +73,10 @@ export class LongPolling {
     });
   }
 
+  get freePlaces(): number {
+    return this.#heldMax - this.#held;
+  }
+
   get held(): number {
     return this.#held;
   }

@@ -213,6 +213,7 @@ function storeCopy(
   const timed = delayMs === undefined ? undefined : timerTopic.routeAfter(delayMs, target, list);
   const destination = timed ?? delayTopic.route(target, list);
   parts.limits.require(target.topic, destination.topic, list, '');
+  parts.limits.reserve(target.topic, destination.topic, list, message.body.length);
   const status = storeMessage(intake, {
     ...message,
     ...destination,

@@ -196,6 +196,8 @@ function appendElsewhere(
   input.arePropertiesEscaped = false;
   input.reserved = undefined;
   if (parts.intake.append(destination.topic) !== 'stored') return undefined;
+  const bytes = input.bodyEnd - input.bodyStart + destination.properties.length;
+  parts.limits.reserve(topic, destination.topic, properties, bytes);
   if (destination.topic.name === HALF_TOPIC) {
     parts.producers.noteTransaction(connection, topic.name);
   }

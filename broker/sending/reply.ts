@@ -54,6 +54,7 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
     : undefined;
   const isTaken = stored !== undefined || outcome.code === undefined;
   if (!isTaken) parts.quotas.count(topic, userName, -1, -bytes);
+  else if (stored === undefined) parts.limits.countStored(topic, userName, -1, -bytes);
   const { regionId, traceOn } = parts.config;
   return {
     ...outcome,

@@ -66,22 +66,8 @@ const CHEAP_BYTES_MAX = 32_768;
 const sentProperties = new PropertyList();
 
 export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendName> {
-  const sendWithinQuota = (request: SendRequest) => {
-    const { header, body } = request;
-    const { userName } = request.connection;
-    const topic = parts.topics.find(header.topic) ?? { name: header.topic, quota: undefined };
-    parts.quotas.requireCredit(topic, userName);
-    const isBatch = isCalledBatch(request) || (header.sysFlag & SYS_FLAG.innerBatch) !== 0;
-    // A refused message must not use up the quota.
-    const count = (stored: Answer<Table, SendName>): typeof stored => {
-      const messages = isBatch ? countBatch(body) : 1;
-      const bytes = sentBytes(body.length, Buffer.byteLength(header.properties ?? ''), messages);
-      parts.quotas.count(topic, userName, messages, bytes);
-      return stored;
-    };
-    const sent = send(parts, { ...request, userName });
-    return sent instanceof Promise ? sent.then(count) : count(sent);
-  };
+  const sendWithinQuota = (request: SendRequest) =>
+    send(parts, { ...request, userName: request.connection.userName });
   return {
     SEND_MESSAGE: sendWithinQuota,
     SEND_MESSAGE_V2: sendWithinQuota,
@@ -99,6 +85,10 @@ function send(
   request: SignedSend,
   hasWaited = false,
 ): Answer<Table, SendName> | Promise<Answer<Table, SendName>> {
+  const { body, header, userName } = request;
+  // Again after each wait: the check and the count must be in one step.
+  const named = parts.topics.find(header.topic) ?? { name: header.topic, quota: undefined };
+  parts.quotas.requireCredit(named, userName);
   parts.intake.makeRoom();
   const { hold } = parts.admission;
   if (hold !== undefined) {
@@ -124,6 +114,9 @@ function send(
     if (mustWait(destination.topic, hasWaited)) return sendLater(parts, request, destination.topic);
     sendOne(parts, request, target, destination);
   }
+  const messages = isBatch ? countBatch(body) : 1;
+  const bytes = sentBytes(body.length, Buffer.byteLength(header.properties ?? ''), messages);
+  parts.quotas.count(topic, userName, messages, bytes);
   return NO_ANSWER;
 }
 
@@ -173,7 +166,7 @@ function sendAfterWait(
 
 function sendOne(
   parts: SlowSendParts,
-  request: SendRequest,
+  request: SignedSend,
   target: SendTarget,
   destination: Destination | TimedDestination,
 ): void {
@@ -185,9 +178,11 @@ function sendOne(
   }
   const { topic } = target;
   if (answerIfDuplicate(parts, request, topic, destination)) return;
-  parts.limits.require(topic, destination.topic, sentProperties, connection.userName);
+  parts.limits.require(topic, destination.topic, sentProperties, request.userName);
   fillRequest(parts, request, destination);
   requirePutOk(intake.append(destination.topic), parts.config);
+  const bytes = body.length + destination.properties.length;
+  parts.limits.reserve(topic, destination.topic, sentProperties, bytes);
   takeUniqueKey(parts);
   if (destination.topic.name === HALF_TOPIC) {
     parts.producers.noteTransaction(connection, topic.name);

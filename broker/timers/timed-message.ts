@@ -131,7 +131,10 @@ function postponedTimed({ storeTimestamp }: DecodedRecord, precisionMs: number):
  * The slot in which a message waits first. Depends on nothing but the record, so that all brokers of
  * a group agree on it.
  */
-export function slotOf({ outMs, storedMs }: TimedMessage, precisionMs: number): number {
+export function slotOf(
+  { outMs, storedMs }: Pick<TimedMessage, 'outMs' | 'storedMs'>,
+  precisionMs: number,
+): number {
   const windowMs = ROLL_SLOTS * precisionMs;
   const beyondMs = outMs - storedMs - windowMs;
   if (beyondMs < 0) return outMs;

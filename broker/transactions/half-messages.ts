@@ -170,6 +170,11 @@ export class HalfMessages {
     return Math.max(0, nextOffset - this.reader.nextOf(HALVES));
   }
 
+  /** The queue offset of the first of them. */
+  get readEnd(): number {
+    return this.reader.nextOf(HALVES);
+  }
+
   #count(topic: string, change: number): void {
     this.#openByTopic.set(topic, (this.#openByTopic.get(topic) ?? 0) + change);
   }

@@ -248,6 +248,10 @@ export class Transactions implements LogTable {
     });
   }
 
+  get halves(): Pick<HalfMessages, 'logOffsetOf' | 'readEnd'> {
+    return this.#halves;
+  }
+
   /** The number of open transactions by topic, for the metrics. Only a master shows them. */
   get open(): ReadonlyMap<string, number> {
     return this.#isRunning ? this.#halves.openByTopic : new Map();

@@ -45,6 +45,8 @@ export class DiskGuard {
   #ratio = 0;
   /** The size of the log's disk at the last check. */
   logDiskBytes = 0;
+  /** The end of the log at the last check. */
+  checkedEnd = 0;
   #cleaningRatio = 0;
   /** The end of the log, once it is open. */
   logEnd: (() => number) | undefined;
@@ -93,6 +95,7 @@ export class DiskGuard {
   check(): void {
     const { fullest, index, log, queues } = this.measure();
     this.logDiskBytes = log.totalBytes;
+    this.checkedEnd = this.logEnd?.() ?? 0;
     const { folder, usedRatio } = fullest;
     this.#cleaningRatio = Math.max(this.#measureLog().usedRatio, queues.usedRatio, index.usedRatio);
     this.#ratio = usedRatio;

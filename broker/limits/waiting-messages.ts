@@ -1,0 +1,205 @@
+/**
+ * What delayed, timed and half messages will add when they are delivered. Each record is read once.
+ * It stops counting when the progress of its queue has passed it, so no delivery has to report it.
+ */
+import {
+  DELAY_PROPERTIES,
+  feedsLightQueues,
+  HALF_TOPIC,
+  PROPERTY,
+  type PropertyLookup,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+} from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
+import type { DelayProgress } from '../delays/delay-progress.ts';
+import { slotOf } from '../timers/timed-message.ts';
+import type { Account, Accounts } from './accounts.ts';
+import type { Counting } from './queue-counter.ts';
+
+export const WAITING_TOPICS = [SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC];
+const RECORDS_A_STEP = 128;
+/** A message may count longer by this part of its wait. That bounds the number of sums. */
+const ROUNDING = 1 / 128;
+
+export interface WaitingParts {
+  readonly runtime: Pick<Runtime, 'clock'>;
+  readonly config: { readonly timerPrecisionMs: number; readonly enableLmq: boolean };
+  readonly accounts: Accounts;
+  readonly store: MessageStore;
+  readonly delays: DelayProgress;
+  readonly timers: { facts(): { readonly lateMs: number } } | undefined;
+  readonly halves: { readonly readEnd: number; logOffsetOf(queueOffset: number): number };
+}
+
+export interface Waiting {
+  readonly owner: Account | undefined;
+  messages: number;
+  bytes: number;
+  lightQueues?: Set<string>;
+}
+
+interface Followed {
+  readonly ownership: number;
+  next: number;
+  /** By their place: a slot in the timer topic, a queue offset in the others. */
+  readonly sums: Map<number, Map<Account | undefined, Waiting>>;
+}
+
+/** How often a message in this topic will be stored again. */
+export function copiesToCome(storedIn: string, properties: PropertyLookup): number {
+  if (storedIn !== HALF_TOPIC) return Number(WAITING_TOPICS.includes(storedIn));
+  for (const property of DELAY_PROPERTIES) if (properties.has(property)) return 2;
+  return 1;
+}
+
+export class WaitingMessages {
+  readonly #parts: WaitingParts;
+  readonly #run = new QueueEntries();
+  #followed = new WeakMap<ConsumeQueue, Followed>();
+
+  constructor(parts: WaitingParts) {
+    this.#parts = parts;
+    parts.store.observe({ onLost: () => void (this.#followed = new WeakMap()) });
+  }
+
+  /** Several counts may do this at once. */
+  *findIn(queue: ConsumeQueue): Counting<Waiting[]> {
+    if (queue.isRemoved) return [];
+    yield* this.#follow(queue);
+    const { sums } = this.#of(queue);
+    const first = this.#firstPlace(queue);
+    const found: Waiting[] = [];
+    for (const [place, ofOwners] of sums) {
+      if (place < first || this.#hasEnded(queue, place)) sums.delete(place);
+      else found.push(...ofOwners.values());
+      yield ofOwners.size;
+    }
+    return found;
+  }
+
+  *#follow(queue: ConsumeQueue): Counting {
+    const { halves, store } = this.#parts;
+    const { name } = queue.topic;
+    const end = Math.min(queue.maxOffset, name === HALF_TOPIC ? halves.readEnd : Infinity);
+    for (;;) {
+      const { next } = this.#of(queue);
+      const first = name === TIMER_TOPIC ? queue.minOffset : this.#firstPlace(queue);
+      const from = Math.max(next, first);
+      const count = Math.min(RECORDS_A_STEP, Math.min(end, queue.maxOffset) - from);
+      if (count <= 0) return;
+      yield (done) => store.coldReader.loadsRange(queue, { from, count, withRecords: true }, done);
+      if (queue.isRemoved) return;
+      if (this.#of(queue).next !== next) continue;
+      if (!this.#read(queue, from, count)) return;
+      yield 2 * count;
+    }
+  }
+
+  /** Returns false if the entries must be repaired first. */
+  #read(queue: ConsumeQueue, from: number, count: number): boolean {
+    const { store } = this.#parts;
+    const [run, followed, first] = [this.#run, this.#of(queue), this.#firstPlace(queue)];
+    queue.entries(from, count, run);
+    if (run.count === 0 && !store.isIntact(queue, from)) return false;
+    followed.next = from + 1;
+    for (let index = 0; index < run.count; index++) {
+      followed.next = from + index + 1;
+      const logOffset = run.logOffset(index);
+      const isInLog =
+        logOffset >= store.minOffset && logOffset + run.size(index) <= store.writtenEnd;
+      if (!run.isMessage(index) || !isInLog || this.#hasEnded(queue, from + index)) continue;
+      const place = this.#placeOf(queue, from + index, index, first);
+      if (place >= first) this.#add(queue, place, index);
+    }
+    return true;
+  }
+
+  #placeOf(queue: ConsumeQueue, offset: number, index: number, first: number): number {
+    if (queue.topic.name === HALF_TOPIC) return offset;
+    if (queue.topic.name === SCHEDULE_TOPIC) return roundUp(offset, first);
+    const { config, store } = this.#parts;
+    const slotMs = config.timerPrecisionMs;
+    const outMs = Number(this.#propertiesAt(index)?.get(PROPERTY.TIMER_OUT_MS));
+    if (!(outMs >= first * slotMs)) return -1;
+    const storedMs = store.storeTimeOf(queue, offset) ?? outMs;
+    return roundUp(Math.floor(slotOf({ outMs, storedMs }, slotMs) / slotMs), first);
+  }
+
+  #add(queue: ConsumeQueue, place: number, index: number): void {
+    const properties = this.#propertiesAt(index);
+    if (properties === undefined) return;
+    const { accounts } = this.#parts;
+    const sum = this.#sumAt(
+      queue,
+      place,
+      accounts.findOwner(properties.get(PROPERTY.REAL_TOPIC) ?? ''),
+    );
+    if (queue.topic.isTimerTopic && properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY)) {
+      if (!properties.has(PROPERTY.RECALL_REPEATED)) sum.messages--;
+      return;
+    }
+    sum.messages++;
+    sum.bytes += this.#run.size(index) * copiesToCome(queue.topic.name, properties);
+    if (this.#hasLightQueues(properties)) this.#addLightQueues(sum, properties);
+  }
+
+  #addLightQueues(sum: Waiting, properties: PropertyLookup): void {
+    const { accounts, store } = this.#parts;
+    for (const name of properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? []) {
+      // The limit bounds the memory for these names.
+      const max = accounts.findOwner(name)?.liteTopics.max ?? Infinity;
+      if (max === Infinity) continue;
+      if (store.light.nextOffset(name) === 0) (sum.lightQueues ??= new Set()).add(name);
+    }
+  }
+
+  /** Elsewhere the property that lists light queues has no meaning, and nobody has checked it. */
+  #hasLightQueues(properties: PropertyLookup): boolean {
+    const isAsked = this.#parts.config.enableLmq || properties.has(PROPERTY.LITE_TOPIC);
+    return isAsked && feedsLightQueues(properties.get(PROPERTY.REAL_TOPIC) ?? '');
+  }
+
+  #sumAt(queue: ConsumeQueue, place: number, owner: Account | undefined): Waiting {
+    const { sums } = this.#of(queue);
+    const ofOwners = sums.get(place) ?? new Map<Account | undefined, Waiting>();
+    const sum = ofOwners.get(owner) ?? { owner, messages: 0, bytes: 0 };
+    sums.set(place, ofOwners.set(owner, sum));
+    return sum;
+  }
+
+  #propertiesAt(index: number): PropertyLookup | undefined {
+    return this.#parts.store.properties.find(this.#run.logOffset(index), this.#run.size(index));
+  }
+
+  /** No message waits before this place. */
+  #firstPlace(queue: ConsumeQueue): number {
+    const { config, delays, runtime, timers } = this.#parts;
+    if (queue.topic.name === HALF_TOPIC) return queue.minOffset;
+    if (queue.topic.name === SCHEDULE_TOPIC) {
+      const next = Math.max(queue.minOffset, delays.next(queue.queueId + 1));
+      return next < queue.maxOffset ? next : Infinity;
+    }
+    const deliveredMs = runtime.clock.wallMs() - (timers?.facts().lateMs ?? 0);
+    return Math.floor(deliveredMs / config.timerPrecisionMs);
+  }
+
+  #hasEnded({ topic }: ConsumeQueue, offset: number): boolean {
+    return topic.name === HALF_TOPIC && this.#parts.halves.logOffsetOf(offset) === Infinity;
+  }
+
+  #of(queue: ConsumeQueue): Followed {
+    const { ownership } = this.#parts.accounts;
+    const known = this.#followed.get(queue);
+    if (known?.ownership === ownership) return known;
+    const followed = { ownership, next: 0, sums: new Map() };
+    this.#followed.set(queue, followed);
+    return followed;
+  }
+}
+
+function roundUp(place: number, first: number): number {
+  const step = 2 ** Math.floor(Math.log2(Math.max(1, (place - first) * ROUNDING)));
+  return Math.ceil(place / step) * step;
+}

@@ -185,7 +185,8 @@ export function topicNeed(topic: string, actions: readonly Action[]): Need {
     return { type: 'Topic', name: splitLiteQueue(topic)?.[0] ?? topic, actions };
   }
   const name = namedGroupOf(topic);
-  return { type: 'Group', name, actions: actions.map((one) => (one === 'pub' ? 'sub' : one)) };
+  const ofGroup = actions.map((one) => (one === 'pub' ? 'sub' : one));
+  return { type: 'Group', name, actions: ofGroup, isForRetries: true };
 }
 
 function indirectNeeds(names: Names | undefined, needOf: (topic: string) => Need): Need[] {

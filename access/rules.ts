@@ -34,6 +34,8 @@ export interface Need {
   readonly actions: readonly Action[];
   /** The request has only the offset of a message there, so a refusal must not tell the name. */
   readonly isUnnamed?: boolean;
+  /** The request names a retry topic of this group. */
+  readonly isForRetries?: boolean;
 }
 
 export interface Rule {

@@ -54,9 +54,11 @@ export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need
 export function isFreeForTenant(
   { revoked }: TenantInfo,
   request: string,
-  { name, type }: Need,
+  { isForRetries, name, type }: Need,
 ): boolean {
-  if (type === 'Group') return name === TOOLS_GROUP && OF_READERS.includes(request);
+  if (type === 'Group') {
+    return name === TOOLS_GROUP && !isForRetries && OF_READERS.includes(request);
+  }
   return type === 'Topic' && OF_SUBSCRIBERS.includes(request) && revoked?.includes(name) === true;
 }
 

@@ -142,6 +142,8 @@ test('a revoked grant ends the reads of applications and tools, but not the hear
     expect(await served()).toEqual([true, true, true]);
     await it.users.putGrant(it.master, { tenant: 'bank', topic, actions: [] });
     expect(await served()).toEqual([true, false, false]);
+    const retries = pullOf('%RETRY%TOOLS_CONSUMER+orders', 0, 'TOOLS_CONSUMER');
+    expect((await it.call(bank, requestOf('PULL_MESSAGE', retries))).remark).toContain('outside');
   }));
 
 test.each([

@@ -29,6 +29,14 @@ test('the deletions of one tenant push out none of another', () => {
   expect(tenantsWith('shop', 'bank').findSurplus(versions)).toEqual(['shop1', 'shop0']);
 });
 
+test('one owner adds only its newest revoked grants to another tenant', () => {
+  const tenants = tenantsWith('shop', 'bank');
+  tenants.put('bank orders', {}, 1);
+  for (let at = 2; at < 500; at++) tenants.put(`bank shop${at}`, {}, at);
+  const { revoked = [] } = tenants.all.get('bank') ?? {};
+  expect([revoked.length, revoked[0], revoked.at(-1)]).toEqual([101, 'shop499', 'orders']);
+});
+
 test('two groups agree after any changes and merges, with any clocks', () => {
   const step = fc.tuple(
     fc.boolean(),

@@ -13,6 +13,8 @@ import { UsersTable } from '../metadata/users-table.ts';
 
 /** Of users, and of tenants and grants. A group that has missed a dropped one brings that entry back. */
 const DELETIONS_MAX = 10_000;
+/** For each owner and receiver. Proxies get these names with each user. */
+const REVOKED_MAX = 100;
 
 interface Index {
   readonly byName: ReadonlyMap<string, TenantInfo>;
@@ -116,14 +118,25 @@ function indexOf(entries: ReadonlyMap<string, TenantEntry>): Index {
   const byPrefix = new Map(tenants.flatMap((one) => one.prefixes.map((prefix) => [prefix, one])));
   const lengths = [...new Set(Array.from(byPrefix.keys(), ({ length }) => length))];
   const index = { byName, byPrefix, lengths: lengths.sort((one, other) => other - one) };
-  for (const [key, { grant }] of sorted) {
-    const [tenant = '', topic] = key.split(' ');
-    if (topic && !grant) byName.get(tenant)?.revoked.push(topic);
+  for (const { tenant, topic } of newestRevoked(index, sorted)) {
+    byName.get(tenant)?.revoked.push(topic);
+  }
+  for (const [, { grant }] of sorted) {
     if (grant === undefined) continue;
     byName.get(grant.tenant)?.received.push(grant);
     byName.get(findOwnerIn(index, grant.topic)?.name ?? '')?.given.push(grant);
   }
   return index;
+}
+
+function newestRevoked(index: Index, entries: readonly (readonly [string, TenantEntry])[]) {
+  const all = entries.flatMap(([key, { grant, version }]) => {
+    const [tenant = '', topic] = key.split(' ');
+    return topic && !grant ? { tenant, topic, version } : [];
+  });
+  all.sort((one, other) => other.version - one.version);
+  const pairs = Map.groupBy(all, (one) => `${one.tenant} ${findOwnerIn(index, one.topic)?.name}`);
+  return [...pairs.values()].flatMap((ofPair) => ofPair.slice(0, REVOKED_MAX));
 }
 
 function findOwnerIn({ byPrefix, lengths }: Index, name: string): TenantInfo | undefined {

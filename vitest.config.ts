@@ -20,10 +20,10 @@ const longClusters = [
   'broker/failover/{full-disks,mistakes,recovery}.test.ts',
   'controller/containment.test.ts',
   'dashboard/{teams,tenants}.test.ts',
-  'test/{closed-cluster,closed-teams,closed-tenants,closed-retries,counted-requests,fair-shares,shared-users}.test.ts',
+  'test/{closed-cluster,closed-teams,closed-retries,counted-requests,fair-shares,shared-users}.test.ts',
   'test/tenant-limits*.test.ts',
   'broker/limits/shared-tables.test.ts',
-  'test/{servers,sign-in}/*.test.ts',
+  'test/servers/*.test.ts',
 ];
 
 /** Slow files that a form leaves to the other forms. */
@@ -60,6 +60,7 @@ const leftOut = byForm({
     'test/integration/!(ali-ons|launcher|leftovers).test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
     'test/kubernetes/with-api-server/add-ons.test.ts',
+    'test/sign-in/*.test.ts',
     'tools/shipped/shipped.test.ts',
   ],
   gate: [
@@ -161,7 +162,7 @@ export default defineConfig({
           name: 'architecture',
           // The memory bound of fuzzed parsers counts garbage, so buffers must be freed as usual.
           execArgv: workerFlags,
-          include: ['test/*.test.ts', 'test/{contract,wire}/**/*.test.ts'],
+          include: ['test/*.test.ts', 'test/{contract,sign-in,wire}/**/*.test.ts'],
           exclude: [...common.exclude, ...longClusters],
         },
       },

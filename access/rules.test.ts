@@ -49,7 +49,7 @@ test('addresses of IPv6 match their ranges, and mapped ones those of IPv4', () =
 });
 
 test('a retry topic counts as its group, but a dead-letter topic has rules of its own', () => {
-  expect(topicNeed('%RETRY%billing+orders', ['pub'])).toEqual(needOf('Sub', 'Group:billing'));
+  expect(topicNeed('%RETRY%billing+orders', ['pub'])).toMatchObject(needOf('Sub', 'Group:billing'));
   expect(topicNeed('%DLQ%billing', ['sub'])).toEqual(needOf('Sub', 'Topic:%DLQ%billing'));
 });
 

@@ -1,9 +1,10 @@
 /** Tenants and their administrators. `closed-teams.test.ts` tries the requests of applications. */
 import { expect, test } from 'vitest';
+import type { CommandRow, Consent } from '../cli/admin/command-table.ts';
 import * as groups from '../cli/admin/groups/changes.ts';
 import { resetGroup } from '../cli/admin/groups/offset-reset.ts';
 import * as topics from '../cli/admin/topics/changes.ts';
-import * as tenants from '../cli/admin/users/tenants.ts';
+import { tenantCommands } from '../cli/admin/users/tenant-commands.ts';
 import * as users from '../cli/admin/users/users.ts';
 import {
   brokerRequests,
@@ -19,6 +20,8 @@ const { SUCCESS } = responseCodes;
 const agree = () => Promise.resolve();
 const terminalOf = (it: ClosedCluster, who = ADMIN) =>
   new FakeInvocation(it.runtimeOf(who), NAME_SERVER);
+const runTenant = (name: string, at: FakeInvocation, given: object, consent: Consent = agree) =>
+  (tenantCommands[name] as CommandRow).run(at, given as never, consent);
 const allow = (at: FakeInvocation, user: string, actions: string, resource: string) =>
   users.putRule(at, 'Allow', { user, actions, resource });
 
@@ -34,7 +37,7 @@ test('a team serves itself with commands, in all broker groups', () =>
   ClosedCluster.run({}, async (it) => {
     await it.addGroup('other');
     const platform = terminalOf(it);
-    await tenants.create(platform, { tenant: 'shop', limit: { topics: 5, users: 2 } });
+    await runTenant('create', platform, { tenant: 'shop', limit: { topics: 5, users: 2 } });
     const team = terminalOf(
       it,
       await createUser(platform, { user: 'lead', tenant: 'shop', tenantAdmin: true }),
@@ -51,12 +54,12 @@ test('a team serves itself with commands, in all broker groups', () =>
     await expect(users.create(team, { user: 'shop%third' })).rejects.toThrow('may have 2 users');
     await expect(users.showUsers(terminalOf(it, app), {})).rejects.toThrow('no permission');
     await it.sleep(5000);
-    await tenants.describe(team, { tenant: 'shop' });
+    await runTenant('describe', team, { tenant: 'shop' });
     await users.check(team, { user: 'lead', action: 'Pub', resource: 'Topic:orders' });
     expect(team.printed.join('\n')).toMatch(/topics +1 +5[^]*no +it is outside of tenant shop/);
     await resetGroup(team, 'shop%billing', { topic: 'shop%orders', to: 'first' }, agree);
     await expect(
-      tenants.update(platform, { tenant: 'shop', prefix: ['old'] }, (what) =>
+      runTenant('update', platform, { tenant: 'shop', prefix: ['old'] }, (what) =>
         Promise.reject(new Error(what)),
       ),
     ).rejects.toThrow('Take shop% from');
@@ -64,7 +67,7 @@ test('a team serves itself with commands, in all broker groups', () =>
     await groups.deleteGroup(team, 'shop%billing', {});
     // A route that was left over would refuse this.
     await topics.createTopic(team, 'shop%orders', {});
-    const remove = () => tenants.remove(platform, { tenant: 'shop' }, agree);
+    const remove = () => runTenant('delete', platform, { tenant: 'shop' }, agree);
     await expect(remove()).rejects.toThrow('delete its users first');
     for (const user of ['shop%app', 'lead']) await users.remove(team, { user }, agree);
     await remove();
@@ -76,14 +79,14 @@ test('a cluster moves into tenants while its applications send', () =>
     const at = terminalOf(it);
     const join = () => users.update(at, { user: 'app', tenant: 'shop' });
     for (const step of [
-      () => tenants.create(at, { tenant: 'shop', prefix: ['shop%', 'orders'] }),
-      () => tenants.create(at, { tenant: 'bank', prefix: ['bank%', 'bills'] }),
+      () => runTenant('create', at, { tenant: 'shop', prefix: ['shop%', 'orders'] }),
+      () => runTenant('create', at, { tenant: 'bank', prefix: ['bank%', 'bills'] }),
       () => expect(join()).rejects.toThrow('Pub on Topic:* is outside'),
       () => allow(at, 'app', 'Pub', 'Topic:orders'),
       () => allow(at, 'app', 'Pub', 'Topic:bills'),
       () => users.removeRule(at, { user: 'app', resource: 'Topic:*' }),
       () => expect(join()).rejects.toThrow('Pub on Topic:bills is outside'),
-      () => tenants.grant(at, { tenant: 'shop', actions: 'Pub', topic: 'bills' }),
+      () => runTenant('grant', at, { tenant: 'shop', actions: 'Pub', topic: 'bills' }),
       join,
     ]) {
       await step();
@@ -97,10 +100,10 @@ test('a revoked grant ends at once, also in a group that was down', () =>
   ClosedCluster.run({}, async (it) => {
     const [shop, bank] = [await it.addTenant('shop'), await it.addTenant('bank')];
     const grant = { tenant: 'bank', topic: 'shop-orders', actions: 'Pub' };
-    await expect(tenants.grant(terminalOf(it, bank), grant)).rejects.toThrow(
+    await expect(runTenant('grant', terminalOf(it, bank), grant)).rejects.toThrow(
       'a topic of tenant bank',
     );
-    await tenants.grant(terminalOf(it, shop), grant);
+    await runTenant('grant', terminalOf(it, shop), grant);
     await allow(terminalOf(it, bank), 'bank', 'Pub', 'Topic:shop-orders');
     await expect(allow(terminalOf(it, bank), 'bank', 'Sub', 'Topic:shop-orders')).rejects.toThrow(
       'outside',
@@ -112,7 +115,9 @@ test('a revoked grant ends at once, also in a group that was down', () =>
     }
     other.kill();
     await it.sleep(1000);
-    await expect(tenants.revoke(terminalOf(it, shop), grant)).rejects.toThrow('missing on other');
+    await expect(runTenant('revoke', terminalOf(it, shop), grant)).rejects.toThrow(
+      'missing on other',
+    );
     expect((await send(it.master)).remark).toContain('outside of tenant bank');
     other.restart();
     let first;

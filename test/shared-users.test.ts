@@ -99,11 +99,11 @@ test('a group with elections that was down does not admit a deleted user while i
     for (let count = 0; count < 1000; count++) {
       const sends = it.brokerHosts.map((host) => it.send(shop, 'orders', addressOf(host)));
       for (const sent of await Promise.allSettled(sends)) {
-        if (sent.status === 'fulfilled') answers.add(sent.value.remark);
+        if (sent.status === 'fulfilled') answers.add(sent.value.remark?.split(' ', 3).join(' '));
       }
       await it.sleep(5);
     }
-    expect([...answers]).toEqual([expect.stringContaining('Cannot sign in')]);
+    expect([...answers]).toEqual(['Cannot sign in']);
     expect(await usersAt(it, it.masterHost)).toEqual({});
   }));
 

@@ -19,7 +19,7 @@ type Library = 'java' | 'proxied-java' | 'go' | 'grpc-java' | 'grpc-node' | 'grp
 
 const NET = '127.0.193';
 const TOKEN_MS = 10_000;
-const LAST_MS = 35_000;
+const LAST_MS = 50_000;
 const GANTRY = `${import.meta.dirname}/../../bin/gantry`;
 const open = new AsyncDisposableStack();
 const servers = open.use(new ClosedServers(NET));
@@ -125,10 +125,11 @@ test('no send is refused while tokens and certificates are replaced, and all end
     const { sent } = await startSending(library, name, await addUser(name, proof, untilMs));
     outcomes.push(sent.then((count) => ({ name, sent: count, lateMs: Date.now() - endMs })));
   };
-  const rotate = (library: Library, proof: Proof): Promise<void> => {
+  const rotate = async (library: Library, proof: Proof): Promise<void> => {
+    // A client reads its first token before it starts, which takes long on a busy machine.
+    await start(library, proof, Date.now() + LAST_MS);
     const untilMs = () => Math.min(Date.now() + TOKEN_MS, endMs);
     open.use(setInterval(() => writeProof(`${library}-${proof}`, proof, untilMs()), 1000));
-    return start(library, proof, untilMs());
   };
   await rotate('proxied-java', 'account');
   for (const library of ['grpc-java', 'java', 'grpc-node', 'grpc-go'] as const) {

@@ -4,7 +4,6 @@
  * broker that does not answer soon counts as unused.
  */
 import {
-  clusterInfo,
   RATE_QUOTAS,
   SUMMED_LIMITS,
   type TenantLimit,
@@ -12,14 +11,14 @@ import {
   type UseReport,
   useReport,
 } from '../../protocol/bodies/mod.ts';
+import { brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import {
-  brokerRequests,
-  Failure,
-  nameServerRequests,
-  type RequestHeader,
-} from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
-import { type Address, NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
+  type ClusterGroupParts,
+  type ClusterGroups,
+  visitClusterGroups,
+} from '../cluster-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { Accounts, Use } from './accounts.ts';
 import { demandOf, shareOf } from './rates.ts';
@@ -32,14 +31,12 @@ const VALID_MS = 10_000;
 const MASTER_ID = 0;
 const RATES: ReadonlySet<TenantLimit> = new Set(RATE_QUOTAS);
 
-export interface UseSharingParts {
+export interface UseSharingParts extends ClusterGroupParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
   readonly accounts: Accounts;
   readonly tableLimits: TableLimits;
   readonly role: { readonly brokerId: number };
-  readonly nameServers: { find(): Promise<readonly Address[]> };
-  readonly otherBrokers: { readonly client: RemotingClient };
 }
 
 interface Peer {
@@ -129,7 +126,11 @@ export class UseSharing {
     // A broker that is silent must not delay the figures of the others beyond the next round.
     this.#applyReports();
     void Promise.all(asked).then(() => this.#applyReports());
-    void this.#findPeers().catch(this.#passOver);
+    void visitClusterGroups(this.#parts, {
+      isStopped: () => this.#timer === undefined,
+      visit: (groups) => this.#notePeers(groups),
+      onError: this.#passOver,
+    });
   }
 
   #forget(key: string, peer: Peer): void {
@@ -141,19 +142,10 @@ export class UseSharing {
     return `${this.#parts.role.brokerId} ${this.#parts.config.brokerName}`;
   }
 
-  async #findPeers(): Promise<void> {
-    const { config, nameServers, otherBrokers } = this.#parts;
-    const findAt = async (nameServer: Address): Promise<void> => {
-      if (this.#timer === undefined) return;
-      const row = nameServerRequests.GET_BROKER_CLUSTER_INFO;
-      const request = { header: {}, timeoutMs: ANSWER_MS };
-      const { body } = await otherBrokers.client.request(nameServer, row, request);
-      for (const [group, { brokerAddrs, cluster }] of clusterInfo.decode(body).brokerAddrTable) {
-        if (cluster !== config.brokerClusterName) continue;
-        for (const [id, address] of brokerAddrs) this.#notePeer(group, id, address);
-      }
-    };
-    await Promise.all((await nameServers.find()).map((one) => findAt(one).catch(this.#passOver)));
+  #notePeers(groups: ClusterGroups): void {
+    for (const [group, addresses] of groups) {
+      for (const [id, address] of addresses) this.#notePeer(group, id, address);
+    }
   }
 
   #notePeer(group: string, id: number, address: string): void {

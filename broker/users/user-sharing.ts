@@ -3,26 +3,15 @@
  * fetches the changes of each other group: before it listens, when its role changes, before it
  * changes a user, and every two seconds. A slave leaves that to its master, if it has one.
  */
+import { type UserChanges, type UserState, userChanges } from '../../protocol/bodies/mod.ts';
+import { brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { DiskError, NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import {
-  clusterInfo,
-  type UserChanges,
-  type UserState,
-  userChanges,
-} from '../../protocol/bodies/mod.ts';
-import {
-  brokerRequests,
-  Failure,
-  nameServerRequests,
-  type RequestHeader,
-} from '../../protocol/mod.ts';
-import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
-import {
-  type Address,
-  DiskError,
-  NetworkError,
-  type Runtime,
-  type Timer,
-} from '../../runtime/mod.ts';
+  type ClusterGroupParts,
+  type ClusterGroups,
+  visitClusterGroups,
+} from '../cluster-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import { NO_KEY } from '../keys/key.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
@@ -41,14 +30,12 @@ const NAMES_SHOWN_MAX = 20;
 const MASTER_ID = 0;
 const EXPECTED_ERRORS = [RemoteRefusal, Failure, NetworkError, DiskError];
 
-export interface SharingParts {
+export interface SharingParts extends ClusterGroupParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
   readonly users: Users;
   readonly metadata: SavedTables;
   readonly role: { readonly isMaster: boolean; onChange(run: () => void): void };
-  readonly nameServers: { find(): Promise<readonly Address[]> };
-  readonly otherBrokers: { readonly client: RemotingClient };
   readonly hasEmptyLog: boolean;
 }
 
@@ -127,17 +114,14 @@ export class UserSharing {
   }
 
   async #fetchAll(): Promise<void> {
-    const { nameServers } = this.#parts;
     const asked = new Set<string>();
-    const fetchBy = async (nameServer: Address): Promise<void> => {
-      const found = await this.#findGroups(nameServer);
-      if (this.#isStopped) return;
-      const further = found.filter(({ address }) => !asked.has(address));
+    const visit = async (groups: ClusterGroups): Promise<void> => {
+      const further = this.#chooseSources(groups).filter(({ address }) => !asked.has(address));
       for (const { address } of further) asked.add(address);
       await Promise.all(further.map(({ name, address }) => this.#fetch(name, address)));
     };
-    const addresses = (await nameServers.find().catch(this.#passOver)) ?? [];
-    await Promise.all(addresses.map((one) => fetchBy(one).catch(this.#passOver)));
+    const isStopped = (): boolean => this.#isStopped;
+    await visitClusterGroups(this.#parts, { isStopped, visit, onError: this.#passOver });
     this.#endRound();
   }
 
@@ -154,20 +138,14 @@ export class UserSharing {
   }
 
   /** The groups to ask, each with its master, or else a slave. */
-  async #findGroups(nameServer: Address): Promise<{ name: string; address: string }[]> {
-    const { config, otherBrokers, role } = this.#parts;
-    if (this.#isStopped) return [];
-    const row = nameServerRequests.GET_BROKER_CLUSTER_INFO;
-    const request = { header: {}, timeoutMs: ANSWER_MS };
-    const { body } = await otherBrokers.client.request(nameServer, row, request);
-    const all = clusterInfo.decode(body).brokerAddrTable;
+  #chooseSources(all: ClusterGroups): { name: string; address: string }[] {
+    const { config, role } = this.#parts;
     const isSlave = this.#timer !== undefined && !role.isMaster;
-    const isFollowing = isSlave && all.get(config.brokerName)?.brokerAddrs.has(MASTER_ID) === true;
+    const isFollowing = isSlave && all.get(config.brokerName)?.has(MASTER_ID) === true;
     if (isFollowing) return [];
-    return [...all].flatMap(([name, { brokerAddrs, cluster }]) => {
-      const address = brokerAddrs.get(MASTER_ID) ?? [...brokerAddrs.values()][0];
-      const isOther = cluster === config.brokerClusterName && name !== config.brokerName;
-      return isOther && address !== undefined ? { name, address } : [];
+    return [...all].flatMap(([name, addresses]) => {
+      const address = addresses.get(MASTER_ID) ?? [...addresses.values()][0];
+      return name !== config.brokerName && address !== undefined ? { name, address } : [];
     });
   }
 

@@ -1,0 +1,41 @@
+/** Finds the broker groups of this cluster, for the parts that exchange users and their use. */
+import { clusterInfo } from '../protocol/bodies/mod.ts';
+import { nameServerRequests } from '../protocol/mod.ts';
+import type { RemotingClient } from '../remoting/mod.ts';
+import type { Address } from '../runtime/mod.ts';
+
+const ANSWER_MS = 3000;
+
+/** The addresses of brokers, by group and id. */
+export type ClusterGroups = ReadonlyMap<string, ReadonlyMap<number, string>>;
+
+export interface ClusterGroupParts {
+  readonly config: { readonly brokerClusterName: string };
+  readonly nameServers: { find(): Promise<readonly Address[]> };
+  readonly otherBrokers: { readonly client: RemotingClient };
+}
+
+interface Visitor {
+  readonly isStopped: () => boolean;
+  readonly visit: (groups: ClusterGroups) => unknown;
+  readonly onError: (error: unknown) => void;
+}
+
+/** Visits the answer of each name server as it comes, so that a silent one delays no other. */
+export async function visitClusterGroups(
+  { config, nameServers, otherBrokers }: ClusterGroupParts,
+  { isStopped, onError, visit }: Visitor,
+): Promise<void> {
+  const ask = async (nameServer: Address): Promise<void> => {
+    if (isStopped()) return;
+    const row = nameServerRequests.GET_BROKER_CLUSTER_INFO;
+    const request = { header: {}, timeoutMs: ANSWER_MS };
+    const { body } = await otherBrokers.client.request(nameServer, row, request);
+    const groups = [...clusterInfo.decode(body).brokerAddrTable]
+      .filter(([, { cluster }]) => cluster === config.brokerClusterName)
+      .map(([name, { brokerAddrs }]) => [name, brokerAddrs] as const);
+    if (!isStopped()) await visit(new Map(groups));
+  };
+  const addresses = (await nameServers.find().catch(onError)) ?? [];
+  await Promise.all(addresses.map((one) => ask(one).catch(onError)));
+}

@@ -128,11 +128,31 @@ export class PropertyList implements PropertyLookup {
     return this;
   }
 
+  /** Moves the other items together, in place. */
   delete(name: string): void {
-    if (!this.has(name)) return;
-    const properties = parseProperties(this.bytes());
-    properties.delete(name);
-    this.#replace(properties);
+    const found = this.#indexOf(name);
+    if (found < 0) return;
+    const items = this.#items;
+    const { key } = items[found] as Item;
+    let count = 0;
+    let end = 0;
+    for (let index = 0; index < this.#count; index++) {
+      const item = items[index] as Item;
+      if (item.key === key && areSame(this.#view, item.start, name.length, encodeName(name), 0)) {
+        continue;
+      }
+      const gap = item.start - end;
+      if (gap > 0) this.#memory.copyWithin(end, item.start, item.end);
+      item.start -= gap;
+      item.nameEnd -= gap;
+      item.end -= gap;
+      this.#memory[item.end] = PROPERTY_SEPARATOR;
+      end = item.end + 1;
+      items[index] = items[count] as Item;
+      items[count++] = item;
+    }
+    this.#count = this.#readCount = this.#intactCount = count;
+    this.#end = this.#readEnd = end;
   }
 
   /** Copies the values that differ from the last message; returns false if anything else differs. */
@@ -157,7 +177,7 @@ export class PropertyList implements PropertyLookup {
   #parse(buffer: Buffer, start: number, sourceEnd: number): void {
     const end = sourceEnd - start;
     // What was needed for more properties than a record can hold is not kept.
-    if (this.#end > PROPERTIES_BYTES_MAX) {
+    if (this.#memory.length > PROPERTIES_BYTES_MAX + SPARE_BYTES) {
       this.#memory = NOTHING;
       this.#items.length = 0;
     }

@@ -30,6 +30,7 @@ export { Tokens } from './sign-in/tokens.ts';
 export {
   describeBounds,
   GRANT_ACTIONS,
+  indexOwners,
   ownedPartOf,
   ownsName,
   startsOfNames,

@@ -28,12 +28,14 @@ import {
   isRetryTopic,
   namedGroupOf,
   PROPERTY,
+  PULL_FLAG,
   parseOffsetMessageId,
   parseProperties,
   popRetryTopicV1,
   type RequestRow,
   retryTopic,
   splitLiteQueue,
+  TOOLS_GROUP,
 } from '../protocol/mod.ts';
 import type { Need } from './rules.ts';
 
@@ -166,8 +168,26 @@ export function needsOf(
   return [
     ...Array.from(topics, (one) => topicNeed(ruledAs(one), actions)),
     ...indirectNeeds(more, (one) => topicNeed(ruledAs(one), actions)),
-    ...Array.from(groups, (group): Need => ({ type: 'Group', name: group, actions })),
+    ...Array.from(
+      groups,
+      (group): Need =>
+        isReadOfTool(name, group, command)
+          ? { type: 'Group', name: group, actions, isReadOfTool: true }
+          : { type: 'Group', name: group, actions },
+    ),
   ];
+}
+
+/** All tools share one group. A pull can also commit an offset, and then it is not only a read. */
+export function isReadOfTool(
+  name: string,
+  group: string | undefined,
+  { fields }: Command,
+): boolean {
+  if (group !== TOOLS_GROUP) return false;
+  if (name !== 'PULL_MESSAGE') return name === 'CHECK_CLIENT_CONFIG';
+  const sysFlag = Number(fields['sysFlag']);
+  return Number.isSafeInteger(sysFlag) && (sysFlag & PULL_FLAG.commitOffset) === 0;
 }
 
 /** The keys of the fields from which alone the needs of a request follow; undefined if they do not. */

@@ -8,8 +8,8 @@ import {
   Failure,
   isSystemTopic,
   type RequestRow,
-  TOOLS_GROUP,
 } from '../protocol/mod.ts';
+import { isReadOfTool } from './needs.ts';
 import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
 
 export interface NamedPerson {
@@ -70,16 +70,20 @@ export function findUnmetNeed({ rules }: NamedPerson, needs: readonly Need[]): N
 }
 
 /**
- * Everybody may look at the cluster, but only an admin at its users. And who looks at a queue does
- * not get `Sub`, with which offsets can be moved.
+ * Everybody may look at the cluster, but only an admin at its users. `Get` is enough to look at a
+ * queue. `Sub` is enough to move offsets, so that a granted topic needs no `Update`.
  */
 export function actionsOfPerson(
   request: string,
   { actions = [] }: RequestRow,
-  { fields }: Command,
+  command: Command,
 ): readonly Action[] {
   if (request.startsWith('AUTH_')) return ['update'];
-  return request === 'PULL_MESSAGE' && fields['consumerGroup'] === TOOLS_GROUP ? ['get'] : actions;
+  if (request === 'INVOKE_BROKER_TO_RESET_OFFSET') return ['sub', 'update'];
+  return request === 'PULL_MESSAGE' &&
+    isReadOfTool(request, command.fields['consumerGroup'], command)
+    ? ['get']
+    : actions;
 }
 
 /** A system topic is covered by a rule for all names or for its exact name, but by no other prefix. */

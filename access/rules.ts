@@ -36,6 +36,8 @@ export interface Need {
   readonly isUnnamed?: boolean;
   /** The request names a retry topic of this group. */
   readonly isForRetries?: boolean;
+  /** The request reads in the group of the tools, and changes nothing there. */
+  readonly isReadOfTool?: boolean;
 }
 
 export interface Rule {

@@ -3,7 +3,7 @@
  * prefixes, and the topics that were granted to it. Pure.
  */
 import type { PolicyEntry, TenantInfo } from '../protocol/bodies/mod.ts';
-import { isSystemGroup, isSystemTopic, TOOLS_GROUP } from '../protocol/mod.ts';
+import { isSystemGroup, isSystemTopic } from '../protocol/mod.ts';
 import { type Need, rulesOf } from './rules.ts';
 
 export type TenantBounds = Pick<TenantInfo, 'name' | 'prefixes' | 'received'>;
@@ -12,7 +12,6 @@ export const GRANT_ACTIONS = ['Pub', 'Sub', 'Get'] as const;
 
 /** Retries, dead letters and light queues belong to the tenant of the name after these marks. */
 const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
-const OF_READERS = ['PULL_MESSAGE', 'CHECK_CLIENT_CONFIG'];
 const OF_SUBSCRIBERS = ['HEART_BEAT', 'Telemetry'];
 const OF_REPLIES = /^[^%]*_REPLY_TOPIC$/;
 
@@ -26,6 +25,24 @@ export function ownedPartOf(name: string): string {
 export function ownsName({ prefixes }: Pick<TenantBounds, 'prefixes'>, name: string): boolean {
   const part = ownedPartOf(name);
   return prefixes.some((prefix) => part.startsWith(prefix));
+}
+
+/** Returns a quick search for the tenant of a name. The longest prefix decides. */
+export function indexOwners<Tenant extends Pick<TenantBounds, 'prefixes'>>(
+  tenants: readonly Tenant[],
+): (name: string) => Tenant | undefined {
+  const byPrefix = new Map(tenants.flatMap((one) => one.prefixes.map((prefix) => [prefix, one])));
+  const lengths = [...new Set(Array.from(byPrefix.keys(), ({ length }) => length))];
+  lengths.sort((one, other) => other - one);
+  return (name) => {
+    if (lengths.length === 0) return undefined;
+    const part = ownedPartOf(name);
+    for (const length of lengths) {
+      const tenant = byPrefix.get(part.slice(0, length));
+      if (tenant !== undefined) return tenant;
+    }
+    return undefined;
+  };
 }
 
 /** How the tenant's names begin in rules. Those for a group also decide about its retry topics. */
@@ -54,11 +71,9 @@ export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need
 export function isFreeForTenant(
   { revoked }: TenantInfo,
   request: string,
-  { isForRetries, name, type }: Need,
+  { isReadOfTool, name, type }: Need,
 ): boolean {
-  if (type === 'Group') {
-    return name === TOOLS_GROUP && !isForRetries && OF_READERS.includes(request);
-  }
+  if (isReadOfTool) return true;
   return type === 'Topic' && OF_SUBSCRIBERS.includes(request) && revoked?.includes(name) === true;
 }
 

@@ -1,5 +1,6 @@
 /** Tenants and their administrators. `closed-teams.test.ts` tries the requests of applications. */
 import { expect, test } from 'vitest';
+import { formatPerson } from '../access/mod.ts';
 import type { CommandRow, Consent } from '../cli/admin/command-table.ts';
 import * as groups from '../cli/admin/groups/changes.ts';
 import { resetGroup } from '../cli/admin/groups/offset-reset.ts';
@@ -149,6 +150,32 @@ test('a revoked grant ends the reads of applications and tools, but not the hear
     expect(await served()).toEqual([true, false, false]);
     const retries = pullOf('%RETRY%TOOLS_CONSUMER+orders', 0, 'TOOLS_CONSUMER');
     expect((await it.call(bank, requestOf('PULL_MESSAGE', retries))).remark).toContain('outside');
+  }));
+
+test('no flag of a pull lets a tenant or a viewer commit an offset in the group of the tools', () =>
+  ClosedCluster.run({}, async (it) => {
+    const [bank, topic] = [await it.addTenant('bank'), 'bank-orders'];
+    await it.send(ADMIN, topic);
+    const pull = { ...pullOf(topic, 0, 'TOOLS_CONSUMER'), commitOffset: '1' };
+    const query = requestOf('QUERY_CONSUMER_OFFSET', { ...pull, setZeroIfNotFound: 'false' });
+    const viewer = { gantryPerson: formatPerson('kim', { Get: ['*'] }) };
+    const flags = Array.from({ length: 32 }, (_, flag) => String(flag));
+    for (const [user, more] of [
+      [bank, {}],
+      [ADMIN, viewer],
+    ] as const) {
+      const served = [];
+      for (const name of ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'] as const) {
+        for (const sysFlag of [...flags, '+5', '05', '-3', '5 ', '']) {
+          const { code } = await it.call(user, requestOf(name, { ...pull, ...more, sysFlag }));
+          if (code === SUCCESS) served.push(sysFlag);
+        }
+      }
+      expect(served).toContain('4');
+      expect((await it.call(ADMIN, query)).fields['offset']).toBeUndefined();
+    }
+    await it.call(ADMIN, requestOf('PULL_MESSAGE', { ...pull, sysFlag: '5' }));
+    expect((await it.call(ADMIN, query)).fields['offset']).toBe('1');
   }));
 
 test.each([

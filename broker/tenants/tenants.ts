@@ -2,7 +2,7 @@
  * The tenants of the cluster and the grants between them. They are stored and shared with the users
  * (ADR 59). Each tenant and each grant has a version, and the higher one wins.
  */
-import { ownedPartOf } from '../../access/mod.ts';
+import { indexOwners } from '../../access/mod.ts';
 import {
   type Grant,
   type TenantEntry,
@@ -18,9 +18,7 @@ const REVOKED_MAX = 100;
 
 interface Index {
   readonly byName: ReadonlyMap<string, TenantInfo>;
-  readonly byPrefix: ReadonlyMap<string, TenantInfo>;
-  /** Of all prefixes, the longest first. */
-  readonly lengths: readonly number[];
+  readonly findOwner: (name: string) => TenantInfo | undefined;
 }
 
 export class Tenants {
@@ -44,7 +42,7 @@ export class Tenants {
 
   /** The tenant of a topic or group, also of its retries, dead letters and light queues. */
   findOwner(name: string): TenantInfo | undefined {
-    return findOwnerIn(this.#index, name);
+    return this.#index.findOwner(name);
   }
 
   /** Without a value, deletes the entry. Without a time, no other group takes the change. */
@@ -115,16 +113,14 @@ function indexOf(entries: ReadonlyMap<string, TenantEntry>): Index {
       : [],
   );
   const byName = new Map(tenants.map((one) => [one.name, one]));
-  const byPrefix = new Map(tenants.flatMap((one) => one.prefixes.map((prefix) => [prefix, one])));
-  const lengths = [...new Set(Array.from(byPrefix.keys(), ({ length }) => length))];
-  const index = { byName, byPrefix, lengths: lengths.sort((one, other) => other - one) };
+  const index = { byName, findOwner: indexOwners(tenants) };
   for (const { tenant, topic } of newestRevoked(index, sorted)) {
     byName.get(tenant)?.revoked.push(topic);
   }
   for (const [, { grant }] of sorted) {
     if (grant === undefined) continue;
     byName.get(grant.tenant)?.received.push(grant);
-    byName.get(findOwnerIn(index, grant.topic)?.name ?? '')?.given.push(grant);
+    byName.get(index.findOwner(grant.topic)?.name ?? '')?.given.push(grant);
   }
   return index;
 }
@@ -135,18 +131,8 @@ function newestRevoked(index: Index, entries: readonly (readonly [string, Tenant
     return topic && !grant ? { tenant, topic, version } : [];
   });
   all.sort((one, other) => other.version - one.version);
-  const pairs = Map.groupBy(all, (one) => `${one.tenant} ${findOwnerIn(index, one.topic)?.name}`);
+  const pairs = Map.groupBy(all, (one) => `${one.tenant} ${index.findOwner(one.topic)?.name}`);
   return [...pairs.values()].flatMap((ofPair) => ofPair.slice(0, REVOKED_MAX));
-}
-
-function findOwnerIn({ byPrefix, lengths }: Index, name: string): TenantInfo | undefined {
-  if (lengths.length === 0) return undefined;
-  const part = ownedPartOf(name);
-  for (const length of lengths) {
-    const tenant = byPrefix.get(part.slice(0, length));
-    if (tenant !== undefined) return tenant;
-  }
-  return undefined;
 }
 
 function textOf(entry: TenantEntry): string {

@@ -11,6 +11,7 @@ import {
   PULL_FLAG,
   requireTopicName,
   responseCodes,
+  TOOLS_GROUP,
 } from '../../protocol/mod.ts';
 import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
@@ -31,8 +32,6 @@ import type { StartFrom } from './queue-consumer.ts';
 import { FilterWarning, requireUsableFilter } from './sql-filter.ts';
 import { type Filter, type Subscription, subscriptionOf, wants } from './subscription.ts';
 
-/** A group for tools, which every broker has. */
-const TOOLS_GROUP = 'TOOLS_CONSUMER';
 const ROUTE_POLL_MS = 10_000;
 
 const { PULL_MESSAGE, GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;

@@ -1,5 +1,5 @@
 /** The rates and the lag of each tenant's topics and groups. */
-import { ownedPartOf } from '../../access/mod.ts';
+import { indexOwners } from '../../access/mod.ts';
 import type { GroupRow, Tables, TopicRow } from '../../admin/mod.ts';
 import type { TenantInfo } from '../../protocol/bodies/mod.ts';
 import { type Figures, sumOf } from './history.ts';
@@ -9,13 +9,7 @@ export function totalsByTenant(
   tenants: readonly TenantInfo[],
 ): Map<string, Figures> {
   if (tenants.length === 0) return new Map();
-  const owners = new Map(tenants.flatMap((one) => one.prefixes.map((prefix) => [prefix, one])));
-  const lengths = [...new Set(Array.from(owners.keys(), ({ length }) => length))];
-  const findOwner = (name: string): TenantInfo | undefined => {
-    const part = ownedPartOf(name);
-    const found = lengths.find((length) => owners.has(part.slice(0, length)));
-    return owners.get(part.slice(0, found));
-  };
+  const findOwner = indexOwners(tenants);
   const topics = Map.groupBy(tables.topics, ({ topic }) => findOwner(topic));
   const groups = Map.groupBy(tables.groups, ({ group }) => findOwner(group));
   return new Map(tenants.map((one) => [one.name, totalsOf(topics.get(one), groups.get(one))]));

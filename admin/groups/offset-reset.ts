@@ -11,6 +11,7 @@ import {
   showQueue,
 } from '../../client/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
+import { responseCodes } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
 import type { ClusterSelection } from '../brokers/selection.ts';
@@ -119,9 +120,9 @@ export async function setStartOffsets(
 /** Without this setting, a broker resets only all queues, only to a time, and only with members. */
 async function requireServerSideReset(masters: Masters): Promise<void> {
   const unable = await masters.askAll(async ({ address, brokerName }) => {
-    // The users of a tenant may not read them.
+    // A reset needs no right to read the settings, and the users of a tenant never have it.
     const settings = await masters.admin.brokerConfig(address).catch((error: unknown) => {
-      if (error instanceof RemoteRefusal && error.message.includes('outside of tenant')) {
+      if (error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION) {
         return undefined;
       }
       throw error;

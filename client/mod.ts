@@ -7,6 +7,7 @@ export type {
   StoredUser,
   TenantChange,
   TenantInfo,
+  UserInfo,
 } from '../protocol/bodies/mod.ts';
 export { clusterUseOf, type TenantUse } from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';

@@ -15,6 +15,7 @@ import type {
   TenantInfo,
   TenantUse,
   TlsOptions,
+  UserInfo,
   WholeUser,
 } from '../../client/mod.ts';
 import type { BackupFacts } from './backup-facts.ts';
@@ -136,6 +137,13 @@ export interface ClusterAccess extends AsyncDisposable {
   forgetBrokerGroup(
     address: string,
     group: string,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined>;
+  /** Without passwords and rules. */
+  users(address: string, signal?: AbortSignal): Promise<readonly UserInfo[] | undefined>;
+  disableUser(
+    address: string,
+    name: string,
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined>;
   removeUser(

@@ -110,17 +110,24 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
         const missed = brokers === '' ? [] : [note('brokersMissed', { brokers })];
         return { ...made, notes: [...missed, ...(made.notes ?? [])] };
       };
+      const first = await replan();
       const check = ({ person }: Call): void => {
         authorize(person, row, audited);
+        for (const topic of first.topics ?? []) authorize(person, row, { topic });
         // The plan runs with the rights of its preview.
-        if (JSON.stringify(person.grants) === JSON.stringify(call.person.grants)) return;
+        if (rolesOf(person) === rolesOf(call.person)) return;
         throw new ApiError('PreviewExpired', 'Your roles have changed: ask for a new preview');
       };
       return parts().jobs.preview(
         call,
         { action, input: audited, isLocal, authorize: check, replan },
-        await replan(),
+        first,
       );
     },
   });
+}
+
+/** Without the granted topics, or another tenant could end all previews by changing a grant. */
+function rolesOf({ grants }: Call['person']): string {
+  return JSON.stringify(grants.map(({ received: _received, ...role }) => role));
 }

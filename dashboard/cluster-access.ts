@@ -48,7 +48,7 @@ export async function openCluster(
     callOf: ({ name, grants: given }, audit) => {
       const grants = given.map((one) => ({
         ...one,
-        prefixes: tenants.all.get(one.tenant ?? '')?.prefixes,
+        ...tenants.reachOf(one.tenant),
       }));
       const person = new Person(name, grants, (retry) => collector.snapshot.ownersOf(retry));
       const forPerson = (one: Connection): Connection => ({

@@ -261,6 +261,67 @@ test.each([
     }),
 );
 
+const READS = [
+  '/history',
+  '/messages',
+  ':topic',
+  'lite-topics',
+  ':topic/messages',
+  '/export',
+  ':queueOffset',
+  '/body',
+  '/life',
+];
+const OPENED = {
+  Get: READS,
+  Sub: [...READS, 'redeliver-message', 'reset-offsets', 'restore-offsets'],
+  Pub: ['send-message'],
+  'Get,Pub': [...READS, 'send-message', 'resend-dead-letters'],
+  nothing: [],
+};
+
+test.each([
+  ['routes and brokers', false],
+  ['routes alone', true],
+])(
+  'checked by %s, a grant opens its routes for the topic, and none for a group of that name',
+  (_name, hidesPerson) =>
+    withTenants(hidesPerson, async (teams) => {
+      const { cluster, dashboard } = teams;
+      const parts = { jobs: new Jobs(cluster.plain), audit: new Audit(cluster.plain, '') };
+      const routes = allRoutes(() => parts);
+      const topic = 'teamb-plain';
+      const copies = teams.own.filter((one) => one.topic === 'teama-plain');
+      const doneBy = async (role: Grant['role'], field: string) => {
+        const done = [];
+        for (const route of routes.filter(({ input }) => field in input.properties)) {
+          const group = route.path.includes('resend') && { group: 'teama-dead' };
+          const input = { ...inputsOf(route, [copies])[0], ...group, [field]: topic };
+          const call = dashboard.callOf(
+            { name: 'kim', grants: [{ role, tenant: 'teama' }] },
+            () => undefined,
+          );
+          const { isDone, text } = await answerOf(teams, parts.jobs, call, [route, input]);
+          expect(text).not.toMatch(/teamb-(?!plain)|"group":"teamb|no permission/);
+          expect(role === 'viewer' && text.includes('-body')).toBe(false);
+          if (isDone) done.push(route.path);
+        }
+        return done;
+      };
+      await send(cluster, '%DLQ%teama-dead', { RETRY_TOPIC: topic, UNIQ_KEY: 'letter' }, 'letter');
+      for (const [action, endings] of Object.entries<readonly string[]>(OPENED)) {
+        const actions = action === 'nothing' ? [] : action.split(',');
+        await cluster.users.putGrant(cluster.master, { actions, tenant: 'teama', topic });
+        await cluster.sleep(6000);
+        const opened = routes.filter(({ path }) => endings.some((one) => path.endsWith(one)));
+        const ofViewers = opened.filter(({ role }) => role === 'viewer');
+        expect(await doneBy('admin', 'topic')).toEqual(opened.map(({ path }) => path));
+        expect(await doneBy('viewer', 'topic')).toEqual(ofViewers.map(({ path }) => path));
+        expect(await doneBy('admin', 'group')).toEqual([]);
+      }
+    }),
+);
+
 const EXACT = [...Object.keys(FEATURES), 'guest'].map((feature) => `teama-${feature}`);
 
 test.each([

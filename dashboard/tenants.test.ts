@@ -6,10 +6,11 @@ import { send, type Teams, withTenants } from '../test/fakes/dashboard/teams.ts'
 import type { Json } from '../test/processes/dashboard.ts';
 import { Jobs } from './actions/jobs.ts';
 import { Audit } from './login/audit.ts';
-import type { Grant } from './login/person.ts';
+import { personFieldOf } from './login/broker-rules.ts';
+import { type Grant, Person } from './login/person.ts';
 import { allRoutes, type Route } from './mod.ts';
 import { authorize } from './routes/authorize.ts';
-import { agreedTenants } from './state/tenants.ts';
+import { agreedTenants, usableGrants } from './state/tenants.ts';
 
 function logIn({ cluster, dashboard }: Teams, ...grants: Grant[]) {
   const parts = { jobs: new Jobs(cluster.plain), audit: new Audit(cluster.plain, '') };
@@ -118,4 +119,49 @@ test('a tenant has the prefixes on which all masters with tenants agree', () => 
   };
   const agreed = agreedTenants([[tenant('a', 'x', 'y'), tenant('b', 'z')], [], [tenant('a', 'y')]]);
   expect([...agreed.values()]).toEqual([tenant('a', 'y')]);
+});
+
+test('a granted topic is listed and found, and only the end of its own grant ends a preview', () =>
+  withTenants(false, async (teams) => {
+    const { cluster } = teams;
+    const [ask, topic] = [logIn(teams, ADMIN_OF_A), 'teamb-plain'];
+    const grant = async (...actions: string[]) => {
+      await cluster.users.putGrant(cluster.master, { actions, tenant: 'teama', topic });
+      await cluster.sleep(6000);
+    };
+    await send(
+      cluster,
+      '%DLQ%teama-plain',
+      { RETRY_TOPIC: topic, UNIQ_KEY: `${topic}-id` },
+      `${topic}-body`,
+    );
+    await grant('Pub', 'Sub');
+    expect((await ask('/topics', { search: 'teamb' })).rows).toMatchObject([{ topic, groups: [] }]);
+    expect((await ask('/messages', { text: `${topic}-key` })).messages).toMatchObject([{ topic }]);
+    expect(await ask('/overview')).toMatchObject({ topicCount: 10 });
+    const resend = () => ask('/resend-dead-letters', { group: 'teama-plain' });
+    const [first, second] = [await resend(), await resend()];
+    await grant('Pub');
+    expect((await ask('/topics', { search: 'teamb' })).total).toBe(0);
+    expect(JSON.stringify(await ask('/jobs/:id', first))).toContain('"sent":1');
+    await grant('Sub');
+    await expect(ask('/jobs/:id', second)).rejects.toThrow('needs the role');
+  }));
+
+test('the grants of one owner neither push out those of another nor make a call too long', () => {
+  const grantOf = (topic: string) => ({ actions: ['Pub', 'Sub'], tenant: 'a', topic });
+  const many = Array.from({ length: 500 }, (_, at) => grantOf(`b${at}`.padEnd(255, '%')));
+  const a = {
+    name: 'a',
+    prefixes: [],
+    given: [],
+    received: [...many, grantOf('c')],
+    limits: new Map(),
+    weight: 1,
+  };
+  const received = usableGrants([a, { ...a, name: 'b', given: many }]).get('a');
+  const field = personFieldOf(new Person('kim', [{ role: 'admin', tenant: 'a', received }]));
+  expect([field.includes('Pub=Topic%3Ac+'), field.length < 200_000]).toEqual([true, true]);
+  const narrower = { ...a, received: [{ ...grantOf('c'), actions: ['Sub'] }] };
+  expect(agreedTenants([[a], [narrower]]).get('a')).toEqual(narrower);
 });

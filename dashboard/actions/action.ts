@@ -5,7 +5,7 @@
 import type { TObject } from 'typebox';
 import type { Finding } from '../../admin/mod.ts';
 import type { change, job } from '../api/answers/messages.ts';
-import type { Role } from '../api/roles.ts';
+import type { Role, TopicUse } from '../api/roles.ts';
 import type { Shape } from '../api/shapes.ts';
 import type { Call } from '../routes/route.ts';
 import type { ManagedObject } from '../state/managed.ts';
@@ -31,6 +31,8 @@ export interface Plan {
   readonly command: string;
   /** The operator would undo the action, so it is not applied. `spec` says what to write instead. */
   readonly managed?: { readonly object: ManagedObject | undefined; readonly spec?: object };
+  /** The topics that it acts on, if they are not in its input. They are checked like `topic`. */
+  readonly topics?: readonly string[];
   readonly apply: (progress: Progress) => Promise<Outcome | undefined> | Promise<void>;
 }
 
@@ -39,6 +41,7 @@ interface ActionRow<Input extends TObject> {
   readonly role: Role;
   readonly isClusterWide?: true;
   readonly isForTenants?: true;
+  readonly granted?: TopicUse;
   /** It needs no more than one broker group, so others may be silent. */
   readonly isLocal?: true;
   readonly input: Input;

@@ -5,6 +5,7 @@ import * as admin from '../../admin/mod.ts';
 import { showQueue } from '../../client/mod.ts';
 import { PROPERTY } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
+import type { TopicUse } from '../api/roles.ts';
 import { dictionary, list, name, oneOf, optional, strict, text, whole } from '../api/shapes.ts';
 import { placeFields, requireMessage } from '../routes/message-place.ts';
 import type { Call } from '../routes/route.ts';
@@ -21,6 +22,7 @@ export const messageActions = {
   'send-message': action({
     doc: 'Send a message. With `deliverAt` it is delayed; a FIFO message has a message group and a queue',
     role: 'operator',
+    granted: 'Pub',
     isLocal: true,
     input: strict({
       topic: name,
@@ -91,6 +93,7 @@ export const messageActions = {
   'resend-dead-letters': action({
     doc: 'Send dead letters to their topics again, each once: those with these ids, or all that match',
     role: 'operator',
+    granted: 'Pub',
     input: strict({
       group: name,
       ids: optional(ids),
@@ -107,7 +110,9 @@ export const messageActions = {
         group,
         chosen ? { ids: chosen } : filter,
       );
-      requireTopics(call, preview.topics);
+      requireTopics(call, preview.topics, 'Pub');
+      // It looks there for the original, and for an earlier copy.
+      requireTopics(call, preview.topics, 'Get');
       const flags = { topic, from: isoOf(from), to: isoOf(to) };
       const all = Object.values(flags).every((value) => value === undefined) || undefined;
       return {
@@ -119,6 +124,7 @@ export const messageActions = {
           [group, ...(chosen ?? [])],
           chosen ? {} : { ...flags, all },
         ),
+        topics: preview.topics,
         apply: (progress) => resend(call, preview, progress),
       };
     },
@@ -126,6 +132,7 @@ export const messageActions = {
   'redeliver-message': action({
     doc: 'Hand a message to one member of a group now',
     role: 'operator',
+    granted: 'Sub',
     isLocal: true,
     input: strict({ ...placeFields, group: name, clientId: optional(name) }),
     plan: async (call, { group, clientId, ...place }) => {
@@ -210,12 +217,14 @@ async function resend({ connection }: Call, preview: admin.ResendPreview, progre
 }
 
 /** For topics that are not in a field of the input. */
-function requireTopics({ person }: Call, topics: readonly string[]): void {
-  const other = topics.find((topic) => !person.may('operator', topic));
+function requireTopics({ person }: Call, topics: readonly string[], use?: TopicUse): void {
+  const other = topics.find((topic) => !person.mayUse('operator', topic, use));
   if (other === undefined) return;
+  const grant =
+    use && person.isConfined ? `, and it is not granted to your tenant with ${use}` : '';
   throw new ApiError(
     'Forbidden',
-    `Cannot write to topics of others: you are no operator of "${other}"`,
+    `Cannot write to topics of others: you are no operator of "${other}"${grant}`,
   );
 }
 

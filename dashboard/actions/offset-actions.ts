@@ -19,6 +19,7 @@ export const offsetActions = {
   'reset-offsets': action({
     doc: 'Move a group to the first message, to the end, or to a time',
     role: 'operator',
+    granted: 'Sub',
     input: strict({
       group: name,
       topic: name,
@@ -40,6 +41,7 @@ export const offsetActions = {
   'restore-offsets': action({
     doc: 'Move a group to given offsets, such as those before a reset',
     role: 'operator',
+    granted: 'Sub',
     input: strict({
       group: name,
       topic: name,

@@ -4,11 +4,13 @@
  */
 import { formatPerson } from '../../access/mod.ts';
 import { deadLetterTopic, TOOLS_GROUP } from '../../protocol/mod.ts';
-import type { Role } from '../api/roles.ts';
+import type { Role, TopicUse } from '../api/roles.ts';
 import type { Person } from './person.ts';
 
 /** Other patterns match no topic or group, and a server would refuse them. */
 const PATTERN = /^[\w%|-]{1,255}\*?$/;
+/** For each use. Other tenants choose these names, and a server refuses a field that is too long. */
+const GRANTED_LENGTH_MAX = 50_000;
 
 /**
  * A viewer has the rules of a reader, because keys and properties come only with their bodies. The
@@ -19,6 +21,9 @@ export function personFieldOf(person: Person, wanted?: string): string {
   const allowed = {
     'Get,List': ['Cluster:*', `Group:${TOOLS_GROUP}`, ...resourcesOf(person, 'viewer')],
     All: person.hasEverywhere('admin') ? ['*'] : resourcesOf(person, 'operator'),
+    ...grantedRules(person, 'viewer', 'Get'),
+    ...grantedRules(person, 'operator', 'Sub'),
+    ...grantedRules(person, 'operator', 'Pub'),
   };
   return formatPerson(person.name, allowed, tenants.find((one) => one === wanted) ?? tenants[0]);
 }
@@ -31,4 +36,13 @@ function resourcesOf(person: Person, role: Role): string[] {
     `Group:${name}`,
     `Topic:${deadLetterTopic(name)}`,
   ]);
+}
+
+function grantedRules(person: Person, role: Role, use: TopicUse): Record<string, string[]> {
+  let length = 0;
+  const resources = person
+    .grantedTopicsOf(role, use)
+    .map((topic) => `Topic:${topic}`)
+    .filter((one) => (length += encodeURIComponent(one).length) <= GRANTED_LENGTH_MAX);
+  return resources.length === 0 ? {} : { [use]: resources };
 }

@@ -11,7 +11,7 @@ import {
   isSystemTopic,
   namedGroupOf,
 } from '../../protocol/mod.ts';
-import { ROLES, type Role } from '../api/roles.ts';
+import { allowsUse, type GrantedTopic, ROLES, type Role, type TopicUse } from '../api/roles.ts';
 
 export interface Grant {
   readonly role: Role;
@@ -20,6 +20,8 @@ export interface Grant {
   readonly tenant?: string | undefined;
   /** Of the tenant, at the time of a request. Without them, it has no names. */
   readonly prefixes?: readonly string[] | undefined;
+  /** The topics that were granted to the tenant, at the time of a request. */
+  readonly received?: readonly GrantedTopic[] | undefined;
 }
 
 /** The groups whose retries are in a retry topic, as far as they are known. */
@@ -44,8 +46,8 @@ export class Person {
   /** For the page. */
   get shownGrants() {
     return this.grants.map((grant) => {
-      const { role, tenant } = grant;
-      return { role, names: findPatterns(grant) ?? null, ...(tenant && { tenant }) };
+      const { received = [], role, tenant } = grant;
+      return { role, names: findPatterns(grant) ?? null, ...(tenant && { tenant, received }) };
     });
   }
 
@@ -74,6 +76,20 @@ export class Person {
     return this.#ownersOf(name).every((owner) =>
       this.grants.some((grant) => covers(grant, role) && includes(grant, owner)),
     );
+  }
+
+  /** Like `may` for a topic, which may also be granted to the person's tenant for this use. */
+  mayUse(role: Role, topic: string, use: TopicUse | undefined): boolean {
+    if (this.may(role, topic)) return true;
+    const fits = (one: GrantedTopic) =>
+      one.topic === topic && use !== undefined && allowsUse(one, use);
+    return this.grants.some((grant) => covers(grant, role) && grant.received?.some(fits));
+  }
+
+  /** The granted topics of the tenants in which the person has the role. */
+  grantedTopicsOf(role: Role, use: TopicUse): string[] {
+    const all = this.grants.flatMap((grant) => (covers(grant, role) && grant.received) || []);
+    return [...new Set(all.filter((one) => allowsUse(one, use)).map(({ topic }) => topic))];
   }
 
   /** The names and prefixes for which the person has the role, if not for all. */

@@ -9,7 +9,7 @@ interface Place {
   readonly queueOffset: number;
 }
 
-const EXPORTED_A_RECORD = 10_000;
+const MESSAGES_PER_RECORD = 10_000;
 
 /** One record for each topic. */
 export function auditRead(call: Call, action: string, places: readonly Place[], more = {}): void {
@@ -23,7 +23,7 @@ export function auditRead(call: Call, action: string, places: readonly Place[], 
   }
 }
 
-/** For reads without offsets. A topic that the last reading lacks may be made up, and sums up as `*`. */
+/** For reads without offsets. Unknown topics are summed up as `*`, because a person can invent any number. */
 export function auditTopics(
   { audit, collector }: Call,
   action: string,
@@ -59,7 +59,7 @@ export async function* auditExport<Message extends Place>(
   try {
     for await (const message of messages) {
       const { topic, brokerName, queueId, queueOffset } = message;
-      if (places.push({ topic, brokerName, queueId, queueOffset }) >= EXPORTED_A_RECORD) {
+      if (places.push({ topic, brokerName, queueId, queueOffset }) >= MESSAGES_PER_RECORD) {
         auditRead(call, 'export-messages', places.splice(0));
       }
       yield message;

@@ -6,7 +6,12 @@ import type { Route } from './route.ts';
 
 export function authorize(
   person: Person,
-  { role, isClusterWide, isForTenants }: Pick<Route, 'role' | 'isClusterWide' | 'isForTenants'>,
+  {
+    role,
+    isClusterWide,
+    isForTenants,
+    granted,
+  }: Pick<Route, 'role' | 'isClusterWide' | 'isForTenants' | 'granted'>,
   input: Readonly<Record<string, unknown>>,
 ): void {
   if (!person.has(role)) throw new ApiError('Forbidden', `This needs the role ${role}`);
@@ -14,9 +19,10 @@ export function authorize(
   if (isClusterWide === true && !isOfTenant && !person.hasEverywhere(role)) {
     throw new ApiError('Forbidden', `This needs the role ${role} for all names`);
   }
-  for (const field of ['topic', 'group', 'liteParent']) {
+  const uses = { topic: granted, group: undefined, liteParent: 'Sub' } as const;
+  for (const [field, use] of Object.entries(uses)) {
     const name = input[field];
-    if (typeof name !== 'string' || person.may(role, name)) continue;
+    if (typeof name !== 'string' || person.mayUse(role, name, use)) continue;
     throw new ApiError('Forbidden', `This needs the role ${role} for the ${field} "${name}"`);
   }
 }

@@ -36,6 +36,7 @@ export const clusterRoutes: readonly Route[] = [
     path: '/history',
     doc: 'Recent rates and lag of the cluster or your tenants, or of one broker group, topic or group',
     role: 'viewer',
+    granted: 'Get',
     input: strict({
       span: oneOf('10m', '1h', '1d'),
       brokerName: optional(name),

@@ -108,7 +108,7 @@ async function select({ collector, connection }: Call, topic: string, input: Lis
 
 /** Throws if the input searches bodies and the person may not read them. */
 export function mayReadBodies({ person }: Call, topic: string, { text = '' }: ListInput): boolean {
-  if (person.may('reader', topic)) return true;
+  if (person.mayUse('reader', topic, 'Get')) return true;
   if (text === '') return false;
   throw new ApiError('Forbidden', 'Cannot search in bodies: this needs the role reader');
 }

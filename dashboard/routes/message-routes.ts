@@ -27,6 +27,7 @@ export const messageRoutes: readonly Route[] = [
     path: '/topics/:topic/messages',
     doc: 'A page of the messages of a topic. With a filter, a page may be empty and still have more',
     role: 'viewer',
+    granted: 'Get',
     input: strict({ topic: name, ...listFields }),
     answer: answers.messageList,
     run: async (call, { topic, ...input }) => {
@@ -45,6 +46,7 @@ export const messageRoutes: readonly Route[] = [
     path: '/topics/:topic/export',
     doc: 'The selected messages of a topic as a file, queue by queue. For dead letters the topic is %DLQ%group',
     role: 'reader',
+    granted: 'Get',
     input: strict({ topic: name, format: oneOf('csv', 'jsonl'), ...selectionFields }),
     answer: 'download',
     run: async (call, { topic, format, ...selection }) => {
@@ -108,6 +110,7 @@ export const messageRoutes: readonly Route[] = [
     path: '/messages',
     doc: 'The messages with an id or key. Without a topic, each call searches a part of all topics. With `by` and a topic, it gives all messages with a key or tag, in pages',
     role: 'viewer',
+    granted: 'Get',
     input: strict({
       text: name,
       topic: optional(name),
@@ -125,11 +128,12 @@ export const messageRoutes: readonly Route[] = [
     path: PLACE,
     doc: 'One message. A reader also gets the first 64 KiB of its body, decoded',
     role: 'viewer',
+    granted: 'Get',
     input: strict({ ...placeFields, format: optional(oneOf(...answers.BODY_FORMATS)) }),
     answer: answers.message,
     run: async (call, { format, ...place }) => {
       const stored = await requireMessage(call, place);
-      const hasBody = call.person.may('reader', place.topic);
+      const hasBody = call.person.mayUse('reader', place.topic, 'Get');
       const message = hasBody ? await withPlainBody(call.connection, stored) : stored;
       auditRead(call, hasBody ? 'view-body' : 'view-messages', [place], place);
       const { bornTimestamp, bornHost, storeHost, reconsumeTimes } = message;
@@ -152,6 +156,7 @@ export const messageRoutes: readonly Route[] = [
     path: `${PLACE}/body`,
     doc: 'The whole body of a message as a file',
     role: 'reader',
+    granted: 'Get',
     input: strict(placeFields),
     answer: 'download',
     run: async (call, place) => {
@@ -166,6 +171,7 @@ export const messageRoutes: readonly Route[] = [
     path: `${PLACE}/life`,
     doc: 'What has happened to a message, and its state in each group',
     role: 'viewer',
+    granted: 'Get',
     input: strict(placeFields),
     answer: answers.life,
     run: async (call, place) => {

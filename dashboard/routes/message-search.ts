@@ -97,13 +97,13 @@ async function readHit(
   { connection, person }: Call,
   stored: ReceivedMessage,
 ): Promise<MessageSummary> {
-  const hasBody = person.may('reader', stored.topic);
+  const hasBody = person.mayUse('reader', stored.topic, 'Get');
   return summaryOf(hasBody ? await withPlainBody(connection, stored) : stored, hasBody);
 }
 
 function isSearched({ config, person }: Call, { kind, topic }: TopicRow): boolean {
   const isOfUsers = kind === 'normal' || kind === 'dead letter';
-  return isOfUsers && topic !== config.traceTopic && person.may('viewer', topic);
+  return isOfUsers && topic !== config.traceTopic && person.mayUse('viewer', topic, 'Get');
 }
 
 /** An id may lead to the message of somebody else, or be a key that only looks like an id. */
@@ -132,7 +132,7 @@ class Search {
   }
 
   mayView(topic: string): boolean {
-    return this.#call.person.may('viewer', topic);
+    return this.#call.person.mayUse('viewer', topic, 'Get');
   }
 
   /** Whether the text is the id that a broker has given to a message. */

@@ -22,7 +22,7 @@ export async function searchNames(call: Call, text: string): Promise<Hit[]> {
   const topics = snapshot.topics.search(
     text,
     ({ kind, topic }) =>
-      mayView(topic) &&
+      call.person.mayUse('viewer', topic, 'Get') &&
       (kind === 'normal' || (kind !== 'system' ? part.startsWith('%') : topic === text)),
     HITS_MAX,
   );

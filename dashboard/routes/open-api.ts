@@ -55,9 +55,12 @@ function operationOf(route: Route): object {
     required: required.includes(field),
     schema,
   }));
+  const granted = route.granted
+    ? ` A topic may also be granted to the tenant with ${route.granted === 'Get' ? 'Get or Sub' : route.granted}.`
+    : '';
   return {
     summary: doc,
-    description: `Needs the role ${role}${route.isClusterWide ? ' for all names' : ''}${route.isForTenants ? ', or in a tenant' : ''}.`,
+    description: `Needs the role ${role}${route.isClusterWide ? ' for all names' : ''}${route.isForTenants ? ', or in a tenant' : ''}.${granted}`,
     ...(hasBody ? { requestBody: { required: true, content: jsonOf(input) } } : { parameters }),
     responses: {
       200: { description: doc, content: answer === 'download' ? { '*/*': {} } : jsonOf(answer) },

@@ -92,9 +92,9 @@ export async function* overviewEvents(
   const wake = (): void => next.resolve();
   const stopListening = collector.listen(wake);
   signal.addEventListener('abort', wake);
-  // The browser then opens a new stream, with the new prefixes.
-  const isCurrent = ({ prefixes, tenant = '' }: Grant): boolean =>
-    prefixes?.join() === tenants.all.get(tenant)?.prefixes.join();
+  // The browser then opens a new stream, with the new prefixes and grants.
+  const isCurrent = ({ prefixes, received, tenant }: Grant): boolean =>
+    JSON.stringify({ prefixes, received }) === JSON.stringify(tenants.reachOf(tenant));
   let sent = { outline: '', atMs: 0 };
   try {
     yield 'retry: 1000\n\n';

@@ -5,7 +5,7 @@
 
 import type { TObject, TSchema } from 'typebox';
 import type { Connection, Gap } from '../../admin/mod.ts';
-import type { Role } from '../api/roles.ts';
+import type { Role, TopicUse } from '../api/roles.ts';
 import type { Shape } from '../api/shapes.ts';
 import type { DashboardConfig } from '../config.ts';
 import type { AuditEvent } from '../login/audit.ts';
@@ -56,6 +56,8 @@ export interface RouteRow<Input extends TObject, Answer extends TSchema | 'downl
   readonly isClusterWide?: true;
   /** The role in a tenant is enough too. `run` keeps such a person within that tenant. */
   readonly isForTenants?: true;
+  /** The input's `topic` may also be one that is granted to the person's tenant for this use. */
+  readonly granted?: TopicUse;
   /** The fields of the path, and of the query or the body. */
   readonly input: Input;
   readonly answer: Answer;

@@ -33,7 +33,7 @@ export const topicRoutes: readonly Route[] = [
         (row) =>
           (kind === 'all' || row.kind === kind) &&
           (messageType === undefined || row.messageType === messageType) &&
-          person.may('viewer', row.topic),
+          person.mayUse('viewer', row.topic, 'Get'),
       );
       const { timestamp, gaps } = tables;
       return { timestamp, gaps, total, rows: rows.map((row) => visibleTopic(person, row)) };
@@ -44,6 +44,7 @@ export const topicRoutes: readonly Route[] = [
     path: '/topics/:topic',
     doc: 'A topic with its settings, queues and groups',
     role: 'viewer',
+    granted: 'Get',
     input: strict({ topic: name }),
     answer: answers.topic,
     run: async (call, { topic }) => {
@@ -55,7 +56,7 @@ export const topicRoutes: readonly Route[] = [
       return {
         ...found,
         row: row === undefined ? null : visibleTopic(person, row),
-        managedBy: nameOfObject(managed.find('topics', topic)),
+        managedBy: person.may('viewer', topic) ? nameOfObject(managed.find('topics', topic)) : null,
         groups: groups
           .toSorted((one, other) => (other.lag ?? 0) - (one.lag ?? 0))
           .slice(0, ROWS_MAX),
@@ -67,6 +68,7 @@ export const topicRoutes: readonly Route[] = [
     path: '/topics/:topic/lite-topics',
     doc: 'How many lite topics a topic has; with a name, the offsets and subscribers of that one',
     role: 'viewer',
+    granted: 'Get',
     input: strict({ topic: name, name: optional(name) }),
     answer: answers.liteTopics,
     run: async (call, { topic, name: liteTopic }) => {

@@ -1,20 +1,24 @@
 /**
  * The tenants of the cluster, read from all masters every few seconds. It fails closed: a tenant has
- * only the prefixes on which they agree, and none after `STALE_MS` without an answer.
+ * only the prefixes and grants on which they agree, and none after `STALE_MS` without an answer.
  */
 import { clusterUseOf } from '../../client/mod.ts';
 import type { TenantInfo, TenantLimit } from '../../protocol/bodies/mod.ts';
 import type { Runtime, Timer } from '../../runtime/mod.ts';
+import type { GrantedTopic } from '../api/roles.ts';
 import { gather, type LiveMasters } from './masters.ts';
 
 const PERIOD_MS = 5000;
 const STALE_MS = 30_000;
+/** Each call for a person names the granted topics. */
+const RECEIVED_MAX = 200;
 
 export class Tenants {
   readonly #runtime: Runtime;
   readonly #masters: () => LiveMasters;
   readonly #timer: Timer;
   #all: ReadonlyMap<string, TenantInfo> = new Map();
+  #received: ReadonlyMap<string, readonly GrantedTopic[]> = new Map();
   /** When the reading of `#all` began. */
   #readMs = -Infinity;
 
@@ -26,6 +30,12 @@ export class Tenants {
 
   get all(): ReadonlyMap<string, TenantInfo> {
     return this.#runtime.clock.monotonicMs() - this.#readMs < STALE_MS ? this.#all : new Map();
+  }
+
+  /** What the people of a tenant reach now. */
+  reachOf(tenant = '') {
+    const prefixes = this.all.get(tenant)?.prefixes;
+    return { prefixes, received: prefixes && this.#received.get(tenant) };
   }
 
   refresh(): Promise<void> {
@@ -55,6 +65,7 @@ export class Tenants {
     ]);
     if (rows.length === 0 || startMs < this.#readMs) return;
     this.#all = agreedTenants(rows);
+    this.#received = usableGrants([...this.#all.values()]);
     this.#readMs = startMs;
   }
 }
@@ -70,7 +81,29 @@ export function agreedTenants(
     const prefixes = first.prefixes.filter((one) =>
       others.every((it) => it.prefixes.includes(one)),
     );
-    agreed.set(name, { ...first, prefixes });
+    const theirs = others.map((it) => new Map(it.received.map((one) => [one.topic, one.actions])));
+    const received = first.received.flatMap(({ actions: all, tenant, topic }) => {
+      const actions = all.filter((one) => theirs.every((it) => it.get(topic)?.includes(one)));
+      return actions.length === 0 ? [] : { actions, tenant, topic };
+    });
+    agreed.set(name, { ...first, prefixes, received });
   }
   return agreed;
+}
+
+/** By receiver. Owners with few grants come first, so that no owner can push out the others. */
+export function usableGrants(tenants: readonly TenantInfo[]): Map<string, GrantedTopic[]> {
+  const owners = new Map(
+    tenants.flatMap(({ given, name }) => given.map(({ topic }) => [topic, name])),
+  );
+  return new Map(
+    tenants.map(({ name, received }) => {
+      const byOwner = [...Map.groupBy(received, ({ topic }) => owners.get(topic)).values()];
+      const sorted = byOwner.sort((one, other) => one.length - other.length).flat();
+      return [
+        name,
+        sorted.slice(0, RECEIVED_MAX).map(({ actions, topic }) => ({ actions, topic })),
+      ];
+    }),
+  );
 }

@@ -1,6 +1,6 @@
 /** Calls the HTTP API, and keeps what a view has read current. */
 import { useEffect, useState } from 'preact/hooks';
-import { ROLES, type Role } from '../api/roles.ts';
+import { allowsUse, ROLES, type Role, type TopicUse } from '../api/roles.ts';
 import type { Session } from './answers.ts';
 import { Store, useStore } from './store.ts';
 
@@ -79,21 +79,27 @@ export function useApi<T>(address: string | undefined, refreshMs?: number): Read
   return { data: reading.data, problem: isLoading ? undefined : reading.problem, isLoading };
 }
 
-/** Whether the server would let the person use a role: for a topic or group, or else for all names. */
-export function may(role: Role, name?: string): boolean {
+/**
+ * Whether the server would let the person use a role: for a topic or group, or else for all names.
+ * With `use`, a topic that is granted to the person's tenant counts too.
+ */
+export function may(role: Role, name?: string, use?: TopicUse): boolean {
   const owner = name?.replace(/^%(?:RETRY|DLQ)%/, '');
   const matches = (pattern: string): boolean =>
     pattern.endsWith('*') ? owner?.startsWith(pattern.slice(0, -1)) === true : owner === pattern;
   return (session.value?.person?.grants ?? []).some(
     (grant) =>
       ROLES.indexOf(grant.role) >= ROLES.indexOf(role) &&
-      (grant.names === null || name === '' || grant.names.some(matches)),
+      (grant.names === null ||
+        name === '' ||
+        grant.names.some(matches) ||
+        (use && grant.received?.some((one) => one.topic === name && allowsUse(one, use)))),
   );
 }
 
 /** Like `may`, for an action. The name `''` stands for any name that the person has. */
-export function mayChange(role: Role, name?: string): boolean {
-  return session.value?.isReadOnly === false && may(role, name);
+export function mayChange(role: Role, name?: string, use?: TopicUse): boolean {
+  return session.value?.isReadOnly === false && may(role, name, use);
 }
 
 /** The tenants in which the person has this role or a higher one. */

@@ -103,6 +103,15 @@ test('an administrator of a tenant sees only it, and manages its users and grant
   expect(await viewer.findBarriers()).toEqual([]);
   const deletion = await admin.act('delete-grant', { tenant: 'shop', topic: 'pay%invoices' });
 
+  const grant = (...actions: string[]) =>
+    admin.act('put-grant', { actions, tenant: 'pay', topic: 'shop%orders' });
+  await grant('Pub');
+  await act(viewer, 'Send message', { Body: 'from pay' });
+  await grant('Get');
+  await viewer.click(viewer.link('shop%orders'));
+  await expect.poll(() => viewer.text()).toContain('from pay');
+  expect(await viewer.text()).not.toMatch(/Delete|Send message|Not delivered yet/);
+
   await viewer.click(viewer.button('Log out'));
   await viewer.button('Log in').waitFor();
   await logIn('admin', '/tenants');

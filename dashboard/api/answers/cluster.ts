@@ -33,9 +33,14 @@ export function pageOf<T extends TSchema>(row: T) {
   return object({ timestamp: number, rows: list(row), total: number, gaps });
 }
 
-/** The `names` of a tenant are empty in the session, and current in the overview. */
+/** The `names` and `received` topics of a tenant are empty in the session, and current in the overview. */
 const grants = list(
-  object({ role: oneOf(...ROLES), names: orNull(list(text)), tenant: optional(text) }),
+  object({
+    role: oneOf(...ROLES),
+    names: orNull(list(text)),
+    tenant: optional(text),
+    received: optional(list(object({ topic: text, actions: list(text) }))),
+  }),
 );
 
 export const session = object({

@@ -166,7 +166,10 @@ export function deleteTopic(topic: string): ActionForm {
   };
 }
 
-export function sendMessage(topic: string, { queues, settings }: Topic): ActionForm {
+export function sendMessage(
+  topic: string,
+  { queues = [], settings = [] }: Partial<Topic> = {},
+): ActionForm {
   const priority: Field = { name: 'priority', label: t('Priority'), type: 'number' };
   const places = optionsOf(queues.map(({ brokerName, queueId }) => `${brokerName}:${queueId}`));
   return {

@@ -31,7 +31,7 @@ export function MessageBrowser({
   const filter = { brokerName, queueId, tag, text, sql };
   const places = optionsOf(queues.map((one) => `${one.brokerName}:${one.queueId}`));
   const fields: Field[] = [
-    ...(may('reader', topic)
+    ...(may('reader', topic, 'Get')
       ? [{ name: 'text', label: t('Text in body or key'), type: 'text', value: text } as const]
       : []),
     { name: 'tag', label: t('Tag'), type: 'text', value: tag, placeholder: 'TagA || TagB' },

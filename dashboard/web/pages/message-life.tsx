@@ -97,7 +97,7 @@ function GroupHeading({
         <Link to="groups" name={group} />
       </h3>
       <Badge tone={tone}>{t(label)}</Badge>
-      {mayChange('operator', group) && mayChange('operator', topic) && (
+      {mayChange('operator', group) && mayChange('operator', topic, 'Sub') && (
         <ActionButton form={form} kind="small" />
       )}
     </div>

@@ -127,7 +127,7 @@ export function ScanFooter({
         {t('{found} shown, {scanned} read', counts)}
       </span>
       <div class="row">
-        {may('reader', topic) && data.messages.length > 0 && (
+        {may('reader', topic, 'Get') && data.messages.length > 0 && (
           <>
             <a class="button" download href={exportLink('csv')}>
               {t('Export CSV')}

@@ -1,10 +1,10 @@
 /** The tenants of the person, or all of them: prefixes, limits with their use, and grants. */
 import { ActionButton } from '../actions/dialog.tsx';
-import { formOf, putGrant } from '../actions/forms.ts';
+import { formOf, putGrant, sendMessage } from '../actions/forms.ts';
 import { linkTo } from '../address.ts';
 import type { Tenants } from '../answers.ts';
-import { mayAdminister, useApi } from '../api.ts';
-import { Badge, Card, Figures, PageHeader } from '../parts/layout.tsx';
+import { may, mayAdminister, mayChange, useApi } from '../api.ts';
+import { Badge, Card, Figures, Link, PageHeader } from '../parts/layout.tsx';
 import { Loaded, Partial } from '../parts/states.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { showBytes, showCount, showRatio } from '../texts/format.ts';
@@ -128,7 +128,11 @@ function Details({ tenant }: { readonly tenant: Tenant }) {
 
 function Grants({ tenant: { name, given, received } }: { readonly tenant: Tenant }) {
   const columns: Column<Grant>[] = [
-    { title: t('Topic'), cell: ({ topic }) => topic },
+    {
+      title: t('Topic'),
+      cell: ({ topic }) =>
+        may('viewer', topic, 'Get') ? <Link to="topics" name={topic} /> : topic,
+    },
     { title: t('Operations'), cell: ({ actions }) => actions.join(', ') },
   ];
   const deletion: Column<Grant> = {
@@ -142,6 +146,16 @@ function Grants({ tenant: { name, given, received } }: { readonly tenant: Tenant
       />
     ),
   };
+  // A topic that is granted only with Pub has no page.
+  const sending: Column<Grant> = {
+    title: t('Action'),
+    kind: 'narrow',
+    cell: ({ topic }) =>
+      mayChange('operator', topic, 'Pub') && (
+        <ActionButton form={sendMessage(topic)} kind="small" />
+      ),
+  };
+  const maySend = received.some(({ topic }) => mayChange('operator', topic, 'Pub'));
   const mayGrant = mayAdminister(name);
   const table = { keyOf: (_grant: Grant, at: number) => at, empty: [t('No grants')] as const };
   return (
@@ -162,7 +176,12 @@ function Grants({ tenant: { name, given, received } }: { readonly tenant: Tenant
         />
       </Card>
       <Card title={t('Granted to this tenant')}>
-        <Table {...table} label={t('Granted to this tenant')} rows={received} columns={columns} />
+        <Table
+          {...table}
+          label={t('Granted to this tenant')}
+          rows={received}
+          columns={maySend ? [...columns, sending] : columns}
+        />
       </Card>
     </div>
   );

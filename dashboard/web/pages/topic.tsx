@@ -3,7 +3,7 @@ import { ActionButton } from '../actions/dialog.tsx';
 import { deleteTopic, sendMessage, updateTopic } from '../actions/forms.ts';
 import { addressOf, linkTo } from '../address.ts';
 import type { Topic } from '../answers.ts';
-import { mayChange, useApi } from '../api.ts';
+import { may, mayChange, useApi } from '../api.ts';
 import { overview } from '../live.ts';
 import { Charts } from '../parts/chart.tsx';
 import { Card, Figures, Link, PageHeader, Tabs, Time } from '../parts/layout.tsx';
@@ -41,8 +41,10 @@ export function TopicPage({ name }: { readonly name: string }) {
           <>
             <ActionButton form={deleteTopic(name)} label={t('Delete')} kind="danger" />
             <ActionButton form={updateTopic(name, data)} label={t('Change')} />
-            <ActionButton form={sendMessage(name, data)} kind="primary" />
           </>
+        )}
+        {data && mayChange('operator', name, 'Pub') && (
+          <ActionButton form={sendMessage(name, data)} kind="primary" />
         )}
       </PageHeader>
       <Loaded reading={reading}>{(topic) => <Contents name={name} topic={topic} />}</Loaded>
@@ -93,13 +95,21 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
           ...(settings?.messageType === 'LITE' ? [liteTab] : []),
           ['queues', t('Queues and traffic'), () => <Queues name={name} topic={topic} />],
           ['groups', t('Consumer groups'), drawGroups],
-          ['producers', t('Producers'), () => <ProducerTables topic={name} />],
-          ['waiting', t('Not delivered yet'), () => <WaitingTables topic={name} />],
+          ...ownersTabsOf(name),
           ['settings', t('Settings'), () => <Settings topic={topic} />],
         ]}
       />
     </>
   );
+}
+
+/** A grant does not open these. */
+function ownersTabsOf(topic: string) {
+  if (!may('viewer', topic) && may('viewer', topic, 'Get')) return [];
+  return [
+    ['producers', t('Producers'), () => <ProducerTables topic={topic} />],
+    ['waiting', t('Not delivered yet'), () => <WaitingTables topic={topic} />],
+  ] as const;
 }
 
 function Notices({ topic: { row, settings } }: { readonly topic: Topic }) {

@@ -20,10 +20,12 @@ export function addBackups(gantry: Command, outputOption: Option): void {
     .option('--keys <file>', 'the key file; encryptionKeyPath of the broker when left out')
     .action(async (flags) => (await import('./commands/backups.ts')).restore(flags));
   withBucket(backups.command('prune'), {})
-    .description('remove old backups, for brokers that may not; the last one of each group stays')
+    .description(
+      'remove old backups, if brokers have no right to delete; the last one of each group stays',
+    )
     .option('--id <id>', 'the id of the cluster; needed if several had that name')
     .option('--group <name>', 'only this group')
-    .option('--days <count>', 'keep what restores so many days before the last backup')
+    .option('--days <count>', 'keep what a restore to this many days before the last backup needs')
     .option('--key-id <id>', 'instead remove the backups that need this key; "none" for plain ones')
     .option('--dry-run', 'only say what would be removed')
     .action(async (flags) => (await import('./commands/backups.ts')).prune(flags));

@@ -160,6 +160,9 @@ function securityOf(
   const known = connectAs === undefined ? local && localSecurity(local) : securityIn(connectAs);
   const security = { ...known, ...(tls !== undefined && { tls: { trusted: readPem(tls) } }) };
   if (key === undefined) return security;
+  if (certificate === undefined) {
+    throw new CommandError('Usage', 'Cannot use --certificate-key: expected --certificate too');
+  }
   return { ...security, tls: { ...security.tls, certificateFile: certificate, keyFile: key } };
 }
 
@@ -172,7 +175,7 @@ function signedIn(runtime: Runtime, { certificate }: ConnectionOptions): Runtime
   }
   if (!accessKey && !secretKey && !tokenFile) return runtime;
   const expected =
-    'both GANTRY_ACCESS_KEY and GANTRY_SECRET_KEY, or neither. GANTRY_TOKEN_FILE or --certificate may replace the second';
+    'both GANTRY_ACCESS_KEY and GANTRY_SECRET_KEY, or neither. GANTRY_TOKEN_FILE or --certificate may replace GANTRY_SECRET_KEY';
   throw new CommandError('Usage', `Cannot sign in: expected ${expected}`);
 }
 

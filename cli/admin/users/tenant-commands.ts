@@ -12,7 +12,7 @@ const settings = {
   cluster,
   prefix: option(
     '--prefix <prefix>',
-    'it owns the names that start with this; repeat the option for all its prefixes. A new tenant has NAME%',
+    'it owns the names that start with this; repeat the option for more. Replaces all its prefixes; a new tenant has NAME%',
     oneMore,
   ),
   limit: option(

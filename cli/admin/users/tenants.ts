@@ -1,6 +1,6 @@
 /** `gantry admin tenant …`. */
 import * as admin from '../../../admin/mod.ts';
-import { type Grant, TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
+import { DEFAULT_USERS_MAX, type Grant, TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
 import { CommandError } from '../../command-error.ts';
 import type { Consent } from '../command-table.ts';
 import type { Invocation } from '../invocation.ts';
@@ -40,6 +40,7 @@ export async function describe(invocation: Invocation, options: TenantOptions): 
   const tenant = await requireTenant(invocation, options);
   if (form === 'json') return invocation.print(jsonText(tenant));
   const grants = [...tenant.given, ...tenant.received];
+  const limits = { users: DEFAULT_USERS_MAX, ...tenant.limits };
   const tables = [
     rowsText(form, [tenant], tenantColumns),
     rowsText(
@@ -48,7 +49,7 @@ export async function describe(invocation: Invocation, options: TenantOptions): 
       {
         WHAT: ({ name }) => name,
         USE: ({ name }) => String(tenant.use[name] ?? 0),
-        LIMIT: ({ name }) => String(tenant.limits[name] ?? 'not set'),
+        LIMIT: ({ name }) => String(limits[name] ?? 'not set'),
       },
     ),
     ...(grants.length > 0 ? [rowsText(form, grants, grantColumns)] : []),

@@ -593,7 +593,7 @@ spec:
                         - Required
                     clientCaSecretName:
                       type: string
-                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                     dnsNames:
                       type: array
                       description: More names or IPv4 addresses for the certificate, such as those of load balancers.
@@ -630,7 +630,7 @@ spec:
                           description: Whether their tokens sign Users in.
                         audience:
                           type: string
-                          description: What pods must ask for in their tokens; NAME.NAMESPACE.gantry of the cluster when left out.
+                          description: The audience that the tokens of pods must have; NAME.NAMESPACE.gantry of the cluster when left out.
                           pattern: ^[A-Za-z0-9]\S*$
                           maxLength: 255
                     issuers:
@@ -642,7 +642,7 @@ spec:
                         properties:
                           name:
                             type: string
-                            description: By which Users refer to it.
+                            description: The name that Users give in `oidc.issuer`.
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             maxLength: 63
                           url:
@@ -1259,7 +1259,7 @@ spec:
                             - Required
                         clientCaSecretName:
                           type: string
-                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                         serverName:
                           type: string
                           description: A name in the certificates of all servers. They check it when they call each other.
@@ -1764,7 +1764,7 @@ spec:
                             - Required
                         clientCaSecretName:
                           type: string
-                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                         serverName:
                           type: string
                           description: A name in the certificates of all servers. They check it when they call each other.
@@ -2336,7 +2336,7 @@ spec:
                             - Required
                         clientCaSecretName:
                           type: string
-                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                     brokerTls:
                       type: object
                       description: Encryption of its calls of name servers and brokers.
@@ -3249,7 +3249,7 @@ spec:
                               - Required
                           clientCaSecretName:
                             type: string
-                            description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                            description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                           serverName:
                             type: string
                             description: A name in the certificates of all servers. They check it when they call each other.

@@ -594,7 +594,7 @@ spec:
                         - Required
                     clientCaSecretName:
                       type: string
-                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                     dnsNames:
                       type: array
                       description: More names or IPv4 addresses for the certificate, such as those of load balancers.
@@ -631,7 +631,7 @@ spec:
                           description: Whether their tokens sign Users in.
                         audience:
                           type: string
-                          description: What pods must ask for in their tokens; NAME.NAMESPACE.gantry of the cluster when left out.
+                          description: The audience that the tokens of pods must have; NAME.NAMESPACE.gantry of the cluster when left out.
                           pattern: ^[A-Za-z0-9]\S*$
                           maxLength: 255
                     issuers:
@@ -643,7 +643,7 @@ spec:
                         properties:
                           name:
                             type: string
-                            description: By which Users refer to it.
+                            description: The name that Users give in `oidc.issuer`.
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             maxLength: 63
                           url:
@@ -1260,7 +1260,7 @@ spec:
                             - Required
                         clientCaSecretName:
                           type: string
-                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                         serverName:
                           type: string
                           description: A name in the certificates of all servers. They check it when they call each other.
@@ -1765,7 +1765,7 @@ spec:
                             - Required
                         clientCaSecretName:
                           type: string
-                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                         serverName:
                           type: string
                           description: A name in the certificates of all servers. They check it when they call each other.
@@ -2337,7 +2337,7 @@ spec:
                             - Required
                         clientCaSecretName:
                           type: string
-                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                          description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                     brokerTls:
                       type: object
                       description: Encryption of its calls of name servers and brokers.
@@ -3250,7 +3250,7 @@ spec:
                               - Required
                           clientCaSecretName:
                             type: string
-                            description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                            description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                           serverName:
                             type: string
                             description: A name in the certificates of all servers. They check it when they call each other.
@@ -4329,7 +4329,7 @@ spec:
                         - Required
                     clientCaSecretName:
                       type: string
-                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                     serverName:
                       type: string
                       description: A name in the certificates of all servers. They check it when they call each other.
@@ -5155,7 +5155,7 @@ spec:
                         - Required
                     clientCaSecretName:
                       type: string
-                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                     serverName:
                       type: string
                       description: A name in the certificates of all servers. They check it when they call each other.
@@ -6443,7 +6443,7 @@ spec:
                         - Required
                     clientCaSecretName:
                       type: string
-                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                     serverName:
                       type: string
                       description: A name in the certificates of all servers. They check it when they call each other.
@@ -7957,7 +7957,7 @@ spec:
                         - Required
                     clientCaSecretName:
                       type: string
-                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                 brokerTls:
                   type: object
                   description: Encryption of its calls of name servers and brokers.
@@ -9478,7 +9478,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether it has one. When left out, a user with a token or certificate has one only with `secretName`.
+                      description: "Whether the user has a password. When left out: true, but false for a user that has a token or certificate and no `secretName`."
                     secretName:
                       type: string
                       description: Your own Secret with `password`, and perhaps a second valid one in `otherPassword`. When left out, the operator makes the Secret name-credentials.
@@ -9766,6 +9766,10 @@ spec:
           type: string
           jsonPath: .spec.namespaces
           priority: 1
+        - name: Other users
+          type: string
+          jsonPath: .status.otherUsers
+          priority: 1
       subresources:
         status: {}
       schema:
@@ -9941,6 +9945,13 @@ spec:
                   type: boolean
                   description: "For moving running applications in: Users keep the rules that they have, also those that lead into or out of this tenant. Their status names these rules. No grant of its topics is removed."
                   default: false
+                otherUsers:
+                  type: string
+                  description: What happens to its users that have no User resource, such as those that its administrator has created. Set Disable when you take a namespace back. Keep enables nobody again.
+                  default: Keep
+                  enum:
+                    - Keep
+                    - Disable
                 deletionPolicy:
                   type: string
                   description: Whether the brokers forget it when this object is deleted, so that its prefixes are free. Its topics and groups always stay.
@@ -10051,6 +10062,14 @@ spec:
                 granted:
                   type: array
                   description: What it may do on the topics of others; the first 500.
+                  maxItems: 500
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
+                otherUsers:
+                  type: array
+                  description: Its enabled users that have no User resource; the first 500.
                   maxItems: 500
                   items:
                     type: string

@@ -88,7 +88,7 @@ test.each(form === 'quick' ? CASES.slice(0, 1) : CASES)(
       );
       await world.apply(...changed('after'));
       expect(await senders('red%a')).toEqual(USERS);
-      expect(await senders('blue%a')).toEqual(one.state === 'refused' ? USERS : []);
+      expect(await senders('blue%a')).toEqual([]);
       await one.take(world);
       const left = USERS.filter(({ isManaged }) => !isManaged && one.way.startsWith('the team'));
       expect(await senders('red%a')).toEqual(left);

@@ -87,6 +87,37 @@ test('a team adopts the users of its tenant and no others, and may have an admin
     expect(await world.sends('shop/boss', 'blue%orders')).toBe(true);
   }));
 
+test('a Tenant shows its users without a resource, and disables only these when it is told to', () =>
+  withTeams(async (world) => {
+    await using users = world.cluster.users;
+    for (const tenant of ['red', 'blue']) {
+      await users.createUser(world.cluster.master, `${tenant}%made`, { password: 'x', tenant });
+    }
+    await world.put('User', 'blue/shield', { userName: 'red%made' });
+    await world.put('User', 'shop/boss', { tenant: 'red' });
+    await world.put('User', 'red/kept', { userName: 'red%kept', deletionPolicy: 'Retain' });
+    await world.delete(teamObject('User', 'red/kept'));
+    const otherUsers = ['red%kept', 'red%made'];
+    expect(world.find('Tenant', 'shop/red')?.status).toMatchObject({ otherUsers });
+    const { context } = world;
+    world.replaceCalls({ disableUser: () => Promise.resolve({ refused: 'no' }) });
+    await world.put('Tenant', 'shop/red', { otherUsers: 'Disable' });
+    expect(saidOf(world, RED)).toMatch(/^InvalidConfig: spec.otherUsers/);
+    world.replaceCalls({ users: () => Promise.resolve(undefined) });
+    await world.apply();
+    expect(world.find('Tenant', 'shop/red')?.status).toMatchObject({
+      otherUsers,
+      phase: 'Updating',
+    });
+    world.context = context;
+    await world.apply();
+    expect(world.kube.events.join().match(/Disabled user/g)).toHaveLength(2);
+    const disabled = (await world.stored()).users.filter((one) => one.userStatus === 'disable');
+    expect(disabled.map(({ username }) => username)).toEqual(otherUsers);
+    expect(reasonsOf(world, TEAMS)).toBe('Synced');
+    expect(world.find('Tenant', 'shop/red')?.status).not.toHaveProperty('otherUsers');
+  }));
+
 test('only the owner grants a topic, and the end of a grant blocks no other change of a user', () =>
   withTeams(async (world) => {
     const grant = (...tenants: string[]) =>

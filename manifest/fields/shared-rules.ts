@@ -77,7 +77,6 @@ export function operatorOnly(does: string, ...fields: readonly string[]): Unimpl
   }));
 }
 
-/** Fields that name servers, controllers and brokers all refuse. */
 export const NO_TOKENS: UnimplementedField = {
   path: 'spec.auth.issuersSecretName',
   reason: 'only brokers and proxies check tokens',
@@ -91,6 +90,7 @@ export const ISSUER_KEYS: UnimplementedField = {
   onlyIn: 'operator',
 };
 
+/** Fields that name servers, controllers and brokers all refuse. */
 export const unimplementedInEveryRole: readonly UnimplementedField[] = [
   ISSUER_KEYS,
   {

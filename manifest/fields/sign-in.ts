@@ -27,14 +27,14 @@ export const issuerFields = () => ({
     {
       enabled: Type.Boolean({ description: 'Whether their tokens sign Users in.' }),
       audience: audience(
-        'What pods must ask for in their tokens; NAME.NAMESPACE.gantry of the cluster when left out.',
+        'The audience that the tokens of pods must have; NAME.NAMESPACE.gantry of the cluster when left out.',
       ),
     },
     { description: 'The service accounts of this Kubernetes.' },
   ),
   issuers: Type.Array(
     block({
-      name: dnsLabel({ description: 'By which Users refer to it.' }),
+      name: dnsLabel({ description: 'The name that Users give in `oidc.issuer`.' }),
       url: Type.String({
         pattern: '^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[^?#\\s]*)?$',
         expected: 'an address such as https://login.example.com/realms/apps',

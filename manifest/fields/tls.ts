@@ -55,7 +55,7 @@ export const tlsBlock = (mode: 'Disabled' | 'Permissive' = 'Disabled') =>
       clientCaSecretName: Type.Optional(
         Type.String({
           description:
-            "A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.",
+            "A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.",
         }),
       ),
     },

@@ -203,6 +203,7 @@ export const definitions: Readonly<Record<KindName, Definition>> = {
       age,
       reason,
       { name: 'Namespaces', type: 'string', jsonPath: '.spec.namespaces', priority: 1 },
+      { name: 'Other users', type: 'string', jsonPath: '.status.otherUsers', priority: 1 },
     ],
   },
 };

@@ -63,7 +63,7 @@ const userSpec = block({
       enabled: Type.Optional(
         Type.Boolean({
           description:
-            'Whether it has one. When left out, a user with a token or certificate has one only with `secretName`.',
+            'Whether the user has a password. When left out: true, but false for a user that has a token or certificate and no `secretName`.',
         }),
       ),
       secretName: Type.Optional(

@@ -89,6 +89,7 @@ export const tenantStatus = block({
   tenantName: text('Name on the brokers.'),
   prefixes: texts('The prefixes that the brokers have accepted.'),
   granted: texts('What it may do on the topics of others; the first 500.'),
+  otherUsers: texts('Its enabled users that have no User resource; the first 500.'),
   use: Type.Optional(
     Type.Unsafe<Readonly<Record<string, number>>>({
       type: 'object',

@@ -67,7 +67,7 @@ export const conditionTypes = {
     reasons: {
       InvalidSpec: 'The spec contradicts itself; the message names the field.',
       InvalidConfig:
-        'A broker refused the object, as for a limit, or a key of `config`; the other keys were applied.',
+        'A broker refused the object, for example because of a limit. If it refused a key of `config`, the other keys were applied.',
       InvalidPodOptions: 'The API server refuses the pods that `pod` and `overrides` make.',
       InvalidSecret: 'A Secret that the spec names is missing or unusable; the message says why.',
       AuthDisabled: 'A user or tenant needs a cluster with `auth.enabled`.',

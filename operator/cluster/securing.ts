@@ -1,4 +1,4 @@
-/** What the steps share that keep the Secrets of a cluster. */
+/** The input and the result of each step that keeps a Secret of a cluster. */
 import type { RocketMQCluster } from '../../manifest/mod.ts';
 import type { Context, KubeObject } from '../kube/mod.ts';
 import type { LiveChild } from './components.ts';

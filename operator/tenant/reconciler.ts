@@ -33,8 +33,9 @@ import {
   withRefusals,
 } from '../topics-and-groups/status.ts';
 import { tenantsOf, whyContested } from '../topics-and-groups/tenancy.ts';
+import { keepOtherUsers, type OtherUsers } from './other-users.ts';
 import { differences, settingsOf, type TenantSettings } from './settings.ts';
-import { tenantFacts, withCaveat } from './status.ts';
+import { otherUsersField, tenantFacts, withCaveat, withOtherUsers } from './status.ts';
 
 const USE_POLL_MS = 30_000;
 
@@ -92,11 +93,16 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
   const refusals = await act({ kind, object, name, cluster: seen.cluster, context }, plan.actions);
   const isOurs = isClaimed(object, kind) || plan.actions.some((one) => one.kind === 'Claim');
   const done = withRefusals(plan, refusals);
-  const said = tenant && isOurs ? await complete(tenant, seen, done, context) : done;
+  const { said, otherUsers } =
+    tenant && isOurs ? await complete({ object, tenant }, seen, done, context) : { said: done };
   if (said.conditions.length > 0) {
     await writeStatus(context, resources.tenants, object, {
       ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
-      ...(isOurs && { tenantName: name, ...(await tenantFacts(object, name, seen, context)) }),
+      ...(isOurs && {
+        tenantName: name,
+        ...otherUsersField(object, otherUsers),
+        ...(await tenantFacts(object, name, seen, context)),
+      }),
       brokers: syncedBrokers(seen.observed, plan),
     });
   }
@@ -110,17 +116,22 @@ function needingAuth(seen: Seen<TenantSettings>): Seen<TenantSettings> {
   return { ...seen, observed: { ...observed, brokers: [], unusable: NO_AUTH } };
 }
 
-/** Adds the grants and namespaces, whose problems hold up nothing else. */
+/** Adds the grants, other users and namespaces, whose problems hold up nothing else. */
 async function complete(
-  tenant: Tenant,
+  { object, tenant }: { readonly object: LiveEntity; readonly tenant: Tenant },
   seen: Seen<TenantSettings>,
   plan: EntityPlan<TenantSettings>,
   context: Context,
-): Promise<EntityPlan<TenantSettings>> {
+): Promise<{ said: EntityPlan<TenantSettings>; otherUsers?: OtherUsers['names'] }> {
   const { brokers, deletedForMs } = seen.observed;
-  const isKept = brokers.length > 0 && deletedForMs === undefined;
-  const granted = withGrants(plan, isKept ? await keepGrants(tenant, seen, context) : NO_GRANTS);
-  return withCaveat(withProblem(granted, findNamespaceConflict(tenant, context)), tenant, seen);
+  const conflict = findNamespaceConflict(tenant, context);
+  if (brokers.length === 0) return { said: withProblem(plan, conflict) };
+  const facts = { object, name: tenantName(tenant), cluster: seen.cluster, context };
+  const others = await keepOtherUsers(tenant, facts);
+  const grants = deletedForMs === undefined ? await keepGrants(tenant, seen, context) : NO_GRANTS;
+  const granted = withProblem(withGrants(plan, grants), conflict);
+  const said = withCaveat(withOtherUsers(granted, tenant, others), tenant, seen);
+  return { said, otherUsers: others.names };
 }
 
 async function keepGrants(

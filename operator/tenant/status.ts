@@ -4,9 +4,11 @@ import type { Tenant } from '../../manifest/mod.ts';
 import type { Context } from '../kube/mod.ts';
 import { condition, type EntityPlan } from '../topics-and-groups/actions.ts';
 import type { Seen } from '../topics-and-groups/observe.ts';
+import { firstOf, withPending, withProblem } from '../topics-and-groups/status.ts';
 import type { LiveTenant } from '../topics-and-groups/tenancy.ts';
+import type { OtherUsers } from './other-users.ts';
 
-const GRANTS_SHOWN_MAX = 500;
+const SHOWN_MAX = 500;
 
 /** Other objects follow the prefixes and grants, so these stay while no broker answers. */
 export async function tenantFacts(
@@ -25,12 +27,29 @@ export async function tenantFacts(
     ),
   );
   const use = answers.every((one) => one !== undefined) && clusterUseOf(answers).get(name);
-  const shown = found.received.slice(0, GRANTS_SHOWN_MAX);
+  const shown = found.received.slice(0, SHOWN_MAX);
   return {
     prefixes: found.prefixes,
     granted: shown.map(({ actions, topic }) => `${actions.join(',')} on ${topic}`),
     ...(use && { use }),
   };
+}
+
+/** The last list stays while a broker group does not answer. */
+export function otherUsersField({ status }: LiveTenant, names = status?.otherUsers ?? []): object {
+  return names.length === 0 ? {} : { otherUsers: names.slice(0, SHOWN_MAX) };
+}
+
+/** With `otherUsers: Disable`, a tenant is ready only when no such user was found enabled. */
+export function withOtherUsers<Settings>(
+  plan: EntityPlan<Settings>,
+  { spec }: Tenant,
+  { names, refusals }: OtherUsers,
+): EntityPlan<Settings> {
+  if (spec.otherUsers === 'Keep' || names?.length === 0) return plan;
+  if (refusals.length === 0) return withPending(plan, 'its other users are being disabled');
+  const message = `spec.otherUsers: ${firstOf(refusals)}`;
+  return withProblem(plan, { reason: 'InvalidConfig', message });
 }
 
 /** A ready tenant says so if its bounds are not enforced yet. */

@@ -116,7 +116,7 @@ async function forget<Settings>({ kind, name, cluster, context }: Acting<Setting
 
 type Place = Pick<Acting<unknown>, 'cluster' | 'context'>;
 
-async function isExpectedBroker(
+export async function isExpectedBroker(
   { cluster, context }: Place,
   { group, address }: { readonly group: string; readonly address: string },
 ): Promise<boolean> {

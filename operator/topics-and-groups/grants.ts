@@ -1,9 +1,9 @@
-/** Makes some of the grants of each broker group what a spec says. */
+/** Changes the grants that a spec decides, on each broker group. */
 import type { Grant } from '../../client/mod.ts';
 import type { Context } from '../kube/mod.ts';
-import { condition, type EntityPlan, SOON_MS } from './actions.ts';
+import type { EntityPlan } from './actions.ts';
 import type { Scope } from './scope.ts';
-import { firstOf, withProblem } from './status.ts';
+import { firstOf, withPending, withProblem } from './status.ts';
 
 interface Granting {
   readonly wanted: readonly Grant[];
@@ -49,13 +49,7 @@ export function withGrants<Settings>(
       message: `spec.grants: ${firstOf(refusals)}`,
     });
   }
-  if (!isChanged || !plan.isSynced) return plan;
-  const message = 'its grants are being changed';
-  const conditions = [
-    condition('Ready', 'False', 'NotReady', message),
-    condition('Reconciling', 'True', 'Syncing', message),
-  ];
-  return { ...plan, phase: 'Updating', conditions, isSynced: false, requeueAfterMs: SOON_MS };
+  return isChanged ? withPending(plan, 'its grants are being changed') : plan;
 }
 
 function changesOf(present: readonly Grant[], wanted: readonly Grant[]): Grant[] {

@@ -1,7 +1,7 @@
 /** The status fields that topics and consumer groups share, from the plan. Pure. */
 import type { StatedCondition } from '../../manifest/mod.ts';
 import { type Stall, stampConditions, timeText } from '../kube/mod.ts';
-import type { EntityPlan } from './actions.ts';
+import { condition, type EntityPlan, SOON_MS } from './actions.ts';
 import type { EntityStatus, LiveEntity } from './kind.ts';
 import type { Observed } from './observe.ts';
 import { stalled } from './plan.ts';
@@ -29,6 +29,19 @@ export function withProblem<Settings>(
   if (problem === undefined || plan.phase === 'Failed' || plan.phase === 'Deleting') return plan;
   const requeueAfterMs = Math.min(plan.requeueAfterMs ?? Infinity, REFUSED_MS);
   return { ...stalled(problem.reason, problem.message), actions: plan.actions, requeueAfterMs };
+}
+
+/** For a change beside the plan, which has not been read back yet. */
+export function withPending<Settings>(
+  plan: EntityPlan<Settings>,
+  message: string,
+): EntityPlan<Settings> {
+  if (!plan.isSynced) return plan;
+  const conditions = [
+    condition('Ready', 'False', 'NotReady', message),
+    condition('Reconciling', 'True', 'Syncing', message),
+  ];
+  return { ...plan, phase: 'Updating', conditions, isSynced: false, requeueAfterMs: SOON_MS };
 }
 
 /** As many problems as fit into a message. */

@@ -13,6 +13,7 @@ export interface LiveTenant extends KubeObject {
     readonly tenantName?: string;
     readonly prefixes?: readonly string[];
     readonly granted?: readonly string[];
+    readonly otherUsers?: readonly string[];
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * The user that a `User` has made in a cluster with tenants, and the tenant that answers for it. Pure.
+ * The user that a `User` has made, and the tenant that is responsible for it. Pure.
  *
  * Invariant: it follows from the status, `clusterRef` and the Tenants, none of which a team can change.
  */
@@ -7,6 +7,7 @@ import { type Caches, resources } from '../kube/mod.ts';
 import { type ClusterView, clusterView } from '../topics-and-groups/cluster-view.ts';
 import { clusterKeyOf, entitiesOf } from '../topics-and-groups/duplicates.ts';
 import type { LiveEntity } from '../topics-and-groups/kind.ts';
+import { hasAuth } from '../topics-and-groups/scope.ts';
 import { type DeclaredTenant, tenantsOf, tenantsWith } from '../topics-and-groups/tenancy.ts';
 
 export interface Claim {
@@ -15,6 +16,8 @@ export interface Claim {
   /** With its brokers, also if the namespace is not allowed. */
   readonly cluster: ClusterView;
   readonly isAllowed: boolean;
+  /** No Tenant decides about its namespace. The user only loses rules that reach into tenants. */
+  readonly isOnlyNarrowed: boolean;
   /** The first tenant of its namespace, whether or not the user could join it. */
   readonly tenant: string | undefined;
   /** The Tenants of the cluster. */
@@ -29,11 +32,16 @@ export function findClaim(object: LiveEntity, caches: Caches): Claim | undefined
   const tenants = tenantsOf(caches, key);
   const isAllowed = clusterView(caches, namespace, spec.clusterRef).state === 'there';
   const hasTenants = tenants.length > 0 || 'tenant' in spec;
-  if (status.tenant === undefined && !(isAllowed && hasTenants)) return undefined;
+  const isOnlyNarrowed = status.tenant === undefined && !(isAllowed && hasTenants);
   const cluster = clusterView(caches, key.namespace ?? '', spec.clusterRef);
-  const claim = { name: status.userName, namespace, cluster, isAllowed, tenants };
+  const claim = { name: status.userName, namespace, cluster, isAllowed, isOnlyNarrowed, tenants };
   const tenant = status.tenant ?? findListing(claim);
-  return cluster.state === 'there' ? { ...claim, tenant } : undefined;
+  return canLoseRights(claim) ? { ...claim, tenant } : undefined;
+}
+
+function canLoseRights({ cluster, isOnlyNarrowed, namespace }: Omit<Claim, 'tenant'>): boolean {
+  if (cluster.state !== 'there') return false;
+  return !isOnlyNarrowed || (namespace !== cluster.namespace && hasAuth(cluster));
 }
 
 /** The only tenant that lists the namespace now. */

@@ -16,7 +16,12 @@ import { stalled, waiting } from '../topics-and-groups/plan.ts';
 import { planRemoval } from '../topics-and-groups/removal.ts';
 import { observeScope, type Scope } from '../topics-and-groups/scope.ts';
 import { withRefusals } from '../topics-and-groups/status.ts';
-import { type LiveTenant, tenantsAmong, whyUnknown } from '../topics-and-groups/tenancy.ts';
+import {
+  type LiveTenant,
+  tenantsAmong,
+  tenantsWith,
+  whyUnknown,
+} from '../topics-and-groups/tenancy.ts';
 import { boundedRules } from './bounded-rules.ts';
 import { type Claim, isTakenOver, namespaceState } from './claim.ts';
 import { differences } from './settings.ts';
@@ -49,6 +54,7 @@ export async function withRevocation(
   const context = claim.isAllowed ? outer : await signedIn(outer, namespace, security);
   if (observed.deletedForMs !== undefined) {
     await revoke(facts, context);
+    if (claim.isOnlyNarrowed) return sync();
     return { said: await remove(facts, observed.deletedForMs, context) };
   }
   const result =
@@ -70,7 +76,7 @@ function findSuspension(claim: Claim): Result | undefined {
   if (state === 'unknown') {
     return { said: waiting('Pending', 'TenantNotReady', whyUnknown(tenant)) };
   }
-  const message = `namespace ${namespace} no longer belongs to tenant ${tenant}, which disables its users: list it in that Tenant again, or delete this User`;
+  const message = `namespace ${namespace} no longer belongs to tenant ${tenant}, so this user is disabled: list the namespace in that Tenant again, or delete this User`;
   return { said: { ...stalled('NamespaceNotAllowed', message), requeueAfterMs: RETRY_MS } };
 }
 
@@ -80,8 +86,8 @@ async function revoke(facts: Facts, context: Context): Promise<string[]> {
   const brokers = await askBrokers(facts, context);
   const present = brokers.flatMap(({ found }) => (typeof found === 'object' ? found : []));
   if (!present.some(({ userStatus }) => userStatus === 'enable')) return [];
-  const disables =
-    (observed.isManaged && specOf(object).enabled === false) || (await isTakenBack(claim, context));
+  const isSwitchedOff = observed.isManaged && specOf(object).enabled === false;
+  const disables = !claim.isOnlyNarrowed && (isSwitchedOff || (await isTakenBack(claim, context)));
   const scope = present.every(({ tenant }) => tenant) ? undefined : await findScope(claim, context);
   const actions = brokers.flatMap(({ group, address, found }): EntityAction<WholeUser>[] => {
     if (address === undefined || typeof found !== 'object') return [];
@@ -129,11 +135,31 @@ async function askBrokers(
   }));
 }
 
-/** Undefined while it is not clear what the namespace may reach. */
+/** Undefined while the brokers or the Tenants cannot be read. */
 async function findScope(claim: Claim, context: Context): Promise<Scope | undefined> {
-  if (namespaceState(claim) !== 'kept') return undefined;
+  const state = namespaceState(claim);
+  if (state === 'takenBack') return undefined;
   const scope = await observeScope(claim.cluster, { namespace: claim.namespace }, context);
-  return scope.isUnknown || scope.awaited || scope.refusal ? undefined : scope;
+  if (scope.isUnknown) return undefined;
+  return state === 'unknown' || scope.awaited || scope.refusal ? whileWaiting(claim, scope) : scope;
+}
+
+/**
+ * While its Tenant is refused, invalid or in conflict, a user is treated as with `keepExistingRules`:
+ * its application goes on, but all other tenants are closed to it.
+ */
+function whileWaiting(claim: Claim, { answers, isTrusted, tenants }: Scope): Scope {
+  const listing = tenantsWith(claim.tenants, claim.namespace).map(({ name }) => name);
+  const names = claim.tenant === undefined ? listing : [claim.tenant];
+  const own = answers.flatMap((one) => one.tenants).find(({ name }) => names.includes(name));
+  return {
+    answers,
+    isTrusted,
+    tenants: tenants.map(({ keepsRules, name, prefixes }) => {
+      return { keepsRules: keepsRules || names.includes(name), name, prefixes };
+    }),
+    ...(own && { own }),
+  };
 }
 
 /** The brokers keep a member inside its tenant. */

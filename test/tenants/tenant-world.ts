@@ -123,13 +123,16 @@ export class TenantWorld {
     return `${one?.reason}: ${one?.message}`;
   }
 
-  /** Whether the User can send, with the password of its Secret. */
-  async sends(key: string, topic: string, address?: string): Promise<boolean> {
+  /** Those in the Secret of the User; empty without one. */
+  credentialsOf(key: string): { accessKey: string; secretKey: string } {
     const [namespace, name] = key.split('/');
     const secret = this.kube.find(resources.secrets, `${name}-credentials`, namespace);
     const { username = '', password = '' } = (secret?.data ?? {}) as Record<string, string>;
-    const [accessKey, secretKey] = [atob(username), atob(password)];
-    return (await this.cluster.send({ accessKey, secretKey }, topic, address)).code === 0;
+    return { accessKey: atob(username), secretKey: atob(password) };
+  }
+
+  async sends(key: string, topic: string, address?: string): Promise<boolean> {
+    return (await this.cluster.send(this.credentialsOf(key), topic, address)).code === 0;
   }
 
   /** From now on, the reconcilers get these answers instead of those of the brokers. */

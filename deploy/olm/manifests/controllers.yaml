@@ -255,7 +255,7 @@ spec:
                         - Required
                     clientCaSecretName:
                       type: string
-                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. Only a RocketMQCluster adds that of the servers by itself.
+                      description: A Secret whose `ca.crt` has the authorities of the clients' certificates. A RocketMQCluster adds the authority of its servers; for any other kind, include it yourself.
                     serverName:
                       type: string
                       description: A name in the certificates of all servers. They check it when they call each other.

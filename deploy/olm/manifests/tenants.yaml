@@ -46,6 +46,10 @@ spec:
           type: string
           jsonPath: .spec.namespaces
           priority: 1
+        - name: Other users
+          type: string
+          jsonPath: .status.otherUsers
+          priority: 1
       subresources:
         status: {}
       schema:
@@ -221,6 +225,13 @@ spec:
                   type: boolean
                   description: "For moving running applications in: Users keep the rules that they have, also those that lead into or out of this tenant. Their status names these rules. No grant of its topics is removed."
                   default: false
+                otherUsers:
+                  type: string
+                  description: What happens to its users that have no User resource, such as those that its administrator has created. Set Disable when you take a namespace back. Keep enables nobody again.
+                  default: Keep
+                  enum:
+                    - Keep
+                    - Disable
                 deletionPolicy:
                   type: string
                   description: Whether the brokers forget it when this object is deleted, so that its prefixes are free. Its topics and groups always stay.
@@ -331,6 +342,14 @@ spec:
                 granted:
                   type: array
                   description: What it may do on the topics of others; the first 500.
+                  maxItems: 500
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
+                otherUsers:
+                  type: array
+                  description: Its enabled users that have no User resource; the first 500.
                   maxItems: 500
                   items:
                     type: string

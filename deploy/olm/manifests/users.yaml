@@ -142,7 +142,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether it has one. When left out, a user with a token or certificate has one only with `secretName`.
+                      description: "Whether the user has a password. When left out: true, but false for a user that has a token or certificate and no `secretName`."
                     secretName:
                       type: string
                       description: Your own Secret with `password`, and perhaps a second valid one in `otherPassword`. When left out, the operator makes the Secret name-credentials.

@@ -74,7 +74,7 @@ async function disable(facts: Facts, address: string, name: string): Promise<str
     events.record(facts.object, {
       type: 'Normal',
       reason: 'Synced',
-      action: 'SyncTenant',
+      action: 'DisableUser',
       message,
     });
   }

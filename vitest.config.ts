@@ -70,8 +70,6 @@ const leftOut = byForm({
     'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
     'test/java/{delays,verdicts}.test.ts',
     'test/grpc-clients/{gateways,slow-consumer}.test.ts',
-    // Its tokens expire within seconds, so it must run alone.
-    'test/clients/sign-in.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,ledger}.test.ts',
     'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus}.test.ts',

@@ -1,12 +1,15 @@
 /**
  * Official clients without a password. All send while their tokens, a key of the issuer and a
- * certificate are replaced, and go on until the last of these expire at the same moment.
+ * certificate are replaced, and go on until the last of these expire at the same moment. The test
+ * moves the clock of the servers, so nothing expires because a client is slow.
  */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { makeCertificate, RECONNECT_BEFORE_MS } from '../../runtime/mod.ts';
+import { isLong } from '../form.ts';
+import { MovedClock } from './moved-clock.ts';
 import { Driver, LANGUAGES } from '../grpc-clients/driver.ts';
 import { runMqadmin } from '../processes/java.ts';
 import { Running } from '../processes/running.ts';
@@ -15,14 +18,37 @@ import { ADMIN, ClosedServers, PASSWORD } from './closed-servers.ts';
 import { ClientPrograms } from './programs.ts';
 
 type Proof = 'oidc' | 'account' | 'certificate';
-type Library = 'java' | 'proxied-java' | 'go' | 'grpc-java' | 'grpc-node' | 'grpc-go';
+/** `fixed`: it keeps its first proof. */
+type Row = readonly [library: string, proof: Proof, use: 'rotates' | 'fixed'];
 
+const IN_GATE: readonly Row[] = [
+['java', 'account', 'rotates'],
+['grpc-java', 'oidc', 'rotates'],
+['grpc-go', 'account', 'rotates'],
+['grpc-go', 'certificate', 'fixed'],
+['go', 'oidc', 'fixed'],
+];
+const ALL: readonly Row[] = [
+...(['oidc', 'account'] as const).flatMap((proof): Row[] => [
+...['java', 'older-java', 'grpc-java', 'grpc-node', 'grpc-go', 'grpc-python'].map((library): Row => [library, proof, 'rotates']),
+['go', proof, 'fixed'],
+]),
+['proxied-java', 'account', 'rotates'],
+...['java', 'older-java', 'grpc-python'].map((library): Row => [library, 'certificate', 'fixed']),
+['grpc-go', 'certificate', 'rotates'],
+];
+const ROUNDS = isLong ? 5 : 2;
+/** Longer than the test may take. */
+const SPARE_MS = 360_000;
+const ROUND_MS = 2 * SPARE_MS;
+/** They take more than the second in which servers end what has expired. */
+const SENDS_A_STEP = 60;
+const RECONNECT_MS = 20_000;
 const NET = '127.0.193';
-const TOKEN_MS = 10_000;
-const LAST_MS = 50_000;
 const GANTRY = `${import.meta.dirname}/../../bin/gantry`;
 const open = new AsyncDisposableStack();
 const servers = open.use(new ClosedServers(NET));
+const clock = new MovedClock(servers.folder);
 const corp = new FakeIssuer(`https://${NET}.1:8443`, 'RS256');
 const kubernetes = new FakeIssuer('https://kubernetes.default.svc.cluster.local', 'RS256');
 
@@ -33,6 +59,7 @@ beforeAll(async () => {
     kubernetes.entry('kubernetes'),
   ];
   writeFileSync(`${folder}/issuers.json`, JSON.stringify(issuers));
+vi.stubEnv('NODE_OPTIONS', clock.nodeOption);
   await servers.start('permissive', {
     tokenIssuersPath: `${folder}/issuers.json`,
     // For the remoting client of Go.
@@ -41,6 +68,7 @@ beforeAll(async () => {
     'tls.server.authClient': true,
     'tls.server.trustCertPath': trustCertPath,
   });
+vi.unstubAllEnvs();
   const [cert, key] = ['pem', 'key'].map((kind) => readFileSync(`${folder}/server.${kind}`));
   const page = { issuer: corp.address, jwks_uri: `${corp.address}/keys` };
   const site = createServer({ cert, key }, ({ url }, response) => {
@@ -97,59 +125,43 @@ async function startDriver(language: (typeof LANGUAGES)[number], name: string, m
   return () => driver.run('send', name, 'x', 'red', '-', '-');
 }
 
-/** Resolves after the first send. `sent` resolves at the first failure, with the count until then. */
-async function startSending(library: Library, name: string, variables: Record<string, string>) {
+/** The result counts the sends, until one fails. */
+async function startSending(library: string, name: string, variables: Record<string, string>): Promise<() => { sent: number; failure: string | undefined }> {
   const language = LANGUAGES.find((one) => library === `grpc-${one}`);
   if (language === undefined) {
     const address = library === 'proxied-java' ? servers.remotingProxy : servers.nameServer;
-    const programs = new ClientPrograms(address, folderOf(name), variables);
+    const env = { ...variables, ...(library === 'older-java' && { PEER_LIBRARY: 'older' }) };
+    const programs = new ClientPrograms(address, folderOf(name), env);
     const sender = open.use(programs.repeat(library === 'go' ? 'go' : 'java', name));
-    await sender.seen(/^sent 0$/m, 60_000);
-    return { sent: sender.exited.then(() => sender.output.split('\nsent ').length) };
+    await sender.seen(/^sent 0$/m, SPARE_MS);
+    return () => ({ sent: sender.output.match(/^sent /gm)?.length ?? 0, failure: sender.exit && sender.tail() });
   }
   const send = await startDriver(language, name, variables);
   await send();
-  const goOn = async (): Promise<number> => {
-    let count = 1;
-    for (; await send().catch(() => false); count++) await sleep(20);
-    return count;
+  let sent = 1;
+  let failure: string | undefined;
+  const goOn = async (): Promise<void> => {
+    for (; ; sent++) await sleep(20).then(send);
   };
-  return { sent: goOn() };
+  goOn().catch((error: unknown) => (failure = String(error)));
+  return () => ({ sent, failure });
 }
 
-test('no send is refused while tokens and certificates are replaced, and all end with the last', async () => {
-  let endMs = Number.POSITIVE_INFINITY;
-  const outcomes: Promise<{ name: string; sent: number; lateMs: number }>[] = [];
-  const start = async (library: Library, proof: Proof, untilMs: number): Promise<void> => {
-    const name = `${library}-${proof}`;
-    const { sent } = await startSending(library, name, await addUser(name, proof, untilMs));
-    outcomes.push(sent.then((count) => ({ name, sent: count, lateMs: Date.now() - endMs })));
-  };
-  const rotate = async (library: Library, proof: Proof): Promise<void> => {
-    // A client reads its first token before it starts, which takes long on a busy machine.
-    await start(library, proof, Date.now() + LAST_MS);
-    const untilMs = () => Math.min(Date.now() + TOKEN_MS, endMs);
-    open.use(setInterval(() => writeProof(`${library}-${proof}`, proof, untilMs()), 1000));
-  };
-  await rotate('proxied-java', 'account');
-  for (const library of ['grpc-java', 'java', 'grpc-node', 'grpc-go'] as const) {
-    for (const proof of ['oidc', 'account'] as const) await rotate(library, proof);
-  }
-  endMs = Math.ceil(Date.now() / 1000) * 1000 + LAST_MS;
-  // It ends in time only if it has moved to its second certificate.
-  await start('grpc-go', 'certificate', Date.now() + RECONNECT_BEFORE_MS + TOKEN_MS);
-  writeProof('grpc-go-certificate', 'certificate', endMs);
-  await start('java', 'certificate', endMs);
-  for (const proof of ['oidc', 'account'] as const) await start('go', proof, endMs);
-  corp.addKey();
-  await sleep(endMs - 1000 - Date.now());
-  expect(servers.refusals).toEqual([]);
-  const ended = await Promise.all(outcomes);
-  console.table(ended);
-  expect(ended.filter(({ lateMs }) => lateMs < 0 || lateMs > LAST_MS)).toEqual([]);
-});
+async function startProducer([library, proof, use]: Row, lastMs: number) {
+const name = `${library}-${proof}`;
+const reconnects = proof === 'certificate' && use === 'rotates';
+const firstMs = clock.nowMs + (reconnects ? RECONNECT_BEFORE_MS + RECONNECT_MS : SPARE_MS);
+const variables = await addUser(name, proof, use === 'fixed' ? lastMs : firstMs);
+const state = await startSending(library, name, variables);
+if (reconnects) {
+writeProof(name, proof, lastMs);
+// The proxy asks for the next certificate by a timer, which ignores the wall clock.
+await sleep(RECONNECT_MS);
+}
+return { name, proof, state, rotatesToken: use === 'rotates' && !reconnects };
+}
 
-test('mqadmin signs in by certificate', async () => {
+test.runIf(isLong)('mqadmin signs in by certificate', async () => {
   const env = await addUser('tool', 'certificate', Date.now() + 3_600_000);
   writeFileSync(`${folderOf('tool')}/client/conf/tools.yml`, 'accessKey: tool\nsecretKey: none\n');
   const words = `sendMessage -t tool -p hello -n ${servers.nameServer}`.split(' ');
@@ -172,7 +184,7 @@ test('gantry admin creates a user without a password, and signs in as that user'
   expect(list).toMatch(/^ada .* {2}corp:ada; CN=ada$/m);
 });
 
-test.each(LANGUAGES)(
+test.runIf(isLong).each(LANGUAGES)(
   'a signature of the gRPC client for %s counts in the first time zone',
   async (language) => {
     const name = `zone-${language}`;
@@ -181,3 +193,29 @@ test.each(LANGUAGES)(
     await expect((await startDriver(language, name, variables))()).resolves.toBeDefined();
   },
 );
+
+// The last test, because the clock stays ahead.
+test('no send is refused while tokens and certificates are replaced, and all end with the last', async () => {
+const lastMs = clock.nowMs + ROUNDS * ROUND_MS + SPARE_MS;
+const producers: Awaited<ReturnType<typeof startProducer>>[] = [];
+for (const row of isLong ? ALL : IN_GATE) producers.push(await startProducer(row, lastMs));
+const states = () => producers.map(({ name, state }) => ({ name, ...state() }));
+const sendOn = async (): Promise<void> => {
+const wanted = states().map(({ sent }) => sent + SENDS_A_STEP);
+while (states().some(({ failure, sent }, at) => !failure && sent < (wanted[at] ?? 0))) await sleep(100);
+};
+for (let round = 0; round < ROUNDS; round++) {
+if (round === 1) corp.addKey();
+for (const { name, proof } of producers.filter((one) => one.rotatesToken)) {
+writeProof(name, proof, clock.nowMs + ROUND_MS + SPARE_MS);
+}
+await sendOn();
+clock.advance(ROUND_MS);
+await sendOn();
+}
+expect([...servers.refusals, ...states().filter(({ failure }) => failure)]).toEqual([]);
+clock.advance(SPARE_MS);
+await sendOn();
+console.table(states(), ['name', 'sent']);
+expect(states().filter(({ failure }) => !failure)).toEqual([]);
+});

@@ -22,7 +22,7 @@ const programs = {
     'Driver',
   ],
   go: [`${CACHE}/go/driver`],
-  python: ['python3', `${import.meta.dirname}/python/driver.py`],
+  python: ['python3', '-B', `${import.meta.dirname}/python/driver.py`],
   node: [process.execPath, `${import.meta.dirname}/node/driver.ts`],
   rust: [`${CACHE}/rust/driver`],
 } as const;

@@ -5,6 +5,7 @@ import sys
 import threading
 
 import rocketmq as mq
+import sign_in  # noqa: F401
 from rocketmq.v5.util.misc import Misc
 
 # The library finds its own address by connecting a socket to a public host. Tests stay on loopback.

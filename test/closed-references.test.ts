@@ -129,13 +129,16 @@ test('the topic in a header does not stand for the message or the list that foll
 
 const PRODUCER = { settings: { clientType: 1, publishing: { topics: [TOPIC] } } };
 
-test('a gRPC producer is asked only while it may send to the topic, and keeps its id', () =>
+test('a gRPC producer is asked only while it may send to the topic, whoever else has its id', () =>
   ClosedCluster.run({ brokers: QUICK_CHECKS }, async (cluster) => {
     await using admin = Admin.start(cluster.runtimeOf(ADMIN), { nameServers: NAME_SERVER });
     await admin.putTopic({ topic: 'orders', attributes: { 'message.type': 'TRANSACTION' } });
     const client = await cluster.grpcClient(
       await cluster.addUser('shop', 'Allow Pub Topic:orders'),
     );
+const other = await cluster.grpcClient(await cluster.addUser('other', 'Allow Pub Topic:orders'));
+const ofOther = other.open('Telemetry', PRODUCER);
+await cluster.sleep(500);
     const { responses } = client.open('Telemetry', PRODUCER);
     await cluster.sleep(500);
     await send(client, message('half', { messageType: 4 }));
@@ -144,12 +147,10 @@ test('a gRPC producer is asked only while it may send to the topic, and keeps it
       await cluster.sleep(durationMs);
       return responses.filter((one) => one.recoverOrphanedTransactionCommand).length;
     };
-    const other = await cluster.grpcClient(await cluster.addUser('other'));
-    expect(
-      codeOf(await other.call('Telemetry', { settings: { clientType: 1, publishing: {} } })),
-    ).toBe('FORBIDDEN');
-    expect(codeOf(await other.call('NotifyClientTermination', {}))).toBe('FORBIDDEN');
-    expect(await checksIn(3000)).toBeGreaterThan(0);
+expect(await checksIn(3000)).toBeGreaterThan(0);
+expect(ofOther.responses.map((one) => one.settings !== undefined)).toEqual([true]);
+expect(codeOf(await other.call('NotifyClientTermination', {}))).toBe('OK');
+expect(await checksIn(3000)).toBeGreaterThan(0);
     await cluster.users.deleteRules(cluster.master, 'shop');
     await cluster.sleep(100);
     expect(await checksIn(3000)).toBe(0);

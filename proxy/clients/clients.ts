@@ -1,5 +1,5 @@
 /**
- * The gRPC clients of this proxy, by id. A client is removed when it terminates or times out.
+ * The gRPC clients of this proxy, by id and user. One is removed when it terminates or times out.
  *
  * Bound: their memory is estimated and charged to the connection that brought their settings. Above the
  * bound, clients that have left are removed. Then the connection with the largest share loses its
@@ -38,7 +38,7 @@ interface Charge {
 
 export class Clients {
   readonly #parts: ClientsParts;
-  readonly #clients = new Map<string, Client>();
+  readonly #clients = new Map<string, readonly Client[]>();
   readonly #charges = new Map<Client, Charge>();
   readonly #byOwner = new Lanes<string, Client>();
   readonly #shares: Shares<string>;
@@ -58,16 +58,19 @@ export class Clients {
   }
 
   get all(): Iterable<Client> {
-    return this.#clients.values();
+    return this.#charges.keys();
   }
 
-  /** Throws if the client with this id belongs to another user. */
-  find({ clientId, clientFields }: CallContext): Client | undefined {
-    const client = this.#clients.get(clientId);
-    const [owner, caller] = [client?.userName, clientFields?.[CLIENT_USER]];
-    if (owner === undefined || caller === undefined || owner === caller) return client;
-    throw new StatusError('FORBIDDEN', 'Cannot serve this client: another user has its id');
-  }
+/** Never the client of another user. Where a call was not verified, the id alone decides. */
+find({ clientId, clientFields }: CallContext): Client | undefined {
+const caller = clientFields?.[CLIENT_USER];
+let unverified: Client | undefined;
+for (const client of this.#clients.get(clientId) ?? []) {
+if (client.userName === caller) return client;
+if (client.userName === undefined || caller === undefined) unverified ??= client;
+}
+return unverified;
+}
 
   /** Notes that the client is alive, and adds it if it is new. Throws if there is no room for it. */
   touch(context: CallContext, settings?: Settings): Client {
@@ -90,7 +93,9 @@ export class Clients {
 
   /** Also answers the client's long polls, for which it may wait before it shuts down. */
   remove(client: Client): void {
-    this.#clients.delete(client.id);
+const others = this.#othersWithIdOf(client);
+if (others.length === 0) this.#clients.delete(client.id);
+else this.#clients.set(client.id, others);
     this.#discharge(client);
     for (const call of client.receives.keys()) {
       respond(call, calls.ReceiveMessage.response, { status: NO_MESSAGE });
@@ -109,7 +114,7 @@ export class Clients {
   #admit(client: Client, charge: Charge): void {
     const shares = this.#shares;
     this.#discharge(client);
-    this.#clients.set(client.id, client);
+    this.#clients.set(client.id, [...this.#othersWithIdOf(client), client]);
     this.#charges.set(client, charge);
     this.#byOwner.add(charge.owner, client);
     shares.add(charge.owner, charge.bytes);
@@ -128,6 +133,10 @@ export class Clients {
       this.#endOldestOf(gone);
     }
   }
+
+#othersWithIdOf(client: Client): Client[] {
+return this.#clients.get(client.id)?.filter((one) => one !== client) ?? [];
+}
 
   #removeLeft(newcomer: Client): void {
     const nowMs = this.#parts.clock.monotonicMs();

@@ -18,6 +18,7 @@ export { hasRole, type KnownUser, mayReadPasswords } from './roles.ts';
 export { choose, findRule, type Need, needOf, policyTypeOf, resourceOf, rulesOf } from './rules.ts';
 export { listOf, proxySendersOf } from './settings.ts';
 export { Expiry } from './sign-in/expiry.ts';
+export { FailedSignIns, sourceOf } from './sign-in/failed-sign-ins.ts';
 export {
   isUsablePassword,
   isWithheld,

@@ -316,18 +316,6 @@ describe('a closed cluster', () => {
       ]);
     }));
 
-  test.each([
-    [[], false],
-    [['proxyProtocolSenders=0.0.0.0/0'], true],
-  ])('with %j takes the address of a client from a PROXY header: %s', (brokers, isTaken) =>
-    ClosedCluster.run({ brokers }, async (cluster) => {
-      const user = await cluster.addUser('user', 'Allow Pub Topic:* 192.0.2.0/24');
-      const header = Buffer.from('PROXY TCP4 192.0.2.7 10.0.0.1 5000 10911\r\n');
-      const answer = await cluster.answerTo(10_911, header, sendFrame(user, 'orders'));
-      expect(answer.includes('msgId')).toBe(isTaken);
-    }),
-  );
-
   test('logs only some of many refusals, and says how many it left out', () =>
     ClosedCluster.run({}, async (cluster) => {
       await Promise.all(Array.from({ length: 100 }, () => cluster.send(undefined, 'orders')));

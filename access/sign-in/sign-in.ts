@@ -13,7 +13,7 @@ import {
   sleep,
   type TlsPeer,
 } from '../../runtime/mod.ts';
-import { FAILURE_MS, type FailedSignIns } from './failed-sign-ins.ts';
+import { type Guessing, WAITS } from './guessing.ts';
 import { passwordsOf } from './passwords.ts';
 import { type CheckedToken, TOKEN_LENGTH_MAX, type Tokens } from './tokens.ts';
 
@@ -24,7 +24,7 @@ export interface Peer {
 
 export interface SignInParts {
   readonly clock: Clock;
-  readonly failures: FailedSignIns;
+  readonly guessing: Guessing;
   readonly tokens?: Tokens | undefined;
 }
 
@@ -52,7 +52,7 @@ const SHOWN_MAX = 256;
 const WRONG: Stranger = { reason: 'The signature is wrong.' };
 const UNCHECKED: Stranger = {
   reason:
-    'Cannot sign in now: check signature failed too often on this connection. Try again in a second.',
+    'Cannot sign in now: check signature failed too often from this address. Try again in a second.',
   isTold: true,
 };
 const NO_TLS: Stranger = {
@@ -93,12 +93,12 @@ export class SignIn {
 
   prepare(claim: Claim): Promise<void> | undefined {
     const { userName } = claim;
-    const { clock, failures } = this.#parts;
+    const { clock, guessing } = this.#parts;
     const waitMs = this.#waited?.userName === userName ? 0 : this.#waitMsOf(userName);
-    this.#isUnchecked = waitMs > 0 && clock.monotonicMs() < this.#refusesUntilMs;
+    this.#isUnchecked = waitMs > 0 && !this.#takeCheck(claim);
     if (this.#isUnchecked) return undefined;
     if (waitMs === 0) return this.#prepareToken(claim);
-    const takeBack = failures.add(this.peer.remote.host, userName);
+    const takeBack = guessing.addFailure(this.peer.remote.host, userName);
     return sleep(clock, waitMs).then(() => void (this.#waited = { userName, waitMs, takeBack }));
   }
 
@@ -109,14 +109,21 @@ export class SignIn {
     if (this.#isUnchecked) return UNCHECKED;
     this.#proved = undefined;
     const stranger = whyNotEnabled(userName, user) ?? this.#prove(claim, user as StoredUser);
-    this.userName = stranger === undefined ? userName : undefined;
+    this.noteUser(stranger === undefined ? userName : undefined);
     this.#endWait(userName);
     if (stranger === undefined) return undefined;
     // A client whose token has expired must go on at once when it has the next one.
     const mayBeGuess = stranger.isTold !== true || passwordsOf(user).length > 0;
-    if (mayBeGuess && refusesStranger()) this.#parts.failures.add(this.peer.remote.host, userName);
+    if (mayBeGuess && refusesStranger()) this.#parts.guessing.addFailure(this.peer.remote.host, userName);
     return claim.token && this.#lacksTls ? NO_TLS : stranger;
   }
+
+/** The user that a request has proved, if any. */
+noteUser(userName: string | undefined): void {
+if (userName === this.userName) return;
+this.userName = userName;
+if (userName !== undefined) this.#parts.guessing.noteSignIn(this.peer.remote.host, userName);
+}
 
   /** For the fast path: whether the proof of the last request also holds with the token in this span. */
   isStillProved(user: StoredUser, buffer: Buffer, start: number, end: number): boolean {
@@ -141,8 +148,15 @@ export class SignIn {
 
   #waitMsOf(userName: string): number {
     if (userName === this.userName || userName === '') return 0;
-    return this.#parts.failures.waitMsOf(this.peer.remote.host, userName);
+    return this.#parts.guessing.waitMsOf(this.peer.remote.host, userName);
   }
+
+#takeCheck({ user, userName }: Claim): boolean {
+const { clock, guessing } = this.#parts;
+if (clock.monotonicMs() < this.#refusesUntilMs) return false;
+const hasNothingToGuess = user !== undefined && passwordsOf(user).length === 0;
+return hasNothingToGuess || guessing.takeCheck(this.peer.remote.host, userName);
+}
 
   #endWait(userName: string): void {
     if (this.#waited?.userName !== userName) return;
@@ -150,7 +164,7 @@ export class SignIn {
     this.#waited = undefined;
     takeBack();
     if (this.userName === userName) return;
-    this.#refusesUntilMs = this.#parts.clock.monotonicMs() + Math.max(waitMs, FAILURE_MS);
+    this.#refusesUntilMs = this.#parts.clock.monotonicMs() + Math.max(waitMs, WAITS.failureMs);
   }
 
   #isCertificateEnding(): boolean {

@@ -4,18 +4,14 @@
  * Hashes are computed one at a time. An attempt for which no queue has room is refused.
  * One whose connection closes before its turn is neither checked nor counted.
  */
-import { createHash } from 'node:crypto';
-import { findIp } from '../../protocol/mod.ts';
+import { FailedSignIns, sourceOf } from '../../access/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type Accounts, digestOf } from './accounts.ts';
 
-const FAILURES_MAX = 5;
-/** One failed login is forgiven in this time. */
-const FAILURE_MS = 10_000;
+/** Five attempts need not wait, and one failure is forgiven in ten seconds. */
+const PACE = { failureMs: 10_000, freeMs: 40_000 };
 const WAIT_MS_MAX = 30_000;
-/** Pairs of account and source share these counters, so that strangers cannot fill the memory. */
-const FAILURE_COUNTERS = 65_536;
 const PENDING_MAX = { ofSource: 16, inAll: 128 };
 
 type Checked = Pick<Accounts, 'grantsOfAccount' | 'verify'>;
@@ -23,9 +19,7 @@ type Checked = Pick<Accounts, 'grantsOfAccount' | 'verify'>;
 export class PasswordChecks {
   readonly #clock: Runtime['clock'];
   readonly #accounts: Checked;
-  /** When all failures of a counter will be forgiven. */
-  readonly #forgivenMs = new Float64Array(FAILURE_COUNTERS);
-  readonly #salt: Buffer;
+readonly #failures: FailedSignIns;
   /** Equal attempts, such as the parallel requests of a script, count as one. */
   readonly #pending = new Map<string, { source: string; isRight: Promise<boolean | undefined> }>();
   #lastHash: Promise<unknown> = Promise.resolve();
@@ -33,7 +27,7 @@ export class PasswordChecks {
   constructor({ clock, random }: Runtime, accounts: Checked) {
     this.#clock = clock;
     this.#accounts = accounts;
-    this.#salt = random.bytes(16);
+    this.#failures = new FailedSignIns(clock, random, PACE);
   }
 
   /** Rejects with an `ApiError` if too many attempts wait. */
@@ -44,31 +38,24 @@ export class PasswordChecks {
     closed?: AbortSignal,
   ): Promise<boolean> {
     if (closed?.aborted) throw tooMany();
-    // One machine can choose any address of its IPv6 network.
-    const source = findIp(client)?.toString('hex', 0, 8) ?? client;
-    const pair = createHash('sha256').update(this.#salt).update(`${source} ${name}`).digest();
-    const counter = pair.readUInt32BE() % FAILURE_COUNTERS;
-    const nowMs = this.#clock.monotonicMs();
-    const forgivenMs = Math.max(nowMs, this.#forgivenMs[counter] ?? 0);
-    const waitMs = forgivenMs - nowMs - (FAILURES_MAX - 1) * FAILURE_MS;
+const source = sourceOf(client);
+const waitMs = this.#failures.waitMsOf(client, name);
     if (waitMs > WAIT_MS_MAX) throw tooMany();
     const digest = digestOf(password);
     const isKnown = (): boolean => this.#accounts.grantsOfAccount(name, digest).length > 0;
     if (waitMs <= 0 && isKnown()) return true;
-    const key = Buffer.concat([pair, digest]).toString('base64');
+    const key = `${digest.toString('base64')} ${source} ${name}`;
     const same = this.#pending.get(key);
     if (same !== undefined) {
       return (await same.isRight) ?? this.isRight(name, password, client, closed);
     }
     // It counts as failed until it is proved right, also if it is refused next.
-    this.#forgivenMs[counter] = forgivenMs + FAILURE_MS;
+    const takeBack = this.#failures.add(client, name);
     this.#requireRoom(source);
     const isRight = this.#verifyAfter(waitMs, name, password, closed)
       .then((isChecked) => {
         const answer = isChecked ? isKnown() : undefined;
-        if (answer !== false) {
-          this.#forgivenMs[counter] = (this.#forgivenMs[counter] ?? 0) - FAILURE_MS;
-        }
+        if (answer !== false) takeBack();
         return answer;
       })
       .finally(() => this.#pending.delete(key));

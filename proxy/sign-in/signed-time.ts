@@ -14,8 +14,10 @@ const UTC = [[0, 0]] as const;
 const LOCAL = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 /** Of the Rust client. */
 const WITH_ZONE = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)$/;
-/** Java and C# use the calendar and digits of their locale: Persian, Islamic, Buddhist, or not ASCII. */
-const OF_LOCALE = /^(?:(?:14|25)\d{6}T\d{6}|\?{8}T\?{6})Z$/;
+/** Java and C# use the calendar and digits of their locale: Persian, Islamic, or not ASCII. */
+const OF_LOCALE = /^(?:14\d{6}T\d{6}|\?{8}T\?{6})Z$/;
+const BUDDHIST_YEAR = /^25\d\d(?=\d{4}T)/;
+const BUDDHIST_YEARS_AHEAD = 543;
 
 /** The result says why a signature of this time does not count at `nowMs`. */
 export function signedTimeCheck(
@@ -26,7 +28,7 @@ export function signedTimeCheck(
     .map((offset) => -Date.parse(`1970-01-01T00:00:00${offset}`))
     .map((offsetMs) => [offsetMs, offsetMs] as const);
   const parse = rememberingLast((time: string) => {
-    const whole = time.replace(LOCAL, '$1-$2-$3T$4:$5:$6Z');
+    const whole = time.replace(BUDDHIST_YEAR, (year) => String(Number(year) - BUDDHIST_YEARS_AHEAD)).replace(LOCAL, '$1-$2-$3T$4:$5:$6Z');
     const timeMs = WITH_ZONE.test(whole) ? Date.parse(whole) : Number.NaN;
     const ofLocalTime = offsets === '' ? ALL_ZONES : listed;
     return { timeMs, zones: whole === time ? UTC : ofLocalTime };

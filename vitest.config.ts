@@ -21,6 +21,7 @@ const longClusters = [
   'controller/containment.test.ts',
   'dashboard/{teams,tenants}.test.ts',
   'test/{closed-cluster,closed-teams,closed-retries,counted-requests,fair-shares,shared-users}.test.ts',
+  'test/missing-keys.test.ts',
   'test/tenant-limits*.test.ts',
   'broker/limits/shared-tables.test.ts',
   'test/servers/*.test.ts',

@@ -33,12 +33,13 @@ interface Group {
   readonly group: ReplicaGroup;
   readonly journal: MetadataJournal;
   readonly users: Users;
+  readonly userSharing: { readonly keyIds: readonly string[] };
 }
 
 /** Undefined if the broker takes no backups. */
 export function createBackups(
   sources: Sources,
-  { group, journal, users }: Group,
+  { group, journal, users, userSharing }: Group,
   open: OpenBucket,
 ): ScheduledBackups | undefined {
   const { runtime, config, store, metrics } = sources;
@@ -55,7 +56,7 @@ export function createBackups(
     open: async (signal) =>
       encryptedBucket(runtime, await open(bucketOf(config, 'backup'), signal), keys.file),
     isChosen: () => isChosen(group),
-    take: takeFrom(sources, { group, journal, users }, keys),
+    take: takeFrom(sources, { group, journal, users, userSharing }, keys),
   });
   store.keepFor({ name: 'the next backup', neededFrom: () => backups.neededFrom() });
   observeBackups(metrics, runtime.clock, backups);
@@ -100,7 +101,7 @@ function isChosen({ replication }: ReplicaGroup): Promise<boolean> {
 
 function takeFrom(
   { runtime, config, store, metrics }: Sources,
-  { group, journal, users }: Group,
+  { group, journal, users, userSharing }: Group,
   keys: BackupKeys,
 ): ScheduleParts['take'] {
   const { role, replication } = group;
@@ -114,7 +115,9 @@ function takeFrom(
       : replication.follower.askForSnapshot();
   return async (bucket, backups, signal) => {
     const [keyIdsBefore, last] = [users.keyIds, backups.at(-1)];
-    const chooseKey = () => keys.file.chooseForBackup([last?.keyId ?? NO_KEY, ...users.keyIds]);
+    const before = last ?? (await keys.findLastOfCluster(bucket, originOf(config)));
+    const chooseKey = () =>
+      keys.file.chooseForBackup([before?.keyId ?? NO_KEY, ...userSharing.keyIds]);
     // Attempts that are refused anyway must not fill the log with snapshots.
     chooseKey();
     const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });

@@ -108,7 +108,6 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       lostOffsets: core.lostOffsets,
       nameServers: core.nameServers,
       otherBrokers,
-      userSharing: createUserSharing(base, core),
       tenantUse: createTenantUse(base, core, delivery.transactions),
       escaped,
       delivery,
@@ -129,9 +128,11 @@ function createKeyUsers(base: Base, core: Core, { openBucket }: PartsOptions) {
   const { runtime, metrics, store, schedule } = base;
   const { group, journal } = core;
   const { users } = core.tables;
-  const backups = openBucket && createBackups(base, { group, journal, users }, openBucket);
+  const userSharing = createUserSharing(base, core);
+  const backups =
+    openBucket && createBackups(base, { group, journal, users, userSharing }, openBucket);
   const named = { runtime, metrics, store, schedule, users, role: group.role, journal, backups };
-  return { backups, keyRotation: new KeyRotation(named) };
+  return { backups, userSharing, keyRotation: new KeyRotation({ ...named, userSharing }) };
 }
 
 function createUserSharing({ runtime, config, store }: Base, core: Core): UserSharing {

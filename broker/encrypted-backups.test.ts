@@ -186,3 +186,12 @@ test('a key that passwords had only between two backups is needed, also after a 
   await world.simulation.run(3000);
   expect(await needed()).toContain(idOf(TWO));
 });
+
+test('a new group without a key file adds no plain backup to those of an encrypting cluster', async () => {
+  const { world, keyIds } = await start(ONE);
+  const other = await world.startAlone([...BACKED_UP, 'brokerName=other']);
+  await world.simulation.run(5000);
+  expect((await world.infoOf(other)).get('backupFailure')).toContain('no key file is named');
+  expect(keyIds()).toEqual([idOf(ONE)]);
+  await world.backUp(await world.startAlone([...BACKED_UP, 'backupId=two']));
+});

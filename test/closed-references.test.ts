@@ -136,9 +136,11 @@ test('a gRPC producer is asked only while it may send to the topic, whoever else
     const client = await cluster.grpcClient(
       await cluster.addUser('shop', 'Allow Pub Topic:orders'),
     );
-const other = await cluster.grpcClient(await cluster.addUser('other', 'Allow Pub Topic:orders'));
-const ofOther = other.open('Telemetry', PRODUCER);
-await cluster.sleep(500);
+    const other = await cluster.grpcClient(
+      await cluster.addUser('other', 'Allow Pub Topic:orders'),
+    );
+    const ofOther = other.open('Telemetry', PRODUCER);
+    await cluster.sleep(500);
     const { responses } = client.open('Telemetry', PRODUCER);
     await cluster.sleep(500);
     await send(client, message('half', { messageType: 4 }));
@@ -147,10 +149,10 @@ await cluster.sleep(500);
       await cluster.sleep(durationMs);
       return responses.filter((one) => one.recoverOrphanedTransactionCommand).length;
     };
-expect(await checksIn(3000)).toBeGreaterThan(0);
-expect(ofOther.responses.map((one) => one.settings !== undefined)).toEqual([true]);
-expect(codeOf(await other.call('NotifyClientTermination', {}))).toBe('OK');
-expect(await checksIn(3000)).toBeGreaterThan(0);
+    expect(await checksIn(3000)).toBeGreaterThan(0);
+    expect(ofOther.responses.map((one) => one.settings !== undefined)).toEqual([true]);
+    expect(codeOf(await other.call('NotifyClientTermination', {}))).toBe('OK');
+    expect(await checksIn(3000)).toBeGreaterThan(0);
     await cluster.users.deleteRules(cluster.master, 'shop');
     await cluster.sleep(100);
     expect(await checksIn(3000)).toBe(0);

@@ -5,7 +5,11 @@ import { FailedSignIns } from './failed-sign-ins.ts';
 
 test('other names and addresses neither clear a debt nor add to it; time clears it', () =>
   simulated(1, async ({ clock, random }) => {
-    const failures = new FailedSignIns(clock, random, { failureMs: 100, freeMs: 1000, debtMsMax: 2000 });
+    const failures = new FailedSignIns(clock, random, {
+      failureMs: 100,
+      freeMs: 1000,
+      debtMsMax: 2000,
+    });
     const repeat = (
       times: number,
       host = (_index: number) => 'a',
@@ -27,13 +31,14 @@ test('other names and addresses neither clear a debt nor add to it; time clears 
   }));
 
 test.each([
-['2001:db8::1', '2001:db8::2:3', true],
-['2001:db8::1', '2001:db8:0:1::1', false],
-['::ffff:192.0.2.1', '192.0.2.1', true],
-['::ffff:192.0.2.1', '::ffff:192.0.2.2', false],
+  ['2001:db8::1', '2001:db8::2:3', true],
+  ['2001:db8::1', '2001:db8:0:1::1', false],
+  ['::ffff:192.0.2.1', '192.0.2.1', true],
+  ['::ffff:192.0.2.1', '::ffff:192.0.2.2', false],
 ])('%s and %s share their failures: %s', (one, other, isShared) =>
-simulated(1, async ({ clock, random }) => {
-const failures = new FailedSignIns(clock, random, { failureMs: 100, freeMs: 0 });
-failures.add(one, 'shop');
-expect(failures.waitMsOf(other, 'shop') > 0).toBe(isShared);
-}));
+  simulated(1, async ({ clock, random }) => {
+    const failures = new FailedSignIns(clock, random, { failureMs: 100, freeMs: 0 });
+    failures.add(one, 'shop');
+    expect(failures.waitMsOf(other, 'shop') > 0).toBe(isShared);
+  }),
+);

@@ -28,7 +28,7 @@ export class FailedSignIns {
   #salt: Buffer | undefined;
 
   constructor(clock: Clock, random: Random, pace: Pace) {
-this.#pace = pace;
+    this.#pace = pace;
     this.#clock = clock;
     this.#random = random;
   }
@@ -42,7 +42,7 @@ this.#pace = pace;
 
   /** The result takes this failure back. */
   add(host: string, name: string): () => void {
-const { failureMs, debtMsMax = Number.POSITIVE_INFINITY } = this.#pace;
+    const { failureMs, debtMsMax = Number.POSITIVE_INFINITY } = this.#pace;
     const nowMs = this.#clock.monotonicMs();
     const counter = this.#counterOf(host, name);
     const endMs = Math.max(nowMs, this.#endsMs.get(counter) ?? 0);
@@ -54,7 +54,10 @@ const { failureMs, debtMsMax = Number.POSITIVE_INFINITY } = this.#pace;
 
   #counterOf(host: string, name: string): number {
     this.#salt ??= this.#random.bytes(16);
-    const pair = createHash('sha256').update(this.#salt).update(`${sourceOf(host)} ${name}`).digest();
+    const pair = createHash('sha256')
+      .update(this.#salt)
+      .update(`${sourceOf(host)} ${name}`)
+      .digest();
     return pair.readUInt32BE() % COUNTERS;
   }
 }

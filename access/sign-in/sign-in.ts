@@ -114,16 +114,18 @@ export class SignIn {
     if (stranger === undefined) return undefined;
     // A client whose token has expired must go on at once when it has the next one.
     const mayBeGuess = stranger.isTold !== true || passwordsOf(user).length > 0;
-    if (mayBeGuess && refusesStranger()) this.#parts.guessing.addFailure(this.peer.remote.host, userName);
+    if (mayBeGuess && refusesStranger()) {
+      this.#parts.guessing.addFailure(this.peer.remote.host, userName);
+    }
     return claim.token && this.#lacksTls ? NO_TLS : stranger;
   }
 
-/** The user that a request has proved, if any. */
-noteUser(userName: string | undefined): void {
-if (userName === this.userName) return;
-this.userName = userName;
-if (userName !== undefined) this.#parts.guessing.noteSignIn(this.peer.remote.host, userName);
-}
+  /** The user that a request has proved, if any. */
+  noteUser(userName: string | undefined): void {
+    if (userName === this.userName) return;
+    this.userName = userName;
+    if (userName !== undefined) this.#parts.guessing.noteSignIn(this.peer.remote.host, userName);
+  }
 
   /** For the fast path: whether the proof of the last request also holds with the token in this span. */
   isStillProved(user: StoredUser, buffer: Buffer, start: number, end: number): boolean {
@@ -151,12 +153,12 @@ if (userName !== undefined) this.#parts.guessing.noteSignIn(this.peer.remote.hos
     return this.#parts.guessing.waitMsOf(this.peer.remote.host, userName);
   }
 
-#takeCheck({ user, userName }: Claim): boolean {
-const { clock, guessing } = this.#parts;
-if (clock.monotonicMs() < this.#refusesUntilMs) return false;
-const hasNothingToGuess = user !== undefined && passwordsOf(user).length === 0;
-return hasNothingToGuess || guessing.takeCheck(this.peer.remote.host, userName);
-}
+  #takeCheck({ user, userName }: Claim): boolean {
+    const { clock, guessing } = this.#parts;
+    if (clock.monotonicMs() < this.#refusesUntilMs) return false;
+    const hasNothingToGuess = user !== undefined && passwordsOf(user).length === 0;
+    return hasNothingToGuess || guessing.takeCheck(this.peer.remote.host, userName);
+  }
 
   #endWait(userName: string): void {
     if (this.#waited?.userName !== userName) return;

@@ -1,8 +1,9 @@
 /** Compares the keys that backups need with the key file, and with the keys of the passwords. */
+import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
-import { type Backup, neededKeyIds } from './catalog.ts';
+import { type Backup, listBackups, neededKeyIds, type Origin } from './catalog.ts';
 
 interface Users {
   readonly passwords: { readonly keys: KeyFile };
@@ -37,6 +38,18 @@ export class BackupKeys {
       if (end >= last.end && !neededKeyIds(last).includes(id)) ids.push(id);
     }
     return ids.filter((id) => !this.#users.keyIds.includes(id));
+  }
+
+  /** Shows a new group without a key file whether its cluster encrypts, also if they share no users. */
+  async findLastOfCluster(bucket: Bucket, { cluster, id }: Origin): Promise<Backup | undefined> {
+    if (this.file.path !== '') return undefined;
+    try {
+      return (await listBackups(bucket, cluster)).findLast((one) => one.id === id);
+    } catch (error) {
+      // A broker needs the right to list only its own folders.
+      if (error instanceof BucketError) return undefined;
+      throw error;
+    }
   }
 
   /** Whether a new backup would name a key that only this process knows of, or get rid of a dropped one. */

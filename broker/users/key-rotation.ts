@@ -26,7 +26,10 @@ interface RotationParts {
   readonly users: Users;
   readonly role: { readonly isMaster: boolean };
   readonly journal: Readonly<Record<'isInstalled' | 'isOn' | 'needsSnapshot', boolean>>;
-  readonly backups: { readonly keyIds: readonly string[] | undefined } | undefined;
+  readonly userSharing: { readonly keyIds: readonly string[] };
+  readonly backups:
+    | { readonly keyIds: readonly string[] | undefined; readonly missingKey: string | undefined }
+    | undefined;
   readonly schedule: () => void;
 }
 
@@ -100,7 +103,17 @@ export class KeyRotation {
   }
 
   #observe(): void {
-    const { metrics } = this.#parts;
+    const { backups, metrics, userSharing } = this.#parts;
+    metrics.gantry_encryption_key_missing.observe(() => {
+      const lacksFile = this.#keys.findRefusal(userSharing.keyIds) !== undefined;
+      return [
+        {
+          labels: { data: 'passwords' },
+          value: Number(lacksFile || this.#missingIds().length > 0),
+        },
+        { labels: { data: 'backups' }, value: Number(backups?.missingKey !== undefined) },
+      ];
+    });
     metrics.gantry_encryption_key_position.observe(() =>
       (this.#isShown ? this.#keys.ids : []).map((key, at) => ({ labels: { key }, value: at + 1 })),
     );

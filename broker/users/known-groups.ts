@@ -38,6 +38,18 @@ export class KnownGroups {
     return all.filter((name) => this.#find(name)?.isForgotten === false).sort();
   }
 
+  /** Those with which other groups encrypted when they last answered. */
+  get keyIds(): string[] {
+    if (!this.#config.authenticationEnabled) return [];
+    return this.names().flatMap((name) => this.#find(name)?.keyId ?? []);
+  }
+
+  noteKey(name: string, keyId: string | undefined): void {
+    const before = this.#find(name);
+    if (before === undefined || before.keyId === keyId) return;
+    this.merge(name, { ...before, keyId, version: before.version + 1 });
+  }
+
   note(name: string, state: 'present' | 'forgotten'): void {
     const before = this.#find(name);
     const isForgotten = state === 'forgotten';

@@ -8,7 +8,7 @@
  * equal versions, the lower text wins: so the mark stays, and a real password replaces the text.
  */
 import { isWithheld, makeWithheldPassword } from '../../access/mod.ts';
-import type { StoredUser } from '../../protocol/bodies/mod.ts';
+import type { StoredUser, UserState } from '../../protocol/bodies/mod.ts';
 import { type Runtime, SampledWarning } from '../../runtime/mod.ts';
 import { KEY_ID, NO_KEY, PASSWORD_PREFIX, withoutPauses } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
@@ -76,12 +76,18 @@ export class StoredPasswords {
   }
 
   /** For a result of `decrypt`. The versions stay, so an older password ends in other groups too. */
-  withhold(user: StoredUser, which: 'all' | 'unreadable'): StoredUser {
+  withhold(user: StoredUser): StoredUser {
     return converted(user, (_, plain) =>
-      which === 'all' || plain === this.#unreadable
-        ? makeWithheldPassword(this.#runtime.random)
-        : plain,
+      plain === this.#unreadable ? makeWithheldPassword(this.#runtime.random) : plain,
     );
+  }
+
+  /** The same for readable passwords too. */
+  withholdAll({ deleted, user }: UserState): UserState {
+    return {
+      deleted,
+      user: user && converted(user, () => makeWithheldPassword(this.#runtime.random)),
+    };
   }
 
   explain(stored: StoredUser): string {
@@ -113,6 +119,11 @@ export class StoredPasswords {
     // Sorts after real passwords, so the same version from another group replaces it.
     return (this.#unreadable ??= `\uffff${this.#runtime.random.bytes(32).toString('hex')}`);
   }
+}
+
+/** Equal versions mean equal passwords, if the broker has authentication. */
+export function passwordVersionsOf({ versions }: StoredUser): Map<string, number> {
+  return new Map(FIELDS.map((field) => [field, versions?.get(field) ?? 0]));
 }
 
 /** One for each of its passwords. */

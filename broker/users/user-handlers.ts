@@ -29,6 +29,7 @@ import type { SavedTables } from '../metadata/metadata.ts';
 import { requireAdministered, requireFitsTenant, rulesBytesOf } from '../tenants/members.ts';
 import { tenantHandlers } from '../tenants/tenant-handlers.ts';
 import { changedCredentials, shownCredentials } from './credentials.ts';
+import { passwordVersionsOf } from './stored-passwords.ts';
 import type { UserSharing } from './user-sharing.ts';
 import type { Users } from './users.ts';
 import {
@@ -103,9 +104,10 @@ export function userHandlers(parts: UserParts): UserHandlers {
         ? users.passwordsFor(command, username, user, mayWithhold)
         : {};
       const bounds = user.bounds && { ...user.bounds, given: [] };
-      return {
-        body: userInfo.encode({ ...infoOf(username, user), bounds, password, otherPassword }),
-      };
+      const hasVersions = mayWithhold && parts.config.authenticationEnabled;
+      const passwordVersions = hasVersions ? passwordVersionsOf(user) : undefined;
+      const secrets = { password, otherPassword, passwordVersions };
+      return { body: userInfo.encode({ ...infoOf(username, user), bounds, ...secrets }) };
     },
 
     AUTH_LIST_USER: ({ header: { filter = '' }, command }) => ({
@@ -221,7 +223,7 @@ async function save(
   const { user, named = [] } = decideWithinTenant(users, command, name, decide);
   requireChangeable(parts, atArrival, name, user);
   const stored = users.stateOf(name);
-  requireKeyFile(users, stored.user, user);
+  requireKeyFile(parts, stored.user, user);
   const initial = stored.user === undefined && stored.deleted === 0 && users.findInitial(name);
   const before = initial ? initialState(initial) : stored;
   // Anybody may change the users of an open broker. Without versions, no other group takes them.
@@ -234,8 +236,12 @@ async function save(
   return {};
 }
 
-function requireKeyFile(users: Users, before?: StoredUser, user?: StoredUser): void {
-  const refusal = users.passwords.keys.findRefusal(users.keyIds);
+function requireKeyFile(
+  { sharing, users }: UserParts,
+  before?: StoredUser,
+  user?: StoredUser,
+): void {
+  const refusal = users.passwords.keys.findRefusal(sharing.keyIds);
   const kept = new Set([undefined, before?.password, before?.otherPassword]);
   if (refusal === undefined || (kept.has(user?.password) && kept.has(user?.otherPassword))) return;
   refuse('store a password', refusal);

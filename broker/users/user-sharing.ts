@@ -17,9 +17,10 @@ import { NO_KEY } from '../keys/key.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import { decrypt, encrypt, keyOf } from './encryption.ts';
 import { KnownGroups } from './known-groups.ts';
+import { takeOlderUsers } from './older-users.ts';
 import { isEncrypted } from './stored-passwords.ts';
 import type { Users } from './users.ts';
-import { isOlder, isSameUser, merge } from './versions.ts';
+import { isOlder, isSameUser, merge, withoutEnabling } from './versions.ts';
 
 const PERIOD_MS = 2000;
 const ANSWER_MS = 3000;
@@ -55,6 +56,8 @@ export class UserSharing {
   #process: string | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
+  /** Passwords were not stored, for want of a key file. */
+  #hasDroppedPasswords = false;
   readonly #isOn: boolean;
 
   constructor(parts: SharingParts) {
@@ -67,6 +70,11 @@ export class UserSharing {
     else if (parts.hasEmptyLog && isEmpty) this.groups.isNew = true;
     // The journal may undo what a slave has fetched.
     users.onJournalChange = () => this.#sources.clear();
+  }
+
+  /** The keys of the passwords here and in other groups. */
+  get keyIds(): string[] {
+    return [...this.#parts.users.keyIds, ...this.groups.keyIds].filter((id) => id !== NO_KEY);
   }
 
   start(): void {
@@ -103,13 +111,20 @@ export class UserSharing {
     }
     if (asked.clusterName === config.brokerClusterName) this.groups.note(asked.askedBy, 'present');
     const process = (this.#process ??= this.#randomText());
+    const { current, path } = users.passwords.keys;
     const changes = {
       ...users.changesAfter(asked.process === process ? asked.position : 0),
       brokerGroups: users.tables.brokerGroups.entries,
       isNew: this.groups.isNew,
-      keyId: users.passwords.keys.current?.id,
+      keyId: path === '' ? users.keyIds.find((id) => id !== NO_KEY) : current?.id,
       process,
     };
+    // After a rollback, only the status keeps the asker from taking an encrypted text for the password.
+    if (asked.knowsKeys !== true && this.keyIds.length > 0) {
+      changes.states = new Map(
+        Array.from(changes.states, ([name, state]) => [name, withoutEnabling(state)]),
+      );
+    }
     return encrypt(key, userChanges.encode(changes, 'standard'), runtime.random);
   }
 
@@ -128,6 +143,10 @@ export class UserSharing {
   #endRound(): void {
     const { metadata, users } = this.#parts;
     if (this.#isStopped) return;
+    if (this.#hasDroppedPasswords && this.keyIds.length === 0) {
+      this.#hasDroppedPasswords = false;
+      this.#sources.clear();
+    }
     try {
       if (this.groups.isNew) this.#takeOlderUsers();
     } catch (error) {
@@ -177,6 +196,7 @@ export class UserSharing {
     const header = {
       askedBy: config.brokerName,
       clusterName: config.brokerClusterName,
+      knowsKeys: true,
       nonce: this.#randomText(),
       position: last?.position ?? 0,
       process: last?.process,
@@ -196,6 +216,7 @@ export class UserSharing {
     const { runtime, users } = this.#parts;
     const differing: string[] = [];
     for (const [name, known] of brokerGroups) this.groups.merge(name, known);
+    this.groups.noteKey(group, changes.keyId);
     if (tenants) users.tenants.merge(tenants);
     for (const [name, theirs] of this.#storable(group, changes)) {
       const merged = merge(users.stateOf(name), theirs);
@@ -214,39 +235,26 @@ export class UserSharing {
     });
   }
 
-  #storable(group: string, { keyId = NO_KEY, states }: UserChanges): [string, UserState][] {
+  #storable(group: string, { states }: UserChanges): [string, UserState][] {
     const { runtime, users } = this.#parts;
     // Only an older broker passes on the form on disk.
     const plain = [...states].filter(([, { user }]) => !(user && isEncrypted(user)));
-    const reason = users.passwords.keys.findRefusal([keyId, ...users.keyIds]);
+    const reason = users.passwords.keys.findRefusal(this.keyIds);
     if (reason === undefined || plain.length === 0) return plain;
     runtime.log.error('Takes the users of a broker group without their passwords', {
       group,
       reason,
     });
-    return plain.map(([name, { deleted, user }]) => [
-      name,
-      { deleted, user: user && users.passwords.withhold(user, 'all') },
-    ]);
+    this.#hasDroppedPasswords = true;
+    return plain.map(([name, state]) => [name, users.passwords.withholdAll(state)]);
   }
 
-  /**
-   * Those that are the same in all groups that have answered: one that is missing anywhere may have
-   * been deleted. The initial user is always taken, or its initial password would be valid here.
-   */
   #takeOlderUsers(): void {
-    const { users } = this.#parts;
-    const all = [...this.#sources.values()].filter(
-      ({ last }) => last?.isNew === false && !last.hasMore,
-    );
-    if (all.length === 0) return;
-    for (const name of new Set(all.flatMap(({ older }) => [...older.keys()]))) {
-      const found = all.flatMap(({ older }) => older.get(name) ?? []);
-      const newest = [...found, users.stateOf(name)].reduce((one, other) => merge(one, other));
-      // A group that only lacks a recent change does not differ.
-      const same = found.filter((one) => isSameUser(merge(one, newest).user, newest.user));
-      if (same.length === all.length || users.findInitial(name)) users.set(name, newest);
-    }
+    const offers = [...this.#sources.values()]
+      .filter(({ last }) => last?.isNew === false && !last.hasMore)
+      .map(({ older }) => older);
+    takeOlderUsers(this.#parts.users, offers);
+    if (offers.length === 0 || offers.some(({ size }) => size > 0)) return;
     this.groups.isNew = false;
     this.#sources.clear();
   }

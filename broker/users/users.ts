@@ -153,7 +153,7 @@ export class Users {
     const stored = this.#stored.get(name);
     if (stored === undefined || !this.passwords.isUnreadable(user)) return user;
     if (this.findSigner(command)?.role === 'operator') return {};
-    if (mayWithhold) return this.passwords.withhold(user, 'unreadable');
+    if (mayWithhold) return this.passwords.withhold(user);
     const reason = this.passwords.explain(stored);
     throw new Failure('ServiceNotAvailable', `Cannot read the password of ${name}: ${reason}`);
   }
@@ -255,7 +255,7 @@ export class Users {
     const state = this.stateOf(name);
     if (state.user === undefined || !this.passwords.isUnreadable(state.user)) return state;
     this.#withheld.add(name);
-    return { ...state, user: this.passwords.withhold(state.user, 'unreadable') };
+    return { ...state, user: this.passwords.withhold(state.user) };
   }
 
   #noteKeys(name: string): void {

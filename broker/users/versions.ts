@@ -76,7 +76,8 @@ function mergeParts(own: StoredUser | undefined, other: StoredUser): StoredUser 
   for (const [part, version] of other.versions ?? []) {
     const lead = version - (versions.get(part) ?? 0);
     const wins = lead === 0 ? winsTie(part, offered, parts) : lead > 0;
-    const isInitial = version === INITIAL && !isWithheld(parts.get(part));
+    const isAwaited = versions.has(part) && isWithheld(parts.get(part));
+    const isInitial = version === INITIAL && !isAwaited;
     if (isInitial ? own !== undefined : !wins) continue;
     versions.set(part, version);
     parts.set(part, offered.get(part));
@@ -88,6 +89,14 @@ function winsTie(part: string, offered: Parts, own: Parts): boolean {
   const lead = Number(offered.get(part) !== undefined) - Number(own.get(part) !== undefined);
   if (lead !== 0 && NEWER_SETTINGS.some((name) => name === part)) return lead > 0;
   return textOf(offered, part) < textOf(own, part);
+}
+
+/** A state that creates an enabled user, but enables none that exists. */
+export function withoutEnabling(state: UserState): UserState {
+  const { user } = state;
+  if (user?.userStatus !== 'enable' || user.versions?.has('userStatus') !== true) return state;
+  const versions = new Map(user.versions).set('userStatus', createdOf(user));
+  return { ...state, user: { ...user, versions } };
 }
 
 /** The names of the parts that have a value. */

@@ -19,7 +19,7 @@ type Checked = Pick<Accounts, 'grantsOfAccount' | 'verify'>;
 export class PasswordChecks {
   readonly #clock: Runtime['clock'];
   readonly #accounts: Checked;
-readonly #failures: FailedSignIns;
+  readonly #failures: FailedSignIns;
   /** Equal attempts, such as the parallel requests of a script, count as one. */
   readonly #pending = new Map<string, { source: string; isRight: Promise<boolean | undefined> }>();
   #lastHash: Promise<unknown> = Promise.resolve();
@@ -38,8 +38,8 @@ readonly #failures: FailedSignIns;
     closed?: AbortSignal,
   ): Promise<boolean> {
     if (closed?.aborted) throw tooMany();
-const source = sourceOf(client);
-const waitMs = this.#failures.waitMsOf(client, name);
+    const source = sourceOf(client);
+    const waitMs = this.#failures.waitMsOf(client, name);
     if (waitMs > WAIT_MS_MAX) throw tooMany();
     const digest = digestOf(password);
     const isKnown = (): boolean => this.#accounts.grantsOfAccount(name, digest).length > 0;

@@ -44,6 +44,8 @@ export const userInfo = body({
   /** Only in Gantry: a second password that is valid too, while clients change over. */
   otherPassword: maybe(text),
   password: maybe(text),
+  /** Only in answers with `mayWithhold`, by the names of the two members for passwords. */
+  passwordVersions: maybe(tableOf(whole)),
   /** In a change, a missing limit stays and 0 removes it. */
   quota: maybe(quota),
   /** In a change, an empty name takes the user out of its tenant. */
@@ -95,7 +97,12 @@ export type StoredUser = BodyOf<typeof storedUser>;
 const userState = body({ deleted: whole, user: maybe(storedUser) });
 export type UserState = BodyOf<typeof userState>;
 
-export const knownGroup = body({ cluster: text, isForgotten: bool, version: whole });
+export const knownGroup = body({
+  cluster: text,
+  isForgotten: bool,
+  keyId: maybe(text),
+  version: whole,
+});
 export type KnownGroup = BodyOf<typeof knownGroup>;
 
 export const brokerGroupList = codec(listOf(text));

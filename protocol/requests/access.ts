@@ -130,6 +130,8 @@ export const accessRequests = {
     request: header({
       askedBy: text,
       clusterName: text,
+      /** Absent if the asker is of a version without encryption at rest. */
+      knowsKeys: optional(flag),
       nonce: text,
       position: long,
       process: optional(text),

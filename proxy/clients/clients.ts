@@ -61,16 +61,16 @@ export class Clients {
     return this.#charges.keys();
   }
 
-/** Never the client of another user. Where a call was not verified, the id alone decides. */
-find({ clientId, clientFields }: CallContext): Client | undefined {
-const caller = clientFields?.[CLIENT_USER];
-let unverified: Client | undefined;
-for (const client of this.#clients.get(clientId) ?? []) {
-if (client.userName === caller) return client;
-if (client.userName === undefined || caller === undefined) unverified ??= client;
-}
-return unverified;
-}
+  /** Never the client of another user. Where a call was not verified, the id alone decides. */
+  find({ clientId, clientFields }: CallContext): Client | undefined {
+    const caller = clientFields?.[CLIENT_USER];
+    let unverified: Client | undefined;
+    for (const client of this.#clients.get(clientId) ?? []) {
+      if (client.userName === caller) return client;
+      if (client.userName === undefined || caller === undefined) unverified ??= client;
+    }
+    return unverified;
+  }
 
   /** Notes that the client is alive, and adds it if it is new. Throws if there is no room for it. */
   touch(context: CallContext, settings?: Settings): Client {
@@ -93,9 +93,9 @@ return unverified;
 
   /** Also answers the client's long polls, for which it may wait before it shuts down. */
   remove(client: Client): void {
-const others = this.#othersWithIdOf(client);
-if (others.length === 0) this.#clients.delete(client.id);
-else this.#clients.set(client.id, others);
+    const others = this.#othersWithIdOf(client);
+    if (others.length === 0) this.#clients.delete(client.id);
+    else this.#clients.set(client.id, others);
     this.#discharge(client);
     for (const call of client.receives.keys()) {
       respond(call, calls.ReceiveMessage.response, { status: NO_MESSAGE });
@@ -134,9 +134,9 @@ else this.#clients.set(client.id, others);
     }
   }
 
-#othersWithIdOf(client: Client): Client[] {
-return this.#clients.get(client.id)?.filter((one) => one !== client) ?? [];
-}
+  #othersWithIdOf(client: Client): Client[] {
+    return this.#clients.get(client.id)?.filter((one) => one !== client) ?? [];
+  }
 
   #removeLeft(newcomer: Client): void {
     const nowMs = this.#parts.clock.monotonicMs();

@@ -82,18 +82,31 @@ export class Users {
       remoting.request(address, brokerRequests.AUTH_GET_ACL, { ...common, header: { subject } }),
     ]);
     if (user.body.length === 0) return undefined;
-    const { password, userType = '', userStatus = '', ...settings } = userInfo.decode(user.body);
+    const {
+      password,
+      passwordVersions: versions,
+      userType = '',
+      userStatus = '',
+      ...settings
+    } = userInfo.decode(user.body);
     if (!password) this.#untold.raise({ broker: address, user: username, remedy: REMEDY });
     const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
-    return password ? { ...settings, password, userType, userStatus, policies } : undefined;
+    return password
+      ? { ...settings, password, userType, userStatus, policies, versions }
+      : undefined;
   }
 }
 
-/** Clients go on while a key is on its way to the brokers. */
+/** Clients go on while a key is on its way to the brokers, unless their password may be replaced. */
 function withKnownPasswords(user: StoredUser, known = user): StoredUser {
+  const sourceOf = (field: 'password' | 'otherPassword'): StoredUser => {
+    const version = user.versions?.get(field);
+    const isSame = version !== undefined && version === known.versions?.get(field);
+    return isSame && isWithheld(user[field]) ? known : user;
+  };
   return {
     ...user,
-    password: (isWithheld(user.password) ? known : user).password,
-    otherPassword: (isWithheld(user.otherPassword) ? known : user).otherPassword,
+    password: sourceOf('password').password,
+    otherPassword: sourceOf('otherPassword').otherPassword,
   };
 }

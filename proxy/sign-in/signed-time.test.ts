@@ -14,8 +14,8 @@ test.each([
   ['Rust', '2027-01-02T20:00:00.123456789+08:00', true, true],
   ['Rust, an hour old', '2027-01-02T11:00:00Z', false, false],
   ['Java in Thailand', '25700102T190000Z', true, false],
-['Java in Thailand, a day old', '25700101T190000Z', false, false],
-['C# in Iran', '14051012T153000Z', true, false],
+  ['Java in Thailand, a day old', '25700101T190000Z', false, false],
+  ['C# in Iran', '14051012T153000Z', true, false],
   ['the signed text of a remoting request', 'shoporders20270102T120000Z', false, false],
 ])('a signed time: %s', (_, time, byDefault, withZones) => {
   const counts = (grpcClientUtcOffsets: string, grpcSignatureMaxAgeSeconds = 900) =>

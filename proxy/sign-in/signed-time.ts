@@ -28,7 +28,9 @@ export function signedTimeCheck(
     .map((offset) => -Date.parse(`1970-01-01T00:00:00${offset}`))
     .map((offsetMs) => [offsetMs, offsetMs] as const);
   const parse = rememberingLast((time: string) => {
-    const whole = time.replace(BUDDHIST_YEAR, (year) => String(Number(year) - BUDDHIST_YEARS_AHEAD)).replace(LOCAL, '$1-$2-$3T$4:$5:$6Z');
+    const whole = time
+      .replace(BUDDHIST_YEAR, (year) => String(Number(year) - BUDDHIST_YEARS_AHEAD))
+      .replace(LOCAL, '$1-$2-$3T$4:$5:$6Z');
     const timeMs = WITH_ZONE.test(whole) ? Date.parse(whole) : Number.NaN;
     const ofLocalTime = offsets === '' ? ALL_ZONES : listed;
     return { timeMs, zones: whole === time ? UTC : ofLocalTime };

@@ -9,12 +9,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { makeCertificate, RECONNECT_BEFORE_MS } from '../../runtime/mod.ts';
 import { isLong } from '../form.ts';
-import { MovedClock } from './moved-clock.ts';
 import { Driver, LANGUAGES } from '../grpc-clients/driver.ts';
 import { runMqadmin } from '../processes/java.ts';
 import { Running } from '../processes/running.ts';
 import { FakeIssuer } from '../sign-in/issuer.ts';
 import { ADMIN, ClosedServers, PASSWORD } from './closed-servers.ts';
+import { MovedClock } from './moved-clock.ts';
 import { ClientPrograms } from './programs.ts';
 
 type Proof = 'oidc' | 'account' | 'certificate';
@@ -22,20 +22,22 @@ type Proof = 'oidc' | 'account' | 'certificate';
 type Row = readonly [library: string, proof: Proof, use: 'rotates' | 'fixed'];
 
 const IN_GATE: readonly Row[] = [
-['java', 'account', 'rotates'],
-['grpc-java', 'oidc', 'rotates'],
-['grpc-go', 'account', 'rotates'],
-['grpc-go', 'certificate', 'fixed'],
-['go', 'oidc', 'fixed'],
+  ['java', 'account', 'rotates'],
+  ['grpc-java', 'oidc', 'rotates'],
+  ['grpc-go', 'account', 'rotates'],
+  ['grpc-go', 'certificate', 'fixed'],
+  ['go', 'oidc', 'fixed'],
 ];
 const ALL: readonly Row[] = [
-...(['oidc', 'account'] as const).flatMap((proof): Row[] => [
-...['java', 'older-java', 'grpc-java', 'grpc-node', 'grpc-go', 'grpc-python'].map((library): Row => [library, proof, 'rotates']),
-['go', proof, 'fixed'],
-]),
-['proxied-java', 'account', 'rotates'],
-...['java', 'older-java', 'grpc-python'].map((library): Row => [library, 'certificate', 'fixed']),
-['grpc-go', 'certificate', 'rotates'],
+  ...(['oidc', 'account'] as const).flatMap((proof): Row[] => [
+    ...['java', 'older-java', 'grpc-java', 'grpc-node', 'grpc-go', 'grpc-python'].map(
+      (library): Row => [library, proof, 'rotates'],
+    ),
+    ['go', proof, 'fixed'],
+  ]),
+  ['proxied-java', 'account', 'rotates'],
+  ...['java', 'older-java', 'grpc-python'].map((library): Row => [library, 'certificate', 'fixed']),
+  ['grpc-go', 'certificate', 'rotates'],
 ];
 const ROUNDS = isLong ? 5 : 2;
 /** Longer than the test may take. */
@@ -59,7 +61,7 @@ beforeAll(async () => {
     kubernetes.entry('kubernetes'),
   ];
   writeFileSync(`${folder}/issuers.json`, JSON.stringify(issuers));
-vi.stubEnv('NODE_OPTIONS', clock.nodeOption);
+  vi.stubEnv('NODE_OPTIONS', clock.nodeOption);
   await servers.start('permissive', {
     tokenIssuersPath: `${folder}/issuers.json`,
     // For the remoting client of Go.
@@ -68,7 +70,7 @@ vi.stubEnv('NODE_OPTIONS', clock.nodeOption);
     'tls.server.authClient': true,
     'tls.server.trustCertPath': trustCertPath,
   });
-vi.unstubAllEnvs();
+  vi.unstubAllEnvs();
   const [cert, key] = ['pem', 'key'].map((kind) => readFileSync(`${folder}/server.${kind}`));
   const page = { issuer: corp.address, jwks_uri: `${corp.address}/keys` };
   const site = createServer({ cert, key }, ({ url }, response) => {
@@ -126,7 +128,11 @@ async function startDriver(language: (typeof LANGUAGES)[number], name: string, m
 }
 
 /** The result counts the sends, until one fails. */
-async function startSending(library: string, name: string, variables: Record<string, string>): Promise<() => { sent: number; failure: string | undefined }> {
+async function startSending(
+  library: string,
+  name: string,
+  variables: Record<string, string>,
+): Promise<() => { sent: number; failure: string | undefined }> {
   const language = LANGUAGES.find((one) => library === `grpc-${one}`);
   if (language === undefined) {
     const address = library === 'proxied-java' ? servers.remotingProxy : servers.nameServer;
@@ -134,7 +140,10 @@ async function startSending(library: string, name: string, variables: Record<str
     const programs = new ClientPrograms(address, folderOf(name), env);
     const sender = open.use(programs.repeat(library === 'go' ? 'go' : 'java', name));
     await sender.seen(/^sent 0$/m, SPARE_MS);
-    return () => ({ sent: sender.output.match(/^sent /gm)?.length ?? 0, failure: sender.exit && sender.tail() });
+    return () => ({
+      sent: sender.output.match(/^sent /gm)?.length ?? 0,
+      failure: sender.exit && sender.tail(),
+    });
   }
   const send = await startDriver(language, name, variables);
   await send();
@@ -148,17 +157,17 @@ async function startSending(library: string, name: string, variables: Record<str
 }
 
 async function startProducer([library, proof, use]: Row, lastMs: number) {
-const name = `${library}-${proof}`;
-const reconnects = proof === 'certificate' && use === 'rotates';
-const firstMs = clock.nowMs + (reconnects ? RECONNECT_BEFORE_MS + RECONNECT_MS : SPARE_MS);
-const variables = await addUser(name, proof, use === 'fixed' ? lastMs : firstMs);
-const state = await startSending(library, name, variables);
-if (reconnects) {
-writeProof(name, proof, lastMs);
-// The proxy asks for the next certificate by a timer, which ignores the wall clock.
-await sleep(RECONNECT_MS);
-}
-return { name, proof, state, rotatesToken: use === 'rotates' && !reconnects };
+  const name = `${library}-${proof}`;
+  const reconnects = proof === 'certificate' && use === 'rotates';
+  const firstMs = clock.nowMs + (reconnects ? RECONNECT_BEFORE_MS + RECONNECT_MS : SPARE_MS);
+  const variables = await addUser(name, proof, use === 'fixed' ? lastMs : firstMs);
+  const state = await startSending(library, name, variables);
+  if (reconnects) {
+    writeProof(name, proof, lastMs);
+    // The proxy asks for the next certificate by a timer, which ignores the wall clock.
+    await sleep(RECONNECT_MS);
+  }
+  return { name, proof, state, rotatesToken: use === 'rotates' && !reconnects };
 }
 
 test.runIf(isLong)('mqadmin signs in by certificate', async () => {
@@ -196,26 +205,28 @@ test.runIf(isLong).each(LANGUAGES)(
 
 // The last test, because the clock stays ahead.
 test('no send is refused while tokens and certificates are replaced, and all end with the last', async () => {
-const lastMs = clock.nowMs + ROUNDS * ROUND_MS + SPARE_MS;
-const producers: Awaited<ReturnType<typeof startProducer>>[] = [];
-for (const row of isLong ? ALL : IN_GATE) producers.push(await startProducer(row, lastMs));
-const states = () => producers.map(({ name, state }) => ({ name, ...state() }));
-const sendOn = async (): Promise<void> => {
-const wanted = states().map(({ sent }) => sent + SENDS_A_STEP);
-while (states().some(({ failure, sent }, at) => !failure && sent < (wanted[at] ?? 0))) await sleep(100);
-};
-for (let round = 0; round < ROUNDS; round++) {
-if (round === 1) corp.addKey();
-for (const { name, proof } of producers.filter((one) => one.rotatesToken)) {
-writeProof(name, proof, clock.nowMs + ROUND_MS + SPARE_MS);
-}
-await sendOn();
-clock.advance(ROUND_MS);
-await sendOn();
-}
-expect([...servers.refusals, ...states().filter(({ failure }) => failure)]).toEqual([]);
-clock.advance(SPARE_MS);
-await sendOn();
-console.table(states(), ['name', 'sent']);
-expect(states().filter(({ failure }) => !failure)).toEqual([]);
+  const lastMs = clock.nowMs + ROUNDS * ROUND_MS + SPARE_MS;
+  const producers: Awaited<ReturnType<typeof startProducer>>[] = [];
+  for (const row of isLong ? ALL : IN_GATE) producers.push(await startProducer(row, lastMs));
+  const states = () => producers.map(({ name, state }) => ({ name, ...state() }));
+  const sendOn = async (): Promise<void> => {
+    const wanted = states().map(({ sent }) => sent + SENDS_A_STEP);
+    while (states().some(({ failure, sent }, at) => !failure && sent < (wanted[at] ?? 0))) {
+      await sleep(100);
+    }
+  };
+  for (let round = 0; round < ROUNDS; round++) {
+    if (round === 1) corp.addKey();
+    for (const { name, proof } of producers.filter((one) => one.rotatesToken)) {
+      writeProof(name, proof, clock.nowMs + ROUND_MS + SPARE_MS);
+    }
+    await sendOn();
+    clock.advance(ROUND_MS);
+    await sendOn();
+  }
+  expect([...servers.refusals, ...states().filter(({ failure }) => failure)]).toEqual([]);
+  clock.advance(SPARE_MS);
+  await sendOn();
+  console.table(states(), ['name', 'sent']);
+  expect(states().filter(({ failure }) => !failure)).toEqual([]);
 });

@@ -1,16 +1,16 @@
 /** Rules and the wait after failures rely on the address of a client. */
 import { expect, test } from 'vitest';
 import { authProperties } from '../../manifest/role-files/security.ts';
-import { WAYS, World } from './world.ts';
+import { World } from './world.ts';
 
 const OF_OPERATOR = Object.entries(authProperties({ enabled: true, logOnly: false }))
   .filter(([name]) => name !== 'serverUserPath')
   .map((entry) => entry.join('='));
 
 test.each([
-  ['the settings of the operator', OF_OPERATOR, []],
-  ['all peers as proxyProtocolSenders', ['proxyProtocolSenders=0.0.0.0/0'], WAYS],
-])('a PROXY header counts only from a listed peer: %s', (_, settings, believing) =>
+  ['the settings of the operator', OF_OPERATOR, 'has no permission'],
+  ['all peers as proxyProtocolSenders', ['proxyProtocolSenders=0.0.0.0/0'], 'OK'],
+])('a PROXY header counts only from a listed peer: %s', (_, settings, expected) =>
   World.run([], settings, async (it) => {
     const user = await it.cluster.addUser('user', 'Allow Pub Topic:* 192.0.2.0/24');
     const runtime = it.cluster.simulation.host('elsewhere').boot();
@@ -20,8 +20,9 @@ test.each([
       connection.write(Buffer.from('PROXY TCP4 192.0.2.7 10.0.0.1 5000 10911\r\n'));
       return connection;
     };
-    for (const way of WAYS) {
-      const expected = believing.some((one) => one === way) ? 'OK' : 'has no permission';
+    // A slave puts its own header first, and the master reads no second one.
+    await expect(it.sendOnce('slave', user, runtime)).rejects.toThrow('closed');
+    for (const way of ['master', 'proxy', 'gRPC'] as const) {
       expect(await it.sendOnce(way, user, runtime), way).toContain(expected);
     }
   }),

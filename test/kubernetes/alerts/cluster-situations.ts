@@ -6,6 +6,7 @@ import { RemotingClient, signing } from '../../../remoting/mod.ts';
 import { DiskError } from '../../../runtime/mod.ts';
 import { pullHeader } from '../../fakes/broker-world.ts';
 import { plantBug } from '../../fakes/planted-bug.ts';
+import { ENCRYPTING, KEY_PATH, keyLine } from '../../stores/keys.ts';
 import type { Recording } from './recording.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
@@ -86,6 +87,20 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
       }
     });
     return cluster.recording;
+  },
+  GantryEncryptionKeyMissing: async () => {
+    const cluster = new SimulatedCluster([ENCRYPTING]);
+    const { broker, simulation } = cluster;
+    const restartWith = (key: number): Promise<void> => {
+      broker.kill();
+      simulation.mounted.set(KEY_PATH, () => keyLine(key));
+      broker.restart();
+      return cluster.pass(1);
+    };
+    await restartWith(1);
+    await cluster.ask('AUTH_CREATE_USER', { username: 'shop' }, Buffer.from('{"password":"a"}'));
+    await restartWith(2);
+    return pass(cluster, 8);
   },
   // The files with its credentials are missing.
   GantryBackupOverdue: async () =>

@@ -173,6 +173,14 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     firesAt: '22m',
     labels: { ...cluster, pod: broker.pod },
   },
+  GantryEncryptionKeyMissing: {
+    series: {
+      [series('gantry_encryption_key_missing', { ...broker, data: 'backups' })]: '0x9 1x60',
+    },
+    quietAt: '13m',
+    firesAt: '17m',
+    labels: { ...cluster, pod: broker.pod, data: 'backups' },
+  },
   GantryBackupOverdue: {
     series: {
       [series('gantry_backup_overdue_seconds', { ...broker, node_id: 'main-0' })]: '0+60x60',

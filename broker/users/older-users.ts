@@ -1,0 +1,32 @@
+/**
+ * A new group takes the users without versions that are the same in all groups that have answered:
+ * one that is missing anywhere may have been deleted. The initial user is always taken, or its initial
+ * password would be valid here.
+ *
+ * Nothing else copies a password without a version. So while one is withheld, its user is stored
+ * without passwords and stays undecided.
+ */
+import type { StoredUser, UserState } from '../../protocol/bodies/mod.ts';
+import type { Users } from './users.ts';
+import { isSameUser, merge } from './versions.ts';
+
+/** `offers` has a map for each group. Only the undecided users stay in them. */
+export function takeOlderUsers(users: Users, offers: readonly Map<string, UserState>[]): void {
+  const { passwords } = users;
+  for (const name of new Set(offers.flatMap((offer) => [...offer.keys()]))) {
+    const found = offers.flatMap((offer) => offer.get(name) ?? []);
+    const isWhole = !found.some(({ user }) => user && passwords.isUnreadable(user));
+    if (isWhole) for (const offer of offers) offer.delete(name);
+    else if (users.stored.has(name)) continue;
+    const newest = [...found, users.stateOf(name)].reduce((one, other) => merge(one, other));
+    const compared = ({ user }: UserState) => (isWhole ? user : withoutPasswords(user));
+    // A group that only lacks a recent change does not differ.
+    const same = found.filter((one) => isSameUser(compared(merge(one, newest)), compared(newest)));
+    if (same.length < offers.length && !users.findInitial(name)) continue;
+    users.set(name, isWhole ? newest : passwords.withholdAll(newest));
+  }
+}
+
+function withoutPasswords(user: StoredUser | undefined): StoredUser | undefined {
+  return user && { ...user, password: '', otherPassword: undefined };
+}

@@ -162,7 +162,7 @@ const steps: Record<string, (run: Run) => Promise<unknown>> = {
   },
 };
 
-test.each(seeds({ quick: 1, gate: 2, long: 200 }))(
+test.each(seeds({ quick: 1, gate: 3, long: 200 }))(
   'nothing plain is written, a replaced password ends, and the keys bring all users back: seed %i',
   (seed) => {
     const files = new Map<Host, string>();

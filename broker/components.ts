@@ -131,8 +131,18 @@ function createKeyUsers(base: Base, core: Core, { openBucket }: PartsOptions) {
   const userSharing = createUserSharing(base, core);
   const backups =
     openBucket && createBackups(base, { group, journal, users, userSharing }, openBucket);
-  const named = { runtime, metrics, store, schedule, users, role: group.role, journal, backups };
-  return { backups, userSharing, keyRotation: new KeyRotation({ ...named, userSharing }) };
+  const named = {
+    runtime,
+    metrics,
+    store,
+    schedule,
+    users,
+    role: group.role,
+    journal,
+    backups,
+    userSharing,
+  };
+  return { backups, userSharing, keyRotation: new KeyRotation(named) };
 }
 
 function createUserSharing({ runtime, config, store }: Base, core: Core): UserSharing {

@@ -3,7 +3,6 @@
  * passwords change. One group has two brokers, and two begin with users that have no versions.
  */
 import { expect, test } from 'vitest';
-import { keyIdOfObject } from '../broker/backup/catalog.ts';
 import type { Broker } from '../broker/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
 import { makeDurableFolder, replaceFile } from '../runtime/mod.ts';
@@ -14,7 +13,7 @@ import { ADMIN, CLOSED, ClosedCluster, NAME_SERVER, SERVERS } from './fakes/clos
 import { metricsPageOf } from './fakes/metrics-page.ts';
 import { BACKED_UP } from './s3/backup-world.ts';
 import { MemoryBucket } from './s3/memory-bucket.ts';
-import { ENCRYPTING, filesWith, KEY_PATH, keyLine } from './stores/keys.ts';
+import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from './stores/keys.ts';
 
 const STEPS = 8;
 const OLDER_USERS = ['admin', 'changed', 'unchanged'];
@@ -184,7 +183,7 @@ test.each(seeds({ quick: 1, gate: 3, long: 200 }))(
           ...run.hosts.flatMap((host) =>
             filesWith(older.includes(host) ? 'newer-secret' : '-secret-', host),
           ),
-          ...objects.filter((key) => keyIdOfObject(key) === 'none'),
+          ...objects.filter((path) => !KEYS.some((key) => path.includes(idOf(key)))),
           ...run.withoutFile.filter((host) => !run.showsMissingKey(host)).map((host) => host.name),
         ];
         expect(wrong, done.join(', ')).toEqual([]);

@@ -23,7 +23,7 @@ type Row = readonly [library: string, proof: Proof, use: 'rotates' | 'fixed'];
 
 const IN_GATE: readonly Row[] = [
   ['java', 'account', 'rotates'],
-  ['grpc-java', 'oidc', 'rotates'],
+  ['grpc-node', 'oidc', 'rotates'],
   ['grpc-go', 'account', 'rotates'],
   ['grpc-go', 'certificate', 'fixed'],
   ['go', 'oidc', 'fixed'],
@@ -170,7 +170,7 @@ async function startProducer([library, proof, use]: Row, lastMs: number) {
   return { name, proof, state, rotatesToken: use === 'rotates' && !reconnects };
 }
 
-test.runIf(isLong)('mqadmin signs in by certificate', async () => {
+test('mqadmin signs in by certificate', async () => {
   const env = await addUser('tool', 'certificate', Date.now() + 3_600_000);
   writeFileSync(`${folderOf('tool')}/client/conf/tools.yml`, 'accessKey: tool\nsecretKey: none\n');
   const words = `sendMessage -t tool -p hello -n ${servers.nameServer}`.split(' ');
@@ -193,7 +193,7 @@ test('gantry admin creates a user without a password, and signs in as that user'
   expect(list).toMatch(/^ada .* {2}corp:ada; CN=ada$/m);
 });
 
-test.runIf(isLong).each(LANGUAGES)(
+test.each(LANGUAGES.filter((one) => isLong || one === 'go'))(
   'a signature of the gRPC client for %s counts in the first time zone',
   async (language) => {
     const name = `zone-${language}`;

@@ -1,14 +1,9 @@
 /** Rules and the wait after failures rely on the address of a client. */
 import { expect, test } from 'vitest';
-import { authProperties } from '../../manifest/role-files/security.ts';
 import { World } from './world.ts';
 
-const OF_OPERATOR = Object.entries(authProperties({ enabled: true, logOnly: false }))
-  .filter(([name]) => name !== 'serverUserPath')
-  .map((entry) => entry.join('='));
-
 test.each([
-  ['the settings of the operator', OF_OPERATOR, 'has no permission'],
+  ['no proxyProtocolSenders, as with the operator', [], 'has no permission'],
   ['all peers as proxyProtocolSenders', ['proxyProtocolSenders=0.0.0.0/0'], 'OK'],
 ])('a PROXY header counts only from a listed peer: %s', (_, settings, expected) =>
   World.run([], settings, async (it) => {

@@ -39,7 +39,7 @@ check: ## the gate: everything a change must pass (needs root)
 
 test-long: $(STAMP) install-s3 install-clients install-gitops ## all long forms, with a new seed in each run (hours; SEED=n)
 	@test/grpc-clients/install rust
-	@GANTRY_FORM=long tools/promtool >/dev/null
+	@tools/promtool source >/dev/null
 	@tools/prometheus >/dev/null
 	@test/browser/install
 	@test/logins/install >/dev/null

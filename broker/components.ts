@@ -183,6 +183,7 @@ function createTenantUse(base: Base, core: Core, transactions: Transactions) {
     delays,
     config,
     timers: core.timers,
+    disk: core.tables.diskShares,
     halves: transactions.halves,
   });
   const shown = { accounts, connections, sharing, tableLimits, users };
@@ -252,6 +253,7 @@ function createDelivery(base: Base, core: Core) {
       groups,
       offsets,
       offsetLimit: core.tables.offsetLimit,
+      diskShares: core.tables.diskShares,
       retryOwners: core.tables.retryOwners,
       quotas: core.tables.receiveQuotas,
       heldMemory,
@@ -290,6 +292,7 @@ function createTransactions(base: Base, core: Core): Transactions {
     answer,
     metrics,
     memoryBytes: runtime.disk.memoryBytes,
+    diskShares: core.tables.diskShares,
     requireShare: core.tables.requireShare,
     noteRefusal,
     host: storeHostOf(config),

@@ -33,10 +33,11 @@ import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
 import { dropTopic } from './deletions.ts';
 import { GroupPort, holdGroupAddress } from './failover/group-port.ts';
+import { whileJournalRoom } from './journaled-requests.ts';
 import { startServices } from './lifecycle.ts';
 import { fastLiteAck, fastLitePop } from './lite/fast-requests.ts';
 import { fastPull } from './pulling/fast-pull.ts';
-import { pullNames } from './pulling/pull-request.ts';
+import { type PullName, pullNames } from './pulling/pull-request.ts';
 import { withRedirects } from './redirects.ts';
 import { Registration } from './registration/registration.ts';
 import type { OpenPort } from './replication/elections.ts';
@@ -270,25 +271,19 @@ async function listen(
   const { role } = parts.group;
   const { transactions, pop } = parts.delivery;
   const { bindAddress: host, listenPort: port } = config;
+  const { owners } = sending.producers;
   const lite = { lite: parts.light.lite, onDone: timeLiteRequests(metrics) };
+  const pullOf = (name: PullName) => whileJournalRoom(parts.tables, fastPull(pulling, name));
   const fast = new Map<number, FastHandler>([
-    [brokerRequests.POP_LITE_MESSAGE.code, fastLitePop(lite)],
+    [brokerRequests.POP_LITE_MESSAGE.code, whileJournalRoom(parts.tables, fastLitePop(lite))],
     [brokerRequests.ACK_MESSAGE.code, fastLiteAck(lite)],
     [brokerRequests.SEND_MESSAGE_V2.code, fastSend(sending)],
     [brokerRequests.SEND_BATCH_MESSAGE.code, fastBatch(sending)],
     [
       brokerRequests.END_TRANSACTION.code,
-      fastEnd({
-        clock,
-        config,
-        store,
-        role,
-        transactions,
-        metrics,
-        owners: sending.producers.owners,
-      }),
+      fastEnd({ clock, config, store, role, transactions, metrics, owners }),
     ],
-    ...pullNames.map((name) => [brokerRequests[name].code, fastPull(pulling, name)] as const),
+    ...pullNames.map((name) => [brokerRequests[name].code, pullOf(name)] as const),
   ]);
   const served = withRedirects(parts, handlers, () => !server.isHalfFull);
   const server: RemotingServer = await RemotingServer.listen(

@@ -23,6 +23,7 @@ import { clientHandlers } from './clients/client-handlers.ts';
 import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
 import { withSafeAnswers } from './journal/changing-requests.ts';
+import { withJournalRoom } from './journaled-requests.ts';
 import { withLightQueues } from './light-queues.ts';
 import { LiteLags } from './lite/lite-lag.ts';
 import { offsetHandlers } from './offsets/offset-handlers.ts';
@@ -82,7 +83,7 @@ export function handlersOf(
     { store, sendQuotas, receiveQuotas },
     withMissingHeartbeats(
       parts.pulling.subscriptionRefresh,
-      withLightQueues(parts.light, parts.otherBrokers, ordinary),
+      withJournalRoom(parts.tables, withLightQueues(parts.light, parts.otherBrokers, ordinary)),
     ),
   );
   const handlers = { ...single, ...listDeletionHandlers({ clock, config: parts.config }, single) };

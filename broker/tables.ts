@@ -13,6 +13,7 @@ import { DelayProgress } from './delays/delay-progress.ts';
 import { DelayTopic } from './delays/delay-topic.ts';
 import { KeyFile } from './keys/key-file.ts';
 import { Accounts } from './limits/accounts.ts';
+import { DiskShares } from './limits/disk-shares.ts';
 import { TenantRates } from './limits/rates.ts';
 import { SendLimits } from './limits/send-limits.ts';
 import { shareLimit } from './limits/shared-tables.ts';
@@ -81,13 +82,15 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   if (!metadata.hasAllTopics) restoreTopics(topics, store, log);
   const accounts = new Accounts({ config, users, noteRefusal });
   offsetLimit.requireShare = shareLimit(clock, accounts, noteRefusal);
-  const sendLimits = new SendLimits({ clock, config, accounts, store });
+  const diskShares = new DiskShares({ config, accounts, store });
+  const sendLimits = new SendLimits({ clock, disk: diskShares, config, accounts, store });
   const receiveRates = new TenantRates(clock, accounts, 'receive');
   return {
     ...saved,
     accounts,
     requireShare: offsetLimit.requireShare,
     sendLimits,
+    diskShares,
     tableLimits: new TableLimits({ config, accounts, topics, groups, locks }),
     connections: new ConnectionQuota(clock, noteRefusal),
     locks,

@@ -23,6 +23,7 @@ import type { ConsumeQueue } from './queues/consume-queue.ts';
 import type { StoredTopic } from './queues/stored-topic.ts';
 import { ColdReader } from './reading/cold-reader.ts';
 import { KeySearch } from './reading/key-search.ts';
+import { LogWalk } from './reading/log-walk.ts';
 import { PropertyReader } from './reading/property-reader.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
 import { SpanReader } from './reading/span-reader.ts';
@@ -48,6 +49,7 @@ export class StoredMessages {
   readonly light: Omit<LightQueues, 'close' | 'feed' | 'files' | 'start'>;
   /** Loads what `read` needs in the background. */
   readonly coldReader: ColdReader;
+  readonly logWalk: LogWalk;
   readonly compactedTransfer: CompactedTransfer;
   readonly expiry: StoreParts['expiry'];
   protected readonly parts: StoreParts;
@@ -74,6 +76,7 @@ export class StoredMessages {
     this.#spans = new SpanReader(log, parts.repair.log);
     this.expiry = parts.expiry;
     this.coldReader = new ColdReader(parts);
+    this.logWalk = new LogWalk(parts);
     this.compactedTransfer = new CompactedTransfer(parts);
     this.topicRetentions = new TopicRetentions({
       ...parts,
@@ -119,10 +122,9 @@ export class StoredMessages {
     return this.parts.compaction;
   }
 
-  /** The size of a compacted queue's own files, and the offset up to which they have its messages. */
-  compactedPartOf(queue: ConsumeQueue): { readonly bytes: number; readonly end: number } {
-    const compacted = compactedOf(queue);
-    return { bytes: compacted?.bytes ?? 0, end: compacted?.state.copiedEnd ?? 0 };
+  /** The size of a compacted queue's own files. */
+  compactedBytesOf(queue: ConsumeQueue): number {
+    return compactedOf(queue)?.bytes ?? 0;
   }
 
   get topicNames(): ReadonlySet<string> {
@@ -234,11 +236,6 @@ export class StoredMessages {
   findRecord(offset: number, memory?: Buffer): Buffer | undefined {
     const record = this.parts.repair.log.findRecord(offset, memory);
     return record === undefined || isPadding(record) ? undefined : record;
-  }
-
-  /** As of the last check. */
-  get diskUse(): Readonly<Record<'checkedEnd' | 'logDiskBytes' | 'ratio', number>> {
-    return this.parts.guard;
   }
 
   /** Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic. */

@@ -160,7 +160,7 @@ test('the tenant that fills the disk is refused before any message is removed, a
         answer = await cluster.call(loud, sendOf('loud', 30_000));
         await cluster.sleep(100);
       }
-      expect(answer.remark).toContain('the disk is nearly full, and tenant loud has');
+      expect(answer.remark).toContain('Cannot store more: tenant loud has');
       expect((await cluster.call(quiet, sendOf('quiet', 30_000))).code).toBe(0);
       const { store } = cluster.brokers.get(cluster.masterHost) as Broker;
       expect([store.minOffset, store.writtenEnd > 7e6]).toEqual([0, true]);

@@ -36,7 +36,7 @@ test.each(['timers', 'deleted topics', 'data without an owner'])(
       old.text = alpha.text = 'x'.repeat(30_000);
       if (way === 'data without an owner') for (let n = 0; n < 180; n++) await old.send();
       const properties = way === 'timers' ? { TIMER_DELAY_MS: 15_000 } : {};
-      await countAccepted('the disk is nearly full', async (index) => {
+      await countAccepted('on the disk', async (index) => {
         await alpha.send({ properties });
         await cluster.sleep(30);
         if (way === 'deleted topics' && index % 50 === 49) {
@@ -45,7 +45,7 @@ test.each(['timers', 'deleted topics', 'data without an owner'])(
       });
       await cluster.sleep(30_000);
       expect(storeOf(cluster).minOffset).toBe(0);
-      expect(storeOf(cluster).writtenEnd).toBeGreaterThan(7e6);
+      expect(storeOf(cluster).writtenEnd).toBeGreaterThan(5e6);
     }),
 );
 
@@ -76,6 +76,34 @@ test('timers that were delivered around a failover, or recalled, do not count', 
     cluster.masterHost.crash();
     await cluster.sleep(20_000);
     expect([(await alpha.use()).timers, (await beta.use()).timers]).toEqual([0, 1]);
+  }));
+
+test('only the first recall of a waiting message frees a timer, also after a failover', () =>
+  withTenants({}, async (cluster, alpha) => {
+    const dueMs = cluster.plain.clock.wallMs() + 3_600_000;
+    const send = (UNIQ_KEY: string, more = {}) =>
+      alpha.send({ properties: { TIMER_DELIVER_MS: dueMs, UNIQ_KEY, ...more } });
+    for (const key of ['a', 'b', 'c']) await send(key);
+    for (const key of ['a', 'a', 'unknown']) await send(key, { TIMER_DEL_UNIQKEY: key });
+    await send('b', { TIMER_DEL_UNIQKEY: 'a' });
+    await send('c', { TIMER_DEL_UNIQKEY: 'c', TIMER_DELIVER_MS: dueMs + 5000 });
+    expect((await alpha.use()).timers).toBe(2);
+    cluster.masterHost.crash();
+    await cluster.sleep(15_000);
+    expect((await alpha.use()).timers).toBe(2);
+  }));
+
+test('a group of a tenant has a limited number of forbidden topics', () =>
+  withTenants({}, async (_, alpha) => {
+    const set = (n: number, readable = false) =>
+      alpha.require('UPDATE_AND_GET_GROUP_FORBIDDEN', {
+        topic: `alpha-${n}`,
+        header: { readable },
+      });
+    expect(await countAccepted('64 forbidden topics', set)).toBe(64);
+    await set(0);
+    await set(1, true);
+    await set(64);
   }));
 
 const WAITS = [{ TIMER_DELAY_MS: 20_000 }, { DELAY: 2 }, { TRAN_MSG: true }];

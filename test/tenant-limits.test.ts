@@ -165,7 +165,7 @@ test('a tenant around existing topics has their use, also after a failover and a
     });
   }));
 
-test('deleting makes room, and a group counts until its dead letters are gone', () =>
+test('deleting frees names but no bytes, and a group counts until its dead letters are gone', () =>
   ClosedCluster.run({}, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create({
       topics: 1,
@@ -180,13 +180,18 @@ test('deleting makes room, and a group counts until its dead letters are gone', 
     await alpha.setTopic('%DLQ%alpha-main-group');
     await alpha.require('DELETE_TOPIC_IN_BROKER');
     await alpha.require('DELETE_SUBSCRIPTIONGROUP');
-    expect(await alpha.use()).toMatchObject({ topics: 0, queues: 0, groups: 1, storedBytes: 0 });
+    expect(await alpha.use()).toMatchObject({
+      topics: 0,
+      queues: 0,
+      groups: 1,
+      storedBytes: bytesInLog(cluster, alpha.text),
+    });
     await alpha.require('DELETE_TOPIC_IN_BROKER', { topic: '%DLQ%alpha-main-group' });
     await alpha.require('HEART_BEAT', { group: 'alpha-new' });
     const topicConfigList = ['alpha-1', 'alpha-2'].map((topicName) => ({ topicName }));
     const list = alpha.require('UPDATE_AND_CREATE_TOPIC_LIST', { body: { topicConfigList } });
     await expect(list).rejects.toThrow('This needs 2 more');
-    await alpha.send();
+    await alpha.setTopic('alpha-new');
   }));
 
 test('messages that have left the log do not count, unless their topic is compacted', () =>
@@ -195,7 +200,9 @@ test('messages that have left the log do not count, unless their topic is compac
     const beta = await new LimitedTenant(cluster, 'beta').create();
     await beta.setTopic('beta-main', 1, { attributes: { '+cleanup.policy': 'COMPACTION' } });
     await beta.send();
-    const kept = (await beta.use()).storedBytes;
+    await cluster.sleep(2000);
+    const kept = (await beta.use()).storedBytes - bytesInLog(cluster, beta.text);
+    expect(kept).toBeGreaterThan(1000);
     alpha.text = 'y'.repeat(26_000);
     for (let count = 0; count < 25; count++) await alpha.send();
     expect((await alpha.use()).storedBytes).toBeGreaterThan(650_000);

@@ -30,6 +30,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       tenants: ['metadata', 'config.ts'],
       users: ['keys', 'metadata', 'config.ts', 'metrics.ts', 'storing', 'tenants'],
       limits: [
+        'storing',
         'metadata',
         'config.ts',
         'metrics.ts',
@@ -72,6 +73,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'timers',
       ],
       transactions: [
+        'limits',
         'metadata',
         'journal',
         'options',
@@ -97,6 +99,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'static-topics',
       ],
       pop: [
+        'limits',
         'journal',
         'users',
         'metadata',

@@ -118,7 +118,7 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
 
     UPDATE_AND_GET_GROUP_FORBIDDEN: async ({ header: { group, topic, readable } }) => {
       if (readable !== undefined) {
-        if (!readable) groups.requireOfTenants([{ groupName: group, retryQueueNums: 0 }]);
+        if (!readable) groups.requireForbiddable(group, topic);
         groups.setReadable(group, topic, readable);
         await metadata.saved();
       }

@@ -32,8 +32,9 @@ export class SubscriptionGroups {
   /** Whether there are changes that `subscriptionGroup.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<SubscriptionGroupConfig>;
-  /** Ports to `limits/`. The first throws a `Failure`. */
+  /** Ports to `limits/`. The first two throw a `Failure`. */
   requireOfTenants: (wanted: readonly WantedGroup[]) => void = () => undefined;
+  requireForbiddable: (group: string, topic: string) => void = () => undefined;
   onChange: (group: string) => void = () => undefined;
 
   /** `mayCreate` returns whether a group may be created by its first use. */

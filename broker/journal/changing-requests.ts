@@ -51,6 +51,8 @@ const changes: { readonly [N in keyof BrokerHandlers]: Kind } = {
   UPDATE_CONSUMER_OFFSET: 'commit',
 };
 
+export const CHANGING_REQUESTS = Object.keys(changes) as (keyof BrokerHandlers)[];
+
 interface SafeAnswerParts extends Pick<JournalParts, 'clock' | 'metadata' | 'store'> {
   readonly journal: MetadataJournal;
   readonly admission: Admission;

@@ -25,6 +25,8 @@ export interface LogTable {
   onSafe?(safeEnd: number): number;
   /** The log offset of the oldest record that it needs, on replicas too; or infinite. */
   neededFrom?(): number;
+  /** See `RetentionHold`. */
+  readonly isOpenEnded?: boolean;
   /** The log has lost its records from `logOffset` on. */
   onLost?(logOffset: number): void;
 }
@@ -72,7 +74,8 @@ export class LogTables {
     const answers = new Answers(this.#parts, table);
     this.#answers.unshift(answers);
     const neededFrom = table.neededFrom?.bind(table);
-    if (neededFrom !== undefined) this.#parts.store.keepFor({ name, neededFrom });
+    const { isOpenEnded } = table;
+    if (neededFrom !== undefined) this.#parts.store.keepFor({ name, neededFrom, isOpenEnded });
     return answers;
   }
 

@@ -1,6 +1,13 @@
 /** What each tenant uses and may use, as this broker knows it (ADR 62). Nothing here is stored. */
 import { TENANT_LIMIT_NAMES, type TenantLimit } from '../../protocol/bodies/mod.ts';
-import { Failure, type FailureName } from '../../protocol/mod.ts';
+import {
+  Failure,
+  type FailureName,
+  isDerivedTopic,
+  PROPERTY,
+  type PropertyLookup,
+  rememberingLast,
+} from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import type { Users } from '../users/users.ts';
 
@@ -33,8 +40,11 @@ export class Use {
   elsewhere = 0;
   /** Only for bytes: what the delivery of waiting messages will add on this broker. */
   reserved = 0;
-  /** Only for bytes: those sent to topics without an owner, by the number of the log's file. */
-  inLogFiles: Map<number, number> | undefined = undefined;
+  /** Only for bytes: the part of `counted` that counts as free room, and the bytes in journals. */
+  expired = 0;
+  journaled = 0;
+  /** Only for bytes: that of the tenant. */
+  weight = 1;
   /** Only for a rate: this broker's part of it, and what is left of that. See `rates.ts`. */
   share = Infinity;
   credit = Infinity;
@@ -53,6 +63,8 @@ export class Use {
 
 export type Account = Readonly<Record<TenantLimit, Use>>;
 
+export type Prefixes = readonly (readonly [tenant: string, prefixes: readonly string[]])[];
+
 export interface AccountParts {
   readonly config: { readonly authenticationEnabled: boolean };
   readonly users: Pick<Users, 'stored' | 'tenants'>;
@@ -64,8 +76,10 @@ export class Accounts {
   readonly #all = new Map<string, Account>();
   #byTopic = new WeakMap<object, Account | false>();
   #changes = 0;
-  #weights = 0;
-  #prefixes = '[]';
+  /** Of all tenants, as of the last use of `all`. */
+  weights = 0;
+  prefixes: Prefixes = [];
+  #findLastOwner = rememberingLast((name: string) => this.findOwner(name));
   #ownership = 0;
   #lastRefusal: Failure | undefined;
   /** Like `Use.reserved`, for all topics. */
@@ -104,6 +118,19 @@ export class Accounts {
     return account || undefined;
   }
 
+  /** The tenant for which a delayed, timed or half message counts. */
+  findOfWaiting(properties: PropertyLookup): Account | undefined {
+    if (this.all.size === 0) return undefined;
+    const topic = properties.get(PROPERTY.REAL_TOPIC) ?? '';
+    return this.#findLastOwner(topic) ?? this.findSender(topic, properties);
+  }
+
+  /** Of a message in a topic without an owner. A retry has the properties of another message. */
+  findSender(topic: string, properties: PropertyLookup): Account | undefined {
+    const tenant = properties.get(PROPERTY.SENDER_TENANT);
+    return tenant === undefined || isDerivedTopic(topic) ? undefined : this.all.get(tenant);
+  }
+
   findOfUser(name: string): Account | undefined {
     const tenant = this.all.size === 0 ? undefined : this.#parts.users.stored.get(name)?.tenant;
     return tenant === undefined ? undefined : this.all.get(tenant);
@@ -117,11 +144,6 @@ export class Accounts {
     return (
       tenant === tenants.findOwner(topic) || tenant.received.some((one) => one.topic === topic)
     );
-  }
-
-  /** The weight of a tenant, as a part of all weights. */
-  partOf(tenant: string): number {
-    return (this.#parts.users.tenants.all.get(tenant)?.weight ?? 0) / this.#weights;
   }
 
   noteRefusal({ limit, max, tenant }: Pick<Use, 'limit' | 'max' | 'tenant'>, used: number): void {
@@ -140,20 +162,22 @@ export class Accounts {
   #followTenants(): void {
     const { all, changes } = this.#parts.users.tenants;
     this.#changes = changes;
-    this.#weights = [...all.values()].reduce((sum, { weight }) => sum + weight, 0);
+    this.weights = [...all.values()].reduce((sum, { weight }) => sum + weight, 0);
     if (!this.#parts.config.authenticationEnabled) return;
     for (const name of this.#all.keys()) if (!all.has(name)) this.#all.delete(name);
-    for (const [name, { limits }] of all) {
+    for (const [name, { limits, weight }] of all) {
       const account = this.#all.get(name) ?? newAccount(name);
       this.#all.set(name, account);
+      account.storedBytes.weight = weight;
       for (const use of Object.values(account)) {
         const max = limits.get(use.limit) ?? Infinity;
         if (max !== use.max) use.max = use.share = use.credit = max;
       }
     }
-    const prefixes = JSON.stringify(Array.from(all, ([name, one]) => [name, one.prefixes]));
-    if (prefixes === this.#prefixes) return;
-    this.#prefixes = prefixes;
+    const prefixes = Array.from(all, ([name, one]) => [name, one.prefixes] as const);
+    if (JSON.stringify(prefixes) === JSON.stringify(this.prefixes)) return;
+    this.prefixes = prefixes;
+    this.#findLastOwner = rememberingLast((name) => this.findOwner(name));
     this.#ownership++;
     this.#byTopic = new WeakMap();
   }

@@ -1,14 +1,16 @@
 /**
  * Counts what tenants have in the store, again and again, on masters and slaves. So no way to add or
- * remove a message has to report it, and no count needs a file.
+ * remove a message has to report it.
  */
 import type { TenantLimit } from '../../protocol/bodies/mod.ts';
 import { continueSoon, DiskError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import { type ConsumeQueue, StoreError } from '../../store/mod.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Account } from './accounts.ts';
-import { type DiskShareParts, isDiskTight } from './disk-shares.ts';
-import { type Counting, QueueCounter } from './queue-counter.ts';
+import { type Counting, ITEMS_A_TURN } from './counting.ts';
+import type { DiskShares } from './disk-shares.ts';
+import { LogBytes, type LogBytesParts } from './log-bytes.ts';
+import { journalKeyOf } from './payers.ts';
 import {
   WAITING_TOPICS,
   type Waiting,
@@ -16,14 +18,13 @@ import {
   type WaitingParts,
 } from './waiting-messages.ts';
 
-const ITEMS_A_TURN = 256;
-/** The pause after a count. An item takes about a microsecond. */
-const PAUSE = { minMs: 1000, msPerItem: 0.01 };
+/** The pause after a count. That of bytes reads only what is new, so a longer one saves little. */
+const PAUSE = { minMs: 1000, msPerItem: 0.01, ofBytesMsMax: 2000 };
 
 export interface CountParts extends WaitingParts {
-  readonly runtime: Pick<Runtime, 'clock' | 'internalErrors'>;
-  readonly config: WaitingParts['config'] &
-    DiskShareParts['config'] & { readonly mappedFileSizeCommitLog: number };
+  readonly runtime: Pick<Runtime, 'clock' | 'disk' | 'internalErrors'>;
+  readonly config: WaitingParts['config'] & LogBytesParts['config'];
+  readonly disk: DiskShares;
   readonly topics: Topics;
 }
 
@@ -32,7 +33,7 @@ type Row = readonly [TenantLimit, (totals: Totals) => Counting];
 
 export class StoreCounts {
   readonly #parts: CountParts;
-  readonly #bytes: QueueCounter;
+  readonly #bytes: LogBytes;
   readonly #waiting: WaitingMessages;
   /** The topics whose queues on disk were opened. */
   readonly #opened = new WeakSet<object>();
@@ -46,7 +47,7 @@ export class StoreCounts {
 
   constructor(parts: CountParts) {
     this.#parts = parts;
-    this.#bytes = new QueueCounter(parts);
+    this.#bytes = new LogBytes(parts);
     this.#waiting = new WaitingMessages(parts);
   }
 
@@ -79,7 +80,9 @@ export class StoreCounts {
       if (!isExpected) internalErrors.contain('count the use of tenants', error);
     }
     const again = (): void => this.#run(row, this.#count(row), 0);
-    this.#timers.set(row, clock.after(Math.max(PAUSE.minMs, items * PAUSE.msPerItem), again));
+    const pauseMs = Math.max(PAUSE.minMs, items * PAUSE.msPerItem);
+    const maxMs = row[0] === 'storedBytes' ? PAUSE.ofBytesMsMax : Infinity;
+    this.#timers.set(row, clock.after(Math.min(pauseMs, maxMs), again));
   }
 
   *#count([limit, count]: Row): Counting {
@@ -95,36 +98,30 @@ export class StoreCounts {
   }
 
   *#countBytes(totals: Totals): Counting {
-    const { accounts, store } = this.#parts;
-    this.#countUnowned(totals);
+    const { accounts, disk } = this.#parts;
+    const expiredEnd = disk.measure();
     const reserve = yield* this.#countReserved();
-    // Reading all their records is too much work for a metric alone.
-    const isLimited =
-      isDiskTight(this.#parts) ||
-      [...accounts.all.values()].some((one) => one.storedBytes.max < Infinity);
-    for (const name of store.topicNames) {
-      const isCounted = WAITING_TOPICS.includes(name) ? isLimited : accounts.findOwner(name);
-      for (const queue of isCounted ? yield* this.#queuesOf(name) : []) {
-        if (queue.isRemoved) continue;
-        const { bytes, end } = store.compactedPartOf(queue);
-        if (bytes > 0) this.#add(totals, name, bytes);
-        yield* this.#bytes.count(queue, Math.max(end, queue.minOffset, queue.servedFrom), totals);
-        // Finding the start of such a queue reads the log.
-        yield queue.topic.cleanup === undefined ? 1 : ITEMS_A_TURN / 4;
-      }
-      yield 1;
+    const isWhole = yield* this.#bytes.follow();
+    const all = yield* this.#bytes.sumBefore(Infinity);
+    for (const [tenant, account] of accounts.all) totals.set(account, all.get(tenant) ?? 0);
+    yield* this.#countCompacted(totals);
+    const expired = yield* this.#bytes.sumBefore(expiredEnd);
+    for (const [tenant, { storedBytes }] of accounts.all) {
+      const key = journalKeyOf(tenant);
+      storedBytes.expired = expired.get(tenant) ?? 0;
+      storedBytes.journaled = (all.get(key) ?? 0) - (expired.get(key) ?? 0);
     }
     reserve();
+    disk.checkJournals(isWhole);
   }
 
-  #countUnowned(totals: Totals): void {
-    const { accounts, config, store } = this.#parts;
-    for (const account of accounts.all.values()) {
-      const files = account.storedBytes.inLogFiles;
-      for (const [file, bytes] of files ?? []) {
-        if ((file + 1) * config.mappedFileSizeCommitLog <= store.minOffset) files?.delete(file);
-        else totals.set(account, (totals.get(account) ?? 0) + bytes);
+  *#countCompacted(totals: Totals): Counting {
+    const { store } = this.#parts;
+    for (const name of store.compaction.isUsed ? store.topicNames : []) {
+      for (const queue of store.compaction.has(name) ? yield* this.#queuesOf(name) : []) {
+        yield this.#add(totals, name, store.compactedBytesOf(queue));
       }
+      yield 1;
     }
   }
 

@@ -16,12 +16,10 @@ import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Accounts, Use } from './accounts.ts';
-import { type DiskShareParts, isAboveDiskShare, refuseForDisk } from './disk-shares.ts';
+import { type DiskShares, RETRIES_FACTOR } from './disk-shares.ts';
 import { TenantRates } from './rates.ts';
-import { copiesToCome } from './waiting-messages.ts';
+import { copiesToCome, copyBytesOf, rollsToCome, type WaitingParts } from './waiting-messages.ts';
 
-/** Retries and dead letters may go above a limit, so that consumers can finish their messages. */
-const RETRIES_FACTOR = 2;
 /** Users of other tenants leave the rest of a limit to its owner. */
 const GRANTEES_FACTOR = 3 / 4;
 /** What a record has at least besides its body. */
@@ -32,12 +30,10 @@ type Named = { readonly name: string } | undefined;
 
 export interface SendLimitParts {
   readonly clock: Clock;
-  readonly config: DiskShareParts['config'] & {
-    readonly enableLmq: boolean;
-    readonly mappedFileSizeCommitLog: number;
-  };
+  readonly config: WaitingParts['config'];
+  readonly disk: DiskShares;
   readonly accounts: Accounts;
-  readonly store: DiskShareParts['store'] & Pick<MessageStore, 'light'>;
+  readonly store: Pick<MessageStore, 'light'>;
 }
 
 export class SendLimits {
@@ -51,17 +47,28 @@ export class SendLimits {
     this.#rates = new TenantRates(parts.clock, parts.accounts, 'send');
   }
 
+  /** The tenant that a message must name as its sender, because its topic has no owner. */
+  findSender(topic: Named, userName: string): string | undefined {
+    if (topic !== undefined && this.#accounts.findOfTopic(topic) !== undefined) return undefined;
+    return this.#accounts.findOfUser(userName)?.storedBytes.tenant;
+  }
+
+  /** For the fast paths, which name no sender. */
   hasCredit(topic: Named, userName: string): boolean {
+    if (this.#accounts.all.size === 0) return true;
+    if (this.findSender(topic, userName) !== undefined) return false;
     const bytes = this.#findBytes(topic, userName);
     if (bytes !== undefined && this.#isFull(bytes, topic, userName)) return false;
-    if (bytes !== undefined && this.#fillsDisk(bytes, topic)) return false;
+    if (bytes !== undefined && this.#fillsDisk(bytes, topic, userName)) return false;
     return this.#rates.hasCredit(topic, userName);
   }
 
   requireCredit(topic: Named, userName: string): void {
     const bytes = this.#findBytes(topic, userName);
     if (bytes !== undefined && this.#isFull(bytes, topic, userName)) this.#refuse(bytes, userName);
-    if (bytes !== undefined && this.#fillsDisk(bytes, topic)) refuseForDisk(this.#parts, bytes);
+    if (bytes !== undefined && this.#fillsDisk(bytes, topic, userName)) {
+      this.#parts.disk.refuse(bytes, this.#factorOf(bytes, topic, userName));
+    }
     this.#rates.requireCredit(topic, userName);
   }
 
@@ -72,20 +79,17 @@ export class SendLimits {
 
   countStored(topic: Named, userName: string, messages: number, bytes: number): void {
     const use = this.#findBytes(topic, userName);
-    if (use === undefined) return;
-    const size = bytes + messages * RECORD_BYTES;
-    use.added += size;
-    if (topic === undefined || this.#accounts.findOfTopic(topic) !== undefined) return;
-    const { config, store } = this.#parts;
-    const file = Math.floor(store.appendedEnd / config.mappedFileSizeCommitLog);
-    use.inLogFiles ??= new Map();
-    use.inLogFiles.set(file, (use.inLogFiles.get(file) ?? 0) + size);
+    if (use !== undefined) use.added += bytes + messages * RECORD_BYTES;
   }
 
   /** Keeps room for the delivery of a stored message, which cannot be refused. */
   reserve(topic: Topic, storedIn: Topic, properties: PropertyLookup, bytes: number): void {
     if (this.#accounts.all.size === 0) return;
-    const size = (bytes + RECORD_BYTES) * copiesToCome(storedIn.name, properties);
+    const { clock, config } = this.#parts;
+    const copies = copiesToCome(storedIn.name, properties);
+    if (copies === 0) return;
+    const rolls = rollsToCome(config, properties, clock.wallMs());
+    const size = copyBytesOf(bytes + RECORD_BYTES, properties) * (copies + rolls);
     const owner = this.#accounts.findOfTopic(topic);
     this.#accounts.reservedBytes += size;
     if (owner !== undefined) owner.storedBytes.reserved += size;
@@ -171,16 +175,18 @@ export class SendLimits {
   #isFull(use: Use, topic: Named, userName: string): boolean {
     const { max } = use;
     const total = use.total + use.reserved;
-    if (total < max * GRANTEES_FACTOR) return false;
-    if (this.#isGrantee(use, userName)) return true;
-    return total >= (topic && isDerivedTopic(topic.name) ? max * RETRIES_FACTOR : max);
+    return total >= max * GRANTEES_FACTOR && total >= max * this.#factorOf(use, topic, userName);
   }
 
-  #fillsDisk(bytes: Use, topic: Named): boolean {
-    if (!isAboveDiskShare(this.#parts, bytes, 1)) return false;
-    return (
-      !(topic && isDerivedTopic(topic.name)) || isAboveDiskShare(this.#parts, bytes, RETRIES_FACTOR)
-    );
+  #fillsDisk(bytes: Use, topic: Named, userName: string): boolean {
+    const { disk } = this.#parts;
+    if (disk.hasRoom(bytes, GRANTEES_FACTOR)) return false;
+    return !disk.hasRoom(bytes, this.#factorOf(bytes, topic, userName));
+  }
+
+  #factorOf(use: Use, topic: Named, userName: string): number {
+    if (this.#isGrantee(use, userName)) return GRANTEES_FACTOR;
+    return topic && isDerivedTopic(topic.name) ? RETRIES_FACTOR : 1;
   }
 
   #isGrantee(use: Use, userName: string): boolean {

@@ -5,7 +5,13 @@
  * A group brings its retry and dead-letter topics, each with one queue, so a broker can always create
  * them. In return, the group counts until they are deleted too.
  */
-import { Failure, isDerivedTopic, isRetryTopic, retryTopic } from '../../protocol/mod.ts';
+import {
+  Failure,
+  isDerivedTopic,
+  isRetryTopic,
+  requireTopicName,
+  retryTopic,
+} from '../../protocol/mod.ts';
 import type { QueueLocks } from '../clients/queue-locks.ts';
 import type { SubscriptionGroups, WantedGroup } from '../clients/subscription-groups.ts';
 import type { Topics, WantedTopic } from '../topics/topics.ts';
@@ -13,6 +19,8 @@ import type { Accounts, Use } from './accounts.ts';
 import { ClusterNames, type Key } from './cluster-names.ts';
 
 const HOUR_MS = 3_600_000;
+/** For a group of a tenant. Each change writes all of them to the journal. */
+const FORBIDDEN_MAX = 64;
 
 export interface TableLimitParts {
   readonly config: { readonly fileReservedTime: number };
@@ -42,6 +50,7 @@ export class TableLimits {
     topics.requireOfTenants = (wanted) => this.#require(wanted, (one) => this.#ofTopic(one));
     groups.onChange = (name) => this.#countGroup(name);
     groups.requireOfTenants = (wanted) => this.#require(wanted, ofGroup);
+    groups.requireForbiddable = (group, topic) => this.#requireForbiddable(group, topic);
     locks.onResize = (group, change) => this.#countLocks(group, change);
   }
 
@@ -92,6 +101,23 @@ export class TableLimits {
       planned.set(key, amount);
       added.set(use, more);
     }
+  }
+
+  #requireForbiddable(group: string, topic: string): void {
+    const { accounts, groups } = this.#parts;
+    if (accounts.findOwner(group) === undefined || !groups.mayRead(group, topic)) return;
+    requireTopicName(topic);
+    const what = `Cannot forbid topic ${topic} for group ${group}`;
+    // The limits for groups then bound the number of such tables.
+    if (groups.find(group) === undefined) {
+      throw new Failure('NoPermission', `${what}: the group does not exist. Create it first`);
+    }
+    const count = groups.entryOf(group)?.forbidden?.size ?? 0;
+    if (count < FORBIDDEN_MAX) return;
+    throw new Failure(
+      'NoPermission',
+      `${what}: it has ${count} forbidden topics, limit for a group of a tenant is ${FORBIDDEN_MAX}`,
+    );
   }
 
   #ofTopic([name, queues, keptMs = 0]: WantedTopic): Wanted[] {

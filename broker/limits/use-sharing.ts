@@ -14,12 +14,12 @@ import {
 import { brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
 import {
   type ClusterGroupParts,
   type ClusterGroups,
   visitClusterGroups,
-} from '../cluster-groups.ts';
-import type { BrokerConfig } from '../config.ts';
+} from '../users/cluster-groups.ts';
 import type { Accounts, Use } from './accounts.ts';
 import { demandOf, shareOf } from './rates.ts';
 import type { TableLimits } from './table-limits.ts';

@@ -13,19 +13,28 @@ import {
 } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
-import { slotOf } from '../timers/timed-message.ts';
+import { ROLL_SLOTS, requestedMs, slotOf } from '../timers/timed-message.ts';
 import type { Account, Accounts } from './accounts.ts';
-import type { Counting } from './queue-counter.ts';
+import { type Counting, ITEMS_A_TURN } from './counting.ts';
+import { freesTimer } from './recalls.ts';
 
 export const WAITING_TOPICS = [SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC];
+const HOUR_MS = 3_600_000;
+/** The lists of which each further item gets an entry in the index or in a light queue. */
+const LISTS = [
+  { name: PROPERTY.KEYS, separator: ' ' },
+  { name: PROPERTY.INNER_MULTI_DISPATCH, separator: ',' },
+];
+const ENTRY_BYTES = 20;
 const RECORDS_A_STEP = 128;
 /** A message may count longer by this part of its wait. That bounds the number of sums. */
 const ROUNDING = 1 / 128;
 
 export interface WaitingParts {
   readonly runtime: Pick<Runtime, 'clock'>;
-  readonly config: { readonly timerPrecisionMs: number; readonly enableLmq: boolean };
+  readonly config: Pick<BrokerConfig, 'enableLmq' | 'fileReservedTime' | 'timerPrecisionMs'>;
   readonly accounts: Accounts;
   readonly store: MessageStore;
   readonly delays: DelayProgress;
@@ -54,9 +63,35 @@ export function copiesToCome(storedIn: string, properties: PropertyLookup): numb
   return 1;
 }
 
+/** The room that one copy of a record of `size` bytes needs. */
+export function copyBytesOf(size: number, properties: PropertyLookup): number {
+  let bytes = size;
+  for (const { name, separator } of LISTS) {
+    const list = properties.get(name) ?? '';
+    for (let at = list.indexOf(separator); at >= 0; at = list.indexOf(separator, at + 1)) {
+      bytes += ENTRY_BYTES;
+    }
+  }
+  return bytes;
+}
+
+/** A long timer is stored again while it waits. Returns how many of these copies exist at once. */
+export function rollsToCome(
+  config: WaitingParts['config'],
+  properties: PropertyLookup,
+  storedMs: number,
+): number {
+  const outMs = Number(properties.get(PROPERTY.TIMER_OUT_MS) ?? requestedMs(properties, storedMs));
+  const windowMs = ROLL_SLOTS * config.timerPrecisionMs;
+  const keptCount = 1 + Math.ceil((config.fileReservedTime * HOUR_MS) / windowMs);
+  return outMs > storedMs ? Math.min(Math.floor((outMs - storedMs) / windowMs), keptCount) : 0;
+}
+
 export class WaitingMessages {
   readonly #parts: WaitingParts;
   readonly #run = new QueueEntries();
+  /** Those of the last step. */
+  readonly #recalls: { sum: Waiting; logOffset: number }[] = [];
   #followed = new WeakMap<ConsumeQueue, Followed>();
 
   constructor(parts: WaitingParts) {
@@ -93,7 +128,17 @@ export class WaitingMessages {
       if (queue.isRemoved) return;
       if (this.#of(queue).next !== next) continue;
       if (!this.#read(queue, from, count)) return;
+      yield* this.#subtractRecalled(queue);
       yield 2 * count;
+    }
+  }
+
+  *#subtractRecalled(queue: ConsumeQueue): Counting {
+    const { config, store } = this.#parts;
+    const slotMs = config.timerPrecisionMs;
+    for (const { logOffset, sum } of this.#recalls.splice(0)) {
+      if (freesTimer(store, logOffset, slotMs, this.#firstPlace(queue) * slotMs)) sum.messages--;
+      yield ITEMS_A_TURN / 8;
     }
   }
 
@@ -111,7 +156,7 @@ export class WaitingMessages {
         logOffset >= store.minOffset && logOffset + run.size(index) <= store.writtenEnd;
       if (!run.isMessage(index) || !isInLog || this.#hasEnded(queue, from + index)) continue;
       const place = this.#placeOf(queue, from + index, index, first);
-      if (place >= first) this.#add(queue, place, index);
+      if (place >= first) this.#add(queue, place, from + index, index);
     }
     return true;
   }
@@ -127,21 +172,21 @@ export class WaitingMessages {
     return roundUp(Math.floor(slotOf({ outMs, storedMs }, slotMs) / slotMs), first);
   }
 
-  #add(queue: ConsumeQueue, place: number, index: number): void {
+  #add(queue: ConsumeQueue, place: number, offset: number, index: number): void {
+    const { accounts, config, store } = this.#parts;
+    const storedMs = store.storeTimeOf(queue, offset) ?? 0;
     const properties = this.#propertiesAt(index);
     if (properties === undefined) return;
-    const { accounts } = this.#parts;
-    const sum = this.#sumAt(
-      queue,
-      place,
-      accounts.findOwner(properties.get(PROPERTY.REAL_TOPIC) ?? ''),
-    );
+    const sum = this.#sumAt(queue, place, accounts.findOfWaiting(properties));
+    const copyBytes = copyBytesOf(this.#run.size(index), properties);
+    sum.bytes += copyBytes * rollsToCome(config, properties, storedMs);
     if (queue.topic.isTimerTopic && properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY)) {
-      if (!properties.has(PROPERTY.RECALL_REPEATED)) sum.messages--;
+      if (sum.owner === undefined || properties.has(PROPERTY.RECALL_REPEATED)) return;
+      this.#recalls.push({ sum, logOffset: this.#run.logOffset(index) });
       return;
     }
     sum.messages++;
-    sum.bytes += this.#run.size(index) * copiesToCome(queue.topic.name, properties);
+    sum.bytes += copyBytes * copiesToCome(queue.topic.name, properties);
     if (this.#hasLightQueues(properties)) this.#addLightQueues(sum, properties);
   }
 

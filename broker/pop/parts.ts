@@ -8,6 +8,7 @@ import type { HeldMemory } from '../clients/held-memory.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { LogTables } from '../journal/log-tables.ts';
+import type { DiskShares } from '../limits/disk-shares.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { OffsetLimit } from '../offsets/offset-limit.ts';
@@ -36,6 +37,7 @@ export interface PopParts {
   readonly offsets: ConsumerOffsets;
   readonly offsetLimit: OffsetLimit;
   readonly retryOwners: RetryOwners;
+  readonly diskShares: DiskShares;
   readonly quotas: RateQuotas;
   readonly heldMemory: HeldMemory;
   readonly orders: OrderTable;

@@ -31,6 +31,7 @@ const LOAD_PAUSE_MS = 10;
 const LOAD_WAIT_MS = 2000;
 
 export class PopService implements LogTable {
+  readonly isOpenEnded = true;
   readonly parts: PopParts;
   readonly polls: Polls;
   readonly #reviveTopic: string;

@@ -19,6 +19,8 @@ import { type Checkpoint, type PopState, unusedPopMs, visibleMsOf } from './stat
 
 /** The statuses after which the same message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
+/** How often a retry looks for room in the share of its tenant. */
+const ROOM_MS = 5000;
 const REPAIR_MS = 5000;
 const TOPICS_PER_SAVE = 1000;
 
@@ -35,13 +37,17 @@ export class Revive {
 
   /** Does one turn's share of what is due. False if it has to wait for the store. */
   run(): boolean {
-    const { clock, store } = this.#parts;
+    const { clock, diskShares, store } = this.#parts;
     const nowMs = clock.wallMs();
     const logEnd = store.appendedEnd + COPIES_PER_TURN.bytes;
     const countMax = copiesOfTurn(this.#parts.intake);
     for (let count = 0; count < countMax && store.appendedEnd < logEnd; count++) {
       const checkpoint = this.#state.firstDue;
-      if (checkpoint === undefined || visibleMsOf(checkpoint) > nowMs) break;
+      if (checkpoint === undefined || checkpoint.dueMs > nowMs) break;
+      if (diskShares.holdsRetries(checkpoint.queue.group)) {
+        this.#state.postponeFirst(nowMs + ROOM_MS);
+        continue;
+      }
       const index = checkpoint.offsets.findIndex((_, at) => (checkpoint.acked & (1 << at)) === 0);
       if (!store.isWritable || !this.#attempt(checkpoint, checkpoint.offsets[index] as number)) {
         return false;
@@ -93,7 +99,7 @@ export class Revive {
   }
 
   #copy(checkpoint: Checkpoint, offset: number, record: RecordView | undefined): boolean {
-    const { config, log, metrics, schedule, topics } = this.#parts;
+    const { config, diskShares, intake, log, metrics, schedule, topics } = this.#parts;
     const { topic, group, queueId } = checkpoint.queue;
     const retries = topics.find(this.#retryTopicOf(checkpoint)) ?? this.#createTopics(checkpoint);
     const target = { topic: retries, queueId: config.useSeparateRetryQueue ? queueId : 0 };
@@ -108,6 +114,7 @@ export class Revive {
     const status = record && this.#store(record, target, checkpoint);
     if (status !== undefined && TEMPORARY.includes(status)) return false;
     if (status === 'stored') {
+      diskShares.countRetry(group, intake.output.logEnd - intake.output.logOffset);
       metrics.rocketmq_pop_revive_retry_messages_total
         .labelled({ topic, consumer_group: group, put_status: 'PUT_OK' })
         .add(1);

@@ -25,7 +25,7 @@ import {
 import { Journal } from './journal.ts';
 import type { PopParts } from './parts.ts';
 import { Revive } from './revive.ts';
-import { type GroupQueue, PopState, visibleMsOf } from './state.ts';
+import { type GroupQueue, PopState } from './state.ts';
 
 const EXPORT_MS = 200;
 /** The period of checks for what no event reports: a changed wall clock, offsets set by pulls. */
@@ -159,8 +159,8 @@ export class Session implements ServedSession {
     const { clock } = this.#parts;
     this.#exportTimer ??= clock.after(EXPORT_MS, this.#onExport);
     const { firstDue } = this.state;
-    if (firstDue === undefined || visibleMsOf(firstDue) >= this.#reviveMs) return;
-    this.#reviveMs = visibleMsOf(firstDue);
+    if (firstDue === undefined || firstDue.dueMs >= this.#reviveMs) return;
+    this.#reviveMs = firstDue.dueMs;
     this.#reviveTimer?.cancel();
     const waitMs = Math.min(this.#reviveMs - clock.wallMs(), CHECK_MS);
     this.#reviveTimer =

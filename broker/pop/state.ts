@@ -34,6 +34,8 @@ export interface Checkpoint extends Popped {
   noted: number | undefined;
   /** The journal offset of the last record that named it, if it was read from there. */
   readAt: number;
+  /** When its messages are copied to the retry topic. Only this process knows a later time. */
+  dueMs: number;
 }
 
 /** One group in one queue. */
@@ -117,6 +119,14 @@ export class PopState {
     return undefined;
   }
 
+  /** Lets other checkpoints pass `firstDue`, without a record in the journal. */
+  postponeFirst(dueMs: number): void {
+    const first = this.firstDue as Checkpoint;
+    first.dueMs = dueMs;
+    this.#due.removeFirst();
+    this.#due.add(dueMs, first.id);
+  }
+
   /** All queues, by `topic@group` and queue id. */
   get byReader(): ReadonlyMap<string, ReadonlyMap<number, GroupQueue>> {
     return this.#queues;
@@ -197,15 +207,16 @@ export class PopState {
         acked: 0,
         noted: undefined,
         readAt: 0,
+        dueMs: visibleMsOf(popped),
       };
       queue.checkpoints.set(keyOf(startOffset, popMs), checkpoint);
       queue.inflight += offsets.length;
       if (this.#due.count > 2 * this.#open.size + STALE_MAX) {
         this.#due.clear();
-        for (const open of this.#open.values()) this.#due.add(visibleMsOf(open), open.id);
+        for (const open of this.#open.values()) this.#due.add(open.dueMs, open.id);
       }
       this.#open.set(id, checkpoint);
-      this.#due.add(visibleMsOf(checkpoint), id);
+      this.#due.add(checkpoint.dueMs, id);
       this.unsaved.added.add(checkpoint);
       this.unexported.added.add(checkpoint);
       return checkpoint;

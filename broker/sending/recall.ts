@@ -24,7 +24,7 @@ import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerRole } from '../role.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { fillAppend, findMessage } from '../storing/store-message.ts';
-import type { SlowSendParts } from './send-request.ts';
+import { addedPropertiesOf, type SlowSendParts } from './send-request.ts';
 
 type Table = typeof brokerRequests;
 
@@ -147,7 +147,7 @@ function storeMarker(
   { timeMs, topic: name, uniqueKey }: RecallHandle,
   form: readonly (readonly [string, string])[],
 ): number {
-  const { addedProperties, bornHosts, clock, config, intake, timerTopic, topics } = parts;
+  const { bornHosts, clock, config, intake, timerTopic, topics } = parts;
   const topic = topics.find(name);
   const properties = new Map([
     [PROPERTY.TAGS, TAG],
@@ -155,7 +155,7 @@ function storeMarker(
     [PROPERTY.UNIQUE_KEY, uniqueKey],
     [PROPERTY.TIMER_DELIVER_MS, String(timeMs)],
     [PROPERTY.PRODUCER_GROUP, header.producerGroup ?? ''],
-    ...parseProperties(addedProperties.bytes),
+    ...parseProperties(addedPropertiesOf(parts, name, connection.userName)),
   ]);
   const destination = topic && timerTopic.route({ topic, queueId: 0 }, PropertyList.of(properties));
   if (destination === undefined) {

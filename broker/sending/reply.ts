@@ -50,7 +50,7 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
   parts.quotas.count(topic, userName, 1, bytes);
   const outcome = await push(parts, request);
   const stored = parts.config.storeReplyMessageEnable
-    ? await store(parts, request, topic)
+    ? await store(parts, request, topic, userName)
     : undefined;
   const isTaken = stored !== undefined || outcome.code === undefined;
   if (!isTaken) parts.quotas.count(topic, userName, -1, -bytes);
@@ -116,12 +116,16 @@ async function push(parts: ReplyParts, { header, body, connection }: ReplyReques
 }
 
 /** Stores the reply. A failure here does not matter if the reply was delivered. */
-async function store(parts: ReplyParts, request: ReplyRequest, topic: Topic) {
+async function store(parts: ReplyParts, request: ReplyRequest, topic: Topic, userName: string) {
   const { intake, answer, metadata } = parts;
-  const { header, body } = request;
+  const { header, body, connection } = request;
   if (body.length === 0 || !(await isSaved(topic, metadata))) return undefined;
   const properties = Buffer.from(withoutProperty(header.properties ?? '', STRIPPED));
-  fillRequest(parts, request, { topic, queueId: Math.max(0, header.queueId), properties });
+  fillRequest(
+    parts,
+    { header, body, connection, userName },
+    { topic, queueId: Math.max(0, header.queueId), properties },
+  );
   const { input, output } = intake;
   // Nothing has checked the body as a batch.
   input.sysFlag &= ~WHOLE_BATCH;

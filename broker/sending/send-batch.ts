@@ -41,7 +41,7 @@ import {
 import {
   addedPropertiesOf,
   fillRequest,
-  type SendRequest,
+  type SignedSend,
   type SlowSendParts,
   TOPIC_BYTES_MAX,
   takeUniqueKey,
@@ -51,7 +51,7 @@ import { sendWholeBatch } from './send-whole-batch.ts';
 
 const VALUE_END = 2;
 
-export function sendBatch(parts: SlowSendParts, sent: SendRequest, target: SendTarget): void {
+export function sendBatch(parts: SlowSendParts, sent: SignedSend, target: SendTarget): void {
   const request = withoutHandles(sent, parts.config.maxMessageSize);
   const { topic, queueId } = target;
   const { intake, config } = parts;
@@ -69,7 +69,7 @@ export function sendBatch(parts: SlowSendParts, sent: SendRequest, target: SendT
   );
   const sharedProperties = parseProperties(shared);
   requireBatchable(parts, sharedProperties);
-  const extra = Buffer.concat([shared, addedPropertiesOf(parts, topic.name)]);
+  const extra = Buffer.concat([shared, addedPropertiesOf(parts, topic.name, request.userName)]);
   const bytes = requireStorable(parts, new BatchCursor(body), extra, topic);
   const key = sharedProperties.get(PROPERTY.UNIQUE_KEY);
   if (isStoredWhole(topic, key)) {
@@ -141,7 +141,7 @@ export function appendRest(
 /** Whether the batch was stored before. Its sender then gets that answer again. */
 function answerIfDuplicate(
   parts: SlowSendParts,
-  { body: batch, command, connection, header }: SendRequest,
+  { body: batch, command, connection, header }: SignedSend,
   topic: Topic,
 ): boolean {
   const text = header.properties ?? '';
@@ -241,7 +241,7 @@ function isStoredWhole(topic: Topic, key: string | undefined): key is string {
 }
 
 /** Removes receipt handles. A body above `bytesMax` will be refused, so it is not decoded. */
-function withoutHandles(request: SendRequest, bytesMax: number): SendRequest {
+function withoutHandles(request: SignedSend, bytesMax: number): SignedSend {
   const { body } = request;
   const header = {
     ...request.header,

@@ -22,6 +22,9 @@ import { offerUniqueKey, type SendParts } from './fast-send.ts';
 export type SendName = 'SEND_MESSAGE' | 'SEND_MESSAGE_V2' | 'SEND_BATCH_MESSAGE';
 export type SendRequest = Request<typeof brokerRequests, SendName>;
 
+/** Through a proxy, the user of a connection changes while a request waits. */
+export type SignedSend = SendRequest & { readonly userName: string };
+
 export interface SlowSendParts extends SendParts {
   readonly random: Random;
   readonly metadata: SavedTables;
@@ -38,7 +41,12 @@ const UNCHECKED = Buffer.from(formatProperty(PROPERTY.ORIGIN_UNCHECKED, 'true'))
 /** Fills the store's input from the request. For a batch, each message then sets its own fields. */
 export function fillRequest(
   parts: SlowSendParts,
-  { header, body, connection }: Pick<SendRequest, 'header' | 'body' | 'connection'>,
+  {
+    header,
+    body,
+    connection,
+    userName,
+  }: Pick<SignedSend, 'header' | 'body' | 'connection' | 'userName'>,
   destination: Destination,
 ): void {
   const { input } = parts.intake;
@@ -57,19 +65,24 @@ export function fillRequest(
     preparedTransactionOffset: 0,
     body,
   });
-  input.extraProperties = addedPropertiesOf(parts, header.topic);
+  input.extraProperties = addedPropertiesOf(parts, header.topic, userName);
   offerUniqueKey(input, parts.uniqueKeys);
 }
 
 /**
  * Consumers may send to their retry topic, and name any origin there. A mark keeps a resend of dead
- * letters from believing that. The fast paths do not take such topics.
+ * letters from believing that. In a topic without an owner, another says for which tenant the message
+ * counts. Both come last, so they replace what a client has set. The fast paths take no such message.
  */
-export function addedPropertiesOf({ addedProperties, config }: SendParts, topic: string): Buffer {
+export function addedPropertiesOf(parts: SendParts, topic: string, userName: string): Buffer {
+  const { addedProperties, config, limits, topics } = parts;
   const { bytes } = addedProperties;
-  return config.authorizationEnabled && isDerivedTopic(topic)
-    ? Buffer.concat([bytes, UNCHECKED])
-    : bytes;
+  if (config.authorizationEnabled && isDerivedTopic(topic)) {
+    return Buffer.concat([bytes, UNCHECKED]);
+  }
+  const tenant = limits.findSender(topics.find(topic), userName);
+  if (tenant === undefined) return bytes;
+  return Buffer.concat([bytes, Buffer.from(formatProperty(PROPERTY.SENDER_TENANT, tenant))]);
 }
 
 export function takeUniqueKey({ intake: { output }, uniqueKeys }: SendParts): void {

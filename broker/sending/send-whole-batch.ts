@@ -12,12 +12,7 @@ import {
 import { BATCH_MESSAGES_MAX } from '../../store/mod.ts';
 import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
-import {
-  fillRequest,
-  type SendRequest,
-  type SlowSendParts,
-  takeUniqueKey,
-} from './send-request.ts';
+import { fillRequest, type SignedSend, type SlowSendParts, takeUniqueKey } from './send-request.ts';
 import { reportedOffset, type SendTarget } from './send-target.ts';
 
 export interface WholeBatch {
@@ -30,7 +25,7 @@ export interface WholeBatch {
 
 export function sendWholeBatch(
   parts: SlowSendParts,
-  request: SendRequest,
+  request: SignedSend,
   target: SendTarget,
   { items, properties, key }: WholeBatch,
 ): void {

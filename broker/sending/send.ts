@@ -46,14 +46,13 @@ import {
   fillRequest,
   type SendName,
   type SendRequest,
+  type SignedSend,
   type SlowSendParts,
   takeUniqueKey,
 } from './send-request.ts';
 import { logicalTarget, reportedOffset, type SendTarget } from './send-target.ts';
 
 type Table = typeof brokerRequests;
-/** While a send waits, its connection may serve another user. */
-type SignedSend = SendRequest & { readonly userName: string };
 
 /** System flags of topics created by clients in unit mode. */
 const UNIT = 1;

@@ -20,7 +20,7 @@ import { type InternalErrors } from '../../runtime/mod.ts';
  * A message that is due later than this many slots after it was stored waits in an earlier slot, and
  * is then stored again. So it is never older than the log, which keeps messages for three days.
  */
-const ROLL_SLOTS = 172_800;
+export const ROLL_SLOTS = 172_800;
 
 /** A message that this broker cannot deliver waits for this long each time. */
 export const POSTPONED_MS = 3_600_000;

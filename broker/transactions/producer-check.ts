@@ -20,7 +20,7 @@ import type { Producers } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 
-interface CheckParts {
+export interface CheckParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly config: BrokerConfig;

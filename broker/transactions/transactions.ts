@@ -1,5 +1,5 @@
 /**
- * Ends transactions as their producers decide, and asks producers that have not decided.
+ * Ends transactions as their producers decide. `check-rounds.ts` asks those that have not.
  *
  * A commit stores the message in its real topic, and the operation topic notes that the transaction
  * has ended. Both are written at once. Only a power cut or a failover can leave a log that ends
@@ -17,7 +17,6 @@ import {
   type PropertyLookup,
   parseProperties,
   SYS_FLAG,
-  TRANSACTION_EXPIRED_TOPIC,
 } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import {
@@ -27,7 +26,6 @@ import {
   type InternalErrors,
   type Log,
   type Random,
-  type Timer,
 } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
@@ -36,28 +34,25 @@ import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
 import type { Answers, LogTable, LogTables, Written } from '../journal/log-tables.ts';
 import { ownRecord } from '../journal/own-records.ts';
+import type { DiskShares } from '../limits/disk-shares.ts';
 import type { RequireShare } from '../metadata/table-limit.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import { parseTime } from '../options/times.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
-import { copyOf, findMessage, storeTogether, type WholeMessage } from '../storing/store-message.ts';
+import { copyOf, storeTogether, type WholeMessage } from '../storing/store-message.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import type { Topics } from '../topics/topics.ts';
+import { CheckRounds, type Place } from './check-rounds.ts';
 import {
-  ageOf,
   encodeEnded,
-  factsOf,
   type HalfMessage,
   HalfMessages,
-  immunityMs,
   keyOf,
   OPERATION_PROPERTIES,
   topicOf,
 } from './half-messages.ts';
 import { ownTopic } from './half-topic.ts';
-import { ProducerChecks } from './producer-check.ts';
 import { type CountEnd, countEnds, type Decision } from './transaction-counts.ts';
 import { findUnnotedCommit, type UnnotedCommit } from './unnoted-commit.ts';
 
@@ -83,6 +78,7 @@ export interface TransactionParts {
   readonly answer: SendAnswer;
   readonly metrics: BrokerMeter;
   readonly memoryBytes: number;
+  readonly diskShares: DiskShares;
   readonly requireShare: RequireShare;
   readonly noteRefusal: NoteRefusal;
   /** Address of this broker, which is the sender of its own messages. */
@@ -95,37 +91,24 @@ export interface TransactionParts {
   };
 }
 
-type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
-
-/** Maximum number of half messages to check in one turn of the event loop. */
-const ROUND_MESSAGES = 256;
-/** The same limit in bytes. */
-const ROUND_BYTES = 1_048_576;
-/** Time until the next attempt while earlier checks are not sent yet. */
-const WAIT_MS = 5;
 /** The limit is one open transaction for this much memory. Each needs about 400 bytes. */
 const MEMORY_PER_TRANSACTION = 2048;
 /** Repeated sends of one message end together, in one record. */
 const COPIES_MAX = 256;
-const HOUR_MS = 3_600_000;
 
 export class Transactions implements LogTable {
+  readonly isOpenEnded = true;
   readonly #parts: TransactionParts;
   readonly #halves: HalfMessages;
   readonly #answers: Answers;
   readonly #countEnd: CountEnd;
-  readonly #checks: ProducerChecks;
-  /** The size of the messages that were read for checks in this turn. */
-  #readBytes = 0;
-  #timer: Timer | undefined;
+  readonly #rounds: CheckRounds;
   #isRunning = false;
   /** The note for `#unnoted` is not appended yet. */
   #mustNote = false;
   /** Whether the progress may have moved, and whether an earlier one waits until it is safe. */
   #hasMoved = false;
   #isSaving = false;
-  /** The half messages that are still to be checked in this round. */
-  #round: MapIterator<HalfMessage> | undefined;
   /** Kept after its note is added, because the log may lose that. */
   #unnoted: UnnotedCommit | undefined;
   /** The queue offset after the last half message that may be a copy of an earlier one. */
@@ -143,7 +126,15 @@ export class Transactions implements LogTable {
       },
     });
     this.#countEnd = countEnds(parts.metrics);
-    this.#checks = new ProducerChecks(parts);
+    this.#rounds = new CheckRounds(parts, this.#halves, {
+      catchUp: () => this.#catchUp(),
+      end: (copies, outcome) => this.#end(copies, outcome),
+      storeAgain: (message, copies, onResult) => this.#storeAgain(message, copies, onResult),
+      saveProgress: () => {
+        this.#hasMoved = true;
+        parts.schedule();
+      },
+    });
   }
 
   /** For a broker that starts as the master, before it listens: it then refuses no decision. */
@@ -162,13 +153,12 @@ export class Transactions implements LogTable {
       halves.size + halves.unread > 0 ? findUnnotedCommit(this.#parts.store) : undefined;
     this.#mustNote = this.#unnoted !== undefined;
     this.#parts.schedule();
-    this.#checkIn(this.#parts.config.transactionCheckInterval);
+    this.#rounds.checkIn(this.#parts.config.transactionCheckInterval);
   }
 
   stop(): void {
     this.#isRunning = false;
-    this.#round = undefined;
-    this.#timer?.cancel();
+    this.#rounds.stop();
   }
 
   /** Notes are appended with their commits. This saves the progress when all before it is safe. */
@@ -198,7 +188,7 @@ export class Transactions implements LogTable {
   }
 
   checkNow(): void {
-    if (this.#isRunning) this.#checkIn(0);
+    if (this.#isRunning) this.#rounds.checkIn(0);
   }
 
   /** Log offset of the oldest message of an open transaction, on slaves too; or infinite. */
@@ -386,101 +376,5 @@ export class Transactions implements LogTable {
     this.#halves.replace(copies, queueOffset);
     this.#hasMoved = true;
     return true;
-  }
-
-  #checkIn(ms: number): void {
-    this.#timer?.cancel();
-    this.#timer = this.#parts.clock.after(ms, () => this.#check());
-  }
-
-  /** Asks the producers of transactions that are open for too long, a part of them each time. */
-  #check(): void {
-    const { clock, config } = this.#parts;
-    const nowMs = clock.wallMs();
-    let nextMs = this.#catchUp() ? 0 : config.transactionTimeOut;
-    if (nextMs === 0 && this.#checks.mustWait()) nextMs = WAIT_MS;
-    this.#readBytes = 0;
-    const round = (this.#round ??= this.#halves.all());
-    for (let count = 0; count < ROUND_MESSAGES && nextMs === 0; count++) {
-      const { done, value: half } = round.next();
-      const isOver = done === true || ageOf(half, nowMs) < config.transactionTimeOut;
-      if (isOver) {
-        this.#round = undefined;
-        nextMs = config.transactionCheckInterval;
-        // A former master may not have saved its last progress, which then delays the retention.
-        this.#hasMoved = true;
-        this.#parts.schedule();
-      } else if (this.#attempt(half, () => this.#checkOne(half, nowMs)) === false) {
-        nextMs = config.transactionTimeOut;
-      } else if (this.#readBytes > ROUND_BYTES) break;
-    }
-    this.#checkIn(nextMs);
-  }
-
-  /** After a bug the transaction stays open, and the next round checks it again. */
-  #attempt<T>({ logOffset }: HalfMessage, check: () => T): T | undefined {
-    return this.#parts.internalErrors.attempt('a transaction check', check, { logOffset });
-  }
-
-  /** Returns false if nothing can be stored now. */
-  #checkOne(half: HalfMessage, nowMs: number): boolean {
-    const { config, log, store, topics } = this.#parts;
-    // A failed write may have come in the middle of the round.
-    if (!this.#halves.knowsAllEnds()) return false;
-    const moved = this.#movedCopiesOf(half);
-    if (moved.includes(half.queueOffset)) return this.#end(moved, []);
-    const message = findMessage(store, half.logOffset);
-    if (message === undefined) {
-      if (store.awaitsRepair(half.logOffset)) return false;
-      log.warn('The message of an open transaction has expired', factsOf(half));
-      this.#halves.forget(half.queueOffset);
-      return true;
-    }
-    this.#readBytes += message.body.length + message.properties.length;
-    const properties = parseProperties(message.properties);
-    const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
-    if (checks === 0 && ageOf(half, nowMs) < immunityMs(properties)) return true;
-    // The producer of a restored transaction has not been asked since the backup.
-    const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
-    const bornMs = Math.max(Number(message.bornTimestamp), restoredMs);
-    const hasExpired = bornMs < store.expiry.cutoffMs(config.fileReservedTime * HOUR_MS);
-    if (checks >= config.transactionCheckMax || hasExpired) {
-      log.warn('Gave up a transaction that its producer never decided', {
-        ...factsOf(half),
-        checks,
-      });
-      const topic = ownTopic(topics, TRANSACTION_EXPIRED_TOPIC);
-      return this.#end(this.#halves.copiesOf(half.key), [{ ...message, topic, queueId: 0 }]);
-    }
-    properties.set(PROPERTY.TRANSACTION_CHECK_TIMES, String(checks + 1));
-    // A check that cannot be sent must not count.
-    if (this.#checks.areAllBusy(message, properties)) return true;
-    return this.#ask(half, message, Buffer.from(formatProperties(properties)));
-  }
-
-  /** The copies up to the last that has escaped. A later one may have come back from that group. */
-  #movedCopiesOf({ copies }: HalfMessage): readonly number[] {
-    const { escaped } = this.#parts;
-    const hasMoved = (copy: number): boolean => escaped.hasHalf(this.#halves.logOffsetOf(copy));
-    return copies.slice(0, copies.findLastIndex(hasMoved) + 1);
-  }
-
-  /**
-   * Stores the message again, with the number of checks, and asks a producer of its group. So the
-   * saved progress never waits for a transaction that stays open.
-   */
-  #ask(half: HalfMessage, message: DecodedRecord, properties: Buffer): boolean {
-    const topic = ownTopic(this.#parts.topics, HALF_TOPIC);
-    // A producer that answers at once must find the copy in its queue.
-    const bytes = message.body.length + properties.length;
-    const copy = { ...message, topic, properties };
-    const isStored = this.#storeAgain(copy, [half.queueOffset], (place) => {
-      this.#checks.countStoring(-bytes);
-      if (place !== undefined) {
-        this.#attempt(half, () => this.#checks.ask({ ...message, ...place, properties }));
-      }
-    });
-    if (isStored) this.#checks.countStoring(bytes);
-    return isStored;
   }
 }

@@ -7,14 +7,14 @@ import { type UserChanges, type UserState, userChanges } from '../../protocol/bo
 import { brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { DiskError, NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import { NO_KEY } from '../keys/key.ts';
+import type { SavedTables } from '../metadata/metadata.ts';
 import {
   type ClusterGroupParts,
   type ClusterGroups,
   visitClusterGroups,
-} from '../cluster-groups.ts';
-import type { BrokerConfig } from '../config.ts';
-import { NO_KEY } from '../keys/key.ts';
-import type { SavedTables } from '../metadata/metadata.ts';
+} from './cluster-groups.ts';
 import { decrypt, encrypt, keyOf } from './encryption.ts';
 import { KnownGroups } from './known-groups.ts';
 import { takeOlderUsers } from './older-users.ts';

@@ -89,6 +89,8 @@ export class ScannedRecord {
   isSealed = false;
   /** Whether its seal shows a change. Its lengths and its body are right. */
   isChanged = false;
+  /** Whether `read` verifies checksums. */
+  verifies = true;
 
   /** Where its header begins, or else the record. */
   get start(): number {
@@ -172,10 +174,15 @@ export class ScannedRecord {
     const bodyEnd = bodyStart + view.getInt32(bodyStart - 4);
     if (bodyEnd < bodyStart || bodyEnd + 3 > end) return NOT_A_RECORD;
     if (!this.#findParts(view, bodyEnd, end, magic)) return NOT_A_RECORD;
+    return !this.verifies || this.#isIntact(view, position, bodyStart, bodyEnd)
+      ? size
+      : NOT_A_RECORD;
+  }
+
+  #isIntact(view: DataView, position: number, bodyStart: number, bodyEnd: number): boolean {
     // A whole seal covers the body too.
-    if (this.#readSeal(view, position, end)) return size;
-    const crc = view.getInt32(position + RECORD.bodyCrc);
-    return crc32(buffer, bodyStart, bodyEnd) === crc ? size : NOT_A_RECORD;
+    if (this.#readSeal(view, position, position + this.size)) return true;
+    return crc32(this.buffer, bodyStart, bodyEnd) === view.getInt32(position + RECORD.bodyCrc);
   }
 
   #readSeal(view: DataView, start: number, end: number): boolean {
@@ -210,8 +217,9 @@ export class ScannedRecord {
 export class LogScan {
   readonly #segments: Segments;
   readonly #record = new ScannedRecord();
-  #buffer: Buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES);
-  #view: DataView = viewOf(this.#buffer);
+  readonly #blockBytes: number;
+  #buffer: Buffer;
+  #view: DataView;
   /** Log offset of the buffer's first byte, and number of filled bytes. */
   #start = 0;
   #filled = 0;
@@ -223,7 +231,11 @@ export class LogScan {
   /** Why the last record could not be read. */
   error: DiskError | undefined;
 
-  constructor(segments: Segments) {
+  constructor(segments: Segments, blockBytes = BLOCK_BYTES, verifies = true) {
+    this.#blockBytes = blockBytes;
+    this.#buffer = Buffer.allocUnsafeSlow(blockBytes);
+    this.#view = viewOf(this.#buffer);
+    this.#record.verifies = verifies;
     this.#segments = segments;
   }
 
@@ -296,7 +308,7 @@ export class LogScan {
     return this.#recordAt(offset, RECORD_BYTES_MIN) > 0 ? this.#record : undefined;
   }
 
-  #recordAt(offset: number, blockBytes = BLOCK_BYTES): number {
+  #recordAt(offset: number, blockBytes = this.#blockBytes): number {
     this.error = undefined;
     for (let isFresh = false; ; isFresh = true) {
       const position = offset - this.#start;

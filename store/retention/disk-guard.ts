@@ -43,10 +43,6 @@ export class DiskGuard {
   #isFull = false;
   #hasFailed = false;
   #ratio = 0;
-  /** The size of the log's disk at the last check. */
-  logDiskBytes = 0;
-  /** The end of the log at the last check. */
-  checkedEnd = 0;
   #cleaningRatio = 0;
   /** The end of the log, once it is open. */
   logEnd: (() => number) | undefined;
@@ -92,10 +88,24 @@ export class DiskGuard {
     return { log, queues, index, fullest };
   }
 
+  /** The size of all disks of the log, and the exact used share of them or of a fuller one. */
+  measureTotal(): { totalBytes: number; ratio: number } {
+    const { index, log, queues } = this.#folders;
+    const measured = (this.#spread?.writable ?? [log]).map((folder) => this.#measure(folder));
+    // Folders with the same figures may be on one disk.
+    const disks = new Map(measured.map((one) => [`${one.totalBytes} ${one.freeBytes}`, one]));
+    const sum = { totalBytes: 0, freeBytes: 0 };
+    for (const { freeBytes, totalBytes } of disks.values()) {
+      sum.totalBytes += totalBytes;
+      sum.freeBytes += freeBytes;
+    }
+    const all = [sum, this.#measure(queues), this.#measure(index)];
+    const ratios = all.map(({ freeBytes, totalBytes }) => 1 - freeBytes / Math.max(1, totalBytes));
+    return { totalBytes: sum.totalBytes, ratio: Math.max(...ratios) };
+  }
+
   check(): void {
-    const { fullest, index, log, queues } = this.measure();
-    this.logDiskBytes = log.totalBytes;
-    this.checkedEnd = this.logEnd?.() ?? 0;
+    const { fullest, index, queues } = this.measure();
     const { folder, usedRatio } = fullest;
     this.#cleaningRatio = Math.max(this.#measureLog().usedRatio, queues.usedRatio, index.usedRatio);
     this.#ratio = usedRatio;

@@ -39,6 +39,8 @@ const HOUR_MS = 3_600_000;
 const SLICE_QUEUES = 8;
 const SLICE_DELAY_MS = 1;
 const FILES_MAX = 10;
+/** The free room ends this far below forced cleaning, and below refusals. */
+const MARGIN = { cleaning: 0.03, refusals: 0.08 };
 
 type Step = QueuePlace | FileRange[];
 
@@ -57,6 +59,8 @@ export interface RetentionHold {
   readonly neededFrom: () => number;
   /** Its messages have a longer retention time, so only `mayCleanForcibly` removes them early. */
   readonly delaysExpiry?: boolean;
+  /** A client can make it last for ever, so what only it keeps counts as free room. */
+  readonly isOpenEnded?: boolean | undefined;
 }
 
 /** Where the log could begin. */
@@ -79,6 +83,7 @@ export interface RetentionParts {
   readonly index: MessageIndex | undefined;
   readonly extents: Extents;
   readonly guard: DiskGuard;
+  readonly compaction: { readonly neededFrom: number };
   readonly truncationArchive: TruncationArchive;
   /** The log from this offset on must always stay, because dispatch or recovery needs it. */
   readonly keepFrom: () => number;
@@ -93,6 +98,8 @@ export class Retention {
   /** Called in each pass. A store by itself removes all that it proposes. */
   onProposal = ({ expiredEnd, forcedEnd }: RemovalProposal): void =>
     this.removeBefore(Math.max(expiredEnd, forcedEnd), forcedEnd > 0);
+  /** Port to an owner that divides the free room: the bytes that must not cause forced cleaning. */
+  findExemptBytes = (): number | undefined => undefined;
   #isStopped = false;
   #isCorrecting = false;
   /** The current pass over the queues had a failure; the next pass repeats it. */
@@ -123,8 +130,8 @@ export class Retention {
    */
   run(isRequested = false): void {
     const { guard } = this.#parts;
-    const { cleanForciblyRatio, cleanRatio } = guard.levels;
-    const isForcible = guard.cleaningRatio > cleanForciblyRatio && this.options.mayCleanForcibly;
+    const { cleanRatio } = guard.levels;
+    const isForcible = this.#needsRoom() && this.options.mayCleanForcibly;
     const isTime = isRequested || this.#isHour() || guard.ratio > cleanRatio || guard.isFull;
     const proposal =
       isForcible || isTime ? this.#attempt(() => this.#propose(isForcible)) : undefined;
@@ -140,10 +147,60 @@ export class Retention {
     });
   }
 
+  /**
+   * What can be stored after `logEnd` without harm. That includes the files before `expiredEnd`, which
+   * go when their room is needed. Throws `DiskError`.
+   */
+  measureRoom(): Record<'expiredEnd' | 'freeBytes' | 'logEnd' | 'totalBytes', number> {
+    const { compaction, guard, log } = this.#parts;
+    const { cleanForciblyRatio, refuseRatio } = guard.levels;
+    const { ratio, totalBytes } = guard.measureTotal();
+    const expiredEnd = this.#findExpiredEnd();
+    const level = Math.min(cleanForciblyRatio - MARGIN.cleaning, refuseRatio - MARGIN.refusals);
+    const isCleaningLate = ratio > refuseRatio - MARGIN.cleaning;
+    const expiredBytes = isCleaningLate ? 0 : expiredEnd - log.minOffset;
+    const uncopiedBytes = Math.max(
+      0,
+      log.writtenEnd - Math.max(compaction.neededFrom, log.minOffset),
+    );
+    const freeBytes = (level - ratio) * totalBytes + expiredBytes - uncopiedBytes;
+    return { expiredEnd, freeBytes, logEnd: log.writtenEnd, totalBytes };
+  }
+
   /** Stops the running pass over the queues. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
+  }
+
+  #needsRoom(): boolean {
+    const { guard } = this.#parts;
+    if (guard.cleaningRatio <= guard.levels.cleanForciblyRatio) return false;
+    // No exemption may lead to refusals.
+    const exemptBytes =
+      guard.ratio >= guard.levels.refuseRatio ? undefined : this.findExemptBytes();
+    if (exemptBytes === undefined) return true;
+    const { ratio, totalBytes } = guard.measureTotal();
+    return ratio - exemptBytes / totalBytes > guard.levels.cleanForciblyRatio;
+  }
+
+  #findExpiredEnd(): number {
+    const { keepFrom, log } = this.#parts;
+    const { starts } = log.segments;
+    let [low, high] = [0, starts.length - 1];
+    let neededFrom: number | undefined;
+    // Mostly not even the first file has expired.
+    for (let next = 1; low < high; next = Math.ceil((low + high) / 2)) {
+      const end = starts[next] as number;
+      const hasExpired = end < log.writtenEnd && end <= keepFrom() && this.#hasExpired(end);
+      if (hasExpired && end <= (neededFrom ??= this.#firmlyNeededFrom())) low = next;
+      else high = next - 1;
+    }
+    return starts[low] ?? log.minOffset;
+  }
+
+  #firmlyNeededFrom(): number {
+    return Math.min(...this.#users.map((one) => (one.isOpenEnded ? Infinity : one.neededFrom())));
   }
 
   #propose(isForcible: boolean): RemovalProposal | undefined {
@@ -152,13 +209,24 @@ export class Retention {
     // Archived parts of the log go first. If that frees space, no message is removed yet.
     if (isForcible && removed > 0) return undefined;
     const isTight = cleaningRatio > Math.min(levels.cleanForciblyRatio, levels.refuseRatio);
+    return {
+      expiredEnd: this.#findEnd((next) => this.#hasExpired(next) && !this.#isKept(next, true)),
+      forcedEnd: isTight ? this.#findForcedEnd(isForcible) : 0,
+    };
+  }
+
+  #findForcedEnd(isForcible: boolean): number {
+    const { guard, log } = this.#parts;
+    if (this.findExemptBytes() !== undefined) {
+      // What has counted as free room goes first.
+      const expiredEnd = this.#findExpiredEnd();
+      if (expiredEnd > log.minOffset) return this.#findEnd((next) => next <= expiredEnd);
+      if (!guard.isFull && !this.#needsRoom()) return 0;
+    }
     const isOver = (next: number): boolean =>
       this.#hasExpired(next) &&
       !this.#users.some((it) => it.delaysExpiry && it.neededFrom() < next);
-    return {
-      expiredEnd: this.#findEnd((next) => this.#hasExpired(next) && !this.#isKept(next, true)),
-      forcedEnd: isTight ? this.#findEnd((next) => isForcible || isOver(next)) : 0,
-    };
+    return this.#findEnd((next) => isForcible || isOver(next));
   }
 
   #removeArchived(isForcible: boolean): number {

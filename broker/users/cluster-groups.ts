@@ -1,8 +1,8 @@
 /** Finds the broker groups of this cluster, for the parts that exchange users and their use. */
-import { clusterInfo } from '../protocol/bodies/mod.ts';
-import { nameServerRequests } from '../protocol/mod.ts';
-import type { RemotingClient } from '../remoting/mod.ts';
-import type { Address } from '../runtime/mod.ts';
+import { clusterInfo } from '../../protocol/bodies/mod.ts';
+import { nameServerRequests } from '../../protocol/mod.ts';
+import type { RemotingClient } from '../../remoting/mod.ts';
+import type { Address } from '../../runtime/mod.ts';
 
 const ANSWER_MS = 3000;
 

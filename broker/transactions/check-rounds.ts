@@ -1,0 +1,188 @@
+/** Goes through the open transactions again and again: asks their producers, or gives them up. */
+import {
+  type DecodedRecord,
+  formatProperties,
+  HALF_TOPIC,
+  PROPERTY,
+  parseProperties,
+  TRANSACTION_EXPIRED_TOPIC,
+} from '../../protocol/mod.ts';
+import type { InternalErrors, Log, Timer } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { DiskShares } from '../limits/disk-shares.ts';
+import { parseTime } from '../options/times.ts';
+import { findMessage, type WholeMessage } from '../storing/store-message.ts';
+import type { Topics } from '../topics/topics.ts';
+import {
+  ageOf,
+  factsOf,
+  type HalfMessage,
+  type HalfMessages,
+  immunityMs,
+} from './half-messages.ts';
+import { ownTopic } from './half-topic.ts';
+import { type CheckParts, ProducerChecks } from './producer-check.ts';
+
+/** Maximum number of half messages to check in one turn of the event loop. */
+const ROUND_MESSAGES = 256;
+/** The same limit in bytes. */
+const ROUND_BYTES = 1_048_576;
+/** Time until the next attempt while earlier checks are not sent yet. */
+const WAIT_MS = 5;
+const HOUR_MS = 3_600_000;
+
+export type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
+
+interface RoundParts extends CheckParts {
+  readonly log: Log;
+  readonly internalErrors: InternalErrors;
+  readonly store: Pick<MessageStore, 'awaitsRepair' | 'expiry' | 'findRecord'>;
+  readonly topics: Topics;
+  readonly diskShares: DiskShares;
+  readonly escaped: { hasHalf(logOffset: number): boolean };
+}
+
+/** Port to `Transactions`, which writes all records. False means that it cannot do so now. */
+interface Ends {
+  catchUp(): boolean;
+  end(copies: readonly number[], outcome: readonly WholeMessage[]): boolean;
+  storeAgain(
+    message: WholeMessage,
+    copies: readonly number[],
+    onResult: (place: Place | undefined) => void,
+  ): boolean;
+  saveProgress(): void;
+}
+
+export class CheckRounds {
+  readonly #parts: RoundParts;
+  readonly #halves: HalfMessages;
+  readonly #ends: Ends;
+  readonly #checks: ProducerChecks;
+  /** The size of the messages that were read for checks in this turn. */
+  #readBytes = 0;
+  #timer: Timer | undefined;
+  /** The half messages that are still to be checked in this round. */
+  #round: MapIterator<HalfMessage> | undefined;
+
+  constructor(parts: RoundParts, halves: HalfMessages, ends: Ends) {
+    this.#parts = parts;
+    this.#halves = halves;
+    this.#ends = ends;
+    this.#checks = new ProducerChecks(parts);
+  }
+
+  stop(): void {
+    this.#round = undefined;
+    this.#timer?.cancel();
+  }
+
+  checkIn(ms: number): void {
+    this.#timer?.cancel();
+    this.#timer = this.#parts.clock.after(ms, () => this.#check());
+  }
+
+  /** Asks the producers of transactions that are open for too long, a part of them each time. */
+  #check(): void {
+    const { clock, config } = this.#parts;
+    const nowMs = clock.wallMs();
+    let nextMs = this.#ends.catchUp() ? 0 : config.transactionTimeOut;
+    if (nextMs === 0 && this.#checks.mustWait()) nextMs = WAIT_MS;
+    this.#readBytes = 0;
+    const round = (this.#round ??= this.#halves.all());
+    for (let count = 0; count < ROUND_MESSAGES && nextMs === 0; count++) {
+      const { done, value: half } = round.next();
+      const isOver = done === true || ageOf(half, nowMs) < config.transactionTimeOut;
+      if (isOver) {
+        this.#round = undefined;
+        nextMs = config.transactionCheckInterval;
+        // A former master may not have saved its last progress, which then delays the retention.
+        this.#ends.saveProgress();
+      } else if (this.#attempt(half, () => this.#checkOne(half, nowMs)) === false) {
+        nextMs = config.transactionTimeOut;
+      } else if (this.#readBytes > ROUND_BYTES) break;
+    }
+    this.checkIn(nextMs);
+  }
+
+  /** After a bug the transaction stays open, and the next round checks it again. */
+  #attempt<T>({ logOffset }: HalfMessage, check: () => T): T | undefined {
+    return this.#parts.internalErrors.attempt('a transaction check', check, { logOffset });
+  }
+
+  /** Returns false if nothing can be stored now. */
+  #checkOne(half: HalfMessage, nowMs: number): boolean {
+    const { config, log, store, topics } = this.#parts;
+    // A failed write may have come in the middle of the round.
+    if (!this.#halves.knowsAllEnds()) return false;
+    const moved = this.#movedCopiesOf(half);
+    if (moved.includes(half.queueOffset)) return this.#ends.end(moved, []);
+    const message = findMessage(store, half.logOffset);
+    if (message === undefined) {
+      if (store.awaitsRepair(half.logOffset)) return false;
+      log.warn('The message of an open transaction has expired', factsOf(half));
+      this.#halves.forget(half.queueOffset);
+      return true;
+    }
+    this.#readBytes += message.body.length + message.properties.length;
+    const properties = parseProperties(message.properties);
+    const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
+    if (checks === 0 && ageOf(half, nowMs) < immunityMs(properties)) return true;
+    // The producer of a restored transaction has not been asked since the backup.
+    const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
+    const bornMs = Math.max(Number(message.bornTimestamp), restoredMs);
+    const hasExpired = bornMs < store.expiry.cutoffMs(config.fileReservedTime * HOUR_MS);
+    if (checks >= config.transactionCheckMax || hasExpired) {
+      log.warn('Gave up a transaction that its producer never decided', {
+        ...factsOf(half),
+        checks,
+      });
+      const topic = ownTopic(topics, TRANSACTION_EXPIRED_TOPIC);
+      return this.#ends.end(this.#halves.copiesOf(half.key), [{ ...message, topic, queueId: 0 }]);
+    }
+    properties.set(PROPERTY.TRANSACTION_CHECK_TIMES, String(checks + 1));
+    return this.#askIfPossible(half, message, properties);
+  }
+
+  #askIfPossible(
+    half: HalfMessage,
+    message: DecodedRecord,
+    properties: Map<string, string>,
+  ): boolean {
+    // A check that cannot be sent must not count.
+    if (this.#checks.areAllBusy(message, properties)) return true;
+    const counted = Buffer.from(formatProperties(properties));
+    if (this.#parts.diskShares.takeCheck(properties, message.body.length + counted.length)) {
+      return this.#ask(half, message, counted);
+    }
+    // Without a copy the check does not count, but the producer can still decide.
+    this.#checks.ask({ ...message, properties: counted });
+    return true;
+  }
+
+  /** The copies up to the last that has escaped. A later one may have come back from that group. */
+  #movedCopiesOf({ copies }: HalfMessage): readonly number[] {
+    const { escaped } = this.#parts;
+    const hasMoved = (copy: number): boolean => escaped.hasHalf(this.#halves.logOffsetOf(copy));
+    return copies.slice(0, copies.findLastIndex(hasMoved) + 1);
+  }
+
+  /**
+   * Stores the message again, with the number of checks, and asks a producer of its group. So the
+   * saved progress never waits for a transaction that stays open.
+   */
+  #ask(half: HalfMessage, message: DecodedRecord, properties: Buffer): boolean {
+    const topic = ownTopic(this.#parts.topics, HALF_TOPIC);
+    // A producer that answers at once must find the copy in its queue.
+    const bytes = message.body.length + properties.length;
+    const copy = { ...message, topic, properties };
+    const isStored = this.#ends.storeAgain(copy, [half.queueOffset], (place) => {
+      this.#checks.countStoring(-bytes);
+      if (place !== undefined) {
+        this.#attempt(half, () => this.#checks.ask({ ...message, ...place, properties }));
+      }
+    });
+    if (isStored) this.#checks.countStoring(bytes);
+    return isStored;
+  }
+}

@@ -89,7 +89,7 @@ export class FastCheck {
       if (!this.#mayTrySignature(signer, signIn)) return false;
       this.#key = this.#findKey(signer, scan, buffer, verifiedKey);
       if (this.#key === undefined) return false;
-      signIn.noteUser(this.signerName);
+      signIn.userName = this.signerName;
     }
     const { host } = signIn.peer.remote;
     if (signer !== this.#signer || client !== this.#client || host !== this.#host) {

@@ -30,10 +30,11 @@ import { type NeedContext, needsOf } from './needs.ts';
 import { actionsOfPerson, findTenantOfPerson } from './person.ts';
 import { whyForbidden } from './roles.ts';
 import { Expiry } from './sign-in/expiry.ts';
-import { Guessing } from './sign-in/guessing.ts';
+import { FailedSignIns } from './sign-in/failed-sign-ins.ts';
 import {
   type Claim,
   type Peer,
+  SERVER_PACE,
   SignIn,
   type SignInParts,
   whyNotEnabled,
@@ -79,7 +80,10 @@ export class RemotingGuard {
   constructor(parts: RemotingGuardParts) {
     this.guard = new Guard(parts);
     this.#context = parts;
-    this.#signInParts = { ...parts, guessing: new Guessing(parts.clock, parts.random) };
+    this.#signInParts = {
+      ...parts,
+      failures: new FailedSignIns(parts.clock, parts.random, SERVER_PACE),
+    };
     const warning = new SampledWarning(
       parts,
       'Closed connections whose token or certificate expired',

@@ -13,9 +13,14 @@ import {
   sleep,
   type TlsPeer,
 } from '../../runtime/mod.ts';
-import { type Guessing, WAITS } from './guessing.ts';
+import type { FailedSignIns } from './failed-sign-ins.ts';
 import { passwordsOf } from './passwords.ts';
 import { type CheckedToken, TOKEN_LENGTH_MAX, type Tokens } from './tokens.ts';
+
+/** Ten failures cost nothing. The wait comes before the check: a guesser would not wait for a refusal. */
+export const SERVER_PACE = { failureMs: 100, freeMs: 1000, debtMsMax: 10_000 };
+/** A new client of a proxy waits twice within its timeout of three seconds. */
+const WAIT_MS_MAX = 1000;
 
 export interface Peer {
   readonly remote: Address;
@@ -24,7 +29,7 @@ export interface Peer {
 
 export interface SignInParts {
   readonly clock: Clock;
-  readonly guessing: Guessing;
+  readonly failures: FailedSignIns;
   readonly tokens?: Tokens | undefined;
 }
 
@@ -52,7 +57,7 @@ const SHOWN_MAX = 256;
 const WRONG: Stranger = { reason: 'The signature is wrong.' };
 const UNCHECKED: Stranger = {
   reason:
-    'Cannot sign in now: check signature failed too often from this address. Try again in a second.',
+    'Cannot sign in now: check signature failed too often on this connection. Try again in a second.',
   isTold: true,
 };
 const NO_TLS: Stranger = {
@@ -93,12 +98,12 @@ export class SignIn {
 
   prepare(claim: Claim): Promise<void> | undefined {
     const { userName } = claim;
-    const { clock, guessing } = this.#parts;
+    const { clock, failures } = this.#parts;
     const waitMs = this.#waited?.userName === userName ? 0 : this.#waitMsOf(userName);
-    this.#isUnchecked = waitMs > 0 && !this.#takeCheck(claim);
+    this.#isUnchecked = waitMs > 0 && clock.monotonicMs() < this.#refusesUntilMs;
     if (this.#isUnchecked) return undefined;
     if (waitMs === 0) return this.#prepareToken(claim);
-    const takeBack = guessing.addFailure(this.peer.remote.host, userName);
+    const takeBack = failures.add(this.peer.remote.host, userName);
     return sleep(clock, waitMs).then(() => void (this.#waited = { userName, waitMs, takeBack }));
   }
 
@@ -109,22 +114,13 @@ export class SignIn {
     if (this.#isUnchecked) return UNCHECKED;
     this.#proved = undefined;
     const stranger = whyNotEnabled(userName, user) ?? this.#prove(claim, user as StoredUser);
-    this.noteUser(stranger === undefined ? userName : undefined);
+    this.userName = stranger === undefined ? userName : undefined;
     this.#endWait(userName);
     if (stranger === undefined) return undefined;
     // A client whose token has expired must go on at once when it has the next one.
     const mayBeGuess = stranger.isTold !== true || passwordsOf(user).length > 0;
-    if (mayBeGuess && refusesStranger()) {
-      this.#parts.guessing.addFailure(this.peer.remote.host, userName);
-    }
+    if (mayBeGuess && refusesStranger()) this.#parts.failures.add(this.peer.remote.host, userName);
     return claim.token && this.#lacksTls ? NO_TLS : stranger;
-  }
-
-  /** The user that a request has proved, if any. */
-  noteUser(userName: string | undefined): void {
-    if (userName === this.userName) return;
-    this.userName = userName;
-    if (userName !== undefined) this.#parts.guessing.noteSignIn(this.peer.remote.host, userName);
   }
 
   /** For the fast path: whether the proof of the last request also holds with the token in this span. */
@@ -150,14 +146,7 @@ export class SignIn {
 
   #waitMsOf(userName: string): number {
     if (userName === this.userName || userName === '') return 0;
-    return this.#parts.guessing.waitMsOf(this.peer.remote.host, userName);
-  }
-
-  #takeCheck({ user, userName }: Claim): boolean {
-    const { clock, guessing } = this.#parts;
-    if (clock.monotonicMs() < this.#refusesUntilMs) return false;
-    const hasNothingToGuess = user !== undefined && passwordsOf(user).length === 0;
-    return hasNothingToGuess || guessing.takeCheck(this.peer.remote.host, userName);
+    return Math.min(this.#parts.failures.waitMsOf(this.peer.remote.host, userName), WAIT_MS_MAX);
   }
 
   #endWait(userName: string): void {
@@ -166,7 +155,8 @@ export class SignIn {
     this.#waited = undefined;
     takeBack();
     if (this.userName === userName) return;
-    this.#refusesUntilMs = this.#parts.clock.monotonicMs() + Math.max(waitMs, WAITS.failureMs);
+    this.#refusesUntilMs =
+      this.#parts.clock.monotonicMs() + Math.max(waitMs, SERVER_PACE.failureMs);
   }
 
   #isCertificateEnding(): boolean {

@@ -78,30 +78,15 @@ test('attempts that wait together are checked one after another, up to the longe
   }));
 
 test.each(['master', 'proxy', 'gRPC'] as const)(
-  '%s: more connections get no more checks, except where a limit could lock a known client out',
+  '%s: many guesses from its own address do not lock a new client out',
   (way) =>
     World.run([], TOKENS, async (it) => {
       const shop = await it.cluster.addUser('shop', 'Allow Pub Topic:orders');
-      await it.addUser('job', { hasPassword: false, tokenSubject: 'corp:job' });
-      const amidGuesses = async (who: typeof ADMIN) => {
-        const wrong = { accessKey: who.accessKey, secretKey: 'guess' };
-        const guesses = Array.from({ length: 160 }, () => it.sendOnce(way, wrong));
-        await it.cluster.sleep(100);
-        const said = await it.sendOnce(way, who);
-        return {
-          said,
-          checked: (await Promise.all(guesses)).filter((one) => one.includes(CHECKED)).length,
-        };
-      };
-      expect(await it.sendOnce(way, shop, it.cluster.simulation.host('elsewhere').boot())).toBe(
-        'OK',
+      const guesses = Array.from({ length: 160 }, () =>
+        it.sendOnce(way, { ...shop, secretKey: 'guess' }),
       );
-      const first = await amidGuesses(shop);
-      expect(first.checked).toBeLessThan(120);
-      expect(first.said).toBe('OK');
-      for (const who of [shop, it.withToken('job', 900_000)]) {
-        expect(await amidGuesses(who)).toEqual({ said: 'OK', checked: 160 });
-      }
+      expect(await it.sendOnce(way, shop)).toBe('OK');
+      expect(await Promise.all(guesses)).not.toContain('OK');
     }),
 );
 

@@ -1,5 +1,6 @@
 /** A cheap remoting connection for frames that were built in advance. It reads only codes and ids. */
 import { createConnection, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { sendFields } from '../../test/processes/message-fields.ts';
 import { type Call, frameOf } from '../../test/processes/wire.ts';
 import { signedFields, type User } from '../frames.ts';
@@ -35,7 +36,7 @@ export function numberIn(header: string, name: string): number {
 }
 
 /** `onAnswers` gets the headers of each read. Bodies are skipped. */
-export function connect(port: number, onAnswers: (headers: string[]) => void): Caller {
+export function connect(port: number, onAnswers: (headers: string[]) => void, ca?: string): Caller {
   let rest = Buffer.alloc(0);
   let at = 0;
   const callback = (count: number): boolean => {
@@ -53,12 +54,8 @@ export function connect(port: number, onAnswers: (headers: string[]) => void): C
     if (headers.length > 0) onAnswers(headers);
     return true;
   };
-  const socket = createConnection({
-    host: HOST,
-    port,
-    noDelay: true,
-    onread: { buffer, callback },
-  });
+  const options = { host: HOST, port, onread: { buffer, callback } };
+  const socket = (ca ? connectTls({ ...options, ca }) : createConnection(options)).setNoDelay();
   const write = (frames: readonly Buffer[]): void => {
     socket.cork();
     for (const frame of frames) socket.write(frame);

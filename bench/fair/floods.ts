@@ -1,7 +1,6 @@
 /** The ways in which a tenant floods. Each keeps a fixed number of requests in flight. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { pullFields } from '../../test/processes/message-fields.ts';
 import type { Call } from '../../test/processes/wire.ts';
 import { connect, numberIn, QUEUES, send, signedFrame } from './caller.ts';
@@ -12,16 +11,14 @@ export interface Flood {
   readonly connections: number;
   readonly inFlight: number;
   /** The n-th request. Only the first `kinds` are built, and then repeated. */
-  readonly call: (n: number, servers: Servers) => Call;
+  readonly call: (n: number, servers: Servers, tenant: string) => Call;
   readonly kinds?: number;
   /** Each connection ends after its answer, and a new one begins. */
   readonly reconnects?: boolean;
   readonly proxy?: 'remoting' | 'grpc';
-  /** How long the broker works for it afterwards. */
-  readonly laterMs?: number;
   readonly settings?: readonly string[];
   readonly prepare?: (servers: Servers) => Promise<unknown>;
-  readonly beforeEach?: (servers: Servers) => void;
+  readonly beforeStart?: (servers: Servers) => void;
 }
 
 const TOPIC = 'loud-orders';
@@ -34,7 +31,7 @@ const sendsOf = (bytes: number, inFlight: number, properties = ''): Flood => ({
   connections: 16,
   inFlight,
   kinds: QUEUES,
-  call: (n) => send(TOPIC, n, Buffer.alloc(bytes, 'l'), properties),
+  call: (n, _, tenant) => send(`${tenant}-orders`, n, Buffer.alloc(bytes, 'l'), properties),
 });
 
 export const floods: Readonly<Record<string, Flood>> = {
@@ -44,12 +41,11 @@ export const floods: Readonly<Record<string, Flood>> = {
   connections: { ...sendsOf(1024, 1), connections: 256, reconnects: true },
   topics: { connections: 16, inFlight: 16, call: (n) => send(`loud-topic-${n}`, 0, KIB) },
   locks: { connections: 16, inFlight: 64, kinds: 1024, call: lock },
-  timers: { ...sendsOf(1024, 256, 'TIMER_DELAY_MS\u0001200\u0002'), laterMs: 300 },
+  timers: sendsOf(1024, 256, 'TIMER_DELAY_MS\u0001200\u0002'),
   retries: {
     connections: 16,
     inFlight: 256,
     kinds: 1,
-    laterMs: 1100,
     call: (_, { loudOffset: offset }) => ({
       code: 36,
       fields: { offset, group: GROUP, delayLevel: 1, originTopic: TOPIC, maxReconsumeTimes: 16 },
@@ -68,7 +64,7 @@ export const floods: Readonly<Record<string, Flood>> = {
       },
     }),
     prepare: (servers) => new Flooder(sendsOf(4096, 16), servers).run((n) => n < QUEUES * BACKLOG),
-    beforeEach: ({ store }) => {
+    beforeStart: ({ store }) => {
       for (const file of readdirSync(`${store}/commitlog`).sort().slice(0, 8)) {
         execFileSync('dd', [
           `if=${store}/commitlog/${file}`,
@@ -91,51 +87,39 @@ function lock(n: number): Call {
   return { code: 41, body: Buffer.from(JSON.stringify(body)) };
 }
 
-/** Starts the requests of a connection. */
-type Begin = (onEnd: () => void) => void;
-
 export class Flooder {
   answers = 0;
   refusals = 0;
   lastRefusal = '';
   readonly #flood: Flood;
   readonly #servers: Servers;
+  readonly #tenant: string;
   readonly #frames: Buffer[];
   #sent = 0;
-  #idle: Begin[] = [];
   #goesOn = (): boolean => false;
-  #aheadMs = (): number => 0;
 
-  constructor(flood: Flood, servers: Servers) {
+  constructor(flood: Flood, servers: Servers, tenant = 'loud') {
+    this.#tenant = tenant;
     this.#flood = flood;
     this.#servers = servers;
     this.#frames = Array.from({ length: flood.kinds ?? 0 }, (_, n) => this.#build(n));
   }
 
-  /** Resolves when all its requests have ended. It sends at most `perMs` of them a millisecond. */
-  async run(goesOn: (sent: number) => boolean, perMs = Infinity): Promise<void> {
-    const [first, startMs] = [this.#sent, performance.now()];
+  /** Resolves when all its requests have ended. */
+  async run(goesOn: (sent: number) => boolean): Promise<void> {
     this.#goesOn = () => goesOn(this.#sent);
-    this.#aheadMs = () => (this.#sent - first) / perMs - (performance.now() - startMs);
     const keepBusy = async (): Promise<void> => {
-      while (this.#goesOn()) await new Promise<void>(this.#idle.pop() ?? this.#connect());
+      while (this.#goesOn()) await new Promise<void>((resolve) => this.#connect(resolve));
     };
     await Promise.all(Array.from({ length: this.#flood.connections }, keepBusy));
   }
 
-  #connect(): Begin {
+  #connect(onEnd: () => void): void {
     const { inFlight, proxy, reconnects = false } = this.#flood;
     let open = 0;
-    let onEnd = (): void => undefined;
-    const add = async (count: number): Promise<void> => {
+    const add = (count: number): void => {
       open += count;
-      const frames = Array.from({ length: count }, () => this.#next());
-      if (this.#aheadMs() > 0) await sleep(this.#aheadMs());
-      write(frames);
-    };
-    const begin: Begin = (resolve) => {
-      onEnd = resolve;
-      void add(inFlight);
+      write(Array.from({ length: count }, () => this.#next()));
     };
     const { socket, write } = (proxy === 'grpc' ? connectGrpc : connect)(
       this.#servers.port,
@@ -143,19 +127,14 @@ export class Flooder {
         this.#count(headers);
         open -= headers.length;
         // A reset leaves no port in use.
-        if (reconnects) socket.resetAndDestroy();
-        else if (this.#goesOn()) void add(headers.length);
-        else if (open === 0) {
-          this.#idle.push(begin);
-          onEnd();
-        }
+        if (reconnects) socket[this.#servers.ca ? 'destroy' : 'resetAndDestroy']();
+        else if (this.#goesOn()) add(headers.length);
+        else if (open === 0) socket.destroy();
       },
+      this.#servers.ca,
     );
-    socket.on('close', () => {
-      this.#idle = this.#idle.filter((one) => one !== begin);
-      onEnd();
-    });
-    return begin;
+    socket.on('close', onEnd);
+    add(inFlight);
   }
 
   #count(headers: readonly string[]): void {
@@ -171,7 +150,7 @@ export class Flooder {
   }
 
   #build(n: number): Buffer {
-    if (this.#flood.proxy === 'grpc') return grpcSend('loud', KIB);
-    return signedFrame('loud', this.#flood.call(n, this.#servers));
+    if (this.#flood.proxy === 'grpc') return grpcSend(this.#tenant, KIB);
+    return signedFrame(this.#tenant, this.#flood.call(n, this.#servers, this.#tenant));
   }
 }

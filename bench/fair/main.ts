@@ -2,11 +2,10 @@
  * One tenant floods a broker, and another one measures its sends. Prints a row for each flood, and ends
  * with 1 if the quiet tenant has lost a call. The method is in docs/concepts/fair-shares.md.
  */
-import { execFileSync, fork } from 'node:child_process';
+import { execFileSync, fork, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { spreadOf } from '../statistics.ts';
 import { type Flood, Flooder, floods } from './floods.ts';
 import type { Seen } from './quiet.ts';
 import { type Servers, startServers } from './servers.ts';
@@ -14,150 +13,129 @@ import { type Servers, startServers } from './servers.ts';
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    rounds: { type: 'string', default: '5' },
-    seconds: { type: 'string', default: '1' },
+    seconds: { type: 'string', default: '8' },
     warm: { type: 'string', default: '3' },
     /** Measures only the rate of the flood, without the quiet tenant. */
     alone: { type: 'boolean', default: false },
+    /** The same while both tenants flood with sends. */
+    both: { type: 'boolean', default: false },
+    /** Clients of the remoting protocol use TLS. */
+    tls: { type: 'boolean', default: false },
+    /** Sends wait for a second broker. */
+    replica: { type: 'boolean', default: false },
     folder: { type: 'string' },
-    /** Also sends the flood to a second broker, at the rate that the first one has served. */
-    control: { type: 'boolean', default: false },
     /** A setting of brokers and proxies, such as `fairSharePercent=0`. */
     set: { type: 'string', multiple: true, default: [] },
+    /** A limit of both tenants, such as `topics=50`. */
+    limit: { type: 'string', multiple: true, default: [] },
   },
 });
 const PHASE_MS = 1000 * Number(options.seconds);
-const SETTLE_MS = 100;
+const QUIET_WARM_MS = 7000;
+const WARM_MS = 1000 * Number(options.warm);
 
-interface Phase extends Seen {
-  readonly perMs: number;
+/**
+ * The event loop that serves the clients gets one core, and all other threads the other. Linux would
+ * wake a client on the core of its server, where it has to wait. New threads need another call.
+ */
+function pin({ pids }: Servers): void {
+  for (const pid of [process.pid, ...pids]) spawnSync('taskset', ['-apc', '0', String(pid)]);
+  execFileSync('taskset', ['-pc', '1', String(pids.at(-1))]);
+  for (const pid of pids) prefer(pid);
 }
 
-async function start(stack: AsyncDisposableStack, flood: Flood, port: number) {
-  const [hasProxy, ofBroker] = [flood.proxy !== undefined, flood.settings ?? []];
-  const { folder, set: ofBoth } = options;
-  const onStarted = (pid: number, hasClients: boolean) => pin(pid, hasClients ? '1' : '0');
-  const servers = await startServers(stack, {
-    port,
-    folder,
-    hasProxy,
-    ofBroker,
-    ofBoth,
-    onStarted,
-  });
-  await flood.prepare?.(servers);
-  return { servers, flooder: new Flooder(flood, servers) };
+/** Lets a main thread go before other programs of the machine. Without the right, it does nothing. */
+function prefer(pid: number | undefined): void {
+  spawnSync('renice', ['-n', '-10', '-p', String(pid)]);
 }
 
-/** Pins a main thread. Linux would wake a client on the core of its server, where it has to wait. */
-function pin(pid: number, cores: string): void {
-  execFileSync('taskset', ['-pc', cores, String(pid)]);
-}
-
-/** The flooder runs only while the quiet tenant does not need their core. */
+/** The flooder runs only while nothing else needs its core. */
 function schedule(policy: string): void {
   execFileSync('chrt', [policy, '--all-tasks', '--pid', '0', String(process.pid)]);
 }
 
-function startQuiet(
-  stack: AsyncDisposableStack,
-  { port }: Servers,
-  { proxy }: Flood,
-): () => Promise<Seen> {
-  const child = fork(new URL('quiet.ts', import.meta.url), [String(port), proxy ?? '']);
-  pin(child.pid ?? 0, '0');
+function startQuiet(stack: AsyncDisposableStack, { port, ca = '' }: Servers, { proxy }: Flood) {
+  const child = fork(new URL('quiet.ts', import.meta.url), [String(port), proxy ?? '', ca]);
   stack.defer(() => void child.kill());
-  return async () => {
+  prefer(child.pid);
+  return async (ms: number): Promise<Seen> => {
+    await sleep(ms);
     child.send('report');
     return ((await once(child, 'message')) as [Seen])[0];
   };
 }
 
-async function measure(name: string, flood: Flood): Promise<void> {
+/** It lasts until the servers end. */
+function startFlood(stack: AsyncDisposableStack, flooder: Flooder): void {
+  void flooder.run(() => !stack.disposed);
+}
+
+async function rateOf(flooder: Flooder): Promise<string> {
+  const [startMs, before] = [performance.now(), flooder.answers];
+  await sleep(PHASE_MS);
+  return ((1000 * (flooder.answers - before)) / (performance.now() - startMs)).toFixed(1);
+}
+
+/** Returns the cells of its row. */
+async function measure(flood: Flood): Promise<unknown[]> {
   await using stack = new AsyncDisposableStack();
-  const first = await start(stack, flood, 21_911);
-  const second = options.control ? await start(stack, flood, 21_931) : undefined;
-  if (options.alone) return await measureAlone(name, first.flooder);
-  const report = startQuiet(stack, first.servers, flood);
-  pin(process.pid, '0');
-  stack.defer(() => pin(process.pid, '0,1'));
+  const { folder, set: ofBoth, limit: limits, tls: hasTls, replica: hasReplica } = options;
+  const [hasProxy, ofBroker] = [flood.proxy !== undefined, flood.settings ?? []];
+  const setup = { port: 21_911, folder, hasProxy, ofBroker, ofBoth, limits, hasTls, hasReplica };
+  const servers = await startServers(stack, setup);
+  await flood.prepare?.(servers);
+  pin(servers);
+  stack.defer(() => void execFileSync('taskset', ['-apc', '0,1', String(process.pid)]));
+  if (!options.alone && !options.both) return await measureQuiet(stack, flood, servers);
+  const tenants = options.both ? ['loud', 'quiet'] : ['loud'];
+  const flooders = tenants.map((tenant) => new Flooder(flood, servers, tenant));
+  for (const flooder of flooders) startFlood(stack, flooder);
+  await sleep(WARM_MS);
+  return ['', '', '', '', '', (await Promise.all(flooders.map(rateOf))).join(' + '), ''];
+}
+
+/** The quiet phase comes first, because a flood leaves work behind that would raise its p99. */
+async function measureQuiet(stack: AsyncDisposableStack, flood: Flood, servers: Servers) {
+  const flooder = new Flooder(flood, servers);
+  const watch = startQuiet(stack, servers, flood);
   schedule('--idle');
   stack.defer(() => schedule('--other'));
-  let failed = 0;
-  const take = async (): Promise<Seen> => {
-    const seen = await report();
-    failed += seen.failed + seen.open;
-    return seen;
+  const warmUp = async (ms: number): Promise<Seen> => {
+    await sleep(ms / 2);
+    pin(servers);
+    return await watch(ms / 2);
   };
-  const run = async (side: typeof second, ms: number, perMs?: number): Promise<Phase> => {
-    if (side) flood.beforeEach?.(side.servers);
-    await take();
-    const [startMs, before] = [performance.now(), side?.flooder.answers ?? 0];
-    await (side?.flooder.run(() => performance.now() < startMs + ms, perMs) ?? sleep(ms));
-    const rate = ((side?.flooder.answers ?? 0) - before) / (performance.now() - startMs);
-    const seen = await take();
-    if (side) await sleep(flood.laterMs ?? SETTLE_MS);
-    return { ...seen, perMs: rate };
-  };
-  // In two parts, so that the end and the start of a flood get warm too.
-  const warmMs = 500 * Number(options.warm);
-  for (const side of second ? [second, second, first, first] : [first, first]) {
-    await run(side, warmMs);
-  }
-  const [quiet, flooded, control]: [Phase[], Phase[], Phase[]] = [[], [], []];
-  // What the flood causes later must fall into its phase.
-  const floodMs = PHASE_MS + (flood.laterMs ?? 0);
-  for (let round = 0; round < Number(options.rounds); round++) {
-    quiet.push(await run(undefined, PHASE_MS));
-    flooded.push(await run(first, floodMs));
-    if (second) control.push(await run(second, floodMs, flooded[round]?.perMs));
-  }
-  printRow(name, { quiet, flooded, control }, failed, first.flooder);
-}
-
-function printRow(
-  name: string,
-  { quiet, flooded, control }: Record<'quiet' | 'flooded' | 'control', Phase[]>,
-  failed: number,
-  { answers, refusals, lastRefusal }: Flooder,
-): void {
-  const rate = spreadOf(flooded.map(({ perMs }) => 1000 * perMs))?.median.toFixed(0);
-  const refused = `${((100 * refusals) / answers).toFixed(0)} % ${/"remark":"(.{0,60})/.exec(lastRefusal)?.[1] ?? ''}`;
-  console.log(
-    `| ${[name, ...[quiet, flooded, control].map(textOf), failed, rate, refused].join(' | ')} |`,
-  );
+  const cold = await warmUp(QUIET_WARM_MS);
+  const quiet = await watch(PHASE_MS);
+  flood.beforeStart?.(servers);
+  startFlood(stack, flooder);
+  const first = await warmUp(WARM_MS);
+  const [flooded, rate] = await Promise.all([watch(PHASE_MS), rateOf(flooder)]);
+  const failed = [cold, quiet, first, flooded].reduce((sum, one) => sum + one.failed + one.open, 0);
   if (failed > 0) process.exitCode = 1;
+  const { answers, refusals, lastRefusal } = flooder;
+  const remark = /"remark":"(.{0,60})/.exec(lastRefusal)?.[1] ?? '';
+  const ratio = (timeAt(0.99, flooded) / timeAt(0.99, quiet)).toFixed(1);
+  const refused = `${((100 * refusals) / answers).toFixed(0)} % ${remark}`;
+  return [textOf(quiet), textOf(flooded), ratio, textOf(first), failed, rate, refused];
 }
 
-async function measureAlone(name: string, flooder: Flooder): Promise<void> {
-  const rateOf = async (ms: number): Promise<number> => {
-    const [startMs, before] = [performance.now(), flooder.answers];
-    await flooder.run(() => performance.now() < startMs + ms);
-    return (1000 * (flooder.answers - before)) / (performance.now() - startMs);
-  };
-  await rateOf(1000 * Number(options.warm));
-  console.log(
-    `| ${name} | | | | | ${(await rateOf(PHASE_MS * Number(options.rounds))).toFixed(0)} | |`,
-  );
+function timeAt(part: number, { times }: Seen): number {
+  return times.toSorted((one, other) => one - other)[Math.floor(part * times.length)] ?? NaN;
 }
 
-/** The p50 and p99 of all calls, and the p99 of each round. */
-function textOf(phases: readonly Phase[]): string {
-  const at = (part: number, times: readonly number[]) =>
-    times.toSorted((one, other) => one - other)[Math.floor(part * times.length)]?.toFixed(2);
-  const all = phases.flatMap(({ times }) => times);
-  const rounds = phases.map(({ times }) => at(0.99, times)).join(' ');
-  return all.length === 0 ? '' : `${at(0.5, all)}, ${at(0.99, all)} (${rounds})`;
+function textOf(seen: Seen): string {
+  return [0.5, 0.9, 0.99, 0.999].map((part) => timeAt(part, seen).toFixed(2)).join(', ');
 }
 
 console.log(
-  '| flood | quiet: p50, p99 ms | flooded | control | failed calls | flood/s | refused |',
+  '| flood | quiet: p50, p90, p99, p99.9 ms | flooded | ratio | at its start | failed calls | flood/s | refused |',
 );
-console.log('|---|---|---|---|---|---|---|');
+console.log('|---|---|---|---|---|---|---|---|');
 for (const name of positionals.length > 0 ? positionals : Object.keys(floods)) {
   const flood = floods[name];
   if (!flood) {
     throw new Error(`Cannot flood with ${name}: expected ${Object.keys(floods).join(', ')}`);
   }
-  await measure(name, flood);
+  console.log(`| ${[name, ...(await measure(flood))].join(' | ')} |`);
 }

@@ -1,13 +1,18 @@
 /** A name server, a broker and perhaps a proxy, with the tenants `quiet` and `loud`. */
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { Running } from '../../test/processes/running.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
 import { Wire } from '../../test/processes/wire.ts';
 import { ADMIN, signedFields } from '../frames.ts';
+import { writeCertificate } from '../sides/certificate.ts';
 import { HOST, send, signedFrame, userOf } from './caller.ts';
 
 const GANTRY = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+/** A new replica is in sync by then. */
+const JOIN_MS = 2000;
 const CLOSED = [
   'authenticationEnabled=true',
   'authorizationEnabled=true',
@@ -18,7 +23,11 @@ const CLOSED = [
 export interface Servers {
   /** Where clients connect. */
   readonly port: number;
+  /** The certificate that they trust, if they use TLS. */
+  readonly ca: string | undefined;
   readonly store: string;
+  /** The last one serves the clients. */
+  readonly pids: readonly number[];
   /** The log offset of a message of `loud`. */
   readonly loudOffset: number;
 }
@@ -27,35 +36,54 @@ export interface Setup {
   readonly port: number;
   readonly folder: string | undefined;
   readonly hasProxy: boolean;
+  readonly hasTls: boolean;
+  readonly hasReplica: boolean;
   readonly ofBroker: readonly string[];
   readonly ofBoth: readonly string[];
-  readonly onStarted: (pid: number, hasClients: boolean) => void;
+  readonly limits: readonly string[];
 }
 
 export async function startServers(stack: AsyncDisposableStack, setup: Setup): Promise<Servers> {
   const { port, hasProxy, ofBoth, ofBroker } = setup;
   const store = stack.use(new Scratch(setup.folder)).path;
+  const pids: number[] = [];
   const start = async (role: string, ...settings: string[]) => {
     const command = [process.execPath, GANTRY, role, `bindAddress=${HOST}`, 'managementPort=0'];
     const server = new Running([...command, ...settings]);
     stack.defer(async () => void (await server.stop('SIGKILL')));
     await server.seen(/"Ready"/);
-    setup.onStarted(server.pid, role === (hasProxy ? 'proxy' : 'broker'));
+    pids.push(server.pid);
   };
   const common = [...CLOSED, `namesrvAddr=${HOST}:${port + 2}`, ...ofBoth];
+  const tls = setup.hasTls ? writeCertificate(store, [HOST]) : undefined;
+  const ca = tls && readFileSync(`${tls}/ca.crt`, 'utf8');
+  if (tls) common.push(`tls.server.certPath=${tls}/tls.crt`, `tls.server.keyPath=${tls}/tls.key`);
   await start('nameserver', `listenPort=${port + 2}`, `kvConfigPath=${store}/kv.json`);
-  const place = [`brokerIP1=${HOST}`, `listenPort=${port}`, `storePathRootDir=${store}`];
-  await start('broker', ...common, 'brokerName=broker-a', ...place, ...ofBroker);
+  const group = [
+    ...common,
+    'brokerName=broker-a',
+    `brokerIP1=${HOST}`,
+    `brokerIP2=${HOST}`,
+    ...ofBroker,
+  ];
+  const role = setup.hasReplica ? ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2'] : [];
+  await start('broker', ...group, ...role, `listenPort=${port}`, `storePathRootDir=${store}`);
+  if (setup.hasReplica) {
+    const place = [`listenPort=${port + 10}`, `storePathRootDir=${store}/replica`];
+    await start('broker', ...group, 'brokerRole=SLAVE', 'brokerId=1', ...place);
+    pids.unshift(...pids.splice(-1));
+    await sleep(JOIN_MS);
+  }
   using wire = await Wire.connect(`${HOST}:${port}`);
-  await addTenant(wire, 'quiet');
-  await addTenant(wire, 'loud');
+  const limits = Object.fromEntries(setup.limits.map((one) => one.split('=') as [string, string]));
+  for (const tenant of ['quiet', 'loud']) await addTenant(wire, tenant, limits);
   const loudOffset = await sendFirst(wire, 'loud');
-  if (!hasProxy) return { port, store, loudOffset };
+  if (!hasProxy) return { port, ca, pids, store, loudOffset };
   await start('proxy', ...common, `remotingListenPort=${port + 3}`, `grpcServerPort=${port + 4}`);
-  return { port: port + 3, store, loudOffset };
+  return { port: port + 3, ca, pids, store, loudOffset };
 }
 
-async function addTenant(wire: Wire, tenant: string): Promise<void> {
+async function addTenant(wire: Wire, tenant: string, limits: object): Promise<void> {
   const ask = ({ code }: { code: number }, fields: object, value: object) => {
     const body = Buffer.from(JSON.stringify(value));
     return wire.success({ code, fields: signedFields(ADMIN, fields, body), body });
@@ -70,7 +98,7 @@ async function addTenant(wire: Wire, tenant: string): Promise<void> {
   }));
   const { AUTH_PUT_TENANT, AUTH_CREATE_USER, AUTH_CREATE_ACL, UPDATE_AND_CREATE_TOPIC } =
     brokerRequests;
-  await ask(AUTH_PUT_TENANT, { subject: tenant }, { prefixes: [`${tenant}-`] });
+  await ask(AUTH_PUT_TENANT, { subject: tenant }, { prefixes: [`${tenant}-`], limits });
   await ask(AUTH_CREATE_USER, { username: user.username }, { ...user, tenant });
   await ask(AUTH_CREATE_ACL, { subject }, { subject, policies: [{ entries }] });
   const topic = `${tenant}-orders`;

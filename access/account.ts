@@ -1,6 +1,6 @@
 /** Whose share the requests of a user count against. */
 import { brokerRequests, type Command, Failure } from '../protocol/mod.ts';
-import type { Account, FairShares } from '../runtime/mod.ts';
+import type { FairShares, TimeAccount } from '../runtime/mod.ts';
 import type { KnownUser } from './roles.ts';
 
 /** A request is never interrupted, and these take time for each entry of their lists. */
@@ -8,7 +8,10 @@ const LISTS = ['HEART_BEAT', 'LOCK_BATCH_MQ', 'UNLOCK_BATCH_MQ', 'BATCH_ACK_MESS
 const LIST_BYTES_MAX = 256 * 1024;
 
 /** Servers and administrators of the cluster have none. Nor has anybody until a tenant has had work. */
-export function findAccount(shares: FairShares, user: KnownUser | undefined): Account | undefined {
+export function findAccount(
+  shares: FairShares,
+  user: KnownUser | undefined,
+): TimeAccount | undefined {
   if (user === undefined) return shares.refused;
   if (user.bounds === undefined && shares.tenants.size === 0) return undefined;
   return user.userType === 'Super' ? undefined : shares.activate(user.bounds);

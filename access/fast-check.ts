@@ -169,7 +169,7 @@ export class FastCheck {
     buffer: Buffer,
     verifiedKey: SigningKey | undefined,
   ): SigningKey | undefined {
-    const keys = keysOfUsers.get(user) ?? prepareKeys(user);
+    const keys = signingKeysOf(user);
     if (verifiedKey !== undefined && keys.includes(verifiedKey)) return verifiedKey;
     if (!this.#signature.read(scan, buffer)) return undefined;
     for (const key of keys) if (this.#signature.isSignedWith(key)) return key;
@@ -199,6 +199,10 @@ export class FastCheck {
  */
 function isUsual(value: string): boolean {
   return value !== '' && !isRetryTopic(value);
+}
+
+export function signingKeysOf(user: StoredUser): readonly SigningKey[] {
+  return keysOfUsers.get(user) ?? prepareKeys(user);
 }
 
 function prepareKeys(user: StoredUser): readonly SigningKey[] {

@@ -3,7 +3,7 @@ export { type AddressRange, isInRanges, parseRange } from './address-range.ts';
 export { type AuditParts, accessMetrics, showAccessMetrics } from './audit.ts';
 export { ConfiguredUsers, ownCredentialsOf } from './configured-users.ts';
 export { ConnectionQuota, type CountedConnection } from './connection-quota.ts';
-export { FastCheck } from './fast-check.ts';
+export { FastCheck, signingKeysOf } from './fast-check.ts';
 export { findRuleOf, isEverPermitted, isOpenToAll, waitMsMaxOf, whyNoRule } from './guard.ts';
 export { needsOf, type RetryOwnersPort, topicNeed } from './needs.ts';
 export { findNameOfPerson, formatPerson } from './person.ts';

@@ -1,8 +1,8 @@
 /** Charges the work of a broker to the tenants that cause it, for fair shares (ADR 63). */
 
-import { findAccount, findListRefusal, type KnownUser } from '../access/mod.ts';
+import { findAccount, findListRefusal, type KnownUser, signingKeysOf } from '../access/mod.ts';
 import { ACCESS_KEY } from '../protocol/mod.ts';
-import type { ServerConnection, ServerParts } from '../remoting/mod.ts';
+import { type ServerConnection, type ServerParts, SIGNED_PART_BYTES } from '../remoting/mod.ts';
 import { type Clock, FairShares } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
 import type { BrokerConfig } from './config.ts';
@@ -14,7 +14,7 @@ const WINDOW_BYTES = { unsafe: 128 * 1024, unflushed: 2 * 1024 * 1024 } as const
 /** With longer pauses between syncs, that window grows with them. */
 const SYNC_MS = 10;
 /** The time to find, read and store a due message, estimated. */
-const COPY = { ms: 0.01, bytesPerMs: 500_000 };
+const COPY = { ms: 0.03, bytesPerMs: 500_000 };
 /** The same to save and register a topic, and to create the files of a queue. */
 const TOPIC_MS = 3;
 
@@ -41,7 +41,12 @@ export function createShares(
     },
   ];
   const log = { end: () => store.appendedEnd, followers };
-  return new FairShares({ clock, log, percent: () => config.fairSharePercent });
+  return new FairShares({
+    clock,
+    log,
+    percent: () => config.fairSharePercent,
+    delayFactor: () => config.fairShareDelayFactor,
+  });
 }
 
 /** A connection gets the account of its last verified user, so nobody can run up another's debt. */
@@ -68,6 +73,9 @@ export function withAccounts(
       if (refusal instanceof Promise) return refusal;
       if (refusal && connection.account === shares.newcomers) connection.account = shares.refused;
       assign(connection);
+      if (!refusal && signer && command.body.length > SIGNED_PART_BYTES) {
+        expectKey(connection, signer);
+      }
       return refusal;
     },
     fastAccess(scan, buffer, connection, verifiedKey) {
@@ -76,6 +84,13 @@ export function withAccounts(
       return isAllowed;
     },
   };
+}
+
+/** Lets the next large frame be verified in parts. A wrong key costs only time. */
+function expectKey(connection: ServerConnection, signer: KnownUser): void {
+  if (connection.account?.isLimited !== true) return;
+  const keys = signingKeysOf(signer);
+  connection.signingKey = keys.find((key) => key !== connection.signingKey) ?? keys[0];
 }
 
 /** Charges work in the background to the owners of topics. Returns the function for a stored copy. */

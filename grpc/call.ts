@@ -1,7 +1,7 @@
 /**
  * The gRPC interface that a service implements: methods and their calls. Messages are plain bytes.
  */
-import { type Account, type Address, type TlsPeer } from '../runtime/mod.ts';
+import { type Address, type TimeAccount, type TlsPeer } from '../runtime/mod.ts';
 
 export const GRPC_STATUS = {
   OK: 0,
@@ -37,7 +37,7 @@ export interface Call {
     readonly closed: boolean;
     readonly remote: Address;
     readonly tls: TlsPeer | undefined;
-    account?: Account | undefined;
+    account?: TimeAccount | undefined;
   };
   /** The values of the server's `metadataNames`, in their order. */
   readonly metadata: readonly (string | undefined)[];

@@ -4,7 +4,6 @@
  * connections.
  */
 import {
-  type Account,
   type Address,
   type Connection,
   type ConnectionEvents,
@@ -13,6 +12,7 @@ import {
   RECONNECT_BEFORE_MS,
   type Runtime,
   SampledWarning,
+  type TimeAccount,
   type Timer,
   type TlsPeer,
 } from '../runtime/mod.ts';
@@ -52,7 +52,7 @@ export interface GrpcServerOptions {
   /** The size of each memory budget. By default 256 MiB, or two of the largest messages. */
   readonly budgetBytes?: number;
   /** Pays for a connection until a method gives it another account. */
-  readonly firstAccount?: Account | undefined;
+  readonly firstAccount?: TimeAccount | undefined;
 }
 
 export class GrpcServer {

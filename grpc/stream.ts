@@ -2,7 +2,7 @@
  * An HTTP/2 stream, which a service sees as a `Call`. It is the only object made for a call, so it
  * holds the state of both directions: `Receiver` changes one half, `Sender` the other.
  */
-import { type Account, type Address, type TlsPeer } from '../runtime/mod.ts';
+import { type Address, type TimeAccount, type TlsPeer } from '../runtime/mod.ts';
 import type { ByteQueue } from './byte-queue.ts';
 import { type Call, GRPC_STATUS, type Method } from './call.ts';
 import type { RequestHeaders } from './request-headers.ts';
@@ -13,7 +13,7 @@ export interface StreamOwner {
   readonly remote: Address;
   readonly tls: TlsPeer | undefined;
   readonly closed: boolean;
-  account: Account | undefined;
+  account: TimeAccount | undefined;
   readonly unsentBytes: number;
   write(stream: Stream, buffer: Buffer, start: number, end: number): void;
   end(stream: Stream, status: number, message: string): void;

@@ -6,10 +6,10 @@
  * so receive windows are refilled at once and a client cannot overrun them.
  */
 import {
-  type Account,
   type Address,
   type Clock,
   type InternalErrors,
+  type TimeAccount,
   type TlsPeer,
 } from '../runtime/mod.ts';
 import { GRPC_STATUS, type Method } from './call.ts';
@@ -43,7 +43,7 @@ export interface SharedParts {
   readonly receiver: Receiver;
   readonly outputBudget: OutputBudget;
   readonly freeBuffers: Buffer[];
-  readonly firstAccount: Account | undefined;
+  readonly firstAccount: TimeAccount | undefined;
   readonly turns: CallTurns;
   readonly counts: { openCalls: number };
   readonly onEvicted: (remote: Address) => void;
@@ -54,7 +54,7 @@ export class Streams implements StreamOwner {
   readonly remote: Address;
   readonly tls: TlsPeer | undefined;
   closed = false;
-  account: Account | undefined;
+  account: TimeAccount | undefined;
   readonly sender: Sender;
   readonly open = new Map<number, Stream>();
   lastAcceptedId = 0;

@@ -171,7 +171,7 @@ export {
 export * from './requests/mod.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';
-export { ScannedSignature, SigningKey } from './scanning/scanned-signature.ts';
+export { type PartCheck, ScannedSignature, SigningKey } from './scanning/scanned-signature.ts';
 export {
   JOB_BYTES,
   JOBS_PER_WAKE_UP,

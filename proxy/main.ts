@@ -133,7 +133,11 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
       silenceMsMax: config.channelExpiredTimeout,
       bytesMax: Math.floor(memoryBytes * CLIENTS_MEMORY_SHARE),
     }),
-    shares: new FairShares({ clock, percent: () => config.fairSharePercent }),
+    shares: new FairShares({
+      clock,
+      percent: () => config.fairSharePercent,
+      delayFactor: () => config.fairShareDelayFactor,
+    }),
     sender: new Sender(clock, cluster),
     sendLimit: new CallLimit(
       'grpcSends',

@@ -14,7 +14,6 @@ import {
   ONEWAY_FLAG,
 } from '../protocol/mod.ts';
 import {
-  type Account,
   type Address,
   type Clock,
   type Connection,
@@ -22,6 +21,7 @@ import {
   type Facts,
   formatAddress,
   NetworkError,
+  type TimeAccount,
 } from '../runtime/mod.ts';
 import { type Outgoing, toCommand } from './command-to-send.ts';
 import { FRAME_BYTES_MAX, FrameCutter } from './frame-cutter.ts';
@@ -69,7 +69,7 @@ export abstract class Channel extends Outbox implements PausedInput {
   quietSweeps = 0;
   isSingle = false;
   /** Pays for its input. Without one, it never waits for the sake of tenants. */
-  account: Account | undefined;
+  account: TimeAccount | undefined;
 
   readonly #limits: ChannelLimits;
   protected readonly cutter: FrameCutter;

@@ -64,6 +64,7 @@ export {
   type ServerParts,
 } from './server.ts';
 export { type ListenerOptions, ServerConnection } from './server-connection.ts';
+export { SIGNED_PART_BYTES } from './signatures/large-frames.ts';
 export { clientTls, type TlsOptions } from './tls-client.ts';
 export { type ServerTls, serveTls } from './tls-server.ts';
 export { clientTlsOf, serverTlsOf } from './tls-settings.ts';

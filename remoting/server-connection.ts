@@ -19,6 +19,9 @@ import type { Turn } from './turn.ts';
 /** The unsent output at which input stops while memory is short. */
 const TIGHT_OUTPUT_BYTES = 65_536;
 
+/** The time to accept and close a connection, and to collect its garbage, estimated. */
+const OPENING_MS = { plain: 1, tls: 3 };
+
 /** The interface through which a connection calls its server. */
 export interface ConnectionOwner {
   onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void;
@@ -50,7 +53,7 @@ export class ServerConnection extends BudgetedChannel {
   waitingBodyBytes = 0;
   /** The user whose request a handler gets now, as the access check has found it; may be empty. */
   userName = '';
-  /** The key of the last request that the fast access check has allowed. */
+  /** The key of the last request that the fast access check has allowed, or of a tenant's large one. */
   signingKey: SigningKey | undefined;
   /** Undefined without TLS. */
   tls: TlsPeer | undefined;
@@ -64,6 +67,7 @@ export class ServerConnection extends BudgetedChannel {
 
   #protectedRequests = 0;
   #isHeld = false;
+  #isOutputHeld = false;
   readonly #owner: ConnectionOwner;
   readonly #signatures: SignatureThread | undefined;
   readonly listener: ListenerOptions;
@@ -117,6 +121,18 @@ export class ServerConnection extends BudgetedChannel {
       }),
     );
     this.cutter.push(frame, () => false);
+  }
+
+  /** The same after the other work of its tenant. */
+  repeatInShare(frame: Buffer): void {
+    this.cutter.holdBack();
+    this.pause();
+    this.cutter.push(frame, () => false);
+    this.account?.shares.wait(this.account, this);
+  }
+
+  override flush(): void {
+    if (!this.#isOutputHeld) super.flush();
   }
 
   override readOn(): void {
@@ -180,6 +196,7 @@ export class ServerConnection extends BudgetedChannel {
 
   protected override onFrame(buffer: Buffer, start: number, end: number): void {
     this.noteFrame();
+    const before = this.account;
     try {
       this.#owner.onFrame(this, buffer, start, end);
     } catch (error) {
@@ -189,6 +206,19 @@ export class ServerConnection extends BudgetedChannel {
       if (request === undefined) throw error;
       answer(request, this.refusalFor('a request before its dispatch', error), this);
     }
+    if (this.account !== before && before === this.account?.shares.newcomers) this.#payForOpening();
+  }
+
+  /** Its tenant is known now. The first answer waits in its line, which slows a client that reconnects. */
+  #payForOpening(): void {
+    const { account } = this;
+    if (account?.isLimited !== true) return;
+    this.#isOutputHeld = true;
+    const release = (): void => {
+      this.#isOutputHeld = false;
+      this.turn.mark(this);
+    };
+    account.shares.run(account, release, this.tls ? OPENING_MS.tls : OPENING_MS.plain);
   }
 
   override onBug(error: unknown): void {

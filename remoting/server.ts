@@ -56,6 +56,7 @@ import {
   type ListenerOptions,
   ServerConnection,
 } from './server-connection.ts';
+import { LargeFrames, SIGNED_PART_BYTES } from './signatures/large-frames.ts';
 import { SignatureThread } from './signatures/signature-thread.ts';
 import type { ServerTls } from './tls-server.ts';
 import { type EndingTurn, Turn } from './turn.ts';
@@ -164,6 +165,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
   readonly #fast: ReadonlyMap<number, FastHandler>;
   readonly #fastAccess: FastAccess;
   readonly #signatures: SignatureThread;
+  readonly #largeFrames = new LargeFrames();
   readonly #connections = new Set<ServerConnection>();
   readonly #listeners = new Map<ListenerOptions, Listener>();
   readonly #warning: SampledWarning;
@@ -372,15 +374,20 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
 
   #onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void {
     if (!connection.isAdmitted && !this.#admit(connection, buffer.subarray(start, end))) return;
-    this.counts.bytesIn += end - start;
-    this.#gathering.count(connection.recentRequests);
     const { access } = this.#parts;
     const scan = this.#scans.for(buffer, start);
     let refusal: Decision;
     let asked: Command | undefined;
     const fast = scan.scan(buffer, start, end) ? this.#findFast(connection, scan) : undefined;
+    const key = fast && this.#verify(scan, buffer, start, connection);
+    if (key === 'unfinished') {
+      connection.repeatInShare(buffer.subarray(start, end));
+      return;
+    }
+    this.counts.bytesIn += end - start;
+    this.#gathering.count(connection.recentRequests);
     if (fast !== undefined) {
-      if (access !== undefined && !this.#allowsFast(scan, buffer, start, connection)) {
+      if (access !== undefined && !this.#allowsFast(scan, buffer, connection, key)) {
         asked = decodeCommand(buffer.subarray(start, end));
         refusal = access(asked, connection);
       }
@@ -389,28 +396,31 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
         return;
       }
     }
-    const startMs = this.#runtime.clock.monotonicMs();
-    const frame = buffer.subarray(start, end);
+    this.#dispatch(connection, buffer.subarray(start, end), asked, refusal);
+  }
+
+  /** `asked`: the request, if `decided` is the result of its access check. */
+  #dispatch(client: ServerConnection, frame: Buffer, asked?: Command, decided?: Decision): void {
+    const { clock } = this.#runtime;
+    const startMs = clock.monotonicMs();
     const command = ownCommand(frame, asked);
     if (isResponse(command)) {
-      connection.settle(command);
+      client.settle(command);
       return;
     }
-    if (asked === undefined) refusal = access?.(command, connection);
-    this.#dispatch(command, connection, refusal, frame);
-    connection.noteTime(
-      kindOf(command.code, end - start),
-      this.#runtime.clock.monotonicMs() - startMs,
-    );
-  }
-
-  #dispatch(command: Command, client: ServerConnection, refusal: Decision, frame: Buffer): void {
+    const refusal = asked === undefined ? this.#parts.access?.(command, client) : decided;
     if (refusal instanceof Promise) client.repeatAfter(refusal, frame);
     else this.#parts.dispatcher.dispatch(command, client, refusal);
+    client.noteTime(kindOf(command.code, frame.length), clock.monotonicMs() - startMs);
   }
 
-  #allowsFast(scan: HeaderScan, buffer: Buffer, start: number, client: ServerConnection): boolean {
+  #verify(scan: HeaderScan, buffer: Buffer, start: number, client: ServerConnection) {
     const key = this.#signatures.input?.findVerifiedKey(buffer, start, scan.bodyEnd);
+    if (scan.bodyEnd - scan.bodyStart <= SIGNED_PART_BYTES) return key;
+    return this.#largeFrames.verify(client, scan, buffer) ?? key;
+  }
+
+  #allowsFast(scan: HeaderScan, buffer: Buffer, client: ServerConnection, key?: SigningKey) {
     const isAllowed = this.#fastAccess(scan, buffer, client, key);
     if (isAllowed && client.signingKey !== undefined) this.#signatures.turnRequests++;
     return isAllowed;

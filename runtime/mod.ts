@@ -33,7 +33,7 @@ export {
 export { findFirst, flatMap, hasAny, take } from './iterables.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';
-export { type Account, FairShares } from './limits/fair-shares.ts';
+export { FairShares, type TimeAccount } from './limits/fair-shares.ts';
 export { Holders } from './limits/holders.ts';
 export { Lanes } from './limits/lanes.ts';
 export { Shares } from './limits/shares.ts';

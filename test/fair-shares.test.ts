@@ -110,6 +110,20 @@ test('refused requests are charged to who has signed in, never to the user that 
     expect(changed).toEqual([expect.stringContaining('tenant="loud"')]);
   }));
 
+test('large messages keep their order among small ones, and need the present password', () =>
+  ClosedCluster.run(
+    { brokers: ['mappedFileSizeCommitLog=1048576', 'maxMessageSize=200000'] },
+    async (cluster) => {
+      const { loud } = await addTenants(cluster);
+      const sends = [100_000, 1, 70_000, 100_000, 1].map((bytes) => sendOf('loud', bytes));
+      const answers = await Promise.all(sends.map((one) => cluster.call(loud, one)));
+      expect(answers.map(({ fields }) => fields['queueOffset']).join()).toBe('1,2,3,4,5');
+      await using users = cluster.users;
+      await users.updateUser(cluster.master, 'loud', { password: 'another-password' });
+      expect((await cluster.call(loud, sendOf('loud', 100_000))).remark).toContain('signature');
+    },
+  ));
+
 test('a long list of a tenant is refused before it is decoded', () =>
   ClosedCluster.run({}, async (cluster) => {
     const { loud } = await addTenants(cluster);

@@ -75,7 +75,8 @@ export class QueueLocks {
       }
       const grant = isFree ? ++this.#grants : lock.grant;
       this.#lastGrantHeld = Math.max(this.#lastGrantHeld, grant);
-      this.#groups.set(group, locks.set(key, { owner, renewedMs: now, grant }));
+      if (isFree) this.#groups.set(group, locks.set(key, { owner, renewedMs: now, grant }));
+      else lock.renewedMs = now;
       // After a long pause of this broker, another master may have given an expired lock away.
       if (isFree) this.#changed(group, key, true);
       held.set(key, queue);

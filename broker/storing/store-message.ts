@@ -31,8 +31,8 @@ export interface WholeMessage
  */
 export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
 
-/** While several tenants are active. It is more than their requests can add in a turn. */
-const SHARED_COPIES = 32;
+/** While several tenants are active. It is more than their requests add in an average turn. */
+const SHARED_COPIES = 16;
 
 /** The most copies in this turn: few while connections wait, because a turn accepts only one. */
 export function copiesOfTurn(intake: Pick<Intake, 'isShared' | 'mustTurnBeShort'>): number {

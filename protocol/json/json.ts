@@ -17,7 +17,7 @@ export interface JsonObject {
 /** Deeper nesting is refused: no body needs it, and the parser is recursive. */
 export const DEPTH_MAX = 100;
 /** From this length on, a failed attempt with the built-in parser costs less than it can save. */
-const LARGE_CHARACTERS = 4096;
+const LARGE_CHARACTERS = 1024;
 /** Integers with this many digits are exact as numbers. */
 const EXACT_DIGITS = 15;
 const PLAIN_MEMBER = { configurable: true, enumerable: true, writable: true };

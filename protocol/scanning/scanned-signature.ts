@@ -5,7 +5,7 @@
  * `createHmac` takes longer to set up than to hash a kilobyte. So the HMAC is composed here of its
  * two hashes (RFC 2104), which Node makes in one call each.
  */
-import { hash } from 'node:crypto';
+import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 import { copyShort } from '../bytes/copy-compare.ts';
 import { allocateWithView, ViewCache } from '../bytes/data-view.ts';
 import { SIGNATURE, ZONE_FIELDS } from '../frames/signature.ts';
@@ -24,6 +24,8 @@ const SIGNATURE_BYTES = 28;
 const ESCAPED_SIGNATURE_BYTES = 6 * SIGNATURE_BYTES;
 /** For a larger frame, the copy would cost more than `createHmac`. */
 export const CONTENT_BYTES_MAX = 32_768;
+
+export type PartCheck = (body: Buffer) => boolean | undefined;
 
 /** A password, prepared for many signatures. */
 export class SigningKey {
@@ -85,6 +87,27 @@ export class ScannedSignature {
       difference |= expected.charCodeAt(at) ^ (this.#given[at] as number);
     }
     return difference === 0;
+  }
+
+  /**
+   * For a large frame. Each call of the result hashes `partBytes` more of the body, which may have
+   * moved, and returns undefined until it knows whether `key` has signed the frame.
+   */
+  checkInParts(scan: HeaderScan, buffer: Buffer, key: SigningKey, partBytes: number): PartCheck {
+    const isReadable =
+      this.#sort(scan, buffer) &&
+      scan.bodyStart - scan.valueStart(0) <= CONTENT_BYTES_MAX &&
+      this.#readGiven(scan, buffer);
+    if (!isReadable) return () => false;
+    const given = Buffer.from(this.#given.subarray(0, SIGNATURE_BYTES));
+    const values = this.#memory.buffer.subarray(BLOCK_BYTES, this.#copyValues(scan, buffer));
+    const hmac = createHmac('sha1', key.block).update(values);
+    let hashed = 0;
+    return (body) => {
+      if (hashed >= body.length) return timingSafeEqual(given, Buffer.from(hmac.digest('base64')));
+      hmac.update(body.subarray(hashed, (hashed += partBytes)));
+      return undefined;
+    };
   }
 
   /** Returns the position after them. Each overwrites what the last word before it has spilled. */

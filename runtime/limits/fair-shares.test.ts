@@ -27,18 +27,22 @@ class World {
     };
     const followers = [{ end: () => this.safeEnd, windowBytes: WINDOW_BYTES }];
     const log = { end: () => this.logEnd, followers };
-    this.shares = new FairShares({ clock, log, percent: () => percent });
+    this.shares = new FairShares({ clock, log, percent: () => percent, delayFactor: () => 100 });
   }
 
   /** A connection brings so many requests. Returns how many were served at once. */
-  bring(name: string, count: number, { weight = 1, bytes = 0, laterMs = 0 } = {}): number {
+  bring(
+    name: string,
+    count: number,
+    { weight = 1, bytes = 0, laterMs = 0, ms = REQUEST_MS } = {},
+  ): number {
     const { shares, served } = this;
     const account = shares.activate({ name, weight });
     let left = count;
     const readOn = (): void => {
       for (let may = shares.begin(account, this.nowMs); may && left > 0; left--) {
         shares.activate({ name, weight });
-        this.nowMs += REQUEST_MS;
+        this.nowMs += ms;
         this.logEnd += bytes;
         served[name] = (served[name] ?? 0) + 1;
         if (account.isLimited) shares.endStep(account);
@@ -59,6 +63,15 @@ class World {
       for (const run of (isIdle ? this.#timers : this.#ends).splice(0)) run();
       this.longestTurnMs = Math.max(this.longestTurnMs, this.nowMs - startMs);
     }
+  }
+
+  /** The quiet tenant has a request after each pause. Returns how many of `name` were served. */
+  passBesideQuiet(name: string, ms: number, pauseMs = 2): number {
+    const before = this.served[name] ?? 0;
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.pass(pauseMs)) {
+      this.bring('quiet', 1);
+    }
+    return (this.served[name] ?? 0) - before;
   }
 
   msOf(name: string): number {
@@ -90,7 +103,9 @@ test.each([
   const world = besideQuiet();
   world.bring('one', 1e6, { weight: one });
   for (let n = 0; n < count; n++) world.bring('other', 1e6, { weight: other });
-  world.pass(4000);
+  world.pass(1000);
+  world.longestTurnMs = 0;
+  world.pass(3000);
   const partOf = (name: string) => (world.msOf(name) - DEBT_MS_MAX) / 2000;
   expect(partOf('one')).toBeCloseTo(one / (one + other), 1);
   expect(partOf('other')).toBeCloseTo(other / (one + other), 1);
@@ -134,4 +149,43 @@ test('only the tenant that is ahead of the disk waits for it, and not for ever',
   expect(world.served['loud']).toBe(30);
   world.pass(WINDOW_WAIT_MS_MAX);
   expect(world.served['loud']).toBe(40);
+});
+
+test.each([
+  ['long steps become rare', 5, 2, 0.003, 0.01],
+  ['short steps keep their rate', 0.2, 2, 0.45, 0.5],
+  ['long steps that seldom delay anybody keep most of it', 2, 5000, 0.35, 0.5],
+])('in a flood, %s', (...[, ms, pauseMs, least, most]) => {
+  const world = besideQuiet();
+  world.bring('loud', 1e6, { ms });
+  world.passBesideQuiet('loud', 2000);
+  const part = (world.passBesideQuiet('loud', 10_000, pauseMs) * ms) / 10_000;
+  expect(part).toBeGreaterThan(least);
+  expect(part).toBeLessThan(most);
+});
+
+test('long steps cost only their time within the share, in a burst, and after a flood', () => {
+  const world = besideQuiet();
+  world.bring('large', 35, { ms: 10 });
+  world.passBesideQuiet('large', 20_000);
+  for (const count of [1, 1, 20, 1, 20]) {
+    const atOnce = world.bring('large', count, { ms: 10 });
+    expect(atOnce + world.passBesideQuiet('large', 25 * count)).toBe(count);
+  }
+});
+
+test('beside a flood, a tenant gets longer slices and does not pay for long turns', () => {
+  const world = besideQuiet();
+  world.bring('loud', 1e6);
+  world.pass(1000);
+  expect(world.bring('other', 10)).toBe(10);
+  world.pass(1, 20);
+  expect(world.shares.tenants.get('other')?.usedMs).toBeCloseTo(2 * world.msOf('other'));
+});
+
+test('two floods do not pay for delaying each other', () => {
+  const world = besideQuiet();
+  for (const name of ['one', 'other']) world.bring(name, 1e6, { ms: 5 });
+  world.pass(4000);
+  expect(Math.min(world.served['one'] ?? 0, world.served['other'] ?? 0)).toBeGreaterThan(190);
 });

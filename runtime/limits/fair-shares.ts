@@ -6,6 +6,8 @@
  *   the lines get one more slice, that with the least debt first.
  * - The time that passes pays the debts, by weight. An account with too much debt waits, and so does
  *   one that is too far ahead of the disk or the replicas.
+ * - An account that stays above its share floods, until its debt is paid. Its long turns cost many
+ *   times their length while a tenant that does not flood has requests. So they become rare.
  *
  * Bound: a line holds each waiting connection or open request once.
  */
@@ -27,6 +29,16 @@ const INDIRECT_FACTOR = 3;
 const LATER_FACTOR = 15;
 /** The lines get at least this part of turns that other work makes long. */
 const PART_OF_LONG_TURNS = 1 / 4;
+/** An account floods from this long after it has exceeded its share. */
+const FLOOD_AFTER_MS = 500;
+/** A tenant counts as delayed by a turn that begins within this time after its request. */
+const PRESENT_MS = 10;
+/** The part of a turn that counts as no delay: about a millisecond, unless other work fills turns. */
+const FREE_SLICES = 7;
+/** Bounds what one long turn costs for the delay of others. */
+const DELAY_CHARGE_MS_MAX = 1000;
+/** Beside an account above its share, the others get longer slices, and pay for less indirect time. */
+const PREFERRED = { slices: 4, factorMax: 2 };
 const CHECK_MS = 1;
 const SWEEP_MS = 1000;
 
@@ -38,11 +50,13 @@ export interface FairSharesParts {
   readonly clock: Pick<Clock, 'after' | 'endOfTurn' | 'monotonicMs'>;
   /** How much of the time all accounts may use together; 0: there are no shares. */
   readonly percent: () => number;
+  /** How many times a flood pays for the time by which it delays others. */
+  readonly delayFactor: () => number;
   readonly log?: SharedLog;
 }
 
 /** Only `FairShares` changes it. */
-export class Account {
+export class TimeAccount {
   readonly shares: FairShares;
   readonly line = new Set<WaitingWork>();
   readonly windows: LogWindows;
@@ -54,6 +68,7 @@ export class Account {
   /** Work in the background, which is added to the debt with the next requests. */
   owedMs = 0;
   turnMs = 0;
+  floodsFromMs = Infinity;
   /** Since the start, for metrics. */
   usedMs = 0;
 
@@ -70,13 +85,13 @@ export class Account {
 
 export class FairShares {
   /** For connections before their first allowed request, and for those that had only refused ones. */
-  readonly newcomers: Account;
-  readonly refused: Account;
-  readonly tenants = new Map<string, Account>();
+  readonly newcomers: TimeAccount;
+  readonly refused: TimeAccount;
+  readonly tenants = new Map<string, TimeAccount>();
   activeCount = 0;
   readonly #parts: FairSharesParts;
   /** Those with a debt or with waiting work, in the order of their turns. */
-  readonly #busy = new Set<Account>();
+  readonly #busy = new Set<TimeAccount>();
   #meanWeight = 1;
   /** The time and the end of the log when the running step began. */
   #nowMs = 0;
@@ -86,14 +101,19 @@ export class FairShares {
   /** Undefined until an account has work in this turn. */
   #turnStartMs: number | undefined;
   #lastOtherMs = 0;
-  #served: Account | undefined;
+  /** Accounts that have exceeded their share, and still have a debt. */
+  #aboveCount = 0;
+  #sliceMs = SLICE_MS;
+  /** The last step of a tenant within its share. */
+  #modestStepMs = -Infinity;
+  #served: TimeAccount | undefined;
   #leftMs = 0;
   #isCheckPlanned = false;
 
   constructor(parts: FairSharesParts) {
     this.#parts = parts;
-    this.newcomers = new Account(this, parts.log);
-    this.refused = new Account(this, parts.log);
+    this.newcomers = new TimeAccount(this, parts.log);
+    this.refused = new TimeAccount(this, parts.log);
   }
 
   /** Whether several tenants are active, so that work in the background should take short steps. */
@@ -103,11 +123,11 @@ export class FairShares {
   }
 
   /** The account of a tenant that has work now. Users without a tenant have one together. */
-  activate(tenant: { readonly name: string; readonly weight: number } | undefined): Account {
+  activate(tenant: { readonly name: string; readonly weight: number } | undefined): TimeAccount {
     const name = tenant?.name ?? '';
     let account = this.tenants.get(name);
     if (account === undefined) {
-      account = new Account(this, this.#parts.log);
+      account = new TimeAccount(this, this.#parts.log);
       this.tenants.set(name, account);
     }
     account.weight = tenant?.weight;
@@ -121,7 +141,7 @@ export class FairShares {
   }
 
   /** Call it before a series of steps. False: they must `wait`. */
-  begin(account: Account, nowMs: number): boolean {
+  begin(account: TimeAccount, nowMs: number): boolean {
     this.#setTime(nowMs);
     this.#logEnd = this.#parts.log?.end() ?? 0;
     if (!account.isLimited || account === this.#served) return true;
@@ -130,53 +150,65 @@ export class FairShares {
   }
 
   /** Charges the time and the bytes of the log since `begin`, or since the step before. */
-  endStep(account: Account): void {
+  endStep(account: TimeAccount): void {
     const nowMs = this.#parts.clock.monotonicMs();
     const ms = Math.min(Math.max(STEP_MS, nowMs - this.#nowMs), CHARGE_MS_MAX);
     const logEnd = this.#parts.log?.end() ?? 0;
     account.windows.add(((logEnd - this.#logEnd) * this.#meanWeight) / this.#weightOf(account));
     if (account.turnMs === 0) this.#enter(account);
+    if (account.isActive && account.floodsFromMs === Infinity) this.#modestStepMs = nowMs;
     account.turnMs += ms;
-    this.#leftMs -= ms;
+    this.#leftMs -= ms / this.#slicesOf(account);
     this.#nowMs = nowMs;
     this.#logEnd = logEnd;
   }
 
-  mayGoOn(account: Account): boolean {
+  mayGoOn(account: TimeAccount): boolean {
     if (!account.isLimited) return true;
     const hasTime =
       account === this.#served
         ? this.#leftMs > 0
-        : account.turnMs < SLICE_MS && account.line.size === 0;
+        : account.turnMs < SLICE_MS * this.#slicesOf(account) && account.line.size === 0;
     return hasTime && this.#isWithinShare(account);
   }
 
-  wait(account: Account, work: WaitingWork): void {
+  wait(account: TimeAccount, work: WaitingWork): void {
     account.line.add(work);
     this.#enter(account);
   }
 
-  /** Runs a single step in the line of its account. It must not throw. */
-  run(account: Account, step: () => void): void {
+  /** Runs a single step in the line of its account. It must not throw. `extraMs` is charged too. */
+  run(account: TimeAccount, step: () => void, extraMs = 0): void {
     const readOn = (): void => {
       this.begin(account, this.#parts.clock.monotonicMs());
       step();
       this.endStep(account);
+      account.debtMs += extraMs;
+      account.usedMs += extraMs;
+      this.#leftMs -= extraMs;
     };
     if (account.isLimited) this.wait(account, { readOn });
     else step();
   }
 
   /** For work that cannot wait for its tenant. It slows the tenant's requests, but never stops them. */
-  chargeLater(account: Account, ms: number): void {
+  chargeLater(account: TimeAccount, ms: number): void {
     if (account.isLimited) account.owedMs = Math.min(account.owedMs + ms, CHARGE_MS_MAX);
   }
 
-  #isWithinShare(account: Account): boolean {
+  #isWithinShare(account: TimeAccount): boolean {
     return account.debtMs <= DEBT_MS_MAX && account.windows.hasRoom(this.#nowMs);
   }
 
-  #weightOf({ weight }: Account): number {
+  #isPreferred({ isActive, floodsFromMs }: TimeAccount): boolean {
+    return this.#aboveCount > 0 && isActive && floodsFromMs === Infinity;
+  }
+
+  #slicesOf(account: TimeAccount): number {
+    return this.#isPreferred(account) ? PREFERRED.slices : 1;
+  }
+
+  #weightOf({ weight }: TimeAccount): number {
     return weight ?? this.#meanWeight;
   }
 
@@ -195,7 +227,7 @@ export class FairShares {
     this.#meanWeight = weights.reduce((sum, one) => sum + one / weights.length, 0) || 1;
   }
 
-  #enter(account: Account): void {
+  #enter(account: TimeAccount): void {
     this.#busy.add(account);
     this.#planTurn();
   }
@@ -211,7 +243,8 @@ export class FairShares {
     const otherMs = this.#chargeTurn(this.#nowMs - (this.#turnStartMs ?? 0));
     this.#turnStartMs = undefined;
     // One long turn may be a pause of the process.
-    this.#leftMs = Math.max(SLICE_MS, Math.min(otherMs, this.#lastOtherMs) * PART_OF_LONG_TURNS);
+    this.#sliceMs = Math.max(SLICE_MS, Math.min(otherMs, this.#lastOtherMs) * PART_OF_LONG_TURNS);
+    this.#leftMs = this.#sliceMs;
     this.#lastOtherMs = otherMs;
     this.#payDebts();
     this.#serveLines();
@@ -223,15 +256,28 @@ export class FairShares {
     for (const { turnMs } of this.#busy) stepsMs += turnMs;
     const otherMs = Math.max(0, elapsedMs - stepsMs);
     const factor = 1 + Math.min(INDIRECT_FACTOR, otherMs / Math.max(stepsMs, STEP_MS));
+    const delaysOthers = this.#modestStepMs > this.#nowMs - elapsedMs - PRESENT_MS;
     for (const account of this.#busy) {
+      if (delaysOthers) this.#chargeDelay(account, account.turnMs * factor);
       const laterMs = Math.min(account.owedMs, account.turnMs * LATER_FACTOR);
-      const ms = account.turnMs * factor + laterMs;
+      const factorMax = this.#isPreferred(account) ? PREFERRED.factorMax : factor;
+      const ms = account.turnMs * Math.min(factor, factorMax) + laterMs;
       account.owedMs -= laterMs;
       account.debtMs += ms;
       account.usedMs += ms;
       account.turnMs = 0;
+      if (account.debtMs <= DEBT_MS_MAX || account.floodsFromMs < Infinity) continue;
+      this.#aboveCount++;
+      account.floodsFromMs = this.#nowMs + FLOOD_AFTER_MS;
     }
     return otherMs;
+  }
+
+  /** New connections are exempt, because they may be anybody's. */
+  #chargeDelay(account: TimeAccount, ms: number): void {
+    const delayMs = ms - this.#sliceMs * FREE_SLICES;
+    if (delayMs <= 0 || this.#nowMs < account.floodsFromMs || account === this.newcomers) return;
+    account.debtMs += Math.min(delayMs * this.#parts.delayFactor(), DELAY_CHARGE_MS_MAX);
   }
 
   /** What one account does not need goes to the others. */
@@ -248,11 +294,15 @@ export class FairShares {
   }
 
   /** Returns what is left over. */
-  #pay(account: Account, msPerWeight: number): number {
+  #pay(account: TimeAccount, msPerWeight: number): number {
     const restMs =
       account.debtMs === 0 ? 0 : account.debtMs - msPerWeight * this.#weightOf(account);
     account.debtMs = Math.max(0, restMs);
-    if (account.debtMs === 0 && account.line.size === 0) this.#busy.delete(account);
+    if (account.debtMs === 0 && account.line.size === 0) {
+      this.#busy.delete(account);
+      if (account.floodsFromMs < Infinity) this.#aboveCount--;
+      account.floodsFromMs = Infinity;
+    }
     return Math.max(0, -restMs);
   }
 
@@ -278,8 +328,8 @@ export class FairShares {
     }
   }
 
-  #findNext(): Account | undefined {
-    let next: Account | undefined;
+  #findNext(): TimeAccount | undefined {
+    let next: TimeAccount | undefined;
     for (const account of this.#busy) {
       if (account.line.size === 0 || account.debtMs >= (next?.debtMs ?? Infinity)) continue;
       if (!account.isLimited || this.#isWithinShare(account)) next = account;

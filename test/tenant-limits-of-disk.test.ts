@@ -242,7 +242,10 @@ test('a start finds the same bytes, with and without its saved sums', () =>
     expect(storedBytes).toBeGreaterThan(61 * 28_000);
     const walk = vi.spyOn(Object.getPrototypeOf(world.store.logWalk), 'visitSome');
     for (const isSaved of [true, false]) {
-      for (const host of world.cluster.brokerHosts) host[isSaved ? 'kill' : 'crash']();
+      for (const host of world.cluster.brokerHosts) {
+        host.kill();
+        if (!isSaved) host.flipBit('/data/store/gantry-tenant-bytes', 0, 0);
+      }
       for (const host of world.cluster.brokerHosts) host.restart();
       await world.cluster.sleep(15_000);
       expect((await world.greedy.use()).storedBytes).toBe(storedBytes);

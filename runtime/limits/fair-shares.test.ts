@@ -112,6 +112,17 @@ test.each([
   expect(world.longestTurnMs).toBeLessThan(SLICE_MS + 2 * REQUEST_MS);
 });
 
+test('turns are long only while all tenants are above their share', () => {
+  const world = besideQuiet();
+  for (const name of ['loud', 'quiet']) world.bring(name, 1e6);
+  world.pass(1000);
+  expect(world.longestTurnMs).toBeGreaterThan(10 * SLICE_MS);
+  world.bring('third', 1);
+  world.longestTurnMs = 0;
+  world.pass(1000);
+  expect(world.longestTurnMs).toBeLessThan(SLICE_MS + 2 * REQUEST_MS);
+});
+
 test('a tenant within its share is served at once, and its burst goes before all floods', () => {
   const world = besideQuiet();
   for (let n = 0; n < 5; n++) world.bring(`loud${n}`, 1e6);

@@ -39,6 +39,8 @@ const FREE_SLICES = 7;
 const DELAY_CHARGE_MS_MAX = 1000;
 /** Beside an account above its share, the others get longer slices, and pay for less indirect time. */
 const PREFERRED = { slices: 4, factorMax: 2 };
+/** While all tenants are above their share, nobody gains from short turns, which cost much time. */
+const SLICES_IF_ALL_ABOVE = 16;
 const CHECK_MS = 1;
 const SWEEP_MS = 1000;
 
@@ -103,6 +105,7 @@ export class FairShares {
   #lastOtherMs = 0;
   /** Accounts that have exceeded their share, and still have a debt. */
   #aboveCount = 0;
+  #activeAboveCount = 0;
   #sliceMs = SLICE_MS;
   /** The last step of a tenant within its share. */
   #modestStepMs = -Infinity;
@@ -205,6 +208,7 @@ export class FairShares {
   }
 
   #slicesOf(account: TimeAccount): number {
+    if (account.isActive && this.#activeAboveCount >= this.activeCount) return SLICES_IF_ALL_ABOVE;
     return this.#isPreferred(account) ? PREFERRED.slices : 1;
   }
 
@@ -247,6 +251,10 @@ export class FairShares {
     this.#leftMs = this.#sliceMs;
     this.#lastOtherMs = otherMs;
     this.#payDebts();
+    this.#activeAboveCount = 0;
+    for (const { floodsFromMs, isActive } of this.#busy) {
+      if (isActive && floodsFromMs < Infinity) this.#activeAboveCount++;
+    }
     this.#serveLines();
   };
 

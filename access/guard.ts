@@ -12,7 +12,7 @@ import type { KnownUser } from './roles.ts';
 import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
 import { type AccessSettings, listOf } from './settings.ts';
 import { type Stranger } from './sign-in/sign-in.ts';
-import { describeBounds, isFreeForTenant, withinTenant } from './tenant-bounds.ts';
+import { describeBounds, needsInTenant, withinTenant } from './tenant-bounds.ts';
 
 export interface Attempt {
   /** The name of the request, and the name by which whitelists know it. */
@@ -226,8 +226,7 @@ function whyDenied(attempt: Attempt): string | undefined {
     remote: { host },
   } = attempt;
   if (user?.userType === 'Super') return undefined;
-  const isFree = (need: Need) => user?.bounds && isFreeForTenant(user.bounds, request, need);
-  for (const need of needs().filter((one) => !isFree(one))) {
+  for (const need of user?.bounds ? needsInTenant(user.bounds, request, needs()) : needs()) {
     const rule = user && findRuleOf(user, need, host);
     if (rule?.isAllowed === true) continue;
     const why =

@@ -159,7 +159,7 @@ export function needsOf(
     for (const queue of lightQueuesOf(name, command, context)) topics.add(queue);
   }
   if (more === undefined && groups.size + topics.size === 0) {
-    return [{ type: 'Cluster', name: context.clusterName, actions }];
+    return [{ type: 'Cluster', name: context.clusterName, actions, ...ofStatistic(name, command) }];
   }
   const ruledAs = (topic: string): string =>
     WITHOUT_MESSAGES.has(name)
@@ -207,6 +207,16 @@ export function topicNeed(topic: string, actions: readonly Action[]): Need {
   const name = namedGroupOf(topic);
   const ofGroup = actions.map((one) => (one === 'pub' ? 'sub' : one));
   return { type: 'Group', name, actions: ofGroup, isForRetries: true };
+}
+
+/** The rates of one topic, and of one group in it, which the verdicts on a group use. */
+function ofStatistic(name: string, { fields }: Command): Pick<Need, 'ofTenants'> {
+  if (name !== 'VIEW_BROKER_STATS_DATA') return {};
+  const [topic = '', ...groups] = (fields['statsKey'] ?? '').split('@', 3);
+  const statistic = ['TOPIC_PUT_NUMS', 'GROUP_GET_NUMS'][groups.length];
+  if (statistic === undefined || statistic !== fields['statsName']) return {};
+  const more = groups.map((group): Need => ({ type: 'Group', name: group, actions: ['get'] }));
+  return { ofTenants: [topicNeed(topic, ['get']), ...more] };
 }
 
 function indirectNeeds(names: Names | undefined, needOf: (topic: string) => Need): Need[] {

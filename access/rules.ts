@@ -38,6 +38,8 @@ export interface Need {
   readonly isForRetries?: boolean;
   /** The request reads in the group of the tools, and changes nothing there. */
   readonly isReadOfTool?: boolean;
+  /** What the users of a tenant need instead, who have no right on the cluster. */
+  readonly ofTenants?: readonly Need[];
 }
 
 export interface Rule {

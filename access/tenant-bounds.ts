@@ -3,7 +3,7 @@
  * prefixes, and the topics that were granted to it. Pure.
  */
 import type { PolicyEntry, TenantInfo } from '../protocol/bodies/mod.ts';
-import { isSystemGroup, isSystemTopic } from '../protocol/mod.ts';
+import { type Action, isSystemGroup, isSystemTopic } from '../protocol/mod.ts';
 import { type Need, rulesOf } from './rules.ts';
 
 export type TenantBounds = Pick<TenantInfo, 'name' | 'prefixes' | 'received'>;
@@ -12,8 +12,24 @@ export const GRANT_ACTIONS = ['Pub', 'Sub', 'Get'] as const;
 
 /** Retries, dead letters and light queues belong to the tenant of the name after these marks. */
 const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
-const OF_SUBSCRIBERS = ['HEART_BEAT', 'Telemetry'];
 const OF_REPLIES = /^[^%]*_REPLY_TOPIC$/;
+
+/**
+ * A client names all its topics in one of these requests, or does not start if one fails. None of them
+ * carries a message. They need no right on a topic that is or was granted, so its owner cannot stop
+ * the client.
+ */
+const FOR_WHOLE_CLIENT: ReadonlySet<string> = new Set([
+  'HEART_BEAT',
+  'CHECK_CLIENT_CONFIG',
+  'GET_ROUTEINFO_BY_TOPIC',
+  'QUERY_ASSIGNMENT',
+  'LOCK_BATCH_MQ',
+  'UNLOCK_BATCH_MQ',
+  'Telemetry',
+  'QueryRoute',
+  'QueryAssignment',
+]);
 
 /** The part of a topic's or group's name that decides its tenant; empty if no tenant can own it. */
 export function ownedPartOf(name: string): string {
@@ -64,17 +80,16 @@ export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need
   return actions.length === 0 ? undefined : { ...need, actions };
 }
 
-/**
- * What the users of a tenant need no right for. Tools read in a group that nobody owns. And a client
- * names all its subscriptions at once, so a revoked grant would otherwise end them all.
- */
-export function isFreeForTenant(
-  { revoked }: TenantInfo,
-  request: string,
-  { isReadOfTool, name, type }: Need,
-): boolean {
-  if (isReadOfTool) return true;
-  return type === 'Topic' && OF_SUBSCRIBERS.includes(request) && revoked?.includes(name) === true;
+/** What a request needs from a user of the tenant. Tools read in a group that nobody owns. */
+export function needsInTenant(tenant: TenantInfo, request: string, needs: readonly Need[]): Need[] {
+  const actions = findActionsOnGranted(request, needs);
+  return needs.flatMap((need) => {
+    if (need.isReadOfTool) return [];
+    if (need.ofTenants !== undefined) return need.ofTenants;
+    if (need.type !== 'Topic' || !wasGranted(tenant, need.name)) return need;
+    if (FOR_WHOLE_CLIENT.has(request)) return [];
+    return actions === undefined ? need : { ...need, actions };
+  });
 }
 
 /** Why a user of the tenant may not get this rule; undefined if it may. Throws a `Failure`. */
@@ -96,8 +111,20 @@ export function describeBounds({ prefixes }: Pick<TenantBounds, 'prefixes'>): st
   return `expected a topic or group that starts with ${prefixes.join(' or ')}, or a topic whose owner has granted that`;
 }
 
+/** As for people of the dashboard: `Sub` is enough to move offsets, and `Get` for a tool to read. */
+function findActionsOnGranted(request: string, needs: readonly Need[]): Action[] | undefined {
+  if (request === 'INVOKE_BROKER_TO_RESET_OFFSET') return ['sub'];
+  return needs.some((one) => one.isReadOfTool) ? ['sub', 'get'] : undefined;
+}
+
+function wasGranted(tenant: TenantInfo, name: string): boolean {
+  const { received, revoked = [] } = tenant;
+  const isListed = received.some(({ topic }) => topic === name) || revoked.includes(name);
+  return isListed && !ownsName(tenant, name);
+}
+
+/** Whoever may consume a topic may also look at it. */
 function grantedActions({ received }: TenantBounds, name: string): string[] {
-  return (
-    received.find(({ topic }) => topic === name)?.actions.map((one) => one.toLowerCase()) ?? []
-  );
+  const { actions = [] } = received.find(({ topic }) => topic === name) ?? {};
+  return actions.flatMap((one) => (one === 'Sub' ? ['sub', 'get'] : one.toLowerCase()));
 }

@@ -26,7 +26,7 @@ import type { Handlers } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
-import { grantKeyOf, type Tenants } from './tenants.ts';
+import { GRANTS_MAX, grantKeyOf, type Tenants } from './tenants.ts';
 
 export interface TenantHandlerParts {
   readonly config: BrokerConfig;
@@ -43,7 +43,6 @@ const PREFIX = /^[A-Za-z\d][\w%|-]{0,126}$/;
 const TENANTS_MAX = 1000;
 const PREFIXES_MAX = 32;
 const WEIGHT_MAX = 100;
-const GRANTS_MAX = { ofOwner: 500, inAll: 10_000 };
 
 export function tenantHandlers(
   parts: TenantHandlerParts,

@@ -32,9 +32,9 @@ test('the deletions of one tenant push out none of another', () => {
 test('one owner adds only its newest revoked grants to another tenant', () => {
   const tenants = tenantsWith('shop', 'bank');
   tenants.put('bank orders', {}, 1);
-  for (let at = 2; at < 500; at++) tenants.put(`bank shop${at}`, {}, at);
+  for (let at = 2; at < 600; at++) tenants.put(`bank shop${at}`, {}, at);
   const { revoked = [] } = tenants.all.get('bank') ?? {};
-  expect([revoked.length, revoked[0], revoked.at(-1)]).toEqual([101, 'shop499', 'orders']);
+  expect([revoked.length, revoked[0], revoked.at(-1)]).toEqual([501, 'shop599', 'orders']);
 });
 
 test('two groups agree after any changes and merges, with any clocks', () => {

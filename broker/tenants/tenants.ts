@@ -13,8 +13,9 @@ import { UsersTable } from '../metadata/users-table.ts';
 
 /** Of users, and of tenants and grants. A group that has missed a dropped one brings that entry back. */
 const DELETIONS_MAX = 10_000;
-/** For each owner and receiver. Proxies get these names with each user. */
-const REVOKED_MAX = 100;
+export const GRANTS_MAX = { ofOwner: 500, inAll: 10_000 };
+/** For each owner and receiver, as many as can end at once. Proxies get these names with each user. */
+const REVOKED_MAX = GRANTS_MAX.ofOwner;
 
 interface Index {
   readonly byName: ReadonlyMap<string, TenantInfo>;

@@ -101,23 +101,33 @@ export async function grant(
   const { tenant, topic } = options;
   const actions = options.actions.split(/[\s,;]+/).filter((one) => one !== '');
   if (actions.length === 0) throw new CommandError('Usage', 'Expected the actions Pub, Sub or Get');
+  const before = await grantedActions(invocation, options);
   const reached = await onAll(invocation, options, (users, address) =>
     users.putGrant(address, { actions, tenant, topic }),
   );
   invocation.note(`Opened ${topic} to tenant ${tenant} on ${reached.join(', ')}`);
+  const kept = new Set(actions.map((one) => one.toLowerCase()));
+  if (kept.has('sub')) kept.add('get');
+  const removed = before.filter((one) => !kept.has(one.toLowerCase()));
+  if (removed.length > 0) invocation.note(`Removed ${removed.join()}, which the earlier grant had`);
 }
 
 export async function revoke(invocation: Invocation, options: GrantOptions): Promise<void> {
   const { tenant, topic } = options;
-  const tenants = await withMasters(invocation, options, admin.listTenants);
-  const grants = tenants.flatMap(({ given, received }) => given.concat(received));
-  if (!grants.some((one) => one.tenant === tenant && one.topic === topic)) {
+  if ((await grantedActions(invocation, options)).length === 0) {
     throw new CommandError('NotFound', `Tenant "${tenant}" has no grant for "${topic}"`);
   }
   const reached = await onAll(invocation, options, (users, address) =>
     users.putGrant(address, { actions: [], tenant, topic }),
   );
   invocation.note(`Closed ${topic} to tenant ${tenant} on ${reached.join(', ')}`);
+}
+
+async function grantedActions(invocation: Invocation, options: GrantOptions): Promise<string[]> {
+  const grants = (await withMasters(invocation, options, admin.listTenants))
+    .flatMap(({ given, received }) => given.concat(received))
+    .filter(({ tenant, topic }) => tenant === options.tenant && topic === options.topic);
+  return [...new Set(grants.flatMap(({ actions }) => actions))];
 }
 
 /** Returns the broker groups that have the change. */

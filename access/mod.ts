@@ -27,7 +27,7 @@ export {
   passwordsOf,
 } from './sign-in/passwords.ts';
 export type { Claim, SignIn } from './sign-in/sign-in.ts';
-export { Tokens } from './sign-in/tokens.ts';
+export { Tokens, whyNoIssuer } from './sign-in/tokens.ts';
 export {
   describeBounds,
   GRANT_ACTIONS,

@@ -33,7 +33,10 @@ interface Group {
   readonly group: ReplicaGroup;
   readonly journal: MetadataJournal;
   readonly users: Users;
-  readonly userSharing: { readonly keyIds: readonly string[] };
+  readonly userSharing: {
+    readonly keyIds: readonly string[];
+    readonly groups: { readonly encrypting: readonly string[] };
+  };
 }
 
 /** Undefined if the broker takes no backups. */
@@ -117,7 +120,10 @@ function takeFrom(
     const [keyIdsBefore, last] = [users.keyIds, backups.at(-1)];
     const before = last ?? (await keys.findLastOfCluster(bucket, originOf(config)));
     const chooseKey = () =>
-      keys.file.chooseForBackup([before?.keyId ?? NO_KEY, ...userSharing.keyIds]);
+      keys.file.chooseForBackup(
+        [before?.keyId ?? NO_KEY, ...userSharing.keyIds],
+        userSharing.groups.encrypting,
+      );
     // Attempts that are refused anyway must not fill the log with snapshots.
     chooseKey();
     const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });

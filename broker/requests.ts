@@ -190,6 +190,7 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
       },
     }),
     ...userHandlers({
+      disk: parts.runtime.disk,
       random: parts.runtime.random,
       clock,
       config,

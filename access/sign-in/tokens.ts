@@ -121,7 +121,7 @@ export class Tokens {
 
   #load(): void {
     const { disk, log } = this.#runtime;
-    const file = disk.exists(this.#path) ? readText(disk, this.#path) : '[]';
+    const file = readIssuerFile(disk, this.#path);
     if (file === this.#file) return;
     const issuers = parseIssuers(file, this.#path).map((settings) => {
       const old = this.#issuers.get(settings.name);
@@ -136,4 +136,26 @@ export class Tokens {
       issuers: [...this.#issuers.keys()],
     });
   }
+}
+
+/** Why this server would refuse all tokens of the subject; undefined if it knows their issuer. */
+export function whyNoIssuer(
+  disk: Runtime['disk'],
+  path: string,
+  subject: string,
+): string | undefined {
+  if (path === '') return 'tokenIssuersPath is not set';
+  const [wanted] = subject.split(':', 1);
+  try {
+    const names = parseIssuers(readIssuerFile(disk, path), path).map(({ name }) => name);
+    if (names.some((name) => name === wanted)) return undefined;
+    return `there is no issuer "${wanted}" (known: ${names.join(', ') || 'none'})`;
+  } catch (error) {
+    if (!(error instanceof DiskError || error instanceof Failure)) throw error;
+    return 'the file of issuers cannot be read';
+  }
+}
+
+function readIssuerFile(disk: Runtime['disk'], path: string): string {
+  return disk.exists(path) ? readText(disk, path) : '[]';
 }

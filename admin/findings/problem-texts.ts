@@ -55,6 +55,11 @@ export const problemTexts = {
     summary: 'The disk of {brokerName} at {address} is {usedRatio} full.',
     advice: 'By default a broker refuses messages above 90 %. Enlarge the disk now.',
   },
+  keyMissing: {
+    severity: 'critical',
+    summary: 'The broker of {brokerName} at {address} refuses stored passwords: {error}',
+    advice: 'Their users cannot sign in there. Give it the key file of the other brokers.',
+  },
   messagesExpiring: {
     severity: 'critical',
     summary:
@@ -109,6 +114,17 @@ export const problemTexts = {
     summary: 'The disk of {brokerName} at {address} is {usedRatio} full.',
     advice:
       'By default a broker deletes messages early above 85 %. Enlarge the disk, or keep messages for a shorter time.',
+  },
+  keyFileMissing: {
+    severity: 'warning',
+    summary: 'The broker of {brokerName} at {address} refuses new passwords and backups: {error}',
+    advice: 'Finish turning encryption on or off in all broker groups.',
+  },
+  keyLost: {
+    severity: 'warning',
+    summary: 'The broker of {brokerName} at {address} has passwords under a lost key: {error}',
+    advice:
+      'Set the passwords again, and drop second ones. For users without a password, use --drop-password.',
   },
   figuresMissing: {
     severity: 'warning',

@@ -125,6 +125,9 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{ replica: { diskUsedRatio: 0.81 } }, 'diskFilling'],
   [{ master: { diskUsedRatio: 0.89 } }, 'diskAlmostFull'],
   [{ master: { diskUsedRatio: 0.91, state: 'read only' } }, 'diskFull', 'masterReadOnly'],
+  ...(['keyMissing', 'keyFileMissing', 'keyLost'] as const).map(
+    (kind) => [{ replica: { keyProblem: { kind, reason: 'why' } } }, kind] as const,
+  ),
   [{ master: { isInRoutes: false } }, 'masterNotInRoutes'],
   [{ topology: { events: events(3, 'elected') } }, 'frequentElections'],
   [{ topology: { events: events(10, 'handedOver') } }, 'frequentElections'],

@@ -12,6 +12,7 @@ const DISK_LEVELS = [
   ['diskAlmostFull', 0.88],
   ['diskFilling', 0.8],
 ] as const;
+const KEY_PROBLEMS = ['keyMissing', 'keyFileMissing', 'keyLost'] as const;
 const ELECTIONS = { periodMs: 30 * 60_000, afterLosses: 3, ofAnyKind: 10 };
 
 type Problem = readonly [kind: ProblemKind, facts: Facts];
@@ -35,6 +36,7 @@ export function findServerProblems(
       ...group.replicas.flatMap((replica) => replicaProblems(group, replica)),
       ...stallProblems(topology, group),
       ...group.replicas.flatMap(diskProblems),
+      ...group.replicas.flatMap(keyProblems),
       ...electionProblems(topology, brokerName),
     ].map(([kind, facts]) => findingOf(problemTexts, kind, subject, { brokerName, ...facts }));
   });
@@ -116,6 +118,11 @@ function diskProblems({ address, diskUsedRatio }: Replica): Problem[] {
   const usedRatio = diskUsedRatio ?? 0;
   const level = DISK_LEVELS.find(([, ratio]) => usedRatio > ratio);
   return level === undefined ? [] : [[level[0], { address, usedRatio }]];
+}
+
+function keyProblems({ address, keyProblem }: Replica): Problem[] {
+  const kind = KEY_PROBLEMS.find((one) => one === keyProblem?.kind);
+  return kind && keyProblem ? [[kind, { address, error: keyProblem.reason }]] : [];
 }
 
 function electionProblems({ events, timestamp }: Topology, brokerName: string): Problem[] {

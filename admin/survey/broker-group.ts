@@ -132,6 +132,7 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     startTimestamp: broker.startTimestamp,
     retentionMs: broker.settings.last?.retentionMs ?? null,
     aging: findAging(info),
+    keyProblem: findKeyProblem(info),
     timersWaiting: timersWaiting(info),
   };
 }
@@ -191,4 +192,9 @@ function lossesTolerated(
   if (answering.some(({ isInSync }) => isInSync === null)) return null;
   const inSync = answering.filter(({ isInSync }) => isInSync).length;
   return Math.max(0, (settings.waitsForAll ? inSync : Math.min(inSync, settings.copies)) - 1);
+}
+
+function findKeyProblem(info: WatchedBroker['figures']): Replica['keyProblem'] {
+  const kind = info?.get('encryptionProblem');
+  return kind ? { kind, reason: info?.get('encryptionProblemReason') ?? '' } : undefined;
 }

@@ -58,6 +58,8 @@ export interface Replica extends Server, BrokerFigures {
   /** How long it keeps messages. */
   readonly retentionMs: number | null;
   readonly aging?: Aging | undefined;
+  /** What it says about the encryption keys of its passwords. */
+  readonly keyProblem?: { readonly kind: string; readonly reason: string } | undefined;
   /** Timer messages that are not due yet. */
   readonly timersWaiting: number | null;
 }

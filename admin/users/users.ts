@@ -86,6 +86,7 @@ export async function createUser(
   masters: Masters,
   user: string,
   settings: UserSettings,
+  onWarning?: (text: string) => void,
 ): Promise<string[]> {
   const having = (await listUsers(masters)).flatMap((row) =>
     row.user === user ? row.brokers : [],
@@ -96,7 +97,7 @@ export async function createUser(
   }
   await changeUsers(
     masters,
-    (address) => masters.users.createUser(address, user, settings),
+    (address) => masters.users.createUser(address, user, settings, onWarning),
     lacking,
   );
   return lacking.map(({ brokerName }) => brokerName);

@@ -8,6 +8,7 @@ import { StoreError } from '../../store/mod.ts';
 import { KEY_BYTES, KEY_ID, Key, NO_KEY } from './key.ts';
 
 const FILE_BYTES_MAX = 16 * 1024;
+const GROUPS_SHOWN_MAX = 10;
 const KEY_LINE = /^[A-Za-z\d+/]{43}=$/;
 const DISABLED_KEY = /^\s*#\s*[A-Za-z\d+/]{43}=/;
 /** What `>>` makes of a file without a final line break. */
@@ -53,16 +54,22 @@ export class KeyFile {
     throw new StoreError('Backup', `${what} ${reason}`);
   }
 
-  /** Only the line `none` turns encryption off, not a forgotten option. `usedIds` are those of the data. */
-  findRefusal(usedIds: readonly string[]): string | undefined {
+  /**
+   * Only the line `none` turns encryption off, not a forgotten option. `usedIds` are those of the data,
+   * and `groups` are the other broker groups that use one of them.
+   */
+  findRefusal(usedIds: readonly string[], groups: readonly string[]): string | undefined {
     const id = this.path === '' ? usedIds.find((one) => one !== NO_KEY) : undefined;
-    const remedy = `Name it. For plain text, put "${NO_KEY}" into its first line`;
-    return id && `the key ${id} is in use, ${this.remedy}. ${remedy}`;
+    if (id === undefined) return undefined;
+    const refusal = `the key ${id} is in use, ${this.remedy}. Name it. For plain text, put "${NO_KEY}" into its first line`;
+    if (groups.length === 0) return refusal;
+    const names = groups.slice(0, GROUPS_SHOWN_MAX).join(', ');
+    return `${refusal}. Broker groups that encrypted when they last answered: ${names}. If one is gone for good, run \`gantry admin user forget-group\` with its name`;
   }
 
   /** Throws `StoreError` for a refusal. */
-  chooseForBackup(usedIds: readonly string[]): Key | undefined {
-    const refusal = this.findRefusal(usedIds);
+  chooseForBackup(usedIds: readonly string[], groups: readonly string[] = []): Key | undefined {
+    const refusal = this.findRefusal(usedIds, groups);
     if (refusal === undefined) return this.current;
     throw new StoreError('Backup', `Cannot take a backup: ${refusal}`);
   }

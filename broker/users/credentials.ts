@@ -6,15 +6,23 @@ import type { Random } from '../../runtime/mod.ts';
 
 const PASSWORD_LENGTH_MAX = 256;
 const SUBJECT_LENGTH_MAX = 512;
+/** OpenSSL puts the first two before a name, and writes the others in capitals. */
+const NO_ATTRIBUTE = '[Ss]ubject|[Ii]ssuer|cn|ou?|c|l|st|dc';
+/** As in RFC 2253, which escapes commas and outer spaces. */
+const ATTRIBUTE = String.raw`(?!(?:${NO_ATTRIBUTE})=)[\w.]+=(?! )(?: *(?:\\.|[^\\, ]))*`;
+const ALTERNATIVE_NAME = String.raw`(?:DNS|URI|email):\S+`;
 const SUBJECTS = {
   tokenSubject: {
     pattern: /^[a-z\d-]{1,63}:\P{Cc}+$/u,
     expected: 'the name of an issuer, a colon and the claim "sub", such as corp:shop',
   },
   certificateSubject: {
-    pattern: /^(?:(?:DNS|URI|email):|[\w.]+=)(?!.*[^\\], )\P{Cc}+$/u,
+    pattern: new RegExp(
+      `^(?=\\P{Cc}+$)(?:${ALTERNATIVE_NAME}|${ATTRIBUTE}(?:,${ATTRIBUTE})*)$`,
+      'u',
+    ),
     expected:
-      'a text such as CN=shop,O=acme without a space after a comma, DNS:…, URI:… or email:…',
+      'a text such as CN=shop,O=acme without "subject=" and without a space around a comma or "=", DNS:…, URI:… or email:…',
   },
 };
 
@@ -22,7 +30,7 @@ const SUBJECTS = {
 export function changedCredentials(user: StoredUser, changes: UserInfo, random: Random) {
   const subjectOf = (kind: keyof typeof SUBJECTS): string | undefined => {
     const subject = changes[kind] ?? user[kind];
-    if (!subject) return undefined;
+    if (!subject || subject === user[kind]) return subject || undefined;
     const { pattern, expected } = SUBJECTS[kind];
     if (subject.length <= SUBJECT_LENGTH_MAX && pattern.test(subject)) return subject;
     const reason = `expected ${expected}, with at most ${SUBJECT_LENGTH_MAX} characters`;

@@ -26,11 +26,21 @@ interface RotationParts {
   readonly users: Users;
   readonly role: { readonly isMaster: boolean };
   readonly journal: Readonly<Record<'isInstalled' | 'isOn' | 'needsSnapshot', boolean>>;
-  readonly userSharing: { readonly keyIds: readonly string[] };
+  readonly userSharing: { findKeyRefusal(): string | undefined };
   readonly backups:
     | { readonly keyIds: readonly string[] | undefined; readonly missingKey: string | undefined }
     | undefined;
   readonly schedule: () => void;
+}
+
+/**
+ * `keyMissing`: passwords are refused until this broker gets a key. `keyFileMissing`: only new ones
+ * are. `keyLost`: they must be set again. Only the first delays readiness, because the others can
+ * hold on all brokers at once, and no restart mends them.
+ */
+interface KeyProblem {
+  readonly kind: 'keyMissing' | 'keyFileMissing' | 'keyLost';
+  readonly reason: string;
 }
 
 export class KeyRotation {
@@ -63,11 +73,11 @@ export class KeyRotation {
     this.#job.cancel();
   }
 
-  /** False from a start with a wrong file until it is mended, which stops a rolling update. */
+  /** False from a start without the right file until it is mended, which stops a rolling update. */
   get isReady(): boolean {
     if (this.#hasHadKeys) return true;
     const { journal, role } = this.#parts;
-    const hasKeys = this.#missingIds().length === 0;
+    const hasKeys = this.#findProblem()?.kind !== 'keyMissing';
     // Only the users of its master show whether a replica has the right file.
     this.#hasHadKeys =
       hasKeys && (role.isMaster || (!journal.needsSnapshot && journal.isInstalled));
@@ -78,7 +88,9 @@ export class KeyRotation {
   get runtimeInfo(): Record<string, string> {
     if (!this.#isShown) return {};
     const { backups, passwords } = this.#needs();
+    const problem = this.#findProblem();
     return {
+      ...(problem && { encryptionProblem: problem.kind, encryptionProblemReason: problem.reason }),
       encryptionKeys: this.#keys.ids.join(),
       encryptionKeysOfPasswords: passwords.join(),
       encryptionKeysOfBackups: backups.join(),
@@ -86,7 +98,7 @@ export class KeyRotation {
   }
 
   get #isShown(): boolean {
-    return this.#keys.path !== '' || this.#missingIds().length > 0;
+    return this.#keys.path !== '' || this.#findProblem() !== undefined;
   }
 
   get #mayWrite(): boolean {
@@ -103,14 +115,12 @@ export class KeyRotation {
   }
 
   #observe(): void {
-    const { backups, metrics, userSharing } = this.#parts;
+    const { backups, metrics } = this.#parts;
     metrics.gantry_encryption_key_missing.observe(() => {
-      const lacksFile = this.#keys.findRefusal(userSharing.keyIds) !== undefined;
+      const problem = this.#findProblem();
+      const isMissing = problem !== undefined && problem.kind !== 'keyLost';
       return [
-        {
-          labels: { data: 'passwords' },
-          value: Number(lacksFile || this.#missingIds().length > 0),
-        },
+        { labels: { data: 'passwords' }, value: Number(isMissing) },
         { labels: { data: 'backups' }, value: Number(backups?.missingKey !== undefined) },
       ];
     });
@@ -156,6 +166,27 @@ export class KeyRotation {
     if (count > 0) runtime.log.info('Stored the passwords with another key', facts);
   }
 
+  #findProblem(): KeyProblem | undefined {
+    const { users, userSharing } = this.#parts;
+    const ids = this.#missingIds().join(', ');
+    if (ids !== '') {
+      return { kind: 'keyMissing', reason: `they are encrypted with ${ids}, ${this.#keys.remedy}` };
+    }
+    const reason = userSharing.findKeyRefusal();
+    if (reason !== undefined) {
+      const lacksPasswords = [...users.stored.values()].some((one) =>
+        users.passwords.isUnreadable(one),
+      );
+      return { kind: lacksPasswords ? 'keyMissing' : 'keyFileMissing', reason };
+    }
+    const lostId = users.keyIds.find((id) => !this.#canRead(id));
+    if (lostId === undefined) return undefined;
+    return {
+      kind: 'keyLost',
+      reason: `${lostId} is needed by ${users.countUsersOf(lostId)} of its users`,
+    };
+  }
+
   #canRead(id: string): boolean {
     return id === NO_KEY || this.#keys.find(id) !== undefined;
   }
@@ -169,7 +200,7 @@ export class KeyRotation {
     const ids = this.#missingIds().join(', ');
     if (ids !== '' && ids !== this.#reportedIds) {
       this.#parts.runtime.log.error('A key is missing: its passwords are kept, but refused', {
-        reason: `they are encrypted with ${ids}, ${this.#keys.remedy}`,
+        reason: this.#findProblem()?.reason,
       });
     }
     this.#reportedIds = ids;

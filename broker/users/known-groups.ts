@@ -38,10 +38,14 @@ export class KnownGroups {
     return all.filter((name) => this.#find(name)?.isForgotten === false).sort();
   }
 
-  /** Those with which other groups encrypted when they last answered. */
-  get keyIds(): string[] {
+  /** The other groups that encrypted when they last answered. */
+  get encrypting(): string[] {
     if (!this.#config.authenticationEnabled) return [];
-    return this.names().flatMap((name) => this.#find(name)?.keyId ?? []);
+    return this.names().filter((name) => this.#find(name)?.keyId !== undefined);
+  }
+
+  get keyIds(): string[] {
+    return this.encrypting.flatMap((name) => this.#find(name)?.keyId ?? []);
   }
 
   noteKey(name: string, keyId: string | undefined): void {

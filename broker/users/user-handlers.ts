@@ -6,6 +6,7 @@ import {
   policyTypeOf,
   resourceOf,
   rulesOf,
+  whyNoIssuer,
 } from '../../access/mod.ts';
 import {
   type AclInfo,
@@ -23,6 +24,7 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { ACCESS_KEY, type brokerRequests, type Command, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
+import type { Disk } from '../../runtime/mod.ts';
 import { type Clock, type Random } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
@@ -44,6 +46,7 @@ import {
 export interface UserParts {
   readonly config: BrokerConfig;
   readonly clock: Clock;
+  readonly disk: Disk;
   readonly random: Random;
   readonly users: Users;
   readonly sharing: UserSharing;
@@ -81,7 +84,7 @@ export function userHandlers(parts: UserParts): UserHandlers {
         const settings = userInfo.decode(body);
         const tenant = settings.tenant ?? findAdministered(command);
         return created(parts, username, { ...settings, tenant });
-      });
+      }).then(() => warnOfIssuer(parts, body));
     },
 
     AUTH_UPDATE_USER: ({ header: { username }, body, command }) =>
@@ -91,7 +94,7 @@ export function userHandlers(parts: UserParts): UserHandlers {
         const named = partNames({ ...settings, password: settings.password?.trim() || undefined });
         if (settings.hasPassword === false) named.push('password', 'otherPassword');
         return { user: changed(parts, before, settings), named };
-      }),
+      }).then(() => warnOfIssuer(parts, body)),
 
     AUTH_DELETE_USER: ({ header: { username }, command }) =>
       save(parts, command, username, () => ({ user: undefined })),
@@ -144,6 +147,13 @@ function created(parts: UserParts, name: string, settings: UserInfo): Change {
   if (users.stored.size >= USERS_MAX) refuse('create the user', `there are ${USERS_MAX}`);
   const blank = { password: '', userType: 'Normal', userStatus: 'enable', policies: [] };
   return { user: changed(parts, blank, settings) };
+}
+
+/** No refusal, because the issuer may come later, or be known only to proxies. */
+function warnOfIssuer({ config, disk }: UserParts, body: Buffer): { remark?: string } {
+  const { tokenSubject } = userInfo.decode(body);
+  const reason = tokenSubject && whyNoIssuer(disk, config.tokenIssuersPath, tokenSubject);
+  return reason ? { remark: `${config.brokerName} cannot check its tokens: ${reason}` } : {};
 }
 
 /** Tools send a change to one group after another. It must succeed where its copy has come first. */
@@ -236,12 +246,8 @@ async function save(
   return {};
 }
 
-function requireKeyFile(
-  { sharing, users }: UserParts,
-  before?: StoredUser,
-  user?: StoredUser,
-): void {
-  const refusal = users.passwords.keys.findRefusal(sharing.keyIds);
+function requireKeyFile({ sharing }: UserParts, before?: StoredUser, user?: StoredUser): void {
+  const refusal = sharing.findKeyRefusal();
   const kept = new Set([undefined, before?.password, before?.otherPassword]);
   if (refusal === undefined || (kept.has(user?.password) && kept.has(user?.otherPassword))) return;
   refuse('store a password', refusal);

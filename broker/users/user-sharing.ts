@@ -77,6 +77,11 @@ export class UserSharing {
     return [...this.#parts.users.keyIds, ...this.groups.keyIds].filter((id) => id !== NO_KEY);
   }
 
+  /** Why this broker must not store a password. */
+  findKeyRefusal(): string | undefined {
+    return this.#parts.users.passwords.keys.findRefusal(this.keyIds, this.groups.encrypting);
+  }
+
   start(): void {
     const { role, runtime } = this.#parts;
     if (!this.#isOn) return;
@@ -239,7 +244,7 @@ export class UserSharing {
     const { runtime, users } = this.#parts;
     // Only an older broker passes on the form on disk.
     const plain = [...states].filter(([, { user }]) => !(user && isEncrypted(user)));
-    const reason = users.passwords.keys.findRefusal(this.keyIds);
+    const reason = this.findKeyRefusal();
     if (reason === undefined || plain.length === 0) return plain;
     runtime.log.error('Takes the users of a broker group without their passwords', {
       group,

@@ -85,6 +85,10 @@ export class Users {
     return [...this.#namesByKey.keys()].sort();
   }
 
+  countUsersOf(keyId: string): number {
+    return this.#namesByKey.get(keyId)?.size ?? 0;
+  }
+
   /** Passwords and status are in their form on disk. */
   get stored(): ReadonlyMap<string, StoredUser> {
     return this.#stored;

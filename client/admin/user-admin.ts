@@ -41,20 +41,32 @@ export class UserAdmin implements AsyncDisposable {
     return new UserAdmin(...withRuntime(given));
   }
 
-  async createUser(address: string, username: string, settings: UserSettings): Promise<void> {
-    await this.#calls.ask(address, brokerRequests.AUTH_CREATE_USER, {
+  async createUser(
+    address: string,
+    username: string,
+    settings: UserSettings,
+    onWarning?: (text: string) => void,
+  ): Promise<void> {
+    const { remark } = await this.#calls.ask(address, brokerRequests.AUTH_CREATE_USER, {
       what: `create user "${username}"`,
       header: { username },
       body: userInfo.encode({ ...settings, username }),
     });
+    if (remark) onWarning?.(remark);
   }
 
-  async updateUser(address: string, username: string, settings: UserSettings): Promise<void> {
-    await this.#calls.ask(address, brokerRequests.AUTH_UPDATE_USER, {
+  async updateUser(
+    address: string,
+    username: string,
+    settings: UserSettings,
+    onWarning?: (text: string) => void,
+  ): Promise<void> {
+    const { remark } = await this.#calls.ask(address, brokerRequests.AUTH_UPDATE_USER, {
       what: `change user "${username}"`,
       header: { username },
       body: userInfo.encode({ ...settings, username }),
     });
+    if (remark) onWarning?.(remark);
   }
 
   /** Also deletes its rules. */

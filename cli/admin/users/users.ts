@@ -92,12 +92,9 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
       throw new CommandError('Failed', `User "${user}" exists already. ${advice}`);
     }
     try {
-      return await admin.createUser(masters, user, {
-        ...settingsOf(options),
-        ...(password === undefined ? { hasPassword: false } : { password }),
-        userType,
-        quota,
-      });
+      const proof = password === undefined ? { hasPassword: false } : { password };
+      const settings = { ...settingsOf(options), ...proof, userType, quota };
+      return await admin.createUser(masters, user, settings, warnAt(invocation));
     } catch (error) {
       // After any other failure, such as a timeout, the user may exist with this password.
       const exists = error instanceof admin.AdminError && error.code === 'UserExists';
@@ -115,7 +112,7 @@ export async function update(invocation: Invocation, options: UserOptions): Prom
   const otherPassword = dropOtherPassword === true ? '' : readPassword(options.otherPasswordFile);
   const settings = { userType, userStatus, password, otherPassword, quota: options.quota };
   const reached = await onAll(invocation, options, (users, address) =>
-    users.updateUser(address, user, { ...settings, ...settingsOf(options) }),
+    users.updateUser(address, user, { ...settings, ...settingsOf(options) }, warnAt(invocation)),
   );
   invocation.note(`Changed user ${user} on ${reached.join(', ')}`);
 }
@@ -243,6 +240,10 @@ export function onAll(
   return withMasters(invocation, selection, (masters) =>
     admin.changeUsers(masters, (address) => change(masters.users, address)),
   );
+}
+
+function warnAt(invocation: Invocation): (text: string) => void {
+  return (text) => invocation.note(`Warning: ${text}`);
 }
 
 /** Without the line end that editors add. */

@@ -36,6 +36,10 @@ export const CHINESE_PROBLEMS = {
     '{brokerName} 的节点 {address} 磁盘已使用 {usedRatio}。',
     '默认超过 90 % 时 Broker 会拒绝写入。请立即扩容磁盘。',
   ],
+  keyMissing: [
+    '{brokerName} 的节点 {address} 拒绝已保存的密码：{error}',
+    '这些用户无法在该节点登录。请为它配置与其他 Broker 相同的密钥文件。',
+  ],
   messagesExpiring: [
     '消费者组 {group} 可能丢失消息：最早的消息已等待 {lagMs}，而 Broker 只保留 {retentionMs}。',
     '请增加消费者，或在追平之前延长消息保留时间。',
@@ -75,6 +79,14 @@ export const CHINESE_PROBLEMS = {
   diskFilling: [
     '{brokerName} 的节点 {address} 磁盘已使用 {usedRatio}。',
     '默认超过 85 % 时 Broker 会提前删除消息。请扩容磁盘，或缩短消息保留时间。',
+  ],
+  keyFileMissing: [
+    '{brokerName} 的节点 {address} 拒绝新密码和备份：{error}',
+    '请在所有 Broker 组中完成加密的开启或关闭。',
+  ],
+  keyLost: [
+    '{brokerName} 的节点 {address} 有密码使用了已丢失的密钥：{error}',
+    '请重新设置密码，并删除第二密码。对没有密码的用户，请使用 --drop-password。',
   ],
   figuresMissing: [
     '无法读取 {brokerName} 的主题和消费者组：{error}',

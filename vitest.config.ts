@@ -42,6 +42,7 @@ const leftOut = byForm({
     'broker/{redirects,pulling/zone-reads}.test.ts',
     'broker/idempotence/duplicates.test.ts',
     'broker/{removals,clients/held-memory,journal/{log-tables,spare-snapshots}}.test.ts',
+    'broker/limits/disk-shares.test.ts',
     'broker/offsets/{lag,lost-offsets}.test.ts',
     'broker/pop/many-queues.test.ts',
     'broker/replication/{compacted-copy,copied-tables,replication}.test.ts',

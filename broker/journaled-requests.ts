@@ -1,11 +1,11 @@
 /**
- * Refuses the requests that only write to a journal, once their tenant has used up its room for that
- * (`limits/disk-shares.ts`). It can still pull, and acknowledge what it has popped.
+ * Slows the requests that only write to a journal, once their tenant has used up its room for that
+ * (`limits/disk-shares.ts`). None is refused: they advance consumption, or may take access away.
  */
-import type { brokerRequests } from '../protocol/mod.ts';
+import { type brokerRequests, PULL_FLAG } from '../protocol/mod.ts';
 import type { FastHandler, Handlers, Request } from '../remoting/mod.ts';
 import { CHANGING_REQUESTS } from './journal/changing-requests.ts';
-import type { Accounts, Use } from './limits/accounts.ts';
+import type { Accounts } from './limits/accounts.ts';
 import type { DiskShares } from './limits/disk-shares.ts';
 import { pullNames } from './pulling/pull-request.ts';
 
@@ -18,7 +18,7 @@ interface JournaledParts {
   readonly diskShares: DiskShares;
 }
 
-const REFUSED = [
+const SLOWED = [
   ...CHANGING_REQUESTS,
   'POP_MESSAGE',
   'POP_LITE_MESSAGE',
@@ -30,22 +30,20 @@ export function withJournalRoom<H extends Partial<Handlers<Table>>>(
   parts: JournaledParts,
   handlers: H,
 ): H {
-  const wrap = (name: keyof Table, instead: (request: Asked, bytes: Use) => Asked) => {
+  const wrap = (name: keyof Table, writes: (request: Asked) => boolean) => {
     const handler = handlers[name] as Handler;
     const checked: Handler = (request) => {
-      const bytes = findStopped(
-        parts,
-        request.connection.userName,
-        request.command.fields['consumerGroup'],
-      );
-      return handler(bytes === undefined ? request : instead(request, bytes));
+      const { command, connection } = request;
+      const account = findSlowed(parts, connection.userName, command.fields['consumerGroup']);
+      if (account === undefined || !writes(request)) return handler(request);
+      return parts.diskShares.wait(account).then(() => handler(request));
     };
     return [name, checked] as const;
   };
   const wrapped = [
-    ...REFUSED.map((name) => wrap(name, (_, bytes) => parts.diskShares.refuse(bytes, 1))),
+    ...SLOWED.map((name) => wrap(name, () => true)),
     ...pullNames.map((name) =>
-      wrap(name, (request) => ({ ...request, header: { ...request.header, commitOffset: -1 } })),
+      wrap(name, ({ header }) => (header.sysFlag & PULL_FLAG.commitOffset) !== 0),
     ),
   ];
   return { ...handlers, ...Object.fromEntries(wrapped) };
@@ -54,12 +52,11 @@ export function withJournalRoom<H extends Partial<Handlers<Table>>>(
 /** Leaves the requests of such a tenant to the slow path. */
 export function whileJournalRoom(parts: JournaledParts, fast: FastHandler): FastHandler {
   return (scan, buffer, connection) =>
-    findStopped(parts, connection.userName) === undefined && fast(scan, buffer, connection);
+    findSlowed(parts, connection.userName) === undefined && fast(scan, buffer, connection);
 }
 
-/** A proxy makes some requests for a group in its own name. */
-function findStopped({ accounts, diskShares }: JournaledParts, userName: string, group = '') {
-  if (diskShares.stopped.size === 0) return undefined;
-  const bytes = (accounts.findOfUser(userName) ?? accounts.findOwner(group))?.storedBytes;
-  return bytes && diskShares.stopped.has(bytes) ? bytes : undefined;
+function findSlowed({ accounts, diskShares }: JournaledParts, userName: string, group = '') {
+  if (diskShares.slowed.size === 0) return undefined;
+  const account = accounts.findOfConsumer(userName, group);
+  return account && diskShares.slowed.has(account) ? account : undefined;
 }

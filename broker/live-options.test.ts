@@ -11,11 +11,12 @@ import {
   PROPERTY,
   TIMER_TOPIC,
 } from '../protocol/mod.ts';
-import { dispatcher, RemotingServer } from '../remoting/mod.ts';
+import { dispatcher, RemotingServer, signing } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
 import type { StoreOptions } from '../store/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
+import { ADMIN, CLOSED } from '../test/fakes/closed-cluster.ts';
 import { lightExperiments } from '../test/live-options/light-experiments.ts';
 import { type Experiment, OptionWorld as World } from '../test/live-options/option-world.ts';
 import { popExperiments } from '../test/live-options/pop-experiments.ts';
@@ -308,6 +309,14 @@ const experiments: Readonly<Record<string, Experiment>> = {
     ['diskSpaceCleanForciblyRatio=30', 'cleanFileForciblyEnable=false'],
     'true',
   ),
+  diskSharesEnable: {
+    ...cleaning([...CLOSED, 'diskSpaceCleanForciblyRatio=30'], 'false'),
+    user: ADMIN,
+    prepare: async (world) => {
+      await world.addTenant();
+      for (let count = 0; count < 40; count++) await world.send({}, Buffer.alloc(100_000));
+    },
+  },
   timerMaxDelaySec: {
     to: '5',
     observe: (world) => world.send({ properties: 'TIMER_DELAY_SEC\u000110\u0002' }),
@@ -386,7 +395,7 @@ describe('a change by request takes effect at once:', () => {
       const config = brokerConfig([quiet, ...given]);
       const bucket = new MemoryBucket().openedBy('broker', runtime.clock);
       const broker = await startBroker(runtime, config, { openBucket: async () => bucket });
-      const world = new World(simulation, host, runtime, {
+      const world = new World(simulation, host, signing(runtime, experiment.user), {
         options: optionsOf(config, runtime),
         store: broker.store,
       });

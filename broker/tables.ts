@@ -82,7 +82,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   if (!metadata.hasAllTopics) restoreTopics(topics, store, log);
   const accounts = new Accounts({ config, users, noteRefusal });
   offsetLimit.requireShare = shareLimit(clock, accounts, noteRefusal);
-  const diskShares = new DiskShares({ config, accounts, store });
+  const diskShares = new DiskShares({ clock, config, accounts, store });
   const sendLimits = new SendLimits({ clock, disk: diskShares, config, accounts, store });
   const receiveRates = new TenantRates(clock, accounts, 'receive');
   return {

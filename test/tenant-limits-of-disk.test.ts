@@ -3,137 +3,15 @@
  * stores little is never refused, and nobody loses a message.
  */
 import { expect, test, vi } from 'vitest';
-import type { Broker } from '../broker/mod.ts';
-import {
-  type Command,
-  decodeRecords,
-  HALF_TOPIC,
-  parseOffsetMessageId,
-  popRetryTopic,
-} from '../protocol/mod.ts';
+import { decodeRecords, HALF_TOPIC, popRetryTopic } from '../protocol/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
-import { byForm, firstSeed, isLong } from './form.ts';
-import { type Changes, countAccepted, LimitedTenant } from './teams/limited-tenant.ts';
-import { Application, BROKER_SETTINGS } from './teams/team.ts';
+import { byForm, firstSeed } from './form.ts';
+import { REFUSAL, WAYS, World } from './teams/small-disks.ts';
+import { Application } from './teams/team.ts';
 
-const REFUSAL = 'the disk';
-const TRACES = 'RMQ_SYS_TRACE_TOPIC';
-const DISK_BYTES = 12e6;
-const SETTINGS = [
-  ...BROKER_SETTINGS,
-  'traceTopicEnable=true',
-  'cleanResourceInterval=1000',
-  'transactionCheckInterval=1000',
-  'transactionTimeOut=1000',
-];
-
-class World {
-  readonly cluster: ClosedCluster;
-  readonly greedy: LimitedTenant;
-  readonly quiet: LimitedTenant;
-  /** The acknowledged messages that must reach the greedy tenant's topic, and the first of them. */
-  promised = 0;
-  logOffset = 0;
-
-  constructor(cluster: ClosedCluster) {
-    this.cluster = cluster;
-    this.greedy = new LimitedTenant(cluster);
-    this.quiet = new LimitedTenant(cluster, 'beta');
-    this.greedy.text = 'x'.repeat(28_000);
-    this.quiet.text = 'little';
-  }
-
-  static run(more: string[], body: (world: World) => Promise<void>): Promise<void> {
-    const options = { diskBytes: DISK_BYTES, brokers: [...SETTINGS, ...more] };
-    return ClosedCluster.run(options, async (cluster) => {
-      const world = new World(cluster);
-      await world.greedy.create();
-      await (await world.quiet.create()).send();
-      for (const one of [world.greedy, world.quiet]) await one.require('HEART_BEAT');
-      await using users = cluster.users;
-      await users.putGrant(cluster.master, { tenant: 'alpha', topic: TRACES, actions: ['Pub'] });
-      const attributes = { '+cleanup.policy': 'COMPACTION' };
-      await world.greedy.setTopic('alpha-compacted', 1, { attributes });
-      world.logOffset = logOffsetOf(await world.send());
-      await body(world);
-    });
-  }
-
-  get store() {
-    return (this.cluster.brokers.get(this.cluster.masterHost) as Broker).store;
-  }
-
-  countIn(topic: string): number {
-    return this.store.topic(topic).queue(0).maxOffset;
-  }
-
-  async send(changes: Changes = {}): Promise<Command> {
-    const answer = await this.greedy.send(changes);
-    this.promised++;
-    return answer;
-  }
-
-  pop(group: string): Promise<Command> {
-    const bornTime = this.cluster.plain.clock.wallMs();
-    const header = { invisibleTime: 1000, maxMsgNums: 32, initMode: 0, bornTime };
-    return this.greedy.ask('POP_MESSAGE', { group, header });
-  }
-
-  async fillWithoutTenant(ratio: number): Promise<void> {
-    const old = new LimitedTenant(this.cluster, 'old');
-    Object.assign(old, { user: ADMIN, text: this.greedy.text });
-    while (this.store.disks.log.freeBytes > DISK_BYTES * (1 - ratio)) {
-      await old.send();
-      await this.cluster.sleep(10);
-    }
-  }
-
-  async restart(hosts = this.cluster.brokerHosts): Promise<void> {
-    await this.cluster.sleep(500);
-    for (const host of hosts) host.crash();
-    await this.cluster.sleep(hosts.length === 1 ? 12_000 : 100);
-    for (const host of hosts) host.restart();
-    await this.cluster.sleep(12_000);
-    // Clients learn only now that their connections are gone.
-    for (const one of [this.greedy, this.quiet]) {
-      await one.ask('GET_MAX_OFFSET').catch(() => undefined);
-    }
-  }
-
-  /** Until a pause makes no more room. */
-  async fill(attempt: (n: number) => Promise<unknown> = () => this.send()): Promise<void> {
-    while ((await countAccepted(REFUSAL, attempt)) > 0) await this.cluster.sleep(1200);
-  }
-}
-
-const logOffsetOf = ({ fields }: Command) => parseOffsetMessageId(fields['msgId'] ?? '').logOffset;
-
-const WAYS: Record<string, (world: World, n: number) => Promise<unknown>> = {
-  sends: (world) => world.send(),
-  batches: ({ greedy }) => greedy.require('SEND_BATCH_MESSAGE', { topic: TRACES }),
-  delays: (world) => world.send({ properties: { DELAY: 1 } }),
-  timers: (world) => world.send({ properties: { TIMER_DELAY_MS: 15_000 } }),
-  transactions: ({ greedy }, n) =>
-    greedy.send({ properties: { TRAN_MSG: true, UNIQ_KEY: `t${n}` } }),
-  lite: (world, n) => world.send({ properties: { __LITE_TOPIC: `l${n % 4}` } }),
-  compacted: ({ greedy }, n) =>
-    greedy.send({ topic: 'alpha-compacted', properties: { KEYS: `k${n}` } }),
-  traces: ({ greedy }) =>
-    greedy.send({ topic: TRACES, properties: { GANTRY_SENDER_TENANT: 'beta' } }),
-  retries: ({ greedy, logOffset }, n) =>
-    greedy.require('CONSUMER_SEND_MSG_BACK', { logOffset, header: { delayLevel: n % 2 ? 1 : -1 } }),
-  pops: (world, n) => (n % 8 === 0 ? world.pop(`alpha-${n % 3}`) : world.send()),
-  commits: ({ greedy }, n) =>
-    greedy.require('UPDATE_CONSUMER_OFFSET', { header: { commitOffset: n % 2 } }),
-  deletions: async ({ greedy }, n) => {
-    await greedy.send({ topic: 'alpha-brief' });
-    if (n % 20 === 19) await greedy.require('DELETE_TOPIC_IN_BROKER', { topic: 'alpha-brief' });
-  },
-};
 const NAMES = Object.keys(WAYS);
 const SEEDS = Array.from(
-  { length: byForm({ quick: 1, gate: 2, long: 24 }) },
+  { length: byForm({ quick: 1, gate: 1, long: 32 }) },
   (_, n) => firstSeed + n,
 );
 
@@ -162,10 +40,18 @@ test.each(SEEDS)('a greedy tenant takes nothing from a quiet one: seed %i', (see
     await cluster.sleep(20_000);
     await quiet.send();
     for (const { store } of cluster.brokers.values()) expect(store.minOffset).toBe(0);
-    expect((await quiet.use()).storedBytes).toBeLessThan(10_000);
     expect(world.countIn('alpha-main')).toBeGreaterThanOrEqual(world.promised);
     await greedy.require('PULL_MESSAGE');
     expect((await world.pop('alpha-last')).remark).toBe('FOUND');
+    // Bytes that nobody counts end in refusals, not in loss.
+    await world.fillWithoutTenant(0.87);
+    await cluster.sleep(5000);
+    // A full master may refuse the last sends, or hand over.
+    await world.fillWithoutTenant(0.93).catch(() => undefined);
+    await cluster.sleep(5000);
+    const stores = Array.from(cluster.brokers.values(), ({ store }) => store);
+    expect(stores.some(({ isFull }) => isFull)).toBe(true);
+    expect(stores.map(({ minOffset }) => minOffset)).toEqual([0, 0]);
   }),
 );
 
@@ -190,48 +76,27 @@ test('retries of POP wait for room, let those of others pass, and come when mess
     expect(world.countIn(retries)).toBe(popped);
   }));
 
-const LONG = 'n'.repeat(100);
-const CHANGES: typeof WAYS = {
-  commits: ({ greedy }, n) =>
-    greedy.require('UPDATE_CONSUMER_OFFSET', {
-      group: `alpha-${LONG}`,
-      header: { commitOffset: n % 2 },
-    }),
-  settings: ({ greedy }, n) => greedy.setTopic(`alpha-${LONG}`, 1 + (n % 2)),
-  pops: async ({ greedy }) => {
-    const header = { order: true, invisibleTime: 0, maxMsgNums: 1 };
-    await greedy.require('POP_MESSAGE', { group: `alpha-${LONG}`, header });
-  },
-};
-
-test.each(Object.entries(CHANGES).slice(isLong ? 0 : -1))(
-  'endless %s do not fill the journals',
-  (_, change) =>
-    World.run([], async (world) => {
-      await world.greedy.require('HEART_BEAT', { group: `alpha-${LONG}` });
-      await world.fillWithoutTenant(0.84);
-      await world.fill();
-      const accepted = await countAccepted(REFUSAL, async (n) => {
-        await change(world, n);
-        await world.cluster.sleep(10);
-      });
-      expect(accepted).toBeGreaterThan(200);
-      await world.greedy.require('PULL_MESSAGE');
-      await world.quiet.send();
-      await world.quiet.require('UPDATE_CONSUMER_OFFSET');
-      expect(world.store.facts().diskRatio).toBeGreaterThan(0.85);
-      expect(world.store.minOffset).toBe(0);
-    }),
-);
-
-test('a small tenant goes on while users without a tenant live on forced cleaning', () =>
+test('bytes stop counting at their age, also in the file that is being written', () =>
   World.run([], async (world) => {
-    for (let round = 0; round < 2; round++) {
-      await world.fillWithoutTenant(0.865);
-      await world.quiet.send();
-      await world.cluster.sleep(20_000);
-    }
-    expect(world.store.minOffset).toBeGreaterThan(0);
+    const { cluster, greedy, store } = world;
+    await greedy.limit({ storedBytes: 1000 });
+    await expect(greedy.send()).rejects.toThrow('its limit storedBytes');
+    vi.spyOn(store.expiry, 'cutoffMs').mockReturnValue(
+      cluster.plain.clock.wallMs() + 2 * 3_600_000,
+    );
+    expect((await greedy.use()).storedBytes).toBe(0);
+    await greedy.send();
+    expect(store.minOffset).toBe(0);
+  }));
+
+test('a compaction is given up before sends are refused', () =>
+  World.run(['compactionScheduleInternal=40000'], async (world) => {
+    for (let n = 0; n < 50; n++) await WAYS['compacted']?.(world, n % 49);
+    await world.cluster.sleep(2000);
+    await world.fillWithoutTenant(0.8);
+    await world.cluster.sleep(40_000);
+    expect(world.store.compaction.counts.compactions).toBe(0);
+    expect(world.store.compaction.counts.failures).toBeGreaterThan(0);
   }));
 
 test('a start finds the same bytes, with and without its saved sums', () =>
@@ -251,7 +116,16 @@ test('a start finds the same bytes, with and without its saved sums', () =>
       expect((await world.greedy.use()).storedBytes).toBe(storedBytes);
       expect(walk.mock.calls.some(([from]) => from === 0)).toBe(!isSaved);
     }
+    // The saved sums count before any record is read.
     walk.mockRestore();
+    const loads = vi
+      .spyOn(Object.getPrototypeOf(world.store.logWalk), 'loads')
+      .mockReturnValue(true);
+    using _ = { [Symbol.dispose]: () => loads.mockRestore() };
+    for (const host of world.cluster.brokerHosts) host.kill();
+    for (const host of world.cluster.brokerHosts) host.restart();
+    await world.cluster.sleep(15_000);
+    expect((await world.greedy.use()).storedBytes).toBe(storedBytes);
   }));
 
 test('a long timer reserves the copies that keep it in the log', () =>

@@ -194,24 +194,23 @@ test('deleting frees names but no bytes, and a group counts until its dead lette
     await alpha.setTopic('alpha-new');
   }));
 
-test('messages that have left the log do not count, unless their topic is compacted', () =>
+test('expired messages do not count, unless their topic is compacted', () =>
   ClosedCluster.run({ brokers: ['fileReservedTime=0'] }, async (cluster) => {
     const alpha = await new LimitedTenant(cluster).create();
     const beta = await new LimitedTenant(cluster, 'beta').create();
     await beta.setTopic('beta-main', 1, { attributes: { '+cleanup.policy': 'COMPACTION' } });
     await beta.send();
     await cluster.sleep(2000);
-    const kept = (await beta.use()).storedBytes - bytesInLog(cluster, beta.text);
+    const kept = (await beta.use()).storedBytes;
     expect(kept).toBeGreaterThan(1000);
     alpha.text = 'y'.repeat(26_000);
     for (let count = 0; count < 25; count++) await alpha.send();
-    expect((await alpha.use()).storedBytes).toBeGreaterThan(650_000);
     for (let round = 0; round < 4; round++) {
       storeOf(cluster).clean(true);
       await cluster.sleep(10_000);
     }
     expect(storeOf(cluster).minOffset).toBeGreaterThan(0);
-    expect((await alpha.use()).storedBytes).toBe(bytesInLog(cluster, alpha.text));
+    expect((await alpha.use()).storedBytes).toBe(0);
     expect((await beta.use()).storedBytes).toBe(kept);
   }));
 

@@ -40,11 +40,6 @@ export class Use {
   elsewhere = 0;
   /** Only for bytes: what the delivery of waiting messages will add on this broker. */
   reserved = 0;
-  /** Only for bytes: the part of `counted` that counts as free room, and the bytes in journals. */
-  expired = 0;
-  journaled = 0;
-  /** Only for bytes: that of the tenant. */
-  weight = 1;
   /** Only for a rate: this broker's part of it, and what is left of that. See `rates.ts`. */
   share = Infinity;
   credit = Infinity;
@@ -58,6 +53,26 @@ export class Use {
 
   get total(): number {
     return this.counted + this.added + this.elsewhere;
+  }
+}
+
+/** What a tenant holds of this broker's disks, whoever owns the topics. */
+export class DiskUse {
+  readonly tenant: string;
+  weight = 1;
+  /** The result of the last count, and what was taken since. */
+  counted = 0;
+  added = 0;
+  /** The parts of `counted` in journals, and in queues and index. */
+  journals = 0;
+  entries = 0;
+  /** What it had in the journals when it last had room. */
+  journalsBefore = Infinity;
+  /** While it is slowed: when its last request is served. */
+  servedMs = 0;
+
+  constructor(tenant: string) {
+    this.tenant = tenant;
   }
 }
 
@@ -75,6 +90,7 @@ export class Accounts {
   readonly #parts: AccountParts;
   readonly #all = new Map<string, Account>();
   #byTopic = new WeakMap<object, Account | false>();
+  readonly #disks = new WeakMap<Account, DiskUse>();
   #changes = 0;
   /** Of all tenants, as of the last use of `all`. */
   weights = 0;
@@ -125,7 +141,35 @@ export class Accounts {
     return this.#findLastOwner(topic) ?? this.findSender(topic, properties);
   }
 
-  /** Of a message in a topic without an owner. A retry has the properties of another message. */
+  /** The tenant whose share of the disk such a message takes. */
+  findPayerOfWaiting(properties: PropertyLookup): Account | undefined {
+    const sender = properties.has(PROPERTY.SENDER_TENANT)
+      ? this.findSender(properties.get(PROPERTY.REAL_TOPIC) ?? '', properties)
+      : undefined;
+    return sender ?? this.findOfWaiting(properties);
+  }
+
+  diskOf(account: Account): DiskUse {
+    let disk = this.#disks.get(account);
+    if (disk === undefined) {
+      disk = new DiskUse(account.storedBytes.tenant);
+      this.#disks.set(account, disk);
+    }
+    return disk;
+  }
+
+  /** For a request about a group or its retries. A proxy makes some of them in its own name. */
+  findOfConsumer(userName: string, name: string): Account | undefined {
+    return this.#parts.users.stored.has(userName)
+      ? this.findOfUser(userName)
+      : this.findOwner(name);
+  }
+
+  listTenantsWithUsers(): ReadonlySet<string | undefined> {
+    return new Set(Array.from(this.#parts.users.stored.values(), ({ tenant }) => tenant));
+  }
+
+  /** Of a message in a topic that is not its own. A retry has the properties of another message. */
   findSender(topic: string, properties: PropertyLookup): Account | undefined {
     const tenant = properties.get(PROPERTY.SENDER_TENANT);
     return tenant === undefined || isDerivedTopic(topic) ? undefined : this.all.get(tenant);
@@ -168,7 +212,7 @@ export class Accounts {
     for (const [name, { limits, weight }] of all) {
       const account = this.#all.get(name) ?? newAccount(name);
       this.#all.set(name, account);
-      account.storedBytes.weight = weight;
+      this.diskOf(account).weight = weight;
       for (const use of Object.values(account)) {
         const max = limits.get(use.limit) ?? Infinity;
         if (max !== use.max) use.max = use.share = use.credit = max;

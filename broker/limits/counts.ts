@@ -10,7 +10,7 @@ import type { Account } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import type { DiskShares } from './disk-shares.ts';
 import { LogBytes, type LogBytesParts } from './log-bytes.ts';
-import { journalKeyOf } from './payers.ts';
+import { bytesOf, type Sums } from './payers.ts';
 import {
   WAITING_TOPICS,
   type Waiting,
@@ -99,20 +99,41 @@ export class StoreCounts {
 
   *#countBytes(totals: Totals): Counting {
     const { accounts, disk } = this.#parts;
-    const expiredEnd = disk.measure();
-    const reserve = yield* this.#countReserved();
+    if (!this.#bytes.isLoaded) this.#useSavedBytes();
+    disk.measure();
+    const before = Array.from(
+      accounts.all.values(),
+      (one) => [one, accounts.diskOf(one).added] as const,
+    );
+    const sums: Sums = new Map();
+    const reserve = yield* this.#countReserved(sums);
     const isWhole = yield* this.#bytes.follow();
-    const all = yield* this.#bytes.sumBefore(Infinity);
-    for (const [tenant, account] of accounts.all) totals.set(account, all.get(tenant) ?? 0);
+    yield* this.#bytes.sumInto(sums);
     yield* this.#countCompacted(totals);
-    const expired = yield* this.#bytes.sumBefore(expiredEnd);
-    for (const [tenant, { storedBytes }] of accounts.all) {
-      const key = journalKeyOf(tenant);
-      storedBytes.expired = expired.get(tenant) ?? 0;
-      storedBytes.journaled = (all.get(key) ?? 0) - (expired.get(key) ?? 0);
+    for (const [account, added] of before) {
+      totals.set(account, this.#setBytes(account, sums, totals.get(account) ?? 0));
+      accounts.diskOf(account).added -= added;
     }
     reserve();
     disk.checkJournals(isWhole);
+  }
+
+  /** In one step, so that no request finds a tenant empty after a start. */
+  #useSavedBytes(): void {
+    const sums: Sums = new Map();
+    this.#bytes.load();
+    Array.from(this.#bytes.sumInto(sums));
+    for (const account of this.#parts.accounts.all.values()) {
+      account.storedBytes.counted = this.#setBytes(account, sums, 0);
+    }
+  }
+
+  /** Sets the use of the disk, and returns that of `storedBytes`. */
+  #setBytes(account: Account, sums: Sums, compacted: number): number {
+    const use = this.#parts.accounts.diskOf(account);
+    const { entries, journals, owned, sent } = bytesOf(sums, use.tenant);
+    Object.assign(use, { counted: sent + entries + journals + compacted, entries, journals });
+    return owned + compacted;
   }
 
   *#countCompacted(totals: Totals): Counting {
@@ -126,13 +147,14 @@ export class StoreCounts {
   }
 
   /** Returns the step that applies the result. What is reserved meanwhile stays. */
-  *#countReserved(): Counting<() => void> {
+  *#countReserved(sums: Sums): Counting<() => void> {
     const { accounts } = this.#parts;
     const changes = new Map(
       Array.from(accounts.all.values(), (one) => [one, -one.storedBytes.reserved]),
     );
     let changeOfAll = -accounts.reservedBytes;
-    yield* this.#visitWaiting(({ bytes, owner }) => {
+    yield* this.#visitWaiting(({ bytes, owner, payer }) => {
+      if (payer) bytesOf(sums, payer.storedBytes.tenant).sent += bytes;
       changeOfAll += bytes;
       if (owner && changes.has(owner)) changes.set(owner, (changes.get(owner) ?? 0) + bytes);
     });

@@ -1,12 +1,14 @@
 /**
- * The one rule for the disk (ADR 62): a tenant may hold a multiple of the room that is still free, and
- * always a small minimum. So tenants never fill the disk, and the largest is refused first.
+ * Decides who is refused first when the disk fills up (ADR 62): a tenant may hold a multiple of the
+ * room that is still free, and always a small minimum.
  *
- * Others may have filled it. What tenants hold within their minimum then causes no forced cleaning.
+ * The figures are estimates. No message depends on them: while there are shares, the store removes
+ * nothing that has not expired.
  */
 import { Failure, type PropertyLookup } from '../../protocol/mod.ts';
+import { type Clock, type DiskSpace, sleep } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import type { Account, Accounts, Use } from './accounts.ts';
+import type { Account, Accounts, DiskUse } from './accounts.ts';
 
 /** For each unit of a tenant's weight. */
 const TIMES_FREE_ROOM = 4;
@@ -14,117 +16,128 @@ const TIMES_FREE_ROOM = 4;
 const MINIMUMS = 0.0125;
 /** Copies of accepted messages may go above a limit or share, so that consumers can finish them. */
 export const RETRIES_FACTOR = 2;
-/** The part of the disk that a tenant above that may add to the journals, so that it can consume. */
+/** The part of the disk that a tenant above that may add to the journals at full speed. */
 const JOURNALS = 0.01;
+/** After that, the time between its requests. None waits so long that a client would give up. */
+const SLOWED = { stepMs: 10, waitMsMax: 1000 };
 /** Bytes that were not measured yet may need as much again for queues, index and compacted files. */
 const UNMEASURED_FACTOR = 2;
 
 export interface DiskShareParts {
-  readonly config: { readonly fairSharePercent: number };
+  readonly clock: Clock;
+  readonly config: { readonly diskSharesEnable: boolean };
   readonly accounts: Accounts;
   readonly store: Pick<MessageStore, 'appendedEnd' | 'retention'>;
 }
 
 export class DiskShares {
-  /** The tenants that may add nothing to the journals. */
-  readonly stopped = new Set<Use>();
-  /** What each had in the journals when it last had room. */
-  readonly #journaledBefore = new WeakMap<Use, number>();
+  /** The tenants whose requests must `wait` if they write to a journal. */
+  readonly slowed = new Set<Account>();
   readonly #parts: DiskShareParts;
-  #room: { totalBytes: number; freeBytes: number; logEnd: number } | undefined;
+  #measured: ReturnType<MessageStore['retention']['measureRoom']> | undefined;
+  #withUsers: ReadonlySet<string | undefined> | undefined;
 
   constructor(parts: DiskShareParts) {
+    const { accounts, config, store } = parts;
     this.#parts = parts;
-    parts.store.retention.findExemptBytes = () => this.#findExemptBytes();
+    store.retention.shareDisk(() => config.diskSharesEnable && accounts.all.size > 0);
   }
 
-  /** Returns the log offset before which files count as free room. Throws `DiskError`. */
-  measure(): number {
-    const room = this.#parts.store.retention.measureRoom();
-    this.#room = room;
-    return room.expiredEnd;
+  /** Throws `DiskError`. */
+  measure(): void {
+    this.#measured = this.#parts.store.retention.measureRoom();
+    this.#withUsers = undefined;
   }
 
   /** Call it after each count. Unless that `isWhole`, it may have found old records. */
   checkJournals(isWhole: boolean): void {
-    this.stopped.clear();
-    for (const { storedBytes: bytes } of this.#parts.accounts.all.values()) {
-      const before = this.#journaledBefore.get(bytes);
-      if (before === undefined || !isWhole || this.hasRoom(bytes, RETRIES_FACTOR)) {
-        this.#journaledBefore.set(bytes, bytes.journaled);
-      } else if (bytes.journaled - before > this.#journalBytesMax) this.stopped.add(bytes);
+    const { accounts } = this.#parts;
+    this.slowed.clear();
+    for (const account of accounts.all.values()) {
+      const use = accounts.diskOf(account);
+      const grown = use.journals - use.journalsBefore;
+      if (grown < 0 || !isWhole || !this.#isFarAbove(account)) use.journalsBefore = use.journals;
+      else if (grown > this.#room.log.totalBytes * JOURNALS) this.slowed.add(account);
     }
   }
 
-  /** `bytes` are the stored ones of a tenant. It may have `factor` times its share. */
-  hasRoom(bytes: Use, factor: number): boolean {
-    if (this.#parts.config.fairSharePercent === 0) return true;
-    return heldOf(bytes) < factor * this.#shareOf(bytes);
+  wait(account: Account): Promise<void> {
+    const { accounts, clock } = this.#parts;
+    const [use, nowMs] = [accounts.diskOf(account), clock.monotonicMs()];
+    use.servedMs = Math.min(
+      Math.max(use.servedMs, nowMs) + SLOWED.stepMs,
+      nowMs + SLOWED.waitMsMax,
+    );
+    return sleep(clock, use.servedMs - nowMs);
+  }
+
+  /** `payer` may have `factor` times its share. */
+  hasRoom(payer: Account | undefined, factor: number): boolean {
+    if (payer === undefined || !this.#parts.config.diskSharesEnable) return true;
+    const use = this.#parts.accounts.diskOf(payer);
+    if (use.counted + use.added >= factor * this.#shareOfLog(use)) return false;
+    return use.entries < factor * this.#shareOf(use, this.#room.entries, 0);
+  }
+
+  requireRoom(payer: Account | undefined, factor: number): void {
+    if (payer === undefined || this.hasRoom(payer, factor)) return;
+    const { accounts } = this.#parts;
+    const use = accounts.diskOf(payer);
+    const ofEntries = this.#shareOf(use, this.#room.entries, 0);
+    const [held, share, unit] =
+      use.entries < factor * ofEntries
+        ? [use.counted + use.added, this.#shareOfLog(use), 'bytes']
+        : [use.entries, ofEntries, 'bytes of queues and index'];
+    const [{ tenant }, max] = [use, Math.floor(factor * share)];
+    accounts.noteRefusal({ limit: 'storedBytes', tenant, max }, held);
+    throw new Failure(
+      'FlowControl',
+      `Cannot store more: tenant ${tenant} has ${held} ${unit} on the disk, and the free room allows ${max}. Wait until messages expire, or enlarge the disk`,
+    );
+  }
+
+  /** It counts until the next count has found the record. */
+  add(payer: Account | undefined, size: number): void {
+    if (payer !== undefined) this.#parts.accounts.diskOf(payer).added += size;
   }
 
   /** Whether the broker must put off the retries that it makes by itself for this group. */
   holdsRetries(group: string): boolean {
-    return this.#holdsCopies(this.#parts.accounts.findOwner(group));
+    return this.#isFarAbove(this.#parts.accounts.findOwner(group));
   }
 
   countRetry(group: string, size: number): void {
-    const payer = this.#parts.accounts.findOwner(group);
-    if (payer !== undefined) payer.storedBytes.added += size;
+    this.add(this.#parts.accounts.findOwner(group), size);
   }
 
   /** Takes the room for another copy of a half message, if there is any. */
   takeCheck(half: PropertyLookup, size: number): boolean {
-    const payer = this.#parts.accounts.findOfWaiting(half);
-    if (this.#holdsCopies(payer)) return false;
-    if (payer !== undefined) payer.storedBytes.added += size;
+    const payer = this.#parts.accounts.findPayerOfWaiting(half);
+    if (this.#isFarAbove(payer)) return false;
+    this.add(payer, size);
     return true;
   }
 
-  refuse(bytes: Use, factor: number): never {
-    const [{ limit, tenant }, held] = [bytes, heldOf(bytes)];
-    const max = Math.floor(factor * this.#shareOf(bytes));
-    this.#parts.accounts.noteRefusal({ limit, tenant, max }, held);
-    throw new Failure(
-      'FlowControl',
-      `Cannot store more: tenant ${tenant} has ${held} bytes on the disk, and the free room allows ${max}. Wait until messages expire, or enlarge the disk`,
-    );
+  /** Never for a tenant without users, whose team has not moved in yet. */
+  #isFarAbove(payer: Account | undefined): boolean {
+    if (payer === undefined || this.hasRoom(payer, RETRIES_FACTOR)) return false;
+    this.#withUsers ??= this.#parts.accounts.listTenantsWithUsers();
+    return this.#withUsers.has(payer.storedBytes.tenant);
   }
 
-  #holdsCopies(payer: Account | undefined): boolean {
-    return payer !== undefined && !this.hasRoom(payer.storedBytes, RETRIES_FACTOR);
+  get #room() {
+    return (this.#measured ??= this.#parts.store.retention.measureRoom());
   }
 
-  #shareOf(bytes: Use): number {
+  #shareOfLog(use: DiskUse): number {
     const { accounts, store } = this.#parts;
-    const { freeBytes, logEnd } = (this.#room ??= store.retention.measureRoom());
+    const { log, logEnd } = this.#room;
     const unmeasured = Math.max(0, store.appendedEnd - logEnd) + accounts.reservedBytes;
-    const free = freeBytes - UNMEASURED_FACTOR * unmeasured;
-    return Math.max(this.#minimumOf(bytes), TIMES_FREE_ROOM * bytes.weight * free);
+    return this.#shareOf(use, log, UNMEASURED_FACTOR * unmeasured);
   }
 
-  get #journalBytesMax(): number {
-    return (this.#room?.totalBytes ?? 0) * JOURNALS;
+  #shareOf({ weight }: DiskUse, room: DiskSpace, takenBytes: number): number {
+    const minimum = (room.totalBytes * MINIMUMS) / this.#parts.accounts.weights;
+    return weight * Math.max(minimum, TIMES_FREE_ROOM * (room.freeBytes - takenBytes));
   }
-
-  #minimumOf({ weight }: Use): number {
-    return ((this.#room?.totalBytes ?? 0) * MINIMUMS * weight) / this.#parts.accounts.weights;
-  }
-
-  #findExemptBytes(): number | undefined {
-    const { accounts, config } = this.#parts;
-    if (accounts.all.size === 0 || config.fairSharePercent === 0) return undefined;
-    let sum = 0;
-    for (const { storedBytes } of accounts.all.values()) {
-      const journaled = Math.min(storedBytes.journaled, this.#journalBytesMax);
-      sum += Math.min(
-        heldOf(storedBytes),
-        RETRIES_FACTOR * this.#minimumOf(storedBytes) + journaled,
-      );
-    }
-    return sum;
-  }
-}
-
-function heldOf({ added, counted, expired, journaled, reserved }: Use): number {
-  return counted - expired + journaled + added + reserved;
 }

@@ -1,9 +1,9 @@
 /**
- * The bytes of each tenant in each file of the log. They are read from the records alone, in the
+ * The unexpired bytes of each tenant in the log. They are read from the records alone, in the
  * background, so all brokers of a group agree, and deleting a topic changes nothing.
  *
- * The sums of complete files are saved, without a sync. If they are missing or do not fit, or if
- * messages have got another owner, the log is read again. Bound: two numbers for each file and tenant.
+ * The sums are saved, without a sync. If they are missing or do not fit, or if messages have got
+ * another owner, the log is read again. Bound: for each tenant, one sum for each file and each period.
  */
 import { ownsName } from '../../access/mod.ts';
 import { fullCrc } from '../../protocol/mod.ts';
@@ -11,11 +11,16 @@ import { DiskError, type Runtime, readBytes } from '../../runtime/mod.ts';
 import type { MessageStore, ScannedRecord } from '../../store/mod.ts';
 import type { Prefixes } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
-import { type PayerParts, Payers } from './payers.ts';
+import { type Bytes, bytesOf, type PayerParts, Payers, type Sums } from './payers.ts';
 
 /** In one count, so that new records are counted meanwhile and the disk has time for clients. */
 const OLD_BYTES_MAX = 64 * 1024 * 1024;
 const CRC_BYTES = 4;
+const VERSION = 2;
+/** Bytes stop counting together, in 64 periods of the retention time. */
+const PERIOD = { msPerHour: 3_600_000 / 64, minMs: 1000 };
+/** While no file becomes complete, the sums are saved after this many counts. */
+const COUNTS_A_SAVE = 10;
 
 export interface LogBytesParts extends PayerParts {
   readonly runtime: Pick<Runtime, 'disk'>;
@@ -26,20 +31,22 @@ export interface LogBytesParts extends PayerParts {
   readonly store: MessageStore;
 }
 
-type Sums = Map<string, number>;
+/** By the time at which a period ends. */
+type Periods = Map<number, Sums>;
 
 interface FileCount {
   /** The log offset up to which `sums` has its records. */
   next: number;
-  readonly sums: Sums;
+  readonly sums: Periods;
   /** While the file is read again: the last result. */
-  former?: Sums | undefined;
+  former?: Periods | undefined;
 }
 
 interface Saved {
   readonly prefixes: Prefixes;
-  readonly files: readonly [start: number, sums: [string, number][]][];
-  /** A record after these files. Another program may have cut or replaced the log. */
+  readonly version: number;
+  readonly files: readonly [start: number, isComplete: boolean, [number, [string, Bytes][]][]][];
+  /** A record after the complete files. Another program may have cut or replaced the log. */
   readonly proof: readonly [offset: number, crc: number];
 }
 
@@ -54,6 +61,8 @@ export class LogBytes {
   /** The files from here on are always read to their end. */
   #recentStart = 0;
   #isUnsaved = false;
+  #savedEnd = 0;
+  #counts = 0;
 
   constructor(parts: LogBytesParts) {
     this.#parts = parts;
@@ -66,7 +75,6 @@ export class LogBytes {
   *follow(): Counting<boolean> {
     const { store } = this.#parts;
     const end = store.writtenEnd;
-    if (this.#prefixes === undefined) this.#load();
     yield* this.#followOwners();
     for (const start of this.#files.keys()) {
       if (start < store.minOffset || start >= end) this.#files.delete(start);
@@ -80,26 +88,36 @@ export class LogBytes {
       if (isOld) leftBytes -= file.next - next;
     }
     this.#recentStart = this.#startOf(end);
+    this.#isUnsaved ||= ++this.#counts % COUNTS_A_SAVE === 0 && end !== this.#savedEnd;
     if (this.#isUnsaved) this.#save();
     return leftBytes === OLD_BYTES_MAX;
   }
 
-  /** By the keys of `Payers`, of the files that begin before `end`. */
-  *sumBefore(end: number): Counting<Sums> {
-    const totals: Sums = new Map();
-    for (const [start, { former, sums }] of this.#files) {
-      if (start >= end) continue;
-      for (const [tenant, bytes] of former ?? sums) add(totals, tenant, bytes);
-      yield 1 + sums.size / 16;
+  /** Forgets what is older than the retention time, even if its file stays. */
+  *sumInto(totals: Sums): Counting {
+    const { cutoffMs } = this.#parts.store.retention;
+    for (const file of this.#files.values()) {
+      const periods = file.former ?? file.sums;
+      for (const [endMs, sums] of periods) {
+        if (endMs <= cutoffMs) periods.delete(endMs);
+        else addAll(totals, sums);
+        yield 1 + sums.size / 16;
+      }
     }
-    return totals;
   }
 
   *#read(start: number, file: FileCount, limit: number): Counting {
     const { config, store } = this.#parts;
     const fileEnd = start + config.mappedFileSizeCommitLog;
-    const charge = (tenant: string, bytes: number): void => add(file.sums, tenant, bytes);
-    const visit = (record: ScannedRecord): void => this.#payers.charge(record, charge);
+    const periodMs = Math.max(
+      PERIOD.minMs,
+      store.retention.options.reservedHours * PERIOD.msPerHour,
+    );
+    const visit = (record: ScannedRecord): void => {
+      const endMs = Math.ceil(record.storeTimestamp / periodMs) * periodMs;
+      if (!file.sums.has(endMs)) file.sums.set(endMs, new Map());
+      this.#payers.charge(record, file.sums.get(endMs) as Sums);
+    };
     const end = Math.min(fileEnd, limit, store.writtenEnd);
     const isOutdated = (): boolean => this.#files.get(start) !== file || start < store.minOffset;
     let [owedBytes, seenEnd] = [0, store.writtenEnd];
@@ -141,19 +159,29 @@ export class LogBytes {
     }
   }
 
-  #load(): void {
+  get isLoaded(): boolean {
+    return this.#prefixes !== undefined;
+  }
+
+  /** Call it before the first count. */
+  load(): void {
     const { config, runtime, store } = this.#parts;
     this.#prefixes = [];
     this.#recentStart = this.#startOf(store.writtenEnd);
     const bytes = readBytes(runtime.disk, this.#path);
     const json = bytes.subarray(CRC_BYTES);
     if (json.length === 0 || bytes.readInt32BE(0) !== crcOf(json)) return;
-    const { files, prefixes, proof } = JSON.parse(json.toString()) as Saved;
+    const { files, prefixes, proof, version } = JSON.parse(json.toString()) as Saved;
     const record = this.#findFirst(proof[0]);
-    if (record === undefined || crcOf(record) !== proof[1]) return;
+    if (version !== VERSION || record === undefined || crcOf(record) !== proof[1]) return;
     this.#prefixes = prefixes;
-    for (const [start, sums] of files) {
-      this.#files.set(start, { next: start + config.mappedFileSizeCommitLog, sums: new Map(sums) });
+    for (const [start, isComplete, periods] of files) {
+      const sums = new Map(periods.map(([endMs, all]) => [endMs, new Map(all)]));
+      const next = start + config.mappedFileSizeCommitLog;
+      this.#files.set(
+        start,
+        isComplete ? { next, sums } : { next: start, sums: new Map(), former: sums },
+      );
     }
   }
 
@@ -163,9 +191,12 @@ export class LogBytes {
     if (record === undefined) return;
     const saved: Saved = {
       prefixes: this.#prefixes ?? [],
-      files: [...this.#files]
-        .filter(([start, { next }]) => next >= start + config.mappedFileSizeCommitLog)
-        .map(([start, { sums }]) => [start, [...sums]]),
+      version: VERSION,
+      files: Array.from(this.#files, ([start, { former, next, sums }]) => [
+        start,
+        next >= start + config.mappedFileSizeCommitLog,
+        Array.from(former ?? sums, ([endMs, all]) => [endMs, [...all]]),
+      ]),
       proof: [this.#recentStart, crcOf(record)],
     };
     const bytes = Buffer.from(' '.repeat(CRC_BYTES) + JSON.stringify(saved));
@@ -176,6 +207,7 @@ export class LogBytes {
       file.write(bytes, 0);
       file.resize(bytes.length);
       this.#isUnsaved = false;
+      this.#savedEnd = this.#parts.store.writtenEnd;
     } catch (error) {
       // The next count tries again.
       if (!(error instanceof DiskError)) throw error;
@@ -197,8 +229,14 @@ function onlyIn(some: Prefixes, others: Prefixes): string[] {
   return some.flatMap(([tenant, all]) => all.filter((one) => !known.get(tenant)?.includes(one)));
 }
 
-function add(sums: Sums, tenant: string, bytes: number): void {
-  sums.set(tenant, (sums.get(tenant) ?? 0) + bytes);
+function addAll(totals: Sums, sums: Sums): void {
+  for (const [tenant, { entries, journals, owned, sent }] of sums) {
+    const total = bytesOf(totals, tenant);
+    total.entries += entries;
+    total.journals += journals;
+    total.owned += owned;
+    total.sent += sent;
+  }
 }
 
 function crcOf(bytes: Buffer): number {

@@ -1,4 +1,4 @@
-/** Finds the tenant for which a record of the log counts, from the record alone. */
+/** Finds the tenants for which a record of the log counts, from the record alone. */
 import {
   isJournalTopic,
   PROPERTY,
@@ -8,17 +8,28 @@ import {
 } from '../../protocol/mod.ts';
 import type { ScannedRecord } from '../../store/mod.ts';
 import type { Topics } from '../topics/topics.ts';
-import type { Account, Accounts } from './accounts.ts';
+import type { Accounts } from './accounts.ts';
 import { divideRecord } from './journal-payers.ts';
-import { WAITING_TOPICS } from './waiting-messages.ts';
+import { copyBytesOf, WAITING_TOPICS } from './waiting-messages.ts';
 
 /** Elsewhere a client can set the property that names the real topic. */
 const FOR_OTHER_TOPICS = new Set([...WAITING_TOPICS, TRANSACTION_EXPIRED_TOPIC]);
 
-/** Gets the name of a tenant for a message, and its `journalKeyOf` for any other record. */
-type Add = (key: string, bytes: number) => void;
+/** Estimates: the entries of a message in its queue and in the index, and the files of a new queue. */
+const ENTRY_BYTES = { message: 40, queue: 8192 };
 
-export const journalKeyOf = (tenant: string): string => `${tenant} journals`;
+/** `owned` counts for the limit `storedBytes`, the others for the share of the disk. */
+export type Bytes = Record<'entries' | 'journals' | 'owned' | 'sent', number>;
+export type Sums = Map<string, Bytes>;
+
+export function bytesOf(sums: Sums, tenant: string): Bytes {
+  let bytes = sums.get(tenant);
+  if (bytes === undefined) {
+    bytes = { entries: 0, journals: 0, owned: 0, sent: 0 };
+    sums.set(tenant, bytes);
+  }
+  return bytes;
+}
 
 export interface PayerParts {
   readonly config: { readonly brokerClusterName: string };
@@ -36,38 +47,42 @@ export class Payers {
     this.#reviveTopic = reviveTopic(parts.config.brokerClusterName);
   }
 
-  charge(record: ScannedRecord, add: Add): void {
+  charge(record: ScannedRecord, sums: Sums): void {
     const { accounts, topics } = this.#parts;
-    const { buffer, topicEnd, topicStart } = record;
+    const { buffer, ownPropertiesEnd, propertiesStart, topicEnd, topicStart } = record;
     const topic = topics.findBytes(buffer, topicStart, topicEnd);
     const name = topic?.name ?? buffer.toString('utf8', topicStart, topicEnd);
-    const owner = topic ? accounts.findOfTopic(topic) : accounts.findOwner(name);
-    const payer = owner ?? this.#findByProperties(name, record);
-    if (payer !== undefined) add(payer.storedBytes.tenant, record.size);
-    else if (isJournalTopic(name) || this.#isReviveNote(name)) this.#divide(record, add);
+    const properties = this.#properties.read(buffer, propertiesStart, ownPropertiesEnd);
+    let owner = topic ? accounts.findOfTopic(topic) : accounts.findOwner(name);
+    let payer = accounts.findSender(name, properties) ?? owner;
+    if (FOR_OTHER_TOPICS.has(name)) {
+      owner = accounts.findOfWaiting(properties);
+      payer = accounts.findPayerOfWaiting(properties);
+    }
+    if (payer === undefined) {
+      if (isJournalTopic(name) || this.#isReviveNote(name)) this.#divide(record, sums);
+      return;
+    }
+    bytesOf(sums, (owner ?? payer).storedBytes.tenant).owned += record.size;
+    const paid = bytesOf(sums, payer.storedBytes.tenant);
+    paid.sent += record.size;
+    paid.entries += copyBytesOf(
+      ENTRY_BYTES[record.queueOffset === 0 ? 'queue' : 'message'],
+      properties,
+    );
   }
 
-  /** Call it after `#findByProperties`. */
   #isReviveNote(topic: string): boolean {
     const real = FOR_OTHER_TOPICS.has(topic) ? this.#properties.get(PROPERTY.REAL_TOPIC) : topic;
     return real === this.#reviveTopic;
   }
 
-  #divide({ buffer, propertiesEnd: end, size }: ScannedRecord, add: Add): void {
+  #divide({ buffer, propertiesEnd: end, size }: ScannedRecord, sums: Sums): void {
     for (const [payer, bytes] of divideRecord(
       this.#parts.accounts,
       buffer.subarray(end - size, end),
     )) {
-      if (payer !== undefined) add(journalKeyOf(payer.storedBytes.tenant), bytes);
+      if (payer !== undefined) bytesOf(sums, payer.storedBytes.tenant).journals += bytes;
     }
-  }
-
-  #findByProperties(topic: string, record: ScannedRecord): Account | undefined {
-    const { accounts } = this.#parts;
-    const { buffer, ownPropertiesEnd, propertiesStart } = record;
-    const properties = this.#properties.read(buffer, propertiesStart, ownPropertiesEnd);
-    return FOR_OTHER_TOPICS.has(topic)
-      ? accounts.findOfWaiting(properties)
-      : accounts.findSender(topic, properties);
   }
 }

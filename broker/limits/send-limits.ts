@@ -1,7 +1,9 @@
 /**
- * What a message takes from tenants: the rate of its sender's, and bytes, a timer and light queues of
- * the owner of its topic. Only requests of clients come here, never the copies that a broker makes of
- * what it has accepted. `counts.ts` replaces the amounts that are added here with exact ones.
+ * What a message takes from tenants: the rate and the share of the disk of its sender's, and bytes, a
+ * timer and light queues of the owner of its topic.
+ *
+ * Only requests of clients come here, never the copies that a broker makes of what it has accepted.
+ * `counts.ts` replaces the amounts that are added here with exact ones.
  */
 import {
   Failure,
@@ -15,7 +17,7 @@ import {
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
-import type { Accounts, Use } from './accounts.ts';
+import type { Account, Accounts, Use } from './accounts.ts';
 import { type DiskShares, RETRIES_FACTOR } from './disk-shares.ts';
 import { TenantRates } from './rates.ts';
 import { copiesToCome, copyBytesOf, rollsToCome, type WaitingParts } from './waiting-messages.ts';
@@ -24,9 +26,13 @@ import { copiesToCome, copyBytesOf, rollsToCome, type WaitingParts } from './wai
 const GRANTEES_FACTOR = 3 / 4;
 /** What a record has at least besides its body. */
 const RECORD_BYTES = 128;
+const SENDER_NAME = Buffer.from(PROPERTY.SENDER_TENANT);
 
 type Uncounted = 'liteTopics' | 'timers';
 type Named = { readonly name: string } | undefined;
+
+const factorOf = (topic: Named): number =>
+  topic && isDerivedTopic(topic.name) ? RETRIES_FACTOR : 1;
 
 export interface SendLimitParts {
   readonly clock: Clock;
@@ -47,10 +53,16 @@ export class SendLimits {
     this.#rates = new TenantRates(parts.clock, parts.accounts, 'send');
   }
 
-  /** The tenant that a message must name as its sender, because its topic has no owner. */
-  findSender(topic: Named, userName: string): string | undefined {
-    if (topic !== undefined && this.#accounts.findOfTopic(topic) !== undefined) return undefined;
-    return this.#accounts.findOfUser(userName)?.storedBytes.tenant;
+  /** The tenant that a message must name as its sender: in another's topic, or if it `mayNameOne`. */
+  findSender(topic: Named, userName: string, mayNameOne = false): string | undefined {
+    const sender = this.#accounts.findOfUser(userName);
+    const isOwn = topic !== undefined && this.#accounts.findOfTopic(topic) === sender;
+    return isOwn && !mayNameOne ? undefined : sender?.storedBytes.tenant;
+  }
+
+  /** Whether properties or a batch from a client may name a sender, which could be another tenant. */
+  mayNameSender(sent: Buffer): boolean {
+    return this.#accounts.all.size > 0 && sent.includes(SENDER_NAME);
   }
 
   /** For the fast paths, which name no sender. */
@@ -59,16 +71,14 @@ export class SendLimits {
     if (this.findSender(topic, userName) !== undefined) return false;
     const bytes = this.#findBytes(topic, userName);
     if (bytes !== undefined && this.#isFull(bytes, topic, userName)) return false;
-    if (bytes !== undefined && this.#fillsDisk(bytes, topic, userName)) return false;
+    if (!this.#parts.disk.hasRoom(this.#accounts.findOfUser(userName), 1)) return false;
     return this.#rates.hasCredit(topic, userName);
   }
 
   requireCredit(topic: Named, userName: string): void {
     const bytes = this.#findBytes(topic, userName);
     if (bytes !== undefined && this.#isFull(bytes, topic, userName)) this.#refuse(bytes, userName);
-    if (bytes !== undefined && this.#fillsDisk(bytes, topic, userName)) {
-      this.#parts.disk.refuse(bytes, this.#factorOf(bytes, topic, userName));
-    }
+    this.#parts.disk.requireRoom(this.#findPayer(topic, userName), factorOf(topic));
     this.#rates.requireCredit(topic, userName);
   }
 
@@ -79,7 +89,10 @@ export class SendLimits {
 
   countStored(topic: Named, userName: string, messages: number, bytes: number): void {
     const use = this.#findBytes(topic, userName);
-    if (use !== undefined) use.added += bytes + messages * RECORD_BYTES;
+    if (use === undefined) return;
+    const size = bytes + messages * RECORD_BYTES;
+    use.added += size;
+    this.#parts.disk.add(this.#findPayer(topic, userName), size);
   }
 
   /** Keeps room for the delivery of a stored message, which cannot be refused. */
@@ -178,15 +191,15 @@ export class SendLimits {
     return total >= max * GRANTEES_FACTOR && total >= max * this.#factorOf(use, topic, userName);
   }
 
-  #fillsDisk(bytes: Use, topic: Named, userName: string): boolean {
-    const { disk } = this.#parts;
-    if (disk.hasRoom(bytes, GRANTEES_FACTOR)) return false;
-    return !disk.hasRoom(bytes, this.#factorOf(bytes, topic, userName));
+  #findPayer(topic: Named, userName: string): Account | undefined {
+    if (this.#accounts.all.size === 0) return undefined;
+    return topic && isDerivedTopic(topic.name)
+      ? this.#accounts.findOfConsumer(userName, topic.name)
+      : this.#accounts.findOfUser(userName);
   }
 
   #factorOf(use: Use, topic: Named, userName: string): number {
-    if (this.#isGrantee(use, userName)) return GRANTEES_FACTOR;
-    return topic && isDerivedTopic(topic.name) ? RETRIES_FACTOR : 1;
+    return this.#isGrantee(use, userName) ? GRANTEES_FACTOR : factorOf(topic);
   }
 
   #isGrantee(use: Use, userName: string): boolean {

@@ -44,6 +44,8 @@ export interface WaitingParts {
 
 export interface Waiting {
   readonly owner: Account | undefined;
+  /** Whose share of the disk they take. */
+  readonly payer: Account | undefined;
   messages: number;
   bytes: number;
   lightQueues?: Set<string>;
@@ -53,7 +55,7 @@ interface Followed {
   readonly ownership: number;
   next: number;
   /** By their place: a slot in the timer topic, a queue offset in the others. */
-  readonly sums: Map<number, Map<Account | undefined, Waiting>>;
+  readonly sums: Map<number, Map<unknown, Waiting>>;
 }
 
 /** How often a message in this topic will be stored again. */
@@ -173,11 +175,11 @@ export class WaitingMessages {
   }
 
   #add(queue: ConsumeQueue, place: number, offset: number, index: number): void {
-    const { accounts, config, store } = this.#parts;
+    const { config, store } = this.#parts;
     const storedMs = store.storeTimeOf(queue, offset) ?? 0;
     const properties = this.#propertiesAt(index);
     if (properties === undefined) return;
-    const sum = this.#sumAt(queue, place, accounts.findOfWaiting(properties));
+    const sum = this.#sumAt(queue, place, properties);
     const copyBytes = copyBytesOf(this.#run.size(index), properties);
     sum.bytes += copyBytes * rollsToCome(config, properties, storedMs);
     if (queue.topic.isTimerTopic && properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY)) {
@@ -206,11 +208,15 @@ export class WaitingMessages {
     return isAsked && feedsLightQueues(properties.get(PROPERTY.REAL_TOPIC) ?? '');
   }
 
-  #sumAt(queue: ConsumeQueue, place: number, owner: Account | undefined): Waiting {
+  #sumAt(queue: ConsumeQueue, place: number, properties: PropertyLookup): Waiting {
+    const { accounts } = this.#parts;
     const { sums } = this.#of(queue);
-    const ofOwners = sums.get(place) ?? new Map<Account | undefined, Waiting>();
-    const sum = ofOwners.get(owner) ?? { owner, messages: 0, bytes: 0 };
-    sums.set(place, ofOwners.set(owner, sum));
+    const owner = accounts.findOfWaiting(properties);
+    const payer = accounts.findPayerOfWaiting(properties);
+    const key = payer === owner ? owner : `${owner?.timers.tenant} ${payer?.timers.tenant}`;
+    const ofOwners = sums.get(place) ?? new Map<unknown, Waiting>();
+    const sum = ofOwners.get(key) ?? { owner, payer, messages: 0, bytes: 0 };
+    sums.set(place, ofOwners.set(key, sum));
     return sum;
   }
 

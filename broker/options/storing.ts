@@ -116,7 +116,12 @@ export const cleaning = {
   cleanFileForciblyEnable: flag({
     fallback: true,
     live: true,
-    doc: 'Whether files that have not expired may be removed if the disk fills up.',
+    doc: 'Whether files that have not expired may be removed if the disk fills up. See also `diskSharesEnable`.',
+  }),
+  diskSharesEnable: flag({
+    fallback: true,
+    live: true,
+    doc: 'If there are tenants: whether each has a share of the disk. No file is then removed before it has expired, and a full disk refuses sends.',
   }),
   cleanResourceInterval: integer({
     fallback: 10_000,

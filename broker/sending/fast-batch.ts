@@ -55,8 +55,9 @@ export function fastBatch(parts: SendParts): FastHandler {
 
 /** Undefined if nothing was stored. */
 function store(parts: SendParts, topic: Topic, batch: Buffer): LogOffset[] | undefined {
-  const { intake } = parts;
+  const { intake, limits } = parts;
   const { input, output } = intake;
+  if (limits.mayNameSender(batch) || limits.mayNameSender(input.extraProperties)) return undefined;
   const item = new BatchCursor(batch);
   const bytes = measure(parts, item, input.extraProperties, topic);
   if (bytes > RECORDS_BYTES_MAX) return undefined;

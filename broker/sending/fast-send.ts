@@ -178,6 +178,7 @@ function appendElsewhere(
   const { input } = parts.intake;
   const { queueId } = input;
   const { userName } = connection;
+  if (properties.has(PROPERTY.SENDER_TENANT)) return undefined;
   if (userName !== '' && isHalf(properties, input.reconsumeTimes)) {
     parts.producers.owners.mark(properties, userName);
   }

@@ -155,7 +155,7 @@ function storeMarker(
     [PROPERTY.UNIQUE_KEY, uniqueKey],
     [PROPERTY.TIMER_DELIVER_MS, String(timeMs)],
     [PROPERTY.PRODUCER_GROUP, header.producerGroup ?? ''],
-    ...parseProperties(addedPropertiesOf(parts, name, connection.userName)),
+    ...parseProperties(addedPropertiesOf(parts, name, connection.userName, true)),
   ]);
   const destination = topic && timerTopic.route({ topic, queueId: 0 }, PropertyList.of(properties));
   if (destination === undefined) {

@@ -28,7 +28,10 @@ export const FEATURE_NAMES: readonly string[] = [
   STRIPPED,
 ];
 
-export const featureProperties: PropertyNames = new PropertyNames(FEATURE_NAMES);
+export const featureProperties: PropertyNames = new PropertyNames([
+  ...FEATURE_NAMES,
+  PROPERTY.SENDER_TENANT,
+]);
 
 /**
  * Throws if a message says that it is a batch but has no system flag of one: consumers would take it

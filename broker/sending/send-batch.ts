@@ -69,7 +69,10 @@ export function sendBatch(parts: SlowSendParts, sent: SignedSend, target: SendTa
   );
   const sharedProperties = parseProperties(shared);
   requireBatchable(parts, sharedProperties);
-  const extra = Buffer.concat([shared, addedPropertiesOf(parts, topic.name, request.userName)]);
+  const mayNameSender =
+    parts.limits.mayNameSender(shared) || parts.limits.mayNameSender(request.body);
+  const added = addedPropertiesOf(parts, topic.name, request.userName, mayNameSender);
+  const extra = Buffer.concat([shared, added]);
   const bytes = requireStorable(parts, new BatchCursor(body), extra, topic);
   const key = sharedProperties.get(PROPERTY.UNIQUE_KEY);
   if (isStoredWhole(topic, key)) {

@@ -65,22 +65,28 @@ export function fillRequest(
     preparedTransactionOffset: 0,
     body,
   });
-  input.extraProperties = addedPropertiesOf(parts, header.topic, userName);
+  const mayNameSender = parts.limits.mayNameSender(destination.properties);
+  input.extraProperties = addedPropertiesOf(parts, header.topic, userName, mayNameSender);
   offerUniqueKey(input, parts.uniqueKeys);
 }
 
 /**
  * Consumers may send to their retry topic, and name any origin there. A mark keeps a resend of dead
- * letters from believing that. In a topic without an owner, another says for which tenant the message
- * counts. Both come last, so they replace what a client has set. The fast paths take no such message.
+ * letters from believing that. Outside of the sender's own topics, another says which tenant has
+ * sent it. Both come last, so they replace what a client has set. The fast paths take no such message.
  */
-export function addedPropertiesOf(parts: SendParts, topic: string, userName: string): Buffer {
+export function addedPropertiesOf(
+  parts: SendParts,
+  topic: string,
+  userName: string,
+  mayNameSender: boolean,
+): Buffer {
   const { addedProperties, config, limits, topics } = parts;
-  const { bytes } = addedProperties;
-  if (config.authorizationEnabled && isDerivedTopic(topic)) {
-    return Buffer.concat([bytes, UNCHECKED]);
-  }
-  const tenant = limits.findSender(topics.find(topic), userName);
+  const isUnchecked = config.authorizationEnabled && isDerivedTopic(topic);
+  const bytes = isUnchecked
+    ? Buffer.concat([addedProperties.bytes, UNCHECKED])
+    : addedProperties.bytes;
+  const tenant = limits.findSender(topics.find(topic), userName, mayNameSender);
   if (tenant === undefined) return bytes;
   return Buffer.concat([bytes, Buffer.from(formatProperty(PROPERTY.SENDER_TENANT, tenant))]);
 }

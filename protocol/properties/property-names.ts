@@ -70,7 +70,7 @@ export const PROPERTY = {
   /** Not RocketMQ's: the user that has sent a half message, and its tenant. A commit removes both. */
   OWNER: 'GANTRY_OWNER',
   OWNER_TENANT: 'GANTRY_OWNER_TENANT',
-  /** Not RocketMQ's: the tenant that has sent a message to a topic without an owner. */
+  /** Not RocketMQ's: the tenant that has sent a message to a topic that is not its own. */
   SENDER_TENANT: 'GANTRY_SENDER_TENANT',
   CRC32: '__CRC32#',
   /** Not RocketMQ's: with the value `true`, a message that is sent again is stored once. */

@@ -10,6 +10,7 @@ import { StoreError } from '../files/store-error.ts';
 import { RecordReader } from '../log/record-reader.ts';
 import { type ConsumeQueue, firstFrom, searchQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
+import type { DiskGuard } from '../retention/disk-guard.ts';
 import { FilePairs, type PairsParts } from './file-pairs.ts';
 import { KeptRecord } from './kept-record.ts';
 import type { LogSource } from './log-source.ts';
@@ -26,6 +27,7 @@ export interface QueueParts extends PairsParts {
   readonly root: string;
   readonly logger: Log;
   readonly extents: Extents;
+  readonly guard: DiskGuard;
   readonly source: LogSource;
   readonly sizes: PairSizes;
   readonly tableBytesMax: number;
@@ -179,12 +181,13 @@ export class CompactedQueue {
 
   /** In several passes, if the keys do not fit into the table. */
   *compact(): Work {
-    const { tableBytesMax } = this.#parts;
+    const { guard, tableBytesMax } = this.#parts;
+    const freeRatio = guard.isShared() ? 1 - guard.nearlyFullRatio : FREE_RATIO_MIN;
     const pairs = this.#pairs;
     try {
       while (!this.state.isDamaged && this.#state.cleanEnd < pairs.end) {
         const { logStart, state } = this;
-        yield* this.#replace(function* (write) {
+        yield* this.#replace(freeRatio, function* (write) {
           const cleanEnd = yield* rewrite({ ...state, pairs, logStart, tableBytesMax, write });
           return { ...state, cleanEnd, reliedEnd: Math.max(state.reliedEnd, cleanEnd) };
         });
@@ -202,7 +205,7 @@ export class CompactedQueue {
     const knownEnd = this.#pairs.end;
     let isLoss = false as boolean;
     const isExpired = (record: Buffer): boolean => offsetOf(record) < logStart;
-    yield* this.#replace(function* (write) {
+    yield* this.#replace(FREE_RATIO_MIN, function* (write) {
       let foundEnd = 0;
       const lostFrom = yield* salvage(parts, folder, (records) => {
         if (records.length > 0) foundEnd = endOf(records);
@@ -220,7 +223,7 @@ export class CompactedQueue {
 
   /** Replaces the files with the records that `fill` writes, which are from another broker. */
   *receive(fill: Fill, requireWanted: () => void): Work {
-    yield* this.#replace(fill, requireWanted);
+    yield* this.#replace(FREE_RATIO_MIN, fill, requireWanted);
     const { copiedEnd } = this.state;
     if (copiedEnd > this.queue.nextOffset) this.restartAt(copiedEnd);
   }
@@ -241,7 +244,7 @@ export class CompactedQueue {
     return maxOffset === nextOffset && lastRecord < this.#parts.log.minOffset;
   }
 
-  *#replace(fill: Fill, requireWanted?: () => void): Work {
+  *#replace(freeRatio: number, fill: Fill, requireWanted?: () => void): Work {
     const { files, root, sizes } = this.#parts;
     const folders = this.#folders;
     if (this.#knowledge !== 'loaded') this.#load();
@@ -250,7 +253,7 @@ export class CompactedQueue {
     try {
       const state = yield* fill((records) => {
         const { freeBytes, totalBytes } = files.disk.space(root);
-        if (freeBytes >= totalBytes * FREE_RATIO_MIN) return writer.add(records);
+        if (freeBytes >= totalBytes * freeRatio) return writer.add(records);
         throw new DiskError('NoSpace', `Cannot write ${folders.next.records}: the disk is full`);
       });
       yield* writer.commit();

@@ -22,6 +22,7 @@ import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
 import { topicFolder } from '../queues/topic-folder.ts';
 import type { Repairs } from '../repair/repairs.ts';
+import type { DiskGuard } from '../retention/disk-guard.ts';
 import type { RetentionHold } from '../retention/retention.ts';
 import { CompactedPatrol } from './compacted-patrol.ts';
 import type { CompactedQueue, QueueParts } from './compacted-queue.ts';
@@ -50,6 +51,7 @@ export interface CompactionParts {
   readonly log: CommitLog;
   readonly queues: Queues;
   readonly extents: Extents;
+  readonly guard: DiskGuard;
   readonly repair: Repairs;
   readonly wasCrash: boolean;
   readonly wasOurs: boolean;

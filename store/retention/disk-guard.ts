@@ -14,6 +14,8 @@ import type { StoreFolders } from '../files/store-files.ts';
 
 /** Above this used share, the reserve is used up. */
 const RESERVE_END_RATIO = 0.98;
+/** The free room ends this far below a level. That of the log leaves more, for the minimums. */
+const MARGIN = { usual: 0.03, logToRefusals: 0.08 };
 
 /** Used shares of the disk, between 0 and 1. */
 export interface DiskLevels {
@@ -46,6 +48,8 @@ export class DiskGuard {
   #cleaningRatio = 0;
   /** The end of the log, once it is open. */
   logEnd: (() => number) | undefined;
+  /** Whether tenants have shares of the disk. Nothing is then removed before it has expired. */
+  isShared = (): boolean => false;
 
   constructor(
     { disk, log }: { disk: Disk; log: Log },
@@ -88,20 +92,30 @@ export class DiskGuard {
     return { log, queues, index, fullest };
   }
 
-  /** The size of all disks of the log, and the exact used share of them or of a fuller one. */
-  measureTotal(): { totalBytes: number; ratio: number } {
+  /** The used share from which sends are about to be refused. */
+  get nearlyFullRatio(): number {
+    return this.levels.refuseRatio - MARGIN.usual;
+  }
+
+  /** The room that can be divided: on all disks of the log, and for entries of queues and index. */
+  measureRoom(): Record<'entries' | 'log', DiskSpace> {
     const { index, log, queues } = this.#folders;
-    const measured = (this.#spread?.writable ?? [log]).map((folder) => this.#measure(folder));
+    const { cleanForciblyRatio, refuseRatio } = this.levels;
+    const level = Math.min(cleanForciblyRatio - MARGIN.usual, refuseRatio - MARGIN.logToRefusals);
+    const rooms = (this.#spread?.writable ?? [log]).map((folder) => this.#roomOf(folder, level));
     // Folders with the same figures may be on one disk.
-    const disks = new Map(measured.map((one) => [`${one.totalBytes} ${one.freeBytes}`, one]));
-    const sum = { totalBytes: 0, freeBytes: 0 };
-    for (const { freeBytes, totalBytes } of disks.values()) {
-      sum.totalBytes += totalBytes;
-      sum.freeBytes += freeBytes;
-    }
-    const all = [sum, this.#measure(queues), this.#measure(index)];
-    const ratios = all.map(({ freeBytes, totalBytes }) => 1 - freeBytes / Math.max(1, totalBytes));
-    return { totalBytes: sum.totalBytes, ratio: Math.max(...ratios) };
+    const disks = [
+      ...new Map(rooms.map((one) => [`${one.totalBytes} ${one.freeBytes}`, one])).values(),
+    ];
+    return {
+      log: disks.reduce((a, b) => ({
+        totalBytes: a.totalBytes + b.totalBytes,
+        freeBytes: Math.max(0, a.freeBytes) + Math.max(0, b.freeBytes),
+      })),
+      entries: [queues, index]
+        .map((folder) => this.#roomOf(folder, this.nearlyFullRatio))
+        .reduce((a, b) => (b.freeBytes < a.freeBytes ? b : a)),
+    };
   }
 
   check(): void {
@@ -125,6 +139,11 @@ export class DiskGuard {
     }
     this.#isFull = true;
     this.#hasFailed = true;
+  }
+
+  #roomOf(folder: string, level: number): DiskSpace {
+    const { freeBytes, totalBytes } = this.#measure(folder);
+    return { totalBytes, freeBytes: freeBytes - (1 - level) * totalBytes };
   }
 
   #measureLog(): StoreDisk {

@@ -19,8 +19,10 @@ import {
   type Clock,
   changeState,
   DiskError,
+  type DiskSpace,
   type FileRange,
   type Log,
+  SampledWarning,
   type Timer,
 } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
@@ -39,8 +41,8 @@ const HOUR_MS = 3_600_000;
 const SLICE_QUEUES = 8;
 const SLICE_DELAY_MS = 1;
 const FILES_MAX = 10;
-/** The free room ends this far below forced cleaning, and below refusals. */
-const MARGIN = { cleaning: 0.03, refusals: 0.08 };
+const NOT_FORCED =
+  'The disk fills up, and with tenants no message is removed early: sends will be refused. Lower fileReservedTime, enlarge the disk, or set diskSharesEnable=false';
 
 type Step = QueuePlace | FileRange[];
 
@@ -98,8 +100,7 @@ export class Retention {
   /** Called in each pass. A store by itself removes all that it proposes. */
   onProposal = ({ expiredEnd, forcedEnd }: RemovalProposal): void =>
     this.removeBefore(Math.max(expiredEnd, forcedEnd), forcedEnd > 0);
-  /** Port to an owner that divides the free room: the bytes that must not cause forced cleaning. */
-  findExemptBytes = (): number | undefined => undefined;
+  readonly #notForced: SampledWarning;
   #isStopped = false;
   #isCorrecting = false;
   /** The current pass over the queues had a failure; the next pass repeats it. */
@@ -112,12 +113,18 @@ export class Retention {
   constructor(parts: RetentionParts, options: RetentionOptions) {
     this.#parts = parts;
     this.options = options;
+    this.#notForced = new SampledWarning({ clock: parts.clock, log: parts.logger }, NOT_FORCED);
     this.#corrected = parts.log.minOffset;
   }
 
   /** Number of removals that the disk refused. */
   get failures(): number {
     return this.#failures;
+  }
+
+  /** While `isShared`, no unexpired message is removed, and no compaction fills the disk. */
+  shareDisk(isShared: () => boolean): void {
+    this.#parts.guard.isShared = isShared;
   }
 
   /** Keeps expired messages that `user` needs, as long as the disk has space. */
@@ -130,8 +137,8 @@ export class Retention {
    */
   run(isRequested = false): void {
     const { guard } = this.#parts;
-    const { cleanRatio } = guard.levels;
-    const isForcible = this.#needsRoom() && this.options.mayCleanForcibly;
+    const { cleanForciblyRatio, cleanRatio } = guard.levels;
+    const isForcible = guard.cleaningRatio > cleanForciblyRatio && this.options.mayCleanForcibly;
     const isTime = isRequested || this.#isHour() || guard.ratio > cleanRatio || guard.isFull;
     const proposal =
       isForcible || isTime ? this.#attempt(() => this.#propose(isForcible)) : undefined;
@@ -148,40 +155,29 @@ export class Retention {
   }
 
   /**
-   * What can be stored after `logEnd` without harm. That includes the files before `expiredEnd`, which
-   * go when their room is needed. Throws `DiskError`.
+   * What tenants can store after `logEnd`. That includes expired files which go when their room is
+   * needed. Throws `DiskError`.
    */
-  measureRoom(): Record<'expiredEnd' | 'freeBytes' | 'logEnd' | 'totalBytes', number> {
+  measureRoom(): { entries: DiskSpace; log: DiskSpace; logEnd: number } {
     const { compaction, guard, log } = this.#parts;
-    const { cleanForciblyRatio, refuseRatio } = guard.levels;
-    const { ratio, totalBytes } = guard.measureTotal();
-    const expiredEnd = this.#findExpiredEnd();
-    const level = Math.min(cleanForciblyRatio - MARGIN.cleaning, refuseRatio - MARGIN.refusals);
-    const isCleaningLate = ratio > refuseRatio - MARGIN.cleaning;
-    const expiredBytes = isCleaningLate ? 0 : expiredEnd - log.minOffset;
+    const room = guard.measureRoom();
+    const isCleaningLate = guard.measure().fullest.usedRatio > guard.nearlyFullRatio;
+    const expiredBytes = isCleaningLate ? 0 : this.#findExpiredEnd() - log.minOffset;
     const uncopiedBytes = Math.max(
       0,
       log.writtenEnd - Math.max(compaction.neededFrom, log.minOffset),
     );
-    const freeBytes = (level - ratio) * totalBytes + expiredBytes - uncopiedBytes;
-    return { expiredEnd, freeBytes, logEnd: log.writtenEnd, totalBytes };
+    return {
+      entries: { ...room.entries, freeBytes: room.entries.freeBytes + expiredBytes },
+      log: { ...room.log, freeBytes: room.log.freeBytes + expiredBytes - uncopiedBytes },
+      logEnd: log.writtenEnd,
+    };
   }
 
   /** Stops the running pass over the queues. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
-  }
-
-  #needsRoom(): boolean {
-    const { guard } = this.#parts;
-    if (guard.cleaningRatio <= guard.levels.cleanForciblyRatio) return false;
-    // No exemption may lead to refusals.
-    const exemptBytes =
-      guard.ratio >= guard.levels.refuseRatio ? undefined : this.findExemptBytes();
-    if (exemptBytes === undefined) return true;
-    const { ratio, totalBytes } = guard.measureTotal();
-    return ratio - exemptBytes / totalBytes > guard.levels.cleanForciblyRatio;
   }
 
   #findExpiredEnd(): number {
@@ -217,21 +213,21 @@ export class Retention {
 
   #findForcedEnd(isForcible: boolean): number {
     const { guard, log } = this.#parts;
-    if (this.findExemptBytes() !== undefined) {
-      // What has counted as free room goes first.
-      const expiredEnd = this.#findExpiredEnd();
-      if (expiredEnd > log.minOffset) return this.#findEnd((next) => next <= expiredEnd);
-      if (!guard.isFull && !this.#needsRoom()) return 0;
-    }
     const isOver = (next: number): boolean =>
       this.#hasExpired(next) &&
       !this.#users.some((it) => it.delaysExpiry && it.neededFrom() < next);
-    return this.#findEnd((next) => isForcible || isOver(next));
+    if (!guard.isShared()) return this.#findEnd((next) => isForcible || isOver(next));
+    // What has counted as free room goes first.
+    const expiredEnd = this.#findExpiredEnd();
+    if (expiredEnd > log.minOffset) return this.#findEnd((next) => next <= expiredEnd);
+    if (isForcible) this.#notForced.raise({ ratio: guard.ratio });
+    // Those who need an expired file may have to write before they can let it go.
+    return guard.ratio >= guard.levels.refuseRatio ? this.#findEnd(isOver) : 0;
   }
 
   #removeArchived(isForcible: boolean): number {
     const { truncationArchive, log, logger } = this.#parts;
-    const before = isForcible ? Number.POSITIVE_INFINITY : this.#cutoffMs;
+    const before = isForcible ? Number.POSITIVE_INFINITY : this.cutoffMs;
     const removed = truncationArchive.removeBefore(before, log.segments.remover);
     if (removed > 0) logger.info('Removed old parts that were cut off the log', { removed });
     return removed;
@@ -273,10 +269,11 @@ export class Retention {
   #hasExpired(next: number): boolean {
     const finishedMs = this.#parts.repair.log.storeTimeOf(next);
     if (finishedMs === undefined) return false;
-    return finishedMs <= this.#cutoffMs;
+    return finishedMs <= this.cutoffMs;
   }
 
-  get #cutoffMs(): number {
+  /** What was stored until this time has expired. */
+  get cutoffMs(): number {
     return this.#parts.expiry.cutoffMs(this.options.reservedHours * HOUR_MS);
   }
 

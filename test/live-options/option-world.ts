@@ -1,7 +1,13 @@
 /** A broker that runs with one set of options, and what its clients see of them. */
 
+import { UserAdmin } from '../../client/mod.ts';
 import { heartbeatData } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, type Command, decodeRecords } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  type Command,
+  type Credentials,
+  decodeRecords,
+} from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { Host, Simulation } from '../../simulation/mod.ts';
@@ -18,6 +24,8 @@ const body = Buffer.from('hello');
 export interface Experiment {
   /** Settings with which the broker starts. */
   readonly given?: readonly string[];
+  /** Who signs the requests. */
+  readonly user?: Credentials;
   readonly prepare?: (world: OptionWorld) => Promise<unknown>;
   readonly to: string;
   readonly observe: (world: OptionWorld) => unknown;
@@ -65,6 +73,12 @@ export class OptionWorld {
 
   async pull(fields: Parameters<typeof pullHeader>[0] = {}): Promise<number> {
     return (await this.ask('PULL_MESSAGE', pullHeader(fields))).code;
+  }
+
+  async addTenant(): Promise<void> {
+    const limits = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 1 };
+    await using users = UserAdmin.start(this.runtime, limits);
+    await users.putTenant(BROKER_AT, 'shop', { prefixes: ['orders'] });
   }
 
   /** Number of messages in one pull. */

@@ -182,6 +182,7 @@ function createTenantUse(base: Base, core: Core, transactions: Transactions) {
     topics,
     delays,
     config,
+    shares: core.storing.shares,
     timers: core.timers,
     disk: core.tables.diskShares,
     halves: transactions.halves,

@@ -28,7 +28,8 @@ const LISTS = [
   { name: PROPERTY.INNER_MULTI_DISPATCH, separator: ',' },
 ];
 const ENTRY_BYTES = 20;
-const RECORDS_A_STEP = 128;
+/** A record takes about 15 microseconds, and three counts may each take a step in one turn. */
+const RECORDS_A_STEP = { min: 4, max: 128 };
 /** A message may count longer by this part of its wait. That bounds the number of sums. */
 const ROUNDING = 1 / 128;
 
@@ -37,6 +38,7 @@ export interface WaitingParts {
   readonly config: Pick<BrokerConfig, 'enableLmq' | 'fileReservedTime' | 'timerPrecisionMs'>;
   readonly accounts: Accounts;
   readonly store: MessageStore;
+  readonly shares: { readonly isShared: boolean };
   readonly delays: DelayProgress;
   readonly timers: { facts(): { readonly lateMs: number } } | undefined;
   readonly halves: { readonly readEnd: number; logOffsetOf(queueOffset: number): number };
@@ -54,6 +56,8 @@ export interface Waiting {
 interface Followed {
   readonly ownership: number;
   next: number;
+  /** The end of the queue at the last step. */
+  seenEnd: number;
   /** By their place: a slot in the timer topic, a queue offset in the others. */
   readonly sums: Map<number, Map<unknown, Waiting>>;
 }
@@ -117,14 +121,19 @@ export class WaitingMessages {
   }
 
   *#follow(queue: ConsumeQueue): Counting {
-    const { halves, store } = this.#parts;
+    const { halves, shares, store } = this.#parts;
     const { name } = queue.topic;
     const end = Math.min(queue.maxOffset, name === HALF_TOPIC ? halves.readEnd : Infinity);
+    this.#of(queue).seenEnd = queue.maxOffset;
     for (;;) {
-      const { next } = this.#of(queue);
+      const { next, seenEnd } = this.#of(queue);
       const first = name === TIMER_TOPIC ? queue.minOffset : this.#firstPlace(queue);
       const from = Math.max(next, first);
-      const count = Math.min(RECORDS_A_STEP, Math.min(end, queue.maxOffset) - from);
+      // Beside several active tenants, a step is just long enough to keep up with the queue.
+      const needed = shares.isShared ? 2 * (queue.maxOffset - seenEnd) : Infinity;
+      this.#of(queue).seenEnd = queue.maxOffset;
+      const countMax = Math.min(Math.max(needed, RECORDS_A_STEP.min), RECORDS_A_STEP.max);
+      const count = Math.min(countMax, Math.min(end, queue.maxOffset) - from);
       if (count <= 0) return;
       yield (done) => store.coldReader.loadsRange(queue, { from, count, withRecords: true }, done);
       if (queue.isRemoved) return;
@@ -132,7 +141,13 @@ export class WaitingMessages {
       if (!this.#read(queue, from, count)) return;
       yield* this.#subtractRecalled(queue);
       yield 2 * count;
+      if (countMax < RECORDS_A_STEP.max) yield (done) => this.#waitsOneTurn(done);
     }
+  }
+
+  #waitsOneTurn(done: () => void): boolean {
+    this.#parts.runtime.clock.endOfTurn(done);
+    return true;
   }
 
   *#subtractRecalled(queue: ConsumeQueue): Counting {
@@ -244,7 +259,7 @@ export class WaitingMessages {
     const { ownership } = this.#parts.accounts;
     const known = this.#followed.get(queue);
     if (known?.ownership === ownership) return known;
-    const followed = { ownership, next: 0, sums: new Map() };
+    const followed = { ownership, next: 0, seenEnd: 0, sums: new Map() };
     this.#followed.set(queue, followed);
     return followed;
   }

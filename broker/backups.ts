@@ -113,8 +113,9 @@ function takeFrom(
   metrics.gantry_backup_written_bytes_total.observe(() => [{ labels: {}, value: writtenBytes }]);
   const onWritten = (bytes: number): void => void (writtenBytes += bytes);
   const askForSnapshot = async (): Promise<number | undefined> =>
-    (await (role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot()))
-      ?.snapshotEnd;
+    role.isMaster
+      ? (await journal.writeSnapshot())?.snapshotEnd
+      : replication.follower.askForSnapshot();
   return async (bucket, backups, signal) => {
     const [keyIdsBefore, last] = [users.keyIds, backups.at(-1)];
     const before = last ?? (await keys.findLastOfCluster(bucket, originOf(config)));

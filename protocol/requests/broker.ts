@@ -7,7 +7,6 @@ import { liteRequests } from './lite.ts';
 import { messagingRequests } from './messaging.ts';
 import { operationRequests } from './operations.ts';
 import { popRequests } from './pop.ts';
-import { siteRequests } from './site.ts';
 import { topicRequests } from './topics.ts';
 
 export const brokerRequests = {
@@ -20,5 +19,4 @@ export const brokerRequests = {
   ...relayedRequests,
   ...operationRequests,
   ...accessRequests,
-  ...siteRequests,
 } as const;

@@ -15,6 +15,8 @@ export type AdminErrorCode =
   /** Several brokers have a queue with this id; `names` lists them as `broker:id`. */
   | 'AmbiguousQueue'
   | 'UnknownSetting'
+  /** The two sites are not ready for the operation. */
+  | 'SiteRefused'
   /** `names` holds the topic. */
   | 'TopicExists'
   /** `names` holds the group. */

@@ -148,6 +148,8 @@ export {
   type ProducerSummary,
   type RecentSender,
 } from './producers/list.ts';
+export { readSiteGroups, type SiteGroup } from './sites/site-groups.ts';
+export { applyPromotion, previewPromotion, switchOver } from './sites/take-over.ts';
 export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
 export type { Gap, GroupRow, Tables, TopicRow } from './survey/tables.ts';
 export type { Topology } from './survey/topology.ts';

@@ -113,9 +113,8 @@ function takeFrom(
   metrics.gantry_backup_written_bytes_total.observe(() => [{ labels: {}, value: writtenBytes }]);
   const onWritten = (bytes: number): void => void (writtenBytes += bytes);
   const askForSnapshot = async (): Promise<number | undefined> =>
-    role.isMaster
-      ? (await journal.writeSnapshot())?.snapshotEnd
-      : replication.follower.askForSnapshot();
+    (await (role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot()))
+      ?.snapshotEnd;
   return async (bucket, backups, signal) => {
     const [keyIdsBefore, last] = [users.keyIds, backups.at(-1)];
     const before = last ?? (await keys.findLastOfCluster(bucket, originOf(config)));

@@ -31,6 +31,7 @@ import { idempotence } from './options/idempotence.ts';
 import { lightOptions } from './options/light.ts';
 import { popping } from './options/pop.ts';
 import { electing, replicating } from './options/replicating.ts';
+import { checkSite, siteOptions } from './options/site.ts';
 import { cleaning, logFoldersOf, storing } from './options/storing.ts';
 import { timing } from './options/timers.ts';
 import { transacting } from './options/transactions.ts';
@@ -375,6 +376,7 @@ const brokerOptions = {
   ...transacting,
   ...idempotence,
   ...electing,
+  ...siteOptions,
   ...acting,
   ...dledgerOptions,
   ...backingUp,
@@ -406,6 +408,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
       ? ['storePathCommitLog has no folder for new files; expected one that is not read-only']
       : []),
     ...checkDledger(config),
+    ...checkSite(config),
     ...(config.enableControllerMode && config.controllerAddr.length === 0
       ? ['controllerAddr is empty; expected the addresses of the controllers']
       : []),

@@ -24,6 +24,7 @@ import { LiteLags } from './lite/lite-lag.ts';
 import { type Lag, Lags } from './offsets/lag.ts';
 import { observePop } from './pop/pop-gauges.ts';
 import { observeReplication } from './replication/replication-gauges.ts';
+import { observeSite } from './site/site-gauges.ts';
 import { observeTimers } from './timers/timer-gauges.ts';
 
 const STORAGE = { storage_type: 'local', storage_medium: 'disk' } as const;
@@ -37,6 +38,7 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
   observeStorage(parts);
   const { group, metrics } = parts;
   observeReplication(metrics, group.replication);
+  observeSite(metrics, group.site);
   const { pop, timers } = parts.delivery;
   observePop(pop);
   if (timers !== undefined) observeTimers(metrics, timers, parts.tables.timerCounts);

@@ -50,6 +50,7 @@ import { fastBatch } from './sending/fast-batch.ts';
 import { fastSend } from './sending/fast-send.ts';
 import { servicesOf } from './services.ts';
 import { withAccounts } from './shares.ts';
+import type { Site } from './site/site.ts';
 import { withStoredNames } from './stored-names.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 import { AuditedReads } from './users/audited-reads.ts';
@@ -82,6 +83,7 @@ export interface Broker extends AsyncDisposable {
   /** What it has stored and copied, for tools in the same process. */
   readonly store: MessageStore;
   readonly replication: Replication;
+  readonly site: Site | undefined;
   /** Whether the broker is running and clients can find it. */
   ready(): boolean;
   /** Takes over values of options that may change while it runs. Its file stays as it is. */
@@ -164,6 +166,7 @@ export async function startBroker(
     role,
     store: parts.store,
     replication,
+    site: parts.group.site,
     ready: () => closing === undefined && isReady(parts, registration),
     follow: (changes) => takeOverSettings(parts, registration, changes),
     close: stop,
@@ -221,7 +224,7 @@ function createRegistration({
   group,
   escaped,
 }: BrokerParts): Registration {
-  const { role, configured } = group;
+  const { role, configured, site } = group;
   const registration = new Registration({
     runtime,
     config,
@@ -230,11 +233,13 @@ function createRegistration({
     role,
     topics: tables.topics,
     hasTenant: (topic) => tables.users.tenants.findOwner(topic) !== undefined,
+    findPrimary: () => site?.primaryAddress,
     isHeld: () => escaped.isAwaited,
     // Not with elections: a name server may still know a former master.
     onMaster: (master) => configured?.elections.onRegistered(master),
   });
   role.onChange(() => registration.refresh());
+  if (site !== undefined) site.onPrimary = () => registration.refresh();
   return registration;
 }
 

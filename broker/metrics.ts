@@ -217,6 +217,14 @@ export const brokerMetrics = {
     'Bytes of the log that the slowest connected replica lacks. Only on a master.',
     replicated,
   ),
+  gantry_site_primary: gauge(
+    'With two sites, whether this one is the primary: 1 or 0. Only on its elected broker.',
+    replicated,
+  ),
+  gantry_standby_complete_until_seconds: gauge(
+    'The standby has all that was acknowledged before this Unix time; 0 if unknown. On the elected broker of each site.',
+    replicated,
+  ),
   gantry_backup_age_seconds: gauge('Age of the last good backup of the group, if it has one.'),
   gantry_backup_overdue_seconds: gauge('For how long the next backup of the group has been due.'),
   gantry_backup_failures_total: counter('Failed attempts to read the bucket or to take a backup.'),

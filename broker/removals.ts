@@ -69,7 +69,7 @@ export class Removals {
   /** An elected broker may need room before it can take its role. */
   get #isLeading(): boolean {
     const { replication, role } = this.#parts.group;
-    if (replication.core.isFeeding) return false;
+    if (replication.core.isFeeding || replication.core.isStandingBy) return false;
     return replication.core.isElected ? !replication.isStopped() : role.isMaster;
   }
 

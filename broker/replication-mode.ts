@@ -7,6 +7,7 @@ import type { Elections } from './replication/elections.ts';
 import { LOG_KINDS } from './replication/log-kinds.ts';
 import { Replication, type ReplicationParts } from './replication/replication.ts';
 import { BrokerRole } from './role.ts';
+import type { Site } from './site/site.ts';
 
 /** Longer than the group's address keeps its connections to a former master. */
 const NEW_ROLE_MS = 300;
@@ -17,6 +18,8 @@ export interface ReplicaGroup {
   readonly replication: Replication;
   /** The same object without elections, for what only such a group has. */
   readonly configured?: Replication<ConfiguredRoles>;
+  /** Only a group with controllers can have a second site. */
+  readonly site?: Site;
 }
 
 export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): ReplicaGroup {
@@ -57,7 +60,12 @@ export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): Re
     role.isNew = true;
     runtime.clock.after(NEW_ROLE_MS, () => (role.isNew = false));
   });
-  return { role, replication };
+  const { elections } = replication;
+  return {
+    role,
+    replication,
+    ...(elections instanceof ControllerElections && { site: elections.site }),
+  };
 }
 
 function modeOf(config: BrokerConfig): keyof typeof LOG_KINDS {

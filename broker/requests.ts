@@ -1,7 +1,7 @@
 /** The table of request handlers: all handlers of a broker and the parts that they need. */
 
 import { hasRole } from '../access/mod.ts';
-import { type brokerRequests, isSystemTopic } from '../protocol/mod.ts';
+import { type brokerRequests, type Command, isSystemTopic } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import { changeState, formatAddress } from '../runtime/mod.ts';
 import { withAddresseeCheck } from './addressee.ts';
@@ -42,6 +42,7 @@ import { sendBackHandlers } from './retries/send-back.ts';
 import { recallHandlers } from './sending/recall.ts';
 import { replyHandlers } from './sending/reply.ts';
 import { sendHandlers } from './sending/send.ts';
+import { siteHandlers } from './site/site-handlers.ts';
 import { logicalOffsetHandlers } from './static-topics/offset-handlers.ts';
 import { timerHandlers } from './timers/timer-handlers.ts';
 import { endHandlers } from './transactions/end-handler.ts';
@@ -155,13 +156,12 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
 
 /** Requests of the other brokers of the group, of controllers and of name servers. */
 function replicaGroupHandlers(parts: BrokerParts, registration: Registration): BrokerHandlers {
-  const { replication } = parts.group;
+  const { replication, site } = parts.group;
+  const isFromBroker = (command: Command): boolean =>
+    hasRole(parts.tables.users.findSigner(command), 'broker');
   return {
-    ...copyHandlers({
-      replication,
-      light: parts.light,
-      isFromBroker: (command) => hasRole(parts.tables.users.findSigner(command), 'broker'),
-    }),
+    ...copyHandlers({ replication, light: parts.light, isFromBroker }),
+    ...siteHandlers({ replication, site, admission: parts.storing.admission, isFromBroker }),
     ...roleHandlers(replication),
     ...memberHandlers(registration),
     ...timerHandlers({ timers: parts.delivery.timers, timerCounts: parts.tables.timerCounts }),

@@ -21,6 +21,8 @@ export class BrokerRole {
   changes = 0;
   /** True for a moment after an election, while the group's address moves its clients. */
   isNew = false;
+  /** While its site may not be the primary, a slave serves no consumer. */
+  isStandby = false;
   readonly #masterServices: RoleService[] = [];
   readonly #slaveServices: RoleService[] = [];
   readonly #listeners: (() => void)[] = [];

@@ -142,7 +142,8 @@ async function waitForAnswers(parts: BrokerParts): Promise<void> {
 
 /** A master lets another broker take over, if there is one. */
 async function handOver({ group: { replication, role }, runtime }: BrokerParts): Promise<void> {
-  if (!replication.core.isElected || !role.isMaster) return;
+  const { isElected, isStandingBy } = replication.core;
+  if (!isStandingBy && !(isElected && role.isMaster)) return;
   try {
     await replication.handOver();
   } catch (error) {

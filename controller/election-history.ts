@@ -48,6 +48,7 @@ const REASONS = {
   betterLog: 'A broker with an earlier log has joined',
   stalled: 'The master reached too few replicas',
   requested: 'The master or an operator asked for it',
+  newEpoch: 'The site has changed its role',
   forced: 'An operator forced it',
   fellBehind: 'The replica did not keep up with the master',
   replicaLost: 'The replica was not alive',

@@ -50,7 +50,7 @@ export function decide(now: Situation, occasion: Occasion, mayBeUnclean: boolean
   if (seen && seen.masterEpoch !== now.group.masterEpoch) {
     return new Failure('ElectMasterFailed', CHANGED);
   }
-  const isNamed = ['requested', 'stalled', 'forced'].includes(why);
+  const isNamed = namesBroker(now.group, occasion);
   const alive = isNamed
     ? now.alive.filter((it) => it.brokerId === brokerId)
     : withJavaBroker(now, occasion);
@@ -68,9 +68,19 @@ export function isFencing({ group, waitedMs }: Situation): boolean {
   return laggingMaxOf(group) > 0 && (mayConfirm(group) || waitedMs < FENCING_MS);
 }
 
+export function wantsNewEpoch(group: BrokerGroup, { minEpoch = 0 }: Heartbeat): boolean {
+  return minEpoch > group.masterEpoch;
+}
+
+/** The master of a group without a history may lack records, so a new epoch is an open election there. */
+function namesBroker(group: BrokerGroup, { why }: Occasion): boolean {
+  if (why === 'newEpoch') return !safetyOf(group).isBlank;
+  return ['requested', 'stalled', 'forced'].includes(why);
+}
+
 function keepsMaster({ group, alive }: Situation, { why, brokerId, seen }: Occasion): boolean {
   if (why === 'forced') return false;
-  if (why === 'stalled') return seen !== group;
+  if (why === 'stalled' || why === 'newEpoch') return seen !== group;
   if (why === 'restarted' || why === 'betterLog') return !endsTerm(group, brokerId ?? 0);
   const isWanted = why !== 'requested' || brokerId === group.masterId;
   return isWanted && hasMaster(group, alive);
@@ -283,7 +293,7 @@ export function commandFor(now: Situation, choice: Choice | undefined, cause: Ca
   if (choice === undefined) return { ...command, confirmOffset: confirmedByDead };
   const { acceptsLoss, master } = choice;
   const { brokerId, epoch, maxOffset, priority, requiredCopies, startId } = master;
-  const known = alive.flatMap((broker) => [broker.epoch, broker.masterEpoch]);
+  const known = alive.flatMap((it) => [it.epoch, it.masterEpoch, (it.minEpoch ?? 0) - 1]);
   // The number depends on the time. So controllers that lose their data again give another epoch,
   // and no two masters write different records under the same one.
   const unknown = UNKNOWN_EPOCHS + (Math.floor(cause.timestamp / 1000) % SKIPPED_EPOCHS_RANGE);

@@ -76,7 +76,9 @@ export class MasterElection {
   /** A heartbeat may complete the fencing, or show that its broker has missed the notice. */
   onHeard(broker: Heartbeat): void {
     const { group } = this;
-    if (!this.#parts.node.isLeader || group === undefined || laggingMaxOf(group) === 0) return;
+    if (!this.#parts.node.isLeader || group === undefined) return;
+    if (rules.wantsNewEpoch(group, broker)) void this.#begin(this.#findOccasion(group, 0));
+    if (laggingMaxOf(group) === 0) return;
     this.#fence(
       group,
       this.situationOf(group).alive.filter((it) => it.startId === broker.startId),
@@ -198,6 +200,9 @@ export class MasterElection {
     const occasion = { why: 'notAlive' } as const;
     if (rules.isOutdated(now)) return occasion;
     if (hasMaster(group, now.alive)) {
+      if (now.alive.some((broker) => rules.wantsNewEpoch(group, broker))) {
+        return { why: 'newEpoch', brokerId: group.masterId, seen: group };
+      }
       const next = this.#stalled.findSuccessor(group, now.alive, this.#parts.clock.monotonicMs());
       return next && { why: 'stalled', brokerId: next.brokerId, seen: group };
     }

@@ -81,6 +81,7 @@ function register(parts: NameServerParts, request: Request<Table, 'REGISTER_BROK
       enableActingMaster: header.enableActingMaster,
       isPart: header.isPart,
       deletedTopics: header.deletedTopics,
+      primaryAddr: header.primaryAddr,
       channel: connection,
     },
     clock.monotonicMs(),

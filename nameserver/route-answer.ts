@@ -17,7 +17,12 @@ export interface RouteAnswer {
 export function findRoute(routes: Routes, topic: string): RouteAnswer | undefined {
   const queues = [...(routes.topics.get(topic)?.values() ?? [])];
   const groups = queues.flatMap(({ brokerName }) => routes.groups.get(brokerName) ?? []);
-  return groups.length === 0 ? undefined : { groups, queues };
+  return groups.length === 0 ? undefined : { groups: groups.map(atPrimary), queues };
+}
+
+function atPrimary(group: BrokerGroup): BrokerGroup {
+  const { primary } = group;
+  return primary ? { ...group, addresses: new Map([[MASTER_ID, primary.address]]) } : group;
 }
 
 /**
@@ -54,7 +59,7 @@ export function withinZone(zoneName: string, { groups, queues }: RouteAnswer): R
 
 /** Keeps the groups that outside clients can reach; undefined if there is none. */
 export function fromOutside(answer: RouteAnswer, outer: OuterAddresses): RouteAnswer | undefined {
-  const groups = outerGroups(answer.groups, outer);
+  const groups = outerGroups(answer.groups, outer).map(atPrimary);
   const queues = answer.queues.filter(({ brokerName }) => outer.has(brokerName));
   return groups.length === 0 ? undefined : { groups, queues };
 }

@@ -48,6 +48,7 @@ export interface BrokerRegistration extends BrokerIdentity {
   readonly isPart: boolean | undefined;
   /** With commas. */
   readonly deletedTopics?: string | undefined;
+  readonly primaryAddr?: string | undefined;
   readonly topics: ReadonlyMap<string, TopicQueues>;
   readonly mappings: readonly TopicQueueMappingInfo[];
   readonly filterServers: readonly string[];
@@ -62,6 +63,8 @@ export interface BrokerGroup {
   readonly addresses: Map<number, string>;
   enableActingMaster: boolean;
   zoneName: string | undefined;
+  /** At a standby: routes lead there instead. `epoch` is of the broker that has said so. */
+  primary?: { readonly address: string; readonly epoch: number } | undefined;
 }
 
 /** The lowest id of a group has changed, which its members may want to know. */
@@ -123,6 +126,7 @@ export class Routes {
       const group = this.#join(registration);
       const idMin = minId(group);
       this.#registerTopics(registration, group, assignId(group, registration));
+      this.#notePrimary(group, registration);
       this.live.put({
         cluster,
         brokerName,
@@ -229,6 +233,20 @@ export class Routes {
     return entry !== undefined && entry.dataVersion.stateVersion > dataVersion.stateVersion;
   }
 
+  /** The broker that was elected last says whether its site is the primary. */
+  #notePrimary(group: BrokerGroup, registration: BrokerRegistration): void {
+    const { brokerId, cluster, dataVersion, primaryAddr: address } = registration;
+    const epoch = Number(dataVersion.stateVersion);
+    if (epoch < (group.primary?.epoch ?? 0)) return;
+    if (brokerId === MASTER_ID) delete group.primary;
+    else if (address && !this.#isStale(group, { ...registration, brokerId: MASTER_ID })) {
+      group.primary = { address, epoch };
+      // A former master leaves the address of the group to its successor, but there is none here.
+      this.live.remove(cluster, group.addresses.get(MASTER_ID) ?? '');
+      group.addresses.delete(MASTER_ID);
+    }
+  }
+
   /** A renamed broker is removed from its old group, which would otherwise keep it for ever. */
   #leaveFormerGroup(registration: BrokerRegistration): void {
     const former = this.live.find(registration.cluster, registration.brokerAddr)?.brokerName;
@@ -255,7 +273,7 @@ export class Routes {
   /** Only a master registers topics, or the slave with the lowest id if the group has no master. */
   #registerTopics(registration: BrokerRegistration, group: BrokerGroup, isFirst: boolean): void {
     const { brokerName, brokerId } = registration;
-    const isMaster = brokerId === MASTER_ID;
+    const isMaster = brokerId === MASTER_ID || registration.primaryAddr !== undefined;
     if (!isMaster && !isPrimeSlave(registration, group)) return;
 
     const isNews = isFirst || this.#isNewVersion(registration);
@@ -270,7 +288,9 @@ export class Routes {
     if (isNews) this.#registerMappings(registration.mappings);
   }
 
-  #isNewVersion({ cluster, brokerAddr, dataVersion }: BrokerRegistration): boolean {
+  #isNewVersion({ cluster, brokerAddr, dataVersion, primaryAddr }: BrokerRegistration): boolean {
+    // It may have sent this version as an ordinary slave, whose topics are ignored.
+    if (primaryAddr !== undefined) return true;
     const before = this.live.find(cluster, brokerAddr)?.dataVersion;
     return before === undefined || !isSameVersion(before, dataVersion);
   }

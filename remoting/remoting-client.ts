@@ -10,6 +10,7 @@
 import { brokerRequests, type Command, type HeaderCodec, responseCodes } from '../protocol/mod.ts';
 import {
   type Address,
+  type Connection,
   type ConnectionEvents,
   formatAddress,
   NetworkError,
@@ -187,6 +188,26 @@ export class RemotingClient implements AsyncDisposable {
       body: command.body,
       command,
     };
+  }
+
+  /** Sends a request after whose answer the connection has another protocol. Later calls dial again. */
+  async upgrade(
+    address: Address,
+    request: Outgoing,
+    accept: (stream: Connection) => ConnectionEvents,
+  ): Promise<Connection> {
+    const key = shown(address);
+    const connection = await this.#dial(key);
+    this.#connections.delete(key);
+    this.#former.set(connection, key);
+    try {
+      const answer = await connection.call(request, this.#options.callTimeoutMs);
+      if (answer.code !== 0) throw new RemoteRefusal(`change the protocol at ${key}`, answer);
+      return connection.upgrade(accept);
+    } catch (error) {
+      connection.destroy();
+      throw error;
+    }
   }
 
   /** Addresses with a connection. */

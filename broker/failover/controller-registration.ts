@@ -42,6 +42,7 @@ export class ControllerRegistration {
   readonly #replication: Replication;
   readonly #controllers: Controllers;
   readonly #set: { readonly epoch: number };
+  readonly #site: { readonly minEpoch: number | undefined };
   readonly #path: string;
   /** The newest epoch that the log had at the start. */
   readonly #epochAtStart: number;
@@ -51,10 +52,16 @@ export class ControllerRegistration {
   #conflictSinceMs: number | undefined;
   #reportedNews = '';
 
-  constructor(replication: Replication, controllers: Controllers, set: { readonly epoch: number }) {
+  constructor(
+    replication: Replication,
+    controllers: Controllers,
+    set: { readonly epoch: number },
+    site: { readonly minEpoch: number | undefined },
+  ) {
     this.#replication = replication;
     this.#controllers = controllers;
     this.#set = set;
+    this.#site = site;
     this.lagWarning = new LagWarning(replication);
     this.#path = `${replication.config.storePathRootDir}/brokerIdentity`;
     this.#epochAtStart = replication.epochs.last?.epoch ?? -1;
@@ -77,7 +84,8 @@ export class ControllerRegistration {
       invokeTime: runtime.clock.wallMs(),
       heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
       electionPriority: config.brokerElectionPriority,
-      isMaster: role.isMaster,
+      isMaster: role.isMaster || core.isStandingBy,
+      minEpoch: this.#site.minEpoch,
       masterEpoch: Math.max(core.epoch, this.#epochAtStart),
       setEpoch: this.#set.epoch,
       seenSetEpoch: state.saved.seen?.setEpoch,
@@ -138,7 +146,8 @@ export class ControllerRegistration {
   /** Call it often with `onlyNews`: an election should not wait for the next regular heartbeat. */
   sendHeartbeat({ onlyNews = false } = {}): void {
     const { core, follower, journal } = this.#replication;
-    const news = `${follower.logState} ${journal().isInstalled} ${core.epoch} ${this.#set.epoch}`;
+    const epochs = `${core.epoch} ${this.#set.epoch} ${this.#site.minEpoch}`;
+    const news = `${follower.logState} ${journal().isInstalled} ${epochs}`;
     if (!this.isRegistered || (onlyNews && news === this.#reportedNews)) return;
     this.#reportedNews = news;
     this.#controllers.broadcast(rows.BROKER_HEARTBEAT, this.header);

@@ -23,6 +23,7 @@ import {
   withoutAnswer,
 } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
+import { Site } from '../site/site.ts';
 import { ControllerRegistration, type GroupState, stateOf } from './controller-registration.ts';
 import { Controllers, isRefusal, UNSURE_MS } from './controllers.ts';
 import { SyncStateSet } from './sync-state-set.ts';
@@ -40,6 +41,7 @@ const LISTING_MS = 3000;
 export class ControllerElections implements Elections {
   contact: Facts['contact'] = 'electors';
   readonly quorum: SyncStateSet;
+  readonly site: Site;
   readonly countDisks: ReturnType<typeof diskCounter>;
   readonly handlers: Elections['handlers'] = {
     NOTIFY_BROKER_ROLE_CHANGED: (request) => {
@@ -79,7 +81,13 @@ export class ControllerElections implements Elections {
       onRefused: () => this.#sync(),
       onChanged: () => void recallOthers(),
     });
-    this.#registration = new ControllerRegistration(replication, this.#controllers, this.quorum);
+    this.site = new Site(replication);
+    this.#registration = new ControllerRegistration(
+      replication,
+      this.#controllers,
+      this.quorum,
+      this.site,
+    );
     // After a power cut the log may end before epochs that it had reached.
     epochs.cutAt(store.writtenEnd + 1);
     this.countDisks = diskCounter(replication, recallOthers);
@@ -104,6 +112,7 @@ export class ControllerElections implements Elections {
     every(TICK_MS, () => {
       this.#replication.tick(TICK_MS);
       if (this.#replication.isLeading) this.quorum.update();
+      this.site.tick();
       this.#registration.sendHeartbeat({ onlyNews: true });
     });
     this.#sync();
@@ -121,6 +130,7 @@ export class ControllerElections implements Elections {
     else if (isElected && isLeading) this.#leadOn(state);
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
+    this.site.tick();
     // The controllers may be waiting for the final end of this log.
     if (!core.isElected) this.quorum.epoch = state.syncStateSetEpoch;
     this.#registration.sendHeartbeat({ onlyNews: true });
@@ -175,6 +185,10 @@ export class ControllerElections implements Elections {
     this.quorum.begin(state);
     if (state.mayLackTail === true) this.#replication.state.noteLack('lost');
     if (this.quorum.wantsMajority) this.#controllers.checkVersions();
+    if (!this.site.mayServe(masterEpoch)) {
+      this.#replication.standBy(masterEpoch);
+      return;
+    }
     if (this.#replication.lead(masterEpoch, mayUseSpare, { masterEpoch }) || mayUseSpare) return;
     // If the others could take no sends either, consumers need this broker as their master.
     void this.countDisks().then((disks) => {
@@ -255,7 +269,7 @@ export class ControllerElections implements Elections {
     const { follower, hasRole, isLeading, isStopped, runtime } = this.#replication;
     const isReached = error instanceof RemoteRefusal;
     if (isReached) this.contact = 'electors';
-    else void this.#probe(follower.master);
+    else void this.#probe(isLeading ? undefined : follower.master);
     const what = isReached ? 'The controllers refuse a request' : 'Cannot reach the controllers';
     const reason = error.message;
     if (this.#warning !== what) runtime.log.warn(`${what}; trying again`, { reason });

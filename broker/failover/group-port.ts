@@ -114,7 +114,8 @@ export class GroupPort {
 
   #accept(client: Connection): ConnectionEvents {
     const { core, role } = this.#parts.replication;
-    if (role.isMaster && !core.isCutOff) return this.#parts.server.accept(client, this.#options);
+    const isOwn = role.isMaster || core.isStandingBy;
+    if (isOwn && !core.isCutOff) return this.#parts.server.accept(client, this.#options);
     const relay: Relay = { remote: client.remote, quietSweeps: 0, client, elections: 0 };
     this.#relays.add(relay);
     this.#drop(this.#limit.add(relay));
@@ -152,7 +153,9 @@ export class GroupPort {
     const events = this.#forward(relay, 'master', 'client');
     const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
     for (; this.#relays.has(relay) && clock.monotonicMs() < untilMs; await sleep(clock, RETRY_MS)) {
-      const { master } = this.#parts.replication.follower;
+      const { core, follower } = this.#parts.replication;
+      // No client is passed on to the other site.
+      const master = core.isStandingBy ? undefined : follower.master;
       relay.elections = this.#elections;
       try {
         if (master !== undefined) return await network.dial(master, events, CONNECT_MS_MAX);

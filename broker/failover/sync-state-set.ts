@@ -122,13 +122,12 @@ export class SyncStateSet implements Quorum {
 
   /** Call it right after each tick of a master. */
   update(): void {
-    const { config, core, epochs, runtime, store } = this.#replication;
+    const { config, core, inheritedEnd, runtime, store } = this.#replication;
     const { joining, members } = core.caughtUp;
     const wanted = this.#ruleFor([...members, ...joining]);
     if (!isSame(wanted, this.#wanted)) this.#waitFor(this.#proposed, wanted);
     if (this.#isProposing || runtime.clock.monotonicMs() < this.#nextProposalMs) return;
     // Replicas do not wait for their disks. So the former master stays eligible until this one has.
-    const inheritedEnd = epochs.last?.start ?? 0;
     if (config.flushDiskType === 'SYNC_FLUSH' && store.flushedEnd < inheritedEnd) return;
     const ready = [wanted, this.#ruleFor(members)].find((rule) => this.#isMet(rule));
     if (ready !== undefined && this.#isNew(ready)) this.#begin(ready);

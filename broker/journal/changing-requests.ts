@@ -57,7 +57,7 @@ interface SafeAnswerParts extends Pick<JournalParts, 'clock' | 'metadata' | 'sto
   readonly journal: MetadataJournal;
   readonly admission: Admission;
   readonly locks: Pick<QueueLocks, 'noteAllSafe' | 'wasRenewal'>;
-  readonly role: Pick<BrokerRole, 'isMaster' | 'changes'>;
+  readonly role: Pick<BrokerRole, 'isMaster' | 'isStandby' | 'changes'>;
   readonly hasElections: boolean;
   /** Whether the group may have another master, of which this one cannot learn. */
   readonly mayBeDeposed: () => boolean;
@@ -143,6 +143,7 @@ async function staysTrue(clock: Clock, forMs: number, isTrue: () => boolean): Pr
 
 function findRefusal(parts: SafeAnswerParts, kind: Kind): string | undefined {
   const { admission, journal, mayBeDeposed, role, store } = parts;
+  if (role.isStandby) return 'this site is a standby, ask the primary';
   if (kind === 'commit') return undefined;
   if (!role.isMaster) return 'this broker is a slave, ask its master';
   // The next master gives the lock to another consumer when it has run out there.

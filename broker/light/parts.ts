@@ -20,7 +20,7 @@ export interface LightParts {
   readonly config: BrokerConfig;
   readonly memoryBytes: number;
   readonly requireShare: RequireShare;
-  readonly role: Pick<BrokerRole, 'isMaster' | 'isNew'>;
+  readonly role: Pick<BrokerRole, 'isMaster' | 'isNew' | 'isStandby'>;
   readonly store: MessageStore;
   readonly intake: Intake;
   readonly admission: Admission;

@@ -26,7 +26,7 @@ export interface PermitParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
-  readonly role: Pick<BrokerRole, 'isMaster' | 'isNew'>;
+  readonly role: Pick<BrokerRole, 'isMaster' | 'isNew' | 'isStandby'>;
 }
 
 /** The part of them that a check reads. Light queues and their groups are in no table. */
@@ -97,7 +97,8 @@ export function permitPull(
 }
 
 export function takesPulls({ config, role }: PermitLookups, zone: string | undefined): boolean {
-  return role.isMaster || areSlavesReadable(config) || (zone !== undefined && !role.isNew);
+  if (role.isMaster || role.isStandby) return role.isMaster;
+  return areSlavesReadable(config) || (zone !== undefined && !role.isNew);
 }
 
 function expressionOf(

@@ -69,6 +69,8 @@ export interface RegistrationParts {
   readonly isHeld?: () => boolean;
   /** Name servers know no tenants, so the broker takes their deleted topics out of the routes. */
   readonly hasTenant?: (topic: string) => boolean;
+  /** Only the elected broker of a standby has a result. It registers the topics, as a master does. */
+  readonly findPrimary?: () => string | undefined;
   /** The address at which clients reach this broker. */
   readonly address: Address;
 }
@@ -95,7 +97,11 @@ export class Registration {
     for (const address of parts.nameServers.addresses) this.#add(address);
     parts.topics.listen((changed, removed) => {
       const names = changed.map(({ name }) => name);
-      const gone = removed.filter(({ name }) => parts.role.isMaster && parts.hasTenant?.(name));
+      // Tools delete a topic only at the name servers of the primary.
+      const isCopy = parts.findPrimary?.() !== undefined;
+      const gone = removed.filter(
+        ({ name }) => isCopy || (parts.role.isMaster && parts.hasTenant?.(name)),
+      );
       if (names.length + gone.length === 0) return;
       for (const link of this.#links.values()) {
         const deleted = this.#deleted.get(link.address) ?? new Set<string>();
@@ -302,6 +308,7 @@ export class Registration {
         }),
         compressed: false,
         deletedTopics,
+        primaryAddr: this.#parts.findPrimary?.(),
         bodyCrc32: crc32(body, 0, body.length),
         isPart: topics.length < this.#parts.topics.size,
       },

@@ -1,11 +1,19 @@
 /** What goes into the state machine in `core.ts`, and what comes out. */
-import type { Address } from '../../runtime/mod.ts';
+import type { RemotingClient } from '../../remoting/mod.ts';
+import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
 import type { Quorum, Reports } from './quorum.ts';
 
 /** Where a master serves clients and, if that is known yet, where it sends its log from. */
 export interface Master {
   readonly address: Address;
   readonly log?: Address | undefined;
+  readonly path?: SitePath;
+}
+
+/** How a master at another site is reached. */
+export interface SitePath {
+  readonly client: RemotingClient;
+  readonly dial: (address: Address, events: ConnectionEvents) => Promise<Connection>;
 }
 
 /** Another broker that could serve as the master, if it is in sync. */
@@ -32,12 +40,12 @@ export interface Facts {
   readonly replicas: Reports & { ends(): ReadonlyMap<number, number> };
   /** Before this offset, senders or consumers rely on every broker that can be elected. */
   readonly promisedEnd: number;
-  readonly log: Readonly<Record<Watermark, number> & { isWritable: boolean }>;
+  readonly log: Readonly<Record<Watermark, number> & { isFull: boolean }>;
 }
 
 export type Event = Readonly<
-  /** From the elections. `mayUseSpare`: lead even with a full disk. */
-  | { kind: 'won'; epoch: number; mayUseSpare: boolean }
+  /** From the elections. `mayUseSpare`: lead even with a full disk. `standby`: its site may not write. */
+  | { kind: 'won'; epoch: number; mayUseSpare: boolean; standby?: { isWhole: boolean } }
   /** Without `epoch`, the present one has lost its master. */
   | { kind: 'lost'; epoch?: number; master?: Master | undefined }
   | { kind: 'quorumChanged' }
@@ -68,6 +76,7 @@ export type Effect = Readonly<
   | { kind: 'saveEpoch'; epoch: number; mayUseSpare: boolean }
   | { kind: 'becomeMaster' }
   | { kind: 'feedReplicas' }
+  | { kind: 'standBy' }
   /** Senders that still wait are refused. */
   | { kind: 'becomeSlave' }
   /** Lead clients to the present master. `isFirst`: enter the routes. */

@@ -190,7 +190,7 @@ function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => stri
     writtenEnd: 100,
     flushedEnd: 0,
     confirmOffset: 0,
-    isWritable: true,
+    isFull: false,
   };
   let [nowMs, listedId, ends] = [0, 0, new Map<number, number>()];
   const saved = { kind: 'epochSaved' as const, isWhole: true, acceptsLoss: false };
@@ -230,7 +230,7 @@ function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => stri
     log: (end) => void (log.appendedEnd = log.writtenEnd = end),
     replicas: (...all) => void (ends = new Map(all.map((end, place) => [place + 2, end]))),
     isolated: () => void (contact = 'none'),
-    full: () => void (log.isWritable = false),
+    full: () => void (log.isFull = true),
     listed: (id) => void (listedId = id),
   };
 }

@@ -26,6 +26,9 @@
  * its replicas: it stays a slave, writes nothing, and hands over to the first that is in sync. Without
  * a snapshot, only whole stores follow it. It becomes the master if none has more (`members.ts`).
  *
+ * The elected broker of a standby site stays a slave too, and begins no epoch. It copies the log of the
+ * other site (`../site/`), passes it on to its replicas, and confirms it by the same quorum rule.
+ *
  * Replicas report what they have written, not synced, so a power cut may take confirmed records. The
  * elections allow for that: `state/replica-state.ts` notices the cut, and `chooseRestarted` in
  * `controller/election-rules.ts` and `#isWon` in `raft/stream-raft.ts` then wait for more brokers.
@@ -53,9 +56,12 @@ type Settings = Pick<
   'dLegerElectionTimeoutMillis' | 'flushDiskType' | 'haMaxTimeSlaveNotCatchup' | 'syncFlushTimeout'
 >;
 
+type SavedEpoch = Omit<Extract<Event, { kind: 'epochSaved' }>, 'kind'>;
+
 /** One epoch as the master. */
 interface Office {
   readonly start: number;
+  readonly isStandby: boolean;
   /** While it only feeds: from when on it stops waiting for replicas that are not connected. */
   feedsUntilMs: number | undefined;
   readonly policy: SyncStateSetPolicy;
@@ -97,12 +103,7 @@ export class ReplicaCore {
   step(event: Event, facts: Facts): Effect[] {
     switch (event.kind) {
       case 'won':
-        assert(event.epoch > this.epoch, 'one election for an epoch');
-        this.isElected = true;
-        return [
-          { kind: 'copyFrom', master: undefined },
-          { ...event, kind: 'saveEpoch' },
-        ];
+        return this.#win(event, facts);
       case 'epochSaved':
         return this.#lead(event, facts);
       case 'noneHasMore':
@@ -148,6 +149,19 @@ export class ReplicaCore {
     return this.#office?.feedsUntilMs !== undefined;
   }
 
+  get isStandingBy(): boolean {
+    return this.isAtStandby && !this.isFeeding;
+  }
+
+  /** Whether it is the elected broker of a standby site, even if it only feeds. */
+  get isAtStandby(): boolean {
+    return this.#office?.isStandby === true;
+  }
+
+  get isHandingOver(): boolean {
+    return this.#handOver !== undefined;
+  }
+
   /** On a master: who keeps up with the log, whatever the electors know. */
   get caughtUp(): WantedSet {
     return this.#office?.caughtUp ?? { members: [], joining: [] };
@@ -167,12 +181,22 @@ export class ReplicaCore {
 
   // Roles
 
-  #lead(saved: Extract<Event, { kind: 'epochSaved' }>, { log, nowMs, ownId }: Facts): Effect[] {
+  #win({ epoch, mayUseSpare, standby }: Extract<Event, { kind: 'won' }>, facts: Facts): Effect[] {
+    assert(epoch > this.epoch, 'one election for an epoch');
+    this.isElected = true;
+    const leave = { kind: 'copyFrom', master: undefined } as const;
+    if (standby === undefined) return [leave, { kind: 'saveEpoch', epoch, mayUseSpare }];
+    const office = { ...standby, epoch, start: 0, acceptsLoss: true };
+    return [{ kind: 'becomeSlave' }, leave, ...this.#lead(office, facts, true)];
+  }
+
+  #lead(saved: SavedEpoch, { log, nowMs, ownId }: Facts, isStandby = false): Effect[] {
     const { acceptsLoss, epoch, isWhole, start } = saved;
     assert(this.isElected, 'an election before an epoch');
     assert(start <= log.writtenEnd, 'an epoch that begins within the log');
     this.#office = {
       start,
+      isStandby,
       feedsUntilMs: acceptsLoss ? nowMs + UNFED_MS_MAX : Infinity,
       policy: new SyncStateSetPolicy(),
       caughtUp: { members: [ownId], joining: [] },
@@ -189,6 +213,7 @@ export class ReplicaCore {
   #serve(epoch = this.epoch): Effect[] {
     assert(this.#office !== undefined, 'an office to serve in');
     this.#office.feedsUntilMs = undefined;
+    if (this.#office.isStandby) return [{ kind: 'standBy' }, this.#enter(epoch)];
     return [{ kind: 'admitSends', inSync: 1 }, { kind: 'becomeMaster' }, this.#enter(epoch)];
   }
 
@@ -242,7 +267,7 @@ export class ReplicaCore {
   }
 
   #admitSends({ ownId, quorum, replicas }: Facts): Effect[] {
-    if (this.#office === undefined) return [];
+    if (this.#office?.isStandby !== false) return [];
     const [{ start }, ends] = [this.#office, replicas.ends()];
     // So a log with messages always shares an epoch with the next master, unless disks were lost.
     const inEpoch = quorum.voters.filter((id) => id === ownId || (ends.get(id) ?? 0) > start);
@@ -301,7 +326,7 @@ export class ReplicaCore {
     office.flushedEnd = log.flushedEnd;
     troubleMs.stalled = isStalled ? troubleMs.stalled + elapsedMs : 0;
     if (this.isFeeding) return 'this broker lacks its first log files or metadata';
-    if (!log.isWritable) return 'the disk is full';
+    if (log.isFull) return 'the disk is full';
     if (isStalled && troubleMs.stalled >= syncFlushTimeout) return 'the disk is stalled';
     return troubleMs.unlisted < UNLISTED_MS_MAX ? undefined : 'this broker reaches no name server';
   }

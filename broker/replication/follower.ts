@@ -3,7 +3,7 @@
  * compares the logs, does what `log-fit.ts` decides, and gets what the master's log no longer has.
  */
 import type { LogState } from '../../protocol/mod.ts';
-import { brokerRequests, METADATA_JOURNAL_TOPIC, responseCodes } from '../../protocol/mod.ts';
+import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, RemotingClient, withinGroup } from '../../remoting/mod.ts';
 import {
   type Address,
@@ -15,10 +15,8 @@ import {
   sleep,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { ConsumeQueue } from '../../store/mod.ts';
-import { findMessage } from '../storing/store-message.ts';
 import { copyCompacted } from './compacted-copy.ts';
-import type { Master } from './core-events.ts';
+import type { Master, SitePath } from './core-events.ts';
 import type { LogHistory } from './epochs.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
 import { askForHistory } from './log-comparison.ts';
@@ -27,6 +25,7 @@ import { MasterLink } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { askForFacts, withoutAnswer } from './members.ts';
 import { MetadataCopy } from './metadata-copy.ts';
+import { describeLog, findTimeAt } from './own-log.ts';
 import { refuse } from './protocols.ts';
 import { replicaDialer } from './replica-gate.ts';
 import type { ReplicaState } from './state/replica-state.ts';
@@ -38,7 +37,6 @@ const RETRY_MS = 50;
 const RETRY_MS_MAX = 1000;
 /** Delay before the next attempt if this log does not match the master's. */
 const REFUSED_RETRY_MS = 10_000;
-const HOUR_MS = 3_600_000;
 
 export class Follower {
   link: MasterLink | undefined;
@@ -54,11 +52,18 @@ export class Follower {
   confirmedByMaster = 0;
   /** See `MasterLog`. */
   lossEpoch: number | undefined;
+  /** From where on it has given up its log for that of the other site. */
+  cutOffset: number | undefined;
+  /** Why the last attempt to follow has failed, if the reason is not the network. */
+  refusal: string | undefined;
+  /** Gets each answer of a master of this site, and the epoch of its election. */
+  onPrepared = (_answer: Prepared, _epoch: number): void => undefined;
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
   readonly #dial: ReturnType<typeof replicaDialer>;
   readonly #refusals: SampledWarning;
   #logAddress: Address | undefined;
+  #path: SitePath | undefined;
   /** Runs while this broker is a slave. */
   #timer: Timer | undefined;
   /** Each `reconnect` begins a round. An earlier one may still wait, but must change nothing. */
@@ -69,6 +74,8 @@ export class Follower {
   #masterEnd: number = Number.POSITIVE_INFINITY;
   /** The log before this offset has the snapshot for missing tables. The next master may cut it. */
   #tablesEnd = 0;
+  /** The end of the last snapshot that a standby has asked for. It may not have that itself yet. */
+  #relayedEnd = 0;
   /** Where the master's log began when it wrote the snapshot that this replica expects. */
   #minOffsetAtSnapshot = 0;
 
@@ -159,6 +166,7 @@ export class Follower {
     if (!this.follow(master?.address)) this.#parts.journal().onOtherMaster();
     this.#role = { epoch, ownId };
     this.#logAddress = master?.log;
+    this.#path = master?.path;
     this.reconnect();
   }
 
@@ -178,40 +186,34 @@ export class Follower {
     if (address !== undefined) void this.#run(address, () => round === this.#rounds);
   }
 
-  /** Has the master write a snapshot, and resolves with its end if it does. */
-  async askForSnapshot(): Promise<number | undefined> {
-    return this.master && (await this.#askMaster(this.master, true))?.snapshotEnd;
+  /** Has the master write a snapshot. The answer says where that is, if it does. */
+  async askForSnapshot(): Promise<Prepared | undefined> {
+    return this.master && (await this.#askMaster(this.master, true));
   }
 
   /** The master removes what has expired by its own settings. */
   async askForCleanup(): Promise<void> {
     const { DELETE_EXPIRED_COMMITLOG: row } = brokerRequests;
-    if (this.master !== undefined) await this.client.request(this.master, row, { header: {} });
+    if (this.master !== undefined) await this.#client.request(this.master, row, { header: {} });
   }
 
   async askForLogStart(): Promise<number | undefined> {
-    const facts = this.master && (await askForFacts(this.client, this.master));
+    const facts = this.master && (await askForFacts(this.#client, this.master));
     return facts && Number(facts.get('commitLogMinOffset') ?? 0);
   }
 
-  /** Whether the log has more than metadata from `offset` on. */
   hasMessagesFrom(offset: number): boolean {
-    const { store } = this.#parts;
-    const topics = [...store.topicNames].filter((name) => name !== METADATA_JOURNAL_TOPIC);
-    const isLater = (queue: ConsumeQueue): boolean =>
-      queue.nextOffset > 0 &&
-      (offset === 0 || queue.lastRecord >= offset || store.awaitsEntry(queue, queue.maxOffset - 1));
-    return topics.some((name) => store.queuesOf(name).some(isLater));
+    return this.#ownLog.hasMessagesFrom(offset);
   }
 
   /** What is cut is saved in a file. Throws `DiskError`. */
-  cutAt(offset: number): void {
+  cutAt(offset: number, saveFrom = offset): void {
     const { runtime, store } = this.#parts;
     const from = store.rawLog.boundaryAt(offset);
     assert(this.#timer !== undefined, 'that only a slave cuts its log');
     assert(from !== undefined, 'a cut between two records');
     if (from < this.#tablesEnd && this.lacksTables) this.noteLostTables();
-    const savedAs = store.rawLog.saveTail(from);
+    const savedAs = this.#saveTail(saveFrom);
     store.truncate(from);
     this.#tablesEnd = Math.min(this.#tablesEnd, from);
     this.confirmedByMaster = Math.min(this.confirmedByMaster, from);
@@ -236,11 +238,16 @@ export class Follower {
     if (!fits || !isWanted()) return 'refused';
     const link = new MasterLink(this.#parts, formatAddress(address), {
       onHistory: (history) => this.#onHandshake(history),
-      onEpoch: (epoch, start) => this.#state.epochs.begin(epoch, start),
+      onEpoch: (epoch, start) => {
+        if (this.#path && epoch > this.#role.epoch) refuse('its site is in a later generation');
+        this.#state.epochs.begin(epoch, start);
+      },
       // The link commits at the end of the turn, after its report.
-      onConfirmed: (offset) => (this.confirmedByMaster = offset),
+      onConfirmed: (offset) => {
+        if (this.#path === undefined) this.confirmedByMaster = offset;
+      },
     });
-    const connection = await this.#dial(address, link, this.answer);
+    const connection = await this.#connect(address, link);
     if (isWanted()) {
       this.link = link;
       const isGantry = this.answer.minOffset !== undefined;
@@ -252,10 +259,15 @@ export class Follower {
     return link.outcome ?? (canSayNo ? undefined : 'refused');
   }
 
+  #connect(address: Address, link: MasterLink) {
+    return this.#path?.dial(address, link) ?? this.#dial(address, link, this.answer);
+  }
+
   #onFailure(error: unknown): undefined {
     if (error instanceof NetworkError || error instanceof DiskError) return;
     if (!(error instanceof RemoteRefusal)) throw error;
     const { code, message: reason } = error;
+    this.refusal = reason;
     if (code === responseCodes.INVALID_PARAMETER) this.#refusals.raise({ reason });
   }
 
@@ -265,6 +277,7 @@ export class Follower {
     const prepared = await this.#askMaster(master, false);
     if (!isWanted()) return false;
     this.answer = prepared ?? {};
+    if (this.#path === undefined) this.onPrepared(this.answer, this.#role.epoch);
     if (this.answer.hasCompacted !== true) store.compactedTransfer.takenFor = undefined;
     if (prepared === undefined) journal().switchOff();
     this.metadataCopy.follow(prepared === undefined ? master : undefined);
@@ -278,7 +291,7 @@ export class Follower {
 
   async #compare(master: Address): Promise<MasterLog> {
     const { logKind, store } = this.#parts;
-    const readers = { client: this.client, store };
+    const readers = { client: this.#client, store };
     const epochs = this.#state.epochs.all.map(({ epoch }) => epoch);
     if (!findGap(this.#ownLog, this.answer)) return logKind.compare(readers, master, epochs);
     if (!logKind.protocol.hasEpochs) return {};
@@ -300,27 +313,55 @@ export class Follower {
     const fit = this.#state.epochs.last && this.#fit({ history });
     if (fit === 'refuse') refuse('it lacks messages of this broker');
     if (fit === 'copyAnew') this.reconnect();
-    else this.#masterEnd = history.end;
+    else this.#masterEnd = Math.max(history.end, this.lacksTables ? this.#relayedEnd : 0);
   }
 
   /** Throws `DiskError`. */
   #fit(master: MasterLog) {
     const { logKind, runtime, store } = this.#parts;
     assert(this.#timer !== undefined, 'that only a slave changes its log');
-    const fit = fitLog(this.#ownLog, { ...master, lossEpoch: this.lossEpoch });
+    const fit = fitLog(this.#ownLog, { ...master, ...this.#losses });
     const facts = { logEnd: store.writtenEnd, confirmOffset: store.confirmOffset };
     const isLacking = fit.kind === 'refuse' && store.writtenEnd >= (master.minOffset ?? 0);
     this.lackingMaster = isLacking ? this.answer : undefined;
-    if (fit.kind === 'cut') this.cutAt(fit.at);
-    if (fit.kind === 'copyAnew') this.#clear(fit.reason);
+    this.refusal = fit.kind === 'refuse' ? fit.reason : undefined;
+    if (fit.kind === 'cut') this.cutAt(fit.at, fit.saveFrom);
+    if (fit.kind === 'copyAnew') this.#clear(fit.reason, fit.saveFrom);
     if (fit.kind === 'refuse') runtime.log.error(fit.reason, facts);
     else logKind.noteFitted(this.#state, store, master);
     return fit.kind;
   }
 
-  #clear(reason: string): void {
+  get #losses(): Pick<MasterLog, 'cutOffset' | 'hasSites' | 'lossEpoch'> {
+    const { cutOffset, lossEpoch } = this.answer;
+    if (lossEpoch === undefined) return { lossEpoch: this.lossEpoch };
+    const ofControllers = this.#path ? 0 : (this.lossEpoch ?? Number.POSITIVE_INFINITY);
+    return { cutOffset, hasSites: true, lossEpoch: Math.max(lossEpoch, ofControllers) };
+  }
+
+  /** Returns the path of the file, if there is something to save. */
+  #saveTail(from: number): string | undefined {
+    const { store } = this.#parts;
+    const path = from < store.writtenEnd ? store.rawLog.saveTail(from) : undefined;
+    if (this.#path) this.cutOffset = from;
+    return path;
+  }
+
+  /** A replica of the primary misses nothing that its site ever needs. A standby has had no copy of it. */
+  #noteMissed(): void {
     const { runtime, store } = this.#parts;
-    const facts = { reason, logEnd: store.writtenEnd };
+    const { isStandby = this.#path !== undefined, minOffset = 0, minOffsetMs = 0 } = this.answer;
+    if (!isStandby || minOffset <= store.writtenEnd) return;
+    const fromMs = findTimeAt(store, store.rawLog.lastRecord()) ?? 0;
+    const missed = { fromMs, untilMs: minOffsetMs, bytes: minOffset - store.writtenEnd };
+    runtime.log.warn('Messages have expired at the primary before this broker copied them', missed);
+    this.#state.note({ missed });
+  }
+
+  #clear(reason: string, saveFrom: number = this.#parts.store.writtenEnd): void {
+    const { runtime, store } = this.#parts;
+    const facts = { reason, logEnd: store.writtenEnd, savedAs: this.#saveTail(saveFrom) };
+    this.#noteMissed();
     runtime.log.warn("Removed this replica's log: copying that of the master", facts);
     this.noteLostTables();
     store.clear();
@@ -330,47 +371,41 @@ export class Follower {
   }
 
   get #ownLog(): OwnLog {
-    const { config, journal, logKind, runtime, store } = this.#parts;
-    const { epochs, exitOffset, saved } = this.#state;
-    return {
-      rules: logKind,
-      saved,
-      exitOffset,
-      epochs: epochs.all,
-      start: store.minOffset,
-      end: store.writtenEnd,
-      confirmOffset: store.confirmOffset,
-      hasMessagesFrom: (offset) => this.hasMessagesFrom(offset),
-      hasDeletionFrom: (offset) => journal().hasDeletionSince(offset),
-      isBoundary: (offset) => store.rawLog.boundaryAt(offset) !== undefined,
-      hasJournal: () => journal().hasRecords,
-      hasExpired: () => {
-        const newestMs = findMessage(store, store.rawLog.lastRecord() ?? -1)?.storeTimestamp ?? 0;
-        return newestMs + config.fileReservedTime * HOUR_MS <= runtime.clock.wallMs();
-      },
-    };
+    return describeLog(this.#parts, this.#state);
+  }
+
+  /** For requests to the present master. */
+  get #client(): RemotingClient {
+    return this.#path?.client ?? this.client;
   }
 
   /** Gets from the master what its log no longer has. */
   async #catchUp(master: Address, prepared: Prepared, isFollowed: () => boolean): Promise<void> {
     const { journal, runtime, store } = this.#parts;
-    if (store.writtenEnd === 0 && (prepared.minOffset ?? 0) > 0) {
+    // The elected broker of a standby may be far behind, so being in sync does not prove much there.
+    const isAtStandby = this.#path !== undefined || prepared.isStandby === true;
+    if (store.writtenEnd === 0 && (isAtStandby || (prepared.minOffset ?? 0) > 0)) {
       this.noteLostTables();
       // The snapshot may have expired before this replica could connect.
       if (prepared.minOffset !== this.#minOffsetAtSnapshot) journal().forgetSnapshot();
     }
     if (prepared.hasCompacted === true) {
-      await copyCompacted({ client: this.client, address: master, isFollowed }, store, runtime.log);
+      await copyCompacted(
+        { client: this.#client, address: master, isFollowed },
+        store,
+        runtime.log,
+      );
     }
     const mustAsk = journal().needsSnapshot && prepared.snapshotEnd === undefined;
     const answer = mustAsk ? await this.#askMaster(master, true) : prepared;
     if (isFollowed()) await this.#expectSnapshot(answer);
   }
 
-  async #expectSnapshot({ minOffset = 0, snapshotEnd, snapshotOffset }: Prepared = {}) {
+  async #expectSnapshot({ isStandby, minOffset = 0, snapshotEnd, snapshotOffset }: Prepared = {}) {
     const journal = this.#parts.journal();
     if (snapshotOffset !== undefined && snapshotEnd !== undefined) {
       this.#minOffsetAtSnapshot = minOffset;
+      this.#relayedEnd = isStandby === true ? snapshotEnd : 0;
       await journal.expect({ snapshotOffset, snapshotEnd });
     } else if (!journal.isOn || (journal.needsSnapshot && this.lacksTables)) {
       throw new NetworkError('Refused', 'The master cannot write a snapshot now');
@@ -380,16 +415,23 @@ export class Follower {
   /** Undefined if the master keeps no journal. */
   async #askMaster(master: Address, needsSnapshot: boolean): Promise<Prepared | undefined> {
     const { brokerName, mappedFileSizeCommitLog, timerPrecisionMs } = this.#parts.config;
+    const isOtherSite = this.#path && true;
     try {
-      const { code, header } = await this.client.request(master, brokerRequests.PREPARE_REPLICA, {
-        header: { needsSnapshot, brokerName, mappedFileSizeCommitLog, timerPrecisionMs },
+      const { code, header } = await this.#client.request(master, brokerRequests.PREPARE_REPLICA, {
+        header: {
+          needsSnapshot,
+          isOtherSite,
+          brokerName,
+          mappedFileSizeCommitLog,
+          timerPrecisionMs,
+        },
         outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
         timeoutMs: PREPARE_MS,
       });
       return code === responseCodes.SUCCESS ? header : undefined;
     } catch (error) {
       // An old DNS record may have led to another broker.
-      if (error instanceof RemoteRefusal) this.client.disconnect(formatAddress(master));
+      if (error instanceof RemoteRefusal) this.#client.disconnect(formatAddress(master));
       throw error;
     }
   }

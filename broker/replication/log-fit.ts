@@ -5,6 +5,8 @@
  * Invariant: it gives up no message that may have been promised and that the master lacks, unless a
  * person, or a master that did not wait, has accepted that loss.
  */
+
+import { generationOf } from '../../protocol/bodies/mod.ts';
 import type { brokerRequests, ResponseHeader } from '../../protocol/mod.ts';
 import { commonEnd, type LogHistory } from './epochs.ts';
 import type { Protocol } from './protocols.ts';
@@ -49,12 +51,15 @@ export interface MasterLog extends Prepared {
   readonly sharedEnd?: number | undefined;
   /** Whether the logs begin with different records. */
   readonly hasOtherStart?: boolean;
+  /** Whether the group has two sites, whose logs may have differed for a long time. */
+  readonly hasSites?: boolean;
 }
 
+/** `saveFrom`: only this log has the records from there on. */
 export type Fit =
   | { readonly kind: 'follow' }
-  | { readonly kind: 'cut'; readonly at: number }
-  | { readonly kind: 'copyAnew' | 'refuse'; readonly reason: string };
+  | { readonly kind: 'cut'; readonly at: number; readonly saveFrom?: number }
+  | { readonly kind: 'copyAnew' | 'refuse'; readonly reason: string; readonly saveFrom?: number };
 
 const LACKS_TAIL =
   'The master has lost messages in a power cut or a restore: make this slave the master';
@@ -74,9 +79,37 @@ export function fitLog(own: OwnLog, master: MasterLog): Fit {
   const gap = findGap(own, master);
   const refusal = (gap === undefined ? refuseCut : refuseCopy)(own, master, shared);
   if (refusal !== undefined) return { kind: 'refuse', reason: refusal };
+  const ofSite = master.hasSites === true && shared !== own.end && rejoin(own, master, shared, gap);
+  if (ofSite) return ofSite;
   if (gap !== undefined) return { kind: 'copyAnew', reason: gap };
   if (shared === own.end) return { kind: 'follow' };
   return cutBack(own, shared ?? (master.history ? 0 : -1));
+}
+
+/** For a log that has gone on by itself while the other site was promoted. */
+function rejoin(own: OwnLog, master: MasterLog, shared?: number, gap?: string): Fit | undefined {
+  const generations = [own, master.history].map((it) =>
+    generationOf(it?.epochs.at(-1)?.epoch ?? 0),
+  );
+  const saveFrom = Math.max(own.start, shared ?? 0, master.cutOffset ?? 0);
+  if (shared === undefined) {
+    const wasPrimary = gap !== undefined && generations[0] !== generations[1];
+    return wasPrimary ? { kind: 'copyAnew', reason: gap, saveFrom } : undefined;
+  }
+  // A site that has begun again with empty stores must not take the other one's messages along.
+  if (saveFrom === 0 && own.confirmOffset > 0 && own.hasMessagesFrom(0)) {
+    return { kind: 'refuse', reason: own.rules.nothingShared };
+  }
+  const reason = gap ?? findLastingChange(own, shared);
+  if (reason !== undefined) return { kind: 'copyAnew', reason, saveFrom };
+  return own.isBoundary(shared) ? { kind: 'cut', at: shared, saveFrom } : undefined;
+}
+
+/** Why a cut would not bring back the state that the store had at `offset`. */
+function findLastingChange(own: OwnLog, offset: number): string | undefined {
+  if (offset < own.start) return 'it has removed all that the logs had in common';
+  const hasDeleted = offset < own.confirmOffset && own.hasDeletionFrom(offset);
+  return hasDeleted ? 'it has deleted a topic since the logs differ' : undefined;
 }
 
 /** Only a cut saves what it removes. So a log that cannot be cut is replaced only without messages. */

@@ -8,6 +8,8 @@ import { NO_TICKET, ReplicaGate } from './replica-gate.ts';
 
 /** Connections that do not follow the log yet. One more replaces the oldest. */
 const NEWCOMERS_MAX = 32;
+/** A standby has one connection, but its former leaders may not know of their successor yet. */
+const OTHER_SITE_MAX = 4;
 const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
 const BY_SENDER = { endOf: ({ replicaEnd }: LogSender) => replicaEnd };
 const CLOSED = 'Closed the connection of a replica';
@@ -16,11 +18,15 @@ const NO_PORT = 'Cannot listen for replicas: this broker has none until `haListe
 export class Replicas {
   /** The oldest first. If a replica has two, the newer one counts: the older is about to close. */
   senders: readonly LogSender[] = [];
+  /** Those of a standby. They get only confirmed records, and no sender waits for them. */
+  #ofOtherSite: readonly LogSender[] = [];
   readonly #parts: LinkParts;
   readonly #owner: SenderOwner;
   readonly #gate: ReplicaGate;
   readonly #noPort: SampledWarning;
   #listener: Promise<Listener | undefined> | undefined;
+  /** A broker that is elected again starts while its port is still closing. */
+  #closing: Promise<void> | undefined;
   #isPortHeld = false;
   #isPortTaken = false;
   #timer: Timer | undefined;
@@ -33,6 +39,7 @@ export class Replicas {
     const strangers = new SampledWarning(parts.runtime, CLOSED);
     const onEnd = (sender: LogSender, reason?: string): void => {
       this.senders = this.senders.filter((other) => other !== sender);
+      this.#ofOtherSite = this.#ofOtherSite.filter((other) => other !== sender);
       parts.schedule();
       if (reason === undefined) return;
       if (isNewcomer(sender)) strangers.raise({ replica: sender.address, reason });
@@ -45,6 +52,20 @@ export class Replicas {
   /** The log has grown. */
   send(): void {
     for (const sender of this.senders) sender.send();
+    for (const sender of this.#ofOtherSite) sender.send();
+  }
+
+  addOtherSite(connection: Connection): LogSender {
+    const sender = new LogSender(connection, this.#parts, {
+      ...this.#owner,
+      sendableEnd: () => this.#parts.store.confirmOffset,
+      quorumEnd: () => Number.POSITIVE_INFINITY,
+      admit: () => true,
+      onReport() {},
+    });
+    this.#ofOtherSite.at(-OTHER_SITE_MAX)?.end('the other site has newer connections');
+    this.#ofOtherSite = [...this.#ofOtherSite, sender];
+    return sender;
   }
 
   /** For a broker that can be elected at any time. Rejects with a `NetworkError` if it is in use. */
@@ -66,7 +87,7 @@ export class Replicas {
     if (this.#timer !== undefined) return;
     if (!this.#isPortHeld) this.#listen();
     this.#timer = this.#parts.runtime.clock.every(PULSE_MS, () => {
-      for (const sender of this.senders) {
+      for (const sender of this.#all) {
         if (this.#gate.isNoLongerTolerated(sender.connection)) sender.end(NO_TICKET);
         else sender.tick();
       }
@@ -76,17 +97,21 @@ export class Replicas {
   stop(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
-    void this.#listener?.then((listener) => listener?.close());
+    if (this.#listener !== undefined) this.#closing = this.#close(this.#listener);
     this.#listener = undefined;
     this.#gate.closeOpenings();
-    for (const sender of this.senders) sender.end('this broker is no longer their master');
+    this.dropAll('this broker is no longer their master');
+  }
+
+  /** From now on, what they have reported counts no more. */
+  dropAll(reason: string): void {
+    for (const sender of this.#all) sender.end(reason);
+    this.senders = [];
   }
 
   /** The connected replicas still need the log from here on; infinite if there are none. */
   neededFrom(): number {
-    const needed = this.senders.map((one) =>
-      one.replicaEnd > 0 ? one.replicaEnd : one.nextOffset,
-    );
+    const needed = this.#all.map((one) => (one.replicaEnd > 0 ? one.replicaEnd : one.nextOffset));
     return Math.min(...needed.filter((offset) => offset >= 0));
   }
 
@@ -126,15 +151,25 @@ export class Replicas {
     for (const sender of this.senders.filter(isNewcomer)) sender.end('it can follow the log now');
   }
 
+  get #all(): LogSender[] {
+    return [...this.senders, ...this.#ofOtherSite];
+  }
+
   /** If the port is taken, the broker continues without it: most brokers have no replicas. */
   #listen(): void {
     const { bindAddress: host, haListenPort: port } = this.#parts.config;
     this.#isPortTaken = false;
-    this.#listener = this.#open().catch((error: unknown): undefined => {
+    const opened = this.#closing?.then(() => this.#open()) ?? this.#open();
+    this.#listener = opened.catch((error: unknown): undefined => {
       if (!(error instanceof NetworkError)) throw error;
       this.#isPortTaken = true;
       this.#noPort.raise({ address: formatAddress({ host, port }), reason: error.message });
     });
+  }
+
+  async #close(listener: Promise<Listener | undefined>): Promise<void> {
+    await (await listener)?.close();
+    this.#closing = undefined;
   }
 
   #open(): Promise<Listener> {

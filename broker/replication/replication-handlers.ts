@@ -1,8 +1,22 @@
 /** Requests about replication: of the other brokers of a group, of controllers and of operators. */
-import { compactedOffer, epochCache, haRuntimeInfo } from '../../protocol/bodies/mod.ts';
-import { type Command, Failure } from '../../protocol/mod.ts';
+import {
+  compactedOffer,
+  epochCache,
+  firstEpochOf,
+  generationOf,
+  haRuntimeInfo,
+} from '../../protocol/bodies/mod.ts';
+import {
+  type brokerRequests,
+  type Command,
+  Failure,
+  type RequestHeader,
+} from '../../protocol/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import type { GroupHandlers } from './elections.ts';
+import type { Prepared } from './log-fit.ts';
+import { withoutAnswer } from './members.ts';
+import { findTimeAt } from './own-log.ts';
 import type { Replication } from './replication.ts';
 
 const SHARED_OPTIONS = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecisionMs'] as const;
@@ -16,7 +30,7 @@ interface Parts {
 }
 
 export function copyHandlers({ isFromBroker, light, replication }: Parts): GroupHandlers {
-  const { address, config, core, journal, store } = replication;
+  const { address, config, core, store } = replication;
   const ofMaster = {
     masterAddress: formatAddress(address),
     masterHaAddress: formatAddress({ host: address.host, port: config.haListenPort }),
@@ -30,23 +44,22 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
       return { header: offersLog ? ofMaster : {} };
     },
 
-    PREPARE_REPLICA: async ({ command, connection, header: { needsSnapshot, ...options } }) => {
+    PREPARE_REPLICA: async ({ command, connection, header }) => {
       if (!replication.isLeading) refuse('Cannot prepare a replica: this broker is a slave');
-      requireSameOptions(replication, options);
+      requireSameOptions(replication, header);
       connection.isReplica = true;
       store.rawLog.noteCopies();
-      const isWanted = !core.isFeeding && (needsSnapshot || !journal().isOn);
-      const [snapshot] = isWanted
-        ? await Promise.all([journal().writeSnapshot(), light.prepareReplica()])
-        : [];
+      const source = core.isAtStandby
+        ? await prepareAtStandby(replication, header)
+        : await prepareAtMaster(replication, light, header);
       const { isSync, mayLackTail = false, startMs } = replication.elections;
       const log = {
         minOffset: store.minOffset,
-        isFeeding: core.isFeeding || undefined,
         hasCompacted: store.compaction.isUsed || undefined,
+        ...describeSite(replication, header),
       };
-      const offer = replication.replicas.offer(isFromBroker(command));
-      return { header: { ...log, isSync, mayLackTail, startMs, ...offer, ...snapshot } };
+      const offer = header.isOtherSite ? {} : replication.replicas.offer(isFromBroker(command));
+      return { header: { ...log, isSync, mayLackTail, startMs, ...offer, ...source } };
     },
 
     COPY_COMPACTED: async ({ header: { topic, queueId = 0, offset = 0 } }) => {
@@ -63,6 +76,55 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
       return { body: (isSame ? store.rawLog.copyForRepair(offset) : undefined) ?? Buffer.alloc(0) };
     },
   };
+}
+
+type Wanted = RequestHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
+
+async function prepareAtMaster(
+  { core, journal }: Replication,
+  light: Parts['light'],
+  { isOtherSite = false, needsSnapshot }: Wanted,
+): Promise<Prepared> {
+  if (core.isFeeding) return { isFeeding: true };
+  if (!needsSnapshot && journal().isOn) return {};
+  const [snapshot] = await Promise.all([journal().writeSnapshot(), light.prepareReplica()]);
+  // The replicas of a standby hear of no election here, so none may cut their snapshot.
+  if (isOtherSite && snapshot !== undefined) await journal().safe();
+  return { ...snapshot };
+}
+
+/** A standby writes nothing, so it has a snapshot only while the primary writes one for it. */
+async function prepareAtStandby(
+  { follower, store }: Replication,
+  wanted: Wanted,
+): Promise<Prepared> {
+  const isFed = follower.master !== undefined && follower.answer.isStandby !== true;
+  const requireLog = (): void => {
+    if (store.writtenEnd === 0) refuse('Cannot prepare a replica: this standby has no log yet');
+  };
+  requireLog();
+  if (!isFed || wanted.isOtherSite === true) return { isStandby: true, isFeeding: true };
+  const answer = wanted.needsSnapshot
+    ? await follower.askForSnapshot().catch(withoutAnswer)
+    : undefined;
+  requireLog();
+  return {
+    isStandby: true,
+    snapshotOffset: answer?.snapshotOffset,
+    snapshotEnd: answer?.snapshotEnd,
+  };
+}
+
+/** Controllers know only the losses of their own site. */
+function describeSite(replication: Replication, { isOtherSite = false }: Wanted): Prepared {
+  const { core, epochs, follower, state, store } = replication;
+  const { generation } = state.saved;
+  if (generation === undefined && !isOtherSite) return {};
+  const cutOffset = core.isAtStandby && !isOtherSite ? follower.cutOffset : undefined;
+  const lastEpoch = cutOffset === undefined ? (epochs.last?.epoch ?? 0) : core.epoch;
+  const isCopy = isOtherSite || generationOf(lastEpoch) !== generation || cutOffset !== undefined;
+  const lossEpoch = isCopy ? lastEpoch : firstEpochOf(generationOf(lastEpoch));
+  return { generation, lossEpoch, cutOffset, minOffsetMs: findTimeAt(store, store.minOffset) };
 }
 
 export function roleHandlers(replication: Replication): GroupHandlers {

@@ -79,6 +79,8 @@ export class Replication<Source extends Elections = Elections> {
   acknowledgedEnd = 0;
   /** The last takeover that may have lost messages which consumers had read, if one is known. */
   lastLoss: LogLoss | undefined;
+  /** Whether the next takeover is such a one, whatever its own election says. */
+  mayLackTail = false;
   readonly #parts: ReplicationParts;
   /** What ends the timers, clients and ports of the elections; undefined after `stop`. */
   atStop: (() => Promise<void> | void)[] | undefined = [];
@@ -111,6 +113,7 @@ export class Replication<Source extends Elections = Elections> {
       admit: (replicaId) => this.#admit(replicaId),
       onReport: () => this.#onReport(),
     });
+    store.observe({ onLost: (from) => this.#onLost(from) });
     const hasNoRecord = store.minOffset > 0 && store.minOffset === store.writtenEnd;
     if (store.facts().lacksStart || hasNoRecord) this.follower.noteLostTables();
     this.client = this.createClient();
@@ -135,7 +138,7 @@ export class Replication<Source extends Elections = Elections> {
   async stop(): Promise<void> {
     const { atStop = [] } = this;
     this.atStop = undefined;
-    if (this.core.isFeeding) this.replicas.stop();
+    if (this.isLeading && !this.role.isMaster) this.replicas.stop();
     await Promise.all(atStop.map(async (end) => await end()));
   }
 
@@ -143,14 +146,36 @@ export class Replication<Source extends Elections = Elections> {
   lead(epoch: number, mayUseSpare: boolean, logged: Facts): boolean {
     const { role, runtime, store } = this;
     const logEnd = store.writtenEnd;
+    if (this.core.isAtStandby) this.replicas.stop();
     this.step({ kind: 'won', epoch, mayUseSpare });
     if (role.isMaster) runtime.log.info('This broker is the master', { ...logged, logEnd });
     return this.isLeading;
   }
 
+  /** This broker has won an election, but its site may not write. */
+  standBy(epoch: number): void {
+    const { follower, runtime, state, store } = this;
+    this.mayLackTail ||= state.logState === 'mayLackTail' || (follower.lossEpoch ?? epoch) >= epoch;
+    store.write();
+    const isWhole = state.saved.lack !== 'tables' || store.writtenEnd === 0;
+    this.step({ kind: 'won', epoch, mayUseSpare: false, standby: { isWhole } });
+    this.acknowledgedEnd = store.writtenEnd;
+    this.#accepters.clear();
+    follower.cutOffset = undefined;
+    runtime.log.info('This broker leads a standby', {
+      masterEpoch: epoch,
+      logEnd: store.writtenEnd,
+    });
+  }
+
+  /** The end of the log that this broker had at its election. */
+  get inheritedEnd(): number {
+    return this.core.isAtStandby ? this.acknowledgedEnd : (this.epochs.last?.start ?? 0);
+  }
+
   /** Whether replicas may copy this log. */
   get isLeading(): boolean {
-    return this.role.isMaster || this.core.isFeeding;
+    return this.role.isMaster || this.core.isFeeding || this.core.isStandingBy;
   }
 
   get runtimeInfo(): Record<string, string> {
@@ -172,11 +197,12 @@ export class Replication<Source extends Elections = Elections> {
   tick(elapsedMs: number): void {
     const { replicas, role, state, store } = this;
     this.step({ kind: 'tick', elapsedMs });
-    if (!role.isMaster) return;
+    if (!role.isMaster && !this.core.isStandingBy) return;
     for (const sender of replicas.senders) sender.announce(store.confirmOffset, elapsedMs);
     // What this master wrote outside the group belongs to it once a quorum has some of it.
     const { exit } = state.saved;
-    if (exit !== undefined && this.#confirmLimit > exit.offset) state.note({ exit: undefined });
+    const isShared = role.isMaster && this.#confirmLimit > (exit?.offset ?? Infinity);
+    if (isShared) state.note({ exit: undefined });
   }
 
   /** Lets a replica that is in sync become the master. Resolves with its id; rejects with a `Failure`. */
@@ -247,7 +273,7 @@ export class Replication<Source extends Elections = Elections> {
   }
 
   get #confirmLimit(): number {
-    return this.role.isMaster
+    return this.role.isMaster || this.core.isStandingBy
       ? this.core.confirmLimit(this.elections.quorum, this.ownId, this.replicas)
       : this.follower.confirmedByMaster;
   }
@@ -280,6 +306,13 @@ export class Replication<Source extends Elections = Elections> {
       void whenNoneHasMore(this, isFeeding).then(() => {
         if (isFeeding()) this.step({ kind: 'noneHasMore' });
       });
+    },
+    standBy: (_, { store, topics }) => {
+      topics.beginEpoch(this.core.epoch);
+      // Missing tables come with a snapshot of the primary.
+      if (this.state.saved.lack !== 'tables') this.state.noteComplete();
+      this.replicas.start();
+      store.confirm();
     },
     becomeSlave: (_, { admission, role }) => {
       // A slave refuses messages for another reason.
@@ -354,13 +387,25 @@ export class Replication<Source extends Elections = Elections> {
       return { kind: 'epochRefused' };
     }
     const loss = { logEnd: store.writtenEnd, wallMs: runtime.clock.wallMs(), isNew: true };
-    const mayLackTail = state.logState === 'mayLackTail' || follower.answer.isFeeding === true;
-    this.lastLoss = isLossAccepted || mayLackTail ? loss : undefined;
+    this.lastLoss = isLossAccepted || this.#isTailUnsure ? loss : undefined;
+    this.mayLackTail = false;
     // Its predecessor may have acknowledged the whole log.
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     const isWhole = state.saved.lack !== 'tables';
     return { kind: 'epochSaved', epoch, start: epochs.last?.start ?? 0, isWhole, acceptsLoss };
+  }
+
+  get #isTailUnsure(): boolean {
+    const { isFeeding = false, isStandby = false } = this.follower.answer;
+    return this.mayLackTail || this.state.logState === 'mayLackTail' || (isFeeding && !isStandby);
+  }
+
+  /** The replicas of a standby may have what it has cut, so they must compare their logs again. */
+  #onLost(from: number): void {
+    if (!this.core.isStandingBy) return;
+    this.acknowledgedEnd = Math.min(this.acknowledgedEnd, from);
+    this.replicas.dropAll('its log must be compared again');
   }
 
   /** Most reports release no sender and no consumer, and then no end-of-turn work is needed. */

@@ -9,6 +9,7 @@ import { groupCommands } from './groups/commands.ts';
 import { liteCommands } from './lite/commands.ts';
 import { consumeCommand, messageCommands, sendCommand } from './messages/commands.ts';
 import { producerCommands } from './producers/commands.ts';
+import { siteCommands } from './sites/commands.ts';
 import { topicCommands } from './topics/commands.ts';
 import { transactionCommands } from './transactions/commands.ts';
 import { aclCommands, userCommands } from './users/commands.ts';
@@ -30,6 +31,7 @@ export const adminCommands: CommandTable = {
   bench: benchCommand,
   cluster: { doc: 'clusters and their brokers', commands: clusterCommands },
   broker: { doc: 'single brokers', commands: brokerCommands },
+  site: { doc: 'a primary site and its standby', commands: siteCommands },
   topic: { doc: 'topics, their routes and their queues', commands: topicCommands },
   group: { doc: 'consumer groups', commands: groupCommands },
   lite: { doc: 'lite topics and their consumers', commands: liteCommands },

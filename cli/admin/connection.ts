@@ -9,6 +9,7 @@ type Advice = (names: readonly string[], gantry: string) => string;
 
 const ERRORS: Readonly<Record<AdminErrorCode, readonly [ExitName, Advice?]>> = {
   NotFound: ['NotFound'],
+  SiteRefused: ['NotReady'],
   NoMaster: ['NotFound', () => ': `cluster list` shows which brokers are'],
   AmbiguousCluster: ['Usage', (names) => `: say --cluster ${names.join(', --cluster ')}`],
   AmbiguousQueue: ['Usage', (names) => `: say --queue ${names.join(', --queue ')}`],

@@ -48,6 +48,7 @@ import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
 import { type GroupMembers, groupMembers, groupRequest } from './group-answers.ts';
 import { readPages } from './pages.ts';
 import { parseSettings, printSettings } from './settings.ts';
+import { SiteAdmin } from './site-admin.ts';
 import { type AttributeChanges, topicHeader } from './topic-header.ts';
 
 const { TOPIC_NOT_EXIST, CONSUMER_NOT_ONLINE, QUERY_NOT_FOUND } = responseCodes;
@@ -86,10 +87,12 @@ const ENTRIES_PER_PAGE = 10_000;
 const OFFSETS_PER_PAGE = 2000;
 
 export class DirectAdmin implements AsyncDisposable {
+  readonly site: SiteAdmin;
   readonly #calls: DirectCalls;
 
   private constructor(runtime: Runtime, options: DirectAdminOptions) {
     this.#calls = new DirectCalls(runtime, options);
+    this.site = new SiteAdmin(this.#calls);
   }
 
   static start(options: DirectAdminOptions): DirectAdmin;

@@ -11,6 +11,7 @@ export * from './pop.ts';
 export * from './registration.ts';
 export * from './route.ts';
 export * from './shared-types.ts';
+export * from './site.ts';
 export * from './slave-progress.ts';
 export * from './survey.ts';
 export * from './tenant-use.ts';

@@ -7,6 +7,7 @@ import { liteRequests } from './lite.ts';
 import { messagingRequests } from './messaging.ts';
 import { operationRequests } from './operations.ts';
 import { popRequests } from './pop.ts';
+import { siteRequests } from './site.ts';
 import { topicRequests } from './topics.ts';
 
 export const brokerRequests = {
@@ -19,4 +20,5 @@ export const brokerRequests = {
   ...relayedRequests,
   ...operationRequests,
   ...accessRequests,
+  ...siteRequests,
 } as const;

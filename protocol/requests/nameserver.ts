@@ -51,6 +51,8 @@ export const nameServerRequests = {
       isPart: optional(flag),
       /** Only in Gantry: topics that the group no longer has, with commas. */
       deletedTopics: optional(text),
+      /** Only in Gantry, from a standby: where the other site serves this group. */
+      primaryAddr: optional(text),
       __ZONE_NAME: optional(text),
     }),
     response: header({ haServerAddr: optional(text), masterAddr: optional(text) }),

@@ -233,6 +233,7 @@ export const operationRequests = {
     actions: ['update'],
     request: header({
       needsSnapshot: flag,
+      isOtherSite: optional(flag),
       brokerName: optional(text),
       mappedFileSizeCommitLog: optional(long),
       timerPrecisionMs: optional(int),
@@ -255,6 +256,15 @@ export const operationRequests = {
       hasCompacted: optional(flag),
       /** When a configured master started. */
       startMs: optional(long),
+      /** The rest is for a group with two sites. It does not write, but passes a log on. */
+      isStandby: optional(flag),
+      generation: optional(int),
+      /** Confirmed records of earlier epochs that it lacks were given up. */
+      lossEpoch: optional(int),
+      /** It has given up its log from this offset on, to follow the other site. */
+      cutOffset: optional(long),
+      /** The time of the record at `minOffset`. */
+      minOffsetMs: optional(long),
     }),
   },
   /** Only in Gantry. */

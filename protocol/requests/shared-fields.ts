@@ -48,6 +48,8 @@ export const brokerHeartbeat = header({
   seenMasterEpoch: optional(int),
   /** Whether it still lacks a table, so that another broker would serve sooner. */
   isInstalling: optional(flag),
+  /** If the master epoch is lower, the master is elected again with at least this one. */
+  minEpoch: optional(int),
 });
 
 /**

@@ -1,5 +1,6 @@
 /** A connection whose buffers count against a memory budget, if it has one. */
 import type { Connection } from '../../runtime/mod.ts';
+import { type ConnectionEvents, NetworkError } from '../../runtime/mod.ts';
 import { Channel, type ChannelParts } from '../channel.ts';
 import type { Turn } from '../turn.ts';
 import { COUNTED_BYTES_MIN, type Holder, type MemoryBudget } from './memory-budget.ts';
@@ -28,6 +29,27 @@ export abstract class BudgetedChannel extends Channel implements Holder {
     super(connection, turn, parts);
     this.budget = parts.budget;
     this.#mayRead = parts.mayRead;
+  }
+
+  /** Gives all further input to another protocol. Output that waits, such as an answer, is still sent. */
+  upgrade(accept: (stream: Connection) => ConnectionEvents): Connection {
+    const { connection, events } = this;
+    if (this.closed) {
+      throw new NetworkError('Reset', 'Cannot change the protocol: connection closed');
+    }
+    const next = accept(connection);
+    connection.handTo({
+      onData: (bytes) => {
+        this.quietSweeps = 0;
+        next.onData(bytes);
+      },
+      onDrain: () => next.onDrain(),
+      onClose(error) {
+        events.onClose(error);
+        next.onClose(error);
+      },
+    });
+    return connection;
   }
 
   /** The budget ends this connection, which has held too much for too long. */

@@ -158,6 +158,11 @@ export class Cluster {
     return this.modeName === 'configured' ? this.#configuredStarts : 0;
   }
 
+  /** Also those of another site. */
+  get allMachines(): readonly Host[] {
+    return this.machines;
+  }
+
   get brokers(): readonly Host[] {
     return this.machines.slice(0, this.size);
   }
@@ -165,7 +170,9 @@ export class Cluster {
   /** The leading controller. */
   get leader(): Host | undefined {
     const running = [...this.#controllers].filter(([host, { life }]) => isLife(host, life));
-    return running.find(([, { server }]) => server.isLeader)?.[0];
+    return running.find(
+      ([host, { server }]) => server.isLeader && this.controllers.includes(host),
+    )?.[0];
   }
 
   /** The group as the leading controller knows it. */

@@ -3,7 +3,7 @@ import { slices } from '../seeds.ts';
 import { Coverage } from './coverage.ts';
 import { liveWholeLife } from './life.ts';
 import { modeNames } from './modes.ts';
-import { seedsARound } from './plan.ts';
+import { SITE_FAULTS, seedsARound } from './plan.ts';
 
 describe.each(modeNames)('%s', (mode) => {
   const seeds = { quick: mode === 'controllers' ? 1 : 0, gate: seedsARound(mode), long: 5000 };
@@ -29,3 +29,13 @@ describe.each(modeNames)('%s', (mode) => {
     expect(coverage.report(mode).join('\n')).toContain('1 × hand-over; never met: delayed,');
   });
 });
+
+test.each(slices({ quick: 0, gate: SITE_FAULTS.length, long: 5000 }, 11))(
+  'two sites, seeds %s: only a promotion loses something, and the former primary keeps that',
+  async (_, slice) => {
+    for (const seed of slice) {
+      const { violation } = await liveWholeLife(seed, undefined, { hasSites: true });
+      expect(violation, `make lives ARGS='--sites --seeds ${seed} --log'`).toBeUndefined();
+    }
+  },
+);

@@ -9,7 +9,8 @@ import { overlaps } from './faults/overlaps.ts';
 import { type FeatureName, featureNames } from './features.ts';
 import type { Model } from './models/model.ts';
 import type { ModeName } from './modes.ts';
-import { drawFeatures, drawSteps, type Step } from './plan.ts';
+import { drawFeatures, drawSiteSteps, drawSteps, type Step } from './plan.ts';
+import { TwoSites } from './two-sites.ts';
 import { Violation } from './violation.ts';
 import { type Release, World } from './world.ts';
 
@@ -19,6 +20,8 @@ const BUSY_MS = 700;
 export interface LifeOptions {
   /** In which the group begins; by default with controllers. */
   readonly mode?: ModeName;
+  /** With controllers: the group has a standby. */
+  readonly hasSites?: boolean | undefined;
   /** Beside plain messages; by default the seed draws them. */
   readonly features?: readonly FeatureName[] | undefined;
   /** The servers; by default the present ones. */
@@ -49,7 +52,8 @@ export async function liveWholeLife(
   using _ = forbidGlobals();
   const { earlier, mode = 'controllers' } = options;
   const steps: Step[] =
-    chosen?.map((fault) => ({ fault })) ?? drawSteps(seed, mode, earlier !== undefined);
+    chosen?.map((fault) => ({ fault })) ??
+    (options.hasSites ? drawSiteSteps(seed) : drawSteps(seed, mode, earlier !== undefined));
   const wanted = options.features ?? drawFeatures(seed, mode, steps);
   const features = featureNames.filter((name) => name === 'plain' || wanted.includes(name));
   const cluster = createCluster(seed, mode, options);
@@ -77,8 +81,9 @@ export async function liveWholeLife(
   return { violation, features, survived, models: world.models, elections, lines: history.lines };
 }
 
-function createCluster(seed: number, mode: ModeName, { onLine, version }: LifeOptions): Cluster {
-  const cluster = new Cluster(seed, version, []);
+function createCluster(seed: number, mode: ModeName, options: LifeOptions): Cluster {
+  const { hasSites, onLine, version } = options;
+  const cluster = hasSites ? new TwoSites(seed, version) : new Cluster(seed, version, []);
   const { history, prng } = cluster.simulation;
   const add = history.add.bind(history);
   history.add = (line) => {
@@ -109,6 +114,7 @@ async function meet(world: World, step: Step, name: string): Promise<void> {
   const elections = cluster.elections - before;
   const allowed = fault.elections + (overlap?.elections ?? 0);
   if (elections > allowed) throw new Violation(`${elections} elections, ${allowed} are enough`);
+  if (cluster instanceof TwoSites) await cluster.healBoth();
   await world.audit();
   await world.requireWork();
 }

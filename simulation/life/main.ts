@@ -5,10 +5,11 @@ import { Coverage } from './coverage.ts';
 import { featureNames } from './features.ts';
 import { liveWholeLife } from './life.ts';
 import { type ModeName, modeNames } from './modes.ts';
-import { faultsOf, ROLLBACK } from './plan.ts';
+import { faultsOf, ROLLBACK, SITE_FAULTS } from './plan.ts';
 
 const USAGE = `make lives ARGS='...'
   --mode NAME     ${modeNames.join(', ')}; by default all
+  --sites         a group with controllers and a second site
   --seeds LIST    such as 1-100 (the default) or 7,20-29
   --seconds N     begin no seed after this time
   --servers DIR   run the servers of another checkout
@@ -42,7 +43,8 @@ for (const seed of campaign.seeds) {
     if (life.violation === undefined) continue;
     total.bad++;
     process.exitCode = 1;
-    console.log(`--mode ${mode} --seeds ${seed}: ${life.violation} [${life.features.join(', ')}]`);
+    const kind = campaign.options.hasSites ? '--sites' : `--mode ${mode}`;
+    console.log(`${kind} --seeds ${seed}: ${life.violation} [${life.features.join(', ')}]`);
   }
 }
 for (const { bad, cpuUs, elections, lives, mode } of totals) {
@@ -58,12 +60,16 @@ async function readArguments() {
   const list = { ...text, multiple: true } as const;
   const lists = { mode: list, fault: list, feature: list };
   const texts = { seeds: text, seconds: text, servers: text, earlier: text };
-  const { values } = parseArgs({ options: { ...lists, ...texts, log: flag, brief: flag } });
-  const modes: readonly ModeName[] = requireKnown('mode', values.mode, modeNames) ?? modeNames;
+  const { values } = parseArgs({
+    options: { ...lists, ...texts, log: flag, brief: flag, sites: flag },
+  });
+  const possible: readonly ModeName[] = values.sites ? ['controllers'] : modeNames;
+  const modes = requireKnown('mode', values.mode, possible) ?? possible;
   const seconds = Number(values.seconds ?? Number.POSITIVE_INFINITY);
   if (!(seconds > 0)) throw new Error(`Cannot use --seconds ${values.seconds}: expected a number`);
   const common = modes.map(faultsOf).reduce((all, its) => all.filter((it) => its.includes(it)));
   if (values.earlier !== undefined) common.push(ROLLBACK);
+  if (values.sites) common.push(...SITE_FAULTS);
   const load = async (folder?: string) => (folder === undefined ? undefined : loadCheckout(folder));
   return {
     modes,
@@ -72,6 +78,7 @@ async function readArguments() {
     faults: requireKnown('fault', values.fault, common),
     isBrief: values.brief ?? values.log ?? false,
     options: {
+      hasSites: values.sites,
       features: requireKnown('feature', values.feature, featureNames),
       version: (await load(values.servers))?.version,
       earlier: await load(values.earlier),

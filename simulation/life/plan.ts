@@ -3,6 +3,7 @@ import { Prng } from '../core/prng.ts';
 import { shuffled } from './faults/fault.ts';
 import { type FaultName, faults } from './faults/faults.ts';
 import { type OverlapName, overlaps } from './faults/overlaps.ts';
+import { siteFaults } from './faults/sites.ts';
 import { type FeatureName, featureNames, features } from './features.ts';
 import { existsIn, type ModeName } from './modes.ts';
 
@@ -15,6 +16,8 @@ const FEATURE_ONE_IN = 5;
 export const ROLLBACK = 'rolled back and upgraded again';
 const ROLLBACK_ONE_IN = 20;
 
+export const SITE_FAULTS = Object.keys(siteFaults) as FaultName[];
+
 export interface Step {
   readonly fault: FaultName;
   readonly overlap?: OverlapName | undefined;
@@ -22,7 +25,9 @@ export interface Step {
 
 export function faultsOf(mode: ModeName): FaultName[] {
   const names = Object.keys(faults) as FaultName[];
-  return names.filter((name) => name !== ROLLBACK && existsIn(mode, faults[name]));
+  return names.filter(
+    (name) => name !== ROLLBACK && !(name in siteFaults) && existsIn(mode, faults[name]),
+  );
 }
 
 export function featuresOf(mode: ModeName): FeatureName[] {
@@ -50,6 +55,15 @@ export function drawSteps(seed: number, first: ModeName, hasEarlier: boolean): S
   }
   const canRollBack = hasEarlier && !steps.some(({ fault }) => faults[fault].leavesDamage);
   return canRollBack && prng.chance(1, ROLLBACK_ONE_IN) ? [...steps, { fault: ROLLBACK }] : steps;
+}
+
+/** For a life with two sites: one of their faults, and one of the primary before or after it. */
+export function drawSiteSteps(seed: number): Step[] {
+  const prng = new Prng(seed).stream('faults of two sites');
+  const ofPrimary = drawSteps(seed, 'controllers', false).slice(1);
+  const dealt = SITE_FAULTS[(seed - 1) % SITE_FAULTS.length] as FaultName;
+  const ofSites = ofPrimary.map((_, at) => ({ fault: at === 0 ? dealt : prng.pick(SITE_FAULTS) }));
+  return shuffled(prng, [...ofPrimary, ...ofSites]);
 }
 
 export function drawFeatures(seed: number, mode: ModeName, steps: readonly Step[]): FeatureName[] {

@@ -6,6 +6,8 @@
  * Earlier versions have a marker file for each fact. A marker that is not empty is never older than the
  * state, so it wins. Three are still written: after a rollback they say how far to trust the log.
  */
+
+import type { MissedLog } from '../../../protocol/bodies/mod.ts';
 import { crc32 } from '../../../protocol/mod.ts';
 import { type Disk, type Log, readText, replaceFile } from '../../../runtime/mod.ts';
 import { findDiskError, withFile } from './spare-file.ts';
@@ -39,6 +41,9 @@ export interface Saved {
   readonly groupSize?: number | undefined;
   /** The newest epochs that the controllers have told. They disprove an old copy of their state. */
   readonly seen?: { readonly masterEpoch: number; readonly setEpoch: number } | undefined;
+  /** With two sites: the generation of this site, and what it last could not copy as the standby. */
+  readonly generation?: number | undefined;
+  readonly missed?: MissedLog | undefined;
   /** The rest is for configured roles. The last start at which the log may have lost its end. */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
   /** Whether the last master of this store waited for it. */

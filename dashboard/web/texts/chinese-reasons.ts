@@ -7,6 +7,7 @@ export const CHINESE_REASONS: Readonly<Record<string, string>> = {
   'The group had no master': '该组此前没有主节点',
   'The master was restarted': '主节点已重启',
   'A broker with an earlier log has joined': '持有更早日志的 Broker 已加入',
+  'The site has changed its role': '站点的角色已改变',
   'The master reached too few replicas': '主节点能连通的副本过少',
   'The master or an operator asked for it': '应主节点或管理员的请求',
   'An operator forced it': '管理员强制执行',

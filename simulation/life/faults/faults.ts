@@ -5,6 +5,7 @@ import { laggingFaults } from './lagging.ts';
 import { linkFaults } from './links.ts';
 import { operations } from './operations.ts';
 import { processFaults } from './processes.ts';
+import { siteFaults } from './sites.ts';
 import { timeFaults } from './time.ts';
 
 const table = {
@@ -14,6 +15,7 @@ const table = {
   ...diskFaults,
   ...timeFaults,
   ...operations,
+  ...siteFaults,
 };
 
 export type FaultName = keyof typeof table;

@@ -19,6 +19,8 @@ export class BackupModel extends MessageModel {
   /** The settings of the restored broker. */
   readonly restoring = [...RESTORING];
   restored: Host | undefined;
+  /** A restore needs that after the log of the backups was given up. */
+  namesTime = false;
   readonly #stage: Stage;
   readonly #bucket = new MemoryBucket();
 
@@ -36,8 +38,15 @@ export class BackupModel extends MessageModel {
     const { cluster, connectTo, runtime } = this.#stage;
     const logEnd = cluster.endOf(cluster.master);
     const bucket = this.#bucket.openedBy('model', runtime.clock);
-    const isBackedUp = async (): Promise<boolean> =>
-      (await listBackups(bucket, 'DefaultCluster')).some(({ end }) => end >= logEnd);
+    const sinceMs = this.namesTime ? runtime.clock.wallMs() : 0;
+    const isBackedUp = async (): Promise<boolean> => {
+      const all = await listBackups(bucket, 'DefaultCluster');
+      const found = all.find(({ end, timeMs }) => end >= logEnd && timeMs >= sinceMs);
+      if (found && this.namesTime) {
+        this.restoring.push(`restoreUntil=${new Date(found.timeMs).toISOString()}`);
+      }
+      return found !== undefined;
+    };
     await cluster.require('a backup is taken', isBackedUp, BACKUP_MS);
     const restored = cluster.startOutside('restored', this.restoring);
     this.restored = restored;

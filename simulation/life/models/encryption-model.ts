@@ -47,7 +47,7 @@ export class EncryptionModel implements Model {
       const restored = this.#backups?.restored;
       return (restored ? [restored] : cluster.brokers).map(({ name }) => `${name}:10911`);
     });
-    for (const host of cluster.machines) this.#files.set(host, this.#lines);
+    for (const host of cluster.allMachines) this.#files.set(host, this.#lines);
     cluster.simulation.mounted.set(KEY_PATH, (host) =>
       (this.#files.get(host) ?? this.#linesToRestore()).join('\n'),
     );
@@ -80,7 +80,7 @@ export class EncryptionModel implements Model {
 
   #search(): void {
     const { cluster, complain } = this.#stage;
-    for (const host of cluster.machines.concat(this.#backups?.restored ?? [])) {
+    for (const host of cluster.allMachines.concat(this.#backups?.restored ?? [])) {
       for (const path of filesWith(PASSWORD, host)) {
         complain(`${host.name} has a password in ${path}`);
       }
@@ -134,7 +134,7 @@ export class EncryptionModel implements Model {
     const { cluster } = this.#stage;
     while (!this.isSending) await client.pause(500);
     [this.#lines, this.isDrained] = [lines, false];
-    const deliveries = cluster.machines.map(async (host) => {
+    const deliveries = cluster.allMachines.map(async (host) => {
       await client.pause(800);
       this.#files.set(host, lines);
     });

@@ -16,7 +16,12 @@ export const CLEANUP_REQUESTS: readonly Name[] = [
 ];
 
 /** These are meant to change the master or the messages of others. */
-const FAR_REACHING: readonly Name[] = ['HAND_OVER', 'RESET_MASTER_FLUSH_OFFSET'];
+const FAR_REACHING: readonly Name[] = [
+  'HAND_OVER',
+  'PROMOTE_SITE',
+  'SWITCH_SITE',
+  'RESET_MASTER_FLUSH_OFFSET',
+];
 
 export const ADMIN_REQUESTS = (Object.keys(brokerRequests) as Name[]).filter((name) => {
   const row: RequestRow = brokerRequests[name];

@@ -1,0 +1,91 @@
+/** Exchanges reports with each address of the other site, and knows which one speaks for that site. */
+import { type SiteReport, siteReport } from '../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { type Address, type Clock, formatAddress } from '../../runtime/mod.ts';
+import { reasonOf } from '../replication/link.ts';
+
+/** An older answer counts as none. It includes a TLS handshake between continents. */
+const ANSWER_MS = 3000;
+
+export interface Contact {
+  readonly address: Address;
+  readonly report: SiteReport;
+  readonly askedMs: number;
+}
+
+interface OtherSiteParts {
+  readonly clock: Clock;
+  readonly config: { readonly otherSiteAddr: readonly Address[] };
+  readonly client: () => RemotingClient;
+  readonly ownReport: () => SiteReport;
+}
+
+export class OtherSite {
+  /** The last answer of an elected broker, however old. */
+  last: Contact | undefined;
+  readonly #parts: OtherSiteParts;
+  /** By address: the last answer, or why there was none. */
+  readonly #results = new Map<string, Contact | string>();
+  readonly #asking = new Set<string>();
+  #askedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: OtherSiteParts) {
+    this.#parts = parts;
+  }
+
+  /** A former master may not know of its successor, so only the newest election counts. */
+  get contact(): Contact | undefined {
+    const oldestMs = this.#parts.clock.monotonicMs() - ANSWER_MS;
+    const answers = this.#all
+      .filter((result) => typeof result === 'object')
+      .filter(({ askedMs }) => askedMs > oldestMs);
+    const epoch = Math.max(...answers.map(({ report }) => report.epoch));
+    const elected = answers.filter(({ report }) => report.isElected && report.epoch === epoch);
+    // Several addresses may lead to that broker, and a change would interrupt the copy.
+    return elected.find(({ address }) => address === this.last?.address) ?? elected[0];
+  }
+
+  /** Whether each address has answered or failed at least once. */
+  get wasAsked(): boolean {
+    return !this.#all.includes(undefined);
+  }
+
+  get failure(): string | undefined {
+    return this.#all.find((result) => typeof result === 'string');
+  }
+
+  /** Call it often. An address that is slow delays no other. */
+  askEvery(periodMs: number): void {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs - this.#askedMs < periodMs) return;
+    this.#askedMs = nowMs;
+    for (const address of this.#parts.config.otherSiteAddr) void this.#ask(address, nowMs);
+  }
+
+  get #all() {
+    return this.#parts.config.otherSiteAddr.map((one) => this.#results.get(formatAddress(one)));
+  }
+
+  async #ask(address: Address, askedMs: number): Promise<void> {
+    const [client, key] = [this.#parts.client(), formatAddress(address)];
+    if (this.#asking.has(key)) return;
+    this.#asking.add(key);
+    try {
+      const { body } = await client.request(address, brokerRequests.EXCHANGE_SITE_REPORTS, {
+        header: {},
+        body: siteReport.encode(this.#parts.ownReport()),
+        timeoutMs: ANSWER_MS,
+        what: 'ask the other site',
+      });
+      this.#results.set(key, { address, askedMs, report: siteReport.decode(body) });
+      this.last = this.contact ?? this.last;
+    } catch (error) {
+      this.#results.set(key, reasonOf(error));
+      // An old DNS record may have led to another broker.
+      if (error instanceof RemoteRefusal) client.disconnect(address);
+    } finally {
+      this.#asking.delete(key);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+/**
+ * Which of two sites writes the log of a group (ADR 65). All functions are pure.
+ *
+ * The controllers of a site elect in one generation of epochs. The standby's is one above the primary's,
+ * and has no record yet. The site with the lower generation may write, once it has the other's log:
+ *
+ *                            east        west
+ *     east is the primary    0, writes   1
+ *     a switchover begins    2           1, copies the rest
+ *     west is the primary    2           1, writes
+ *     east is promoted       2, writes   1, writes until it learns that; then 3
+ *
+ * Generations only rise, so an old report of the other site never lets both write.
+ */
+import { generationOf, type SiteReport } from '../../protocol/bodies/mod.ts';
+
+type Log = Pick<SiteReport, 'epoch' | 'isPrimary' | 'logEnd' | 'logEpoch'>;
+export type PeerSite = Log & Pick<SiteReport, 'isConfirmed' | 'isServing'>;
+
+export interface OwnSite extends Log {
+  /** Whether this process has seen its site write in the present generation. */
+  readonly isActive: boolean;
+  /** `none`: nothing shows that the group has ever had another site. `new`: it is to become a standby. */
+  readonly pairing: 'none' | 'new' | 'paired';
+}
+
+export interface Decision {
+  /** `yield`: move to the generation above the other site's. */
+  readonly action: 'serve' | 'copy' | 'yield' | 'wait';
+  readonly problem?: string;
+}
+
+const PROMOTE = 'see `gantry admin site promote`';
+const PROBLEMS = {
+  restarted: `The other site does not answer, and may have been promoted. If it was not, ${PROMOTE}`,
+  unreached: 'The other site does not answer',
+  twoPrimaries:
+    'Both sites began as the primary of this group. Give one of them empty stores and startAsStandby=true',
+  lostLog: `The other site is a standby, and has a log that this site lacks: ${PROMOTE}, and use it there`,
+  unconfirmed: 'Too few brokers of the other site are in sync to finish the switchover',
+  idle: 'The other site does not serve this group now',
+} as const;
+
+const wait = (problem: keyof typeof PROBLEMS): Decision => ({
+  action: 'wait',
+  problem: PROBLEMS[problem],
+});
+
+/** For the elected broker of a site. Without `peer`, the other site does not answer. */
+export function decide(own: OwnSite, peer: PeerSite | undefined): Decision {
+  if (peer === undefined) return decideAlone(own, own.isPrimary ? 'restarted' : 'unreached');
+  const lead = generationOf(peer.epoch) - generationOf(own.epoch);
+  if (peer.isPrimary && lead >= 0) {
+    const isConflict = lead === 0 && own.isPrimary;
+    return isConflict ? { action: 'serve', problem: PROBLEMS.twoPrimaries } : { action: 'yield' };
+  }
+  if (generationOf(peer.logEpoch) > generationOf(own.epoch)) return wait('lostLog');
+  if (lead > 0) return takeTurn(own, peer);
+  return lead < 0 ? decideAbove(own, peer) : decideAlone(own, 'idle');
+}
+
+/** Senders never wait for the standby. But after all brokers were down, it may be the primary. */
+function decideAlone(own: OwnSite, problem: keyof typeof PROBLEMS): Decision {
+  return own.isActive || own.pairing === 'none' ? { action: 'serve' } : wait(problem);
+}
+
+/** The other site has the higher generation, and has not written in it. */
+function takeTurn(own: OwnSite, peer: PeerSite): Decision {
+  if (own.isActive) return { action: 'serve' };
+  if (isBehind(own, peer)) {
+    // To go on with the standby's log alone is a promotion, which needs a person.
+    return own.logEnd === 0 || own.pairing === 'new' ? wait('lostLog') : { action: 'copy' };
+  }
+  return own.isPrimary || peer.isConfirmed ? { action: 'serve' } : wait('unconfirmed');
+}
+
+/** The other site has the lower generation. */
+function decideAbove(own: OwnSite, peer: PeerSite): Decision {
+  // A restarted primary waits until the other site has yielded: this report may be from a former master.
+  if (own.isPrimary) return decideAlone(own, 'idle');
+  return peer.isServing && peer.epoch >= own.logEpoch ? { action: 'copy' } : wait('idle');
+}
+
+/** A log that has lost its epochs is compared by its length. */
+function isBehind(own: Log, peer: Log): boolean {
+  const byEpoch = Math.min(own.logEpoch, peer.logEpoch) < 0 ? 0 : peer.logEpoch - own.logEpoch;
+  return (byEpoch || peer.logEnd - own.logEnd) > 0;
+}

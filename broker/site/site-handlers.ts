@@ -1,0 +1,138 @@
+/** Requests of the other site, and of people who change which site is the primary. */
+import {
+  findSwitchObstacles,
+  firstEpochOf,
+  generationOf,
+  siteReport,
+  siteStatus,
+} from '../../protocol/bodies/mod.ts';
+import { type Command, Failure } from '../../protocol/mod.ts';
+import type { ServerConnection } from '../../remoting/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
+import type { GroupHandlers } from '../replication/elections.ts';
+import type { Replication } from '../replication/replication.ts';
+import type { Admission } from '../storing/admission.ts';
+import type { Site } from './site.ts';
+
+const ANSWERS_MS = 500;
+const ELECTION_MS = 2000;
+const CHECK_MS = 2;
+
+export interface SiteParts {
+  readonly replication: Replication;
+  /** Undefined without controllers. */
+  readonly site: Site | undefined;
+  readonly admission: Admission;
+  readonly isFromBroker: (command: Command) => boolean;
+}
+
+export function siteHandlers(parts: SiteParts): GroupHandlers {
+  const { replication, site } = parts;
+  const { config, core, replicas, role } = replication;
+  return {
+    EXCHANGE_SITE_REPORTS: (request) => {
+      const own = requireOtherSite(parts, request);
+      const peer = siteReport.decode(request.body);
+      const ours = `${config.brokerName} of ${config.brokerClusterName}`;
+      const theirs = `${peer.brokerName} of ${peer.clusterName}`;
+      if (theirs !== ours) refuse(`be the other site of ${theirs}`, `this is ${ours}`);
+      own.onCalled(peer);
+      return { body: siteReport.encode(own.report) };
+    },
+
+    OPEN_LOG_STREAM: (request) => {
+      requireOtherSite(parts, request);
+      if (!role.isMaster && !core.isStandingBy) refuse('send the log', 'this broker is a slave');
+      request.connection.upgrade((stream) => replicas.addOtherSite(stream));
+      return {};
+    },
+
+    GET_SITE_STATUS: () => (site?.isUsed === true ? { body: siteStatus.encode(site.status) } : {}),
+
+    SWITCH_SITE: ({ connection, header }) =>
+      connection.keepOpenFor(switchOver(parts, header.generation)).then(() => ({})),
+
+    PROMOTE_SITE: ({ connection, header }) =>
+      connection.keepOpenFor(promote(parts, header.generation)).then(() => ({})),
+  };
+}
+
+/** Resolves when this site has stopped writing for good. The other one then takes over by itself. */
+async function switchOver(parts: SiteParts, generation: number): Promise<void> {
+  const { admission, replication } = parts;
+  const { core, journal, role, runtime, store } = replication;
+  const site = requireElected(parts, 'switch over', generation);
+  const peer =
+    site.other.contact?.report ?? refuse('switch over', 'the other site does not answer');
+  const obstacles = findSwitchObstacles(site.report, peer);
+  if (obstacles.length > 0) refuse('switch over', obstacles.join('; '));
+  const minEpoch = firstEpochOf(generation + 2);
+  runtime.log.info('Switching over to the other site', { generation });
+  site.request = { minEpoch: 0, isPromotion: false };
+  admission.beginHandOver();
+  try {
+    // Senders get their answers first: a former master refuses those that still wait.
+    journal().flush();
+    const isAnswered = () => journal().isFlushed && store.confirmOffset >= store.appendedEnd;
+    await waitUntil(replication, ANSWERS_MS, isAnswered);
+    site.request = { minEpoch, isPromotion: false };
+    await waitUntil(replication, ELECTION_MS, () => core.epoch >= minEpoch);
+  } finally {
+    site.request = undefined;
+    admission.endHandOver(role.isMaster);
+  }
+  if (core.epoch < minEpoch) {
+    refuse('switch over', 'the controllers have not decided in time, but may still do so');
+  }
+}
+
+/** Resolves when enough brokers have a record of this site, so that no election undoes it. */
+async function promote(parts: SiteParts, generation: number): Promise<void> {
+  const { replication } = parts;
+  const { core, journal, role, runtime, store } = replication;
+  const site = requireElected(parts, 'promote this site', generation);
+  if (!role.isMaster) {
+    const minEpoch = core.epoch + 1;
+    const { completeUntilMs } = site.report;
+    runtime.log.warn('Promoting this site', { completeUntilMs, logEnd: store.writtenEnd });
+    site.request = { minEpoch, isPromotion: true };
+    await waitUntil(replication, ELECTION_MS, () => core.epoch >= minEpoch);
+    site.request = undefined;
+  }
+  if (!role.isMaster) refuse('promote this site', 'its controllers have not elected this broker');
+  journal().appendEmpty();
+  await journal().safe();
+}
+
+function requireElected({ site }: SiteParts, what: string, generation: number): Site {
+  if (site?.isUsed !== true) refuse(what, 'this group has no second site');
+  const { epoch, isElected } = site.report;
+  if (!isElected) refuse(what, 'this broker is not the elected one of its site');
+  if (site.request !== undefined) refuse(what, 'another change of sites is under way');
+  if (generationOf(epoch) === generation) return site;
+  return refuse(what, `this site is in generation ${generationOf(epoch)}, not ${generation}`);
+}
+
+/** A broker that only logs refusals also gets requests that no broker has signed. */
+function requireOtherSite(
+  { isFromBroker, replication: { config }, site }: SiteParts,
+  { command, connection }: { readonly command: Command; readonly connection: ServerConnection },
+): Site {
+  const what = 'work with another site';
+  if (site === undefined || config.otherSiteAddr.length === 0) {
+    refuse(what, 'otherSiteAddr is empty here, expected the address of that site');
+  }
+  const isSecure = connection.tls !== undefined && isFromBroker(command);
+  if (isSecure || config.otherSiteInsecure) return site;
+  return refuse(what, 'expected TLS and the signature of a broker');
+}
+
+async function waitUntil({ runtime: { clock } }: Replication, ms: number, isMet: () => boolean) {
+  const untilMs = clock.monotonicMs() + ms;
+  do await sleep(clock, CHECK_MS);
+  while (!isMet() && clock.monotonicMs() < untilMs);
+}
+
+function refuse(what: string, reason: string): never {
+  throw new Failure('IllegalOperation', `Cannot ${what}: ${reason}`);
+}

@@ -1,0 +1,80 @@
+/** Two small sites. The lives in `simulation/life/` have replicas, faults and all features. */
+import { expect, test } from 'vitest';
+import { responseCodes } from '../../protocol/mod.ts';
+import { type SiteName, SitePair } from '../../test/fakes/site-pair.ts';
+
+const statusOf = (pair: SitePair, name: string) => pair.brokers.get(name)?.site?.status;
+
+async function routeAt(pair: SitePair, site: SiteName) {
+  await pair.simulation.run(1500);
+  const route = await pair.simulation.settle(pair.connect(site).admin.findRoute('orders'));
+  return route?.brokers.flatMap(({ addresses }) => [...addresses]);
+}
+
+test('the name servers of both sites lead to the primary, with TLS and authentication', async () => {
+  const pair = await SitePair.start({ isClosed: true });
+  await pair.send('east-a');
+  expect(await routeAt(pair, 'west')).toEqual([[0, 'east-a:10911']]);
+  await pair.switchTo('west');
+  expect(await routeAt(pair, 'east')).toEqual([[0, 'west-a:10911']]);
+  expect(await routeAt(pair, 'west')).toEqual([[0, `${pair.hosts.get('west-a')?.address}:10911`]]);
+  const client = pair.clientOf('west-a');
+  await pair.simulation.settle(client.change('DELETE_TOPIC_IN_BROKER', { topic: 'orders' }));
+  expect(await routeAt(pair, 'east')).toBeUndefined();
+  const asAdmin = await pair.simulation.settle(client.ask('OPEN_LOG_STREAM', {}));
+  expect(asAdmin?.code).toBe(responseCodes.NO_PERMISSION);
+});
+
+test('a standby serves no consumer, and stays a standby when it loses its options', async () => {
+  const pair = await SitePair.start({ west: ['slaveReadEnable=true'] });
+  await pair.send('east-a');
+  await pair.simulation.run(500);
+  pair.startBroker('west', 'a', ['otherSiteAddr=', 'startAsStandby=false']);
+  await pair.simulation.run(3000);
+  const pulled = await pair.simulation.settle(pair.clientOf('west-a').pull('orders', 0));
+  expect(pulled?.code).toBe(responseCodes.SYSTEM_BUSY);
+  expect(await pair.send('west-a')).toBeUndefined();
+});
+
+test('the link keeps its limit, senders do not wait for it, and the reported time shows the lag', async () => {
+  const pair = await SitePair.start({ west: ['otherSiteBytesPerSecond=100000'] });
+  for (let count = 0; count < 40; count++) await pair.send('east-a', '.'.repeat(30_000));
+  const sentMs = pair.runtime.clock.wallMs();
+  await pair.simulation.run(6000);
+  const { completeUntilMs, logEnd } = statusOf(pair, 'west-a')?.own ?? {};
+  expect(logEnd).toBeGreaterThan(500_000);
+  expect(logEnd).toBeLessThan(900_000);
+  expect(completeUntilMs).toBeLessThan(sentMs);
+  await expect(pair.switchTo('west')).rejects.toThrow('behind');
+});
+
+test.each([
+  ['brokerClusterName=other', 'this is a of DefaultCluster'],
+  ['timerPrecisionMs=500', 'timerPrecisionMs is 500'],
+])('a standby with %s says why it copies nothing', async (setting, reason) => {
+  const pair = await SitePair.start({ west: [setting] });
+  expect(statusOf(pair, 'west-a')?.problem).toContain(reason);
+  expect(await pair.send('east-a')).toBe(0);
+});
+
+test('a primary that returns with empty disks does not replace the log of its standby', async () => {
+  const pair = await SitePair.start();
+  await pair.send('east-a');
+  await pair.simulation.run(500);
+  for (const name of ['east0', 'east-a']) {
+    pair.hosts.get(name)?.kill();
+    pair.hosts.get(name)?.replaceDisk();
+    pair.hosts.get(name)?.restart();
+  }
+  await pair.simulation.run(5000);
+  expect(statusOf(pair, 'east-a')?.problem).toContain('has a log that this site lacks');
+  await pair.simulation.settle(pair.connect('west').direct.site.promote('west-a:10911', 1));
+  await pair.simulation.run(3000);
+  await pair.switchTo('east');
+  expect(await pair.send('east-a')).toBe(1);
+});
+
+test('a second site needs verified TLS and authentication, unless that is switched off', async () => {
+  const started = SitePair.start({ east: ['otherSiteInsecure=false'] });
+  await expect(started).rejects.toThrow('useTLS is false; expected true for a second site');
+});

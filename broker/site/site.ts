@@ -1,0 +1,277 @@
+/**
+ * Carries out what `rules.ts` decides. Each change between serving and standing by is an election: this
+ * broker names a `minEpoch` in its heartbeats, and the controllers elect their master again. So a
+ * change is as safe as a failover, and the controllers need to know nothing about sites.
+ */
+import {
+  firstEpochOf,
+  generationOf,
+  type SiteReport,
+  type SiteStatus,
+} from '../../protocol/bodies/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { formatAddress, SampledWarning } from '../../runtime/mod.ts';
+import type { SitePath } from '../replication/core-events.ts';
+import type { Replication } from '../replication/replication.ts';
+import { dialLog } from './log-stream.ts';
+import { type Contact, OtherSite } from './other-site.ts';
+import { RecoveryPoint } from './recovery-point.ts';
+import { type Decision, decide, type OwnSite } from './rules.ts';
+
+/** Replicas ask too: the next master must know that there is a standby, or a later primary. */
+const ASK_MS = { elected: 200, replica: 2000 };
+/** The steps of a switchover are no reason for a warning. */
+const WARN_AFTER_MS = 3000;
+
+export class Site {
+  readonly other: OtherSite;
+  /** A change that a person has asked for, while that request waits for its election. */
+  request: { readonly minEpoch: number; readonly isPromotion: boolean } | undefined;
+  /** Port to the registration: `primaryAddress` has changed. */
+  onPrimary = (): void => undefined;
+  readonly #replication: Replication;
+  readonly #recoveryPoint: RecoveryPoint;
+  readonly #warning: SampledWarning;
+  /** Each has its own connections. A cluster with one site has none. */
+  readonly #clients: Partial<Record<'reports' | 'requests' | 'log', RemotingClient>> = {};
+  /** The last generation in which this process has been, or has followed, a serving master. */
+  #activeGeneration: number | undefined;
+  #wantedEpoch = 0;
+  /** Names the elections at both sites for which the log is copied. */
+  #copying = '';
+  #problemSinceMs: number | undefined;
+
+  constructor(replication: Replication) {
+    const { config, runtime } = replication;
+    this.#replication = replication;
+    this.#recoveryPoint = new RecoveryPoint(replication);
+    this.#warning = new SampledWarning(runtime, 'The two sites do not work together');
+    this.other = new OtherSite({
+      clock: runtime.clock,
+      config,
+      client: () => this.#client('reports'),
+      ownReport: () => this.report,
+    });
+    replication.role.isStandby = this.isUsed;
+    replication.follower.onPrepared = ({ generation, isStandby }, epoch) => {
+      if (generation !== undefined) this.#remember(generation);
+      if (isStandby !== true) this.#activeGeneration = generationOf(epoch);
+    };
+  }
+
+  /** A standby stays one without its options: only a person promotes it. */
+  get isUsed(): boolean {
+    const { config, epochs, state } = this.#replication;
+    const { generation } = state.saved;
+    if (config.otherSiteAddr.length > 0) return true;
+    if (generation === undefined) return config.startAsStandby;
+    return generation > Math.max(0, generationOf(epochs.last?.epoch ?? 0));
+  }
+
+  /** For heartbeats. The saved generation outlasts controllers that lose their data. */
+  get minEpoch(): number | undefined {
+    const saved = firstEpochOf(this.#replication.state.saved.generation ?? 0);
+    return Math.max(saved, this.#wantedEpoch, this.request?.minEpoch ?? 0) || undefined;
+  }
+
+  /** Where clients should go, while this broker copies from a serving primary. */
+  get primaryAddress(): string | undefined {
+    const { core, follower } = this.#replication;
+    const isServed = core.isStandingBy && this.other.last?.report.isServing === true;
+    return isServed && follower.master ? formatAddress(follower.master) : undefined;
+  }
+
+  get report(): SiteReport {
+    const { config, core, role, runtime, store } = this.#replication;
+    const { epoch, isPrimary, logEnd, logEpoch } = this.#ownIn(core.epoch);
+    // A former primary's own records say nothing about its successor's.
+    const isCopy = !isPrimary && generationOf(logEpoch) === generationOf(epoch) - 1;
+    const completeUntilMs = isCopy ? this.#recoveryPoint.findMs() : undefined;
+    return {
+      clusterName: config.brokerClusterName,
+      brokerName: config.brokerName,
+      isElected: this.#isElected,
+      epoch,
+      logEpoch,
+      logEnd,
+      isPrimary,
+      isServing: role.isMaster,
+      isConfirmed: this.#hasQuorum && store.confirmOffset >= logEnd,
+      nowMs: runtime.clock.wallMs(),
+      completeUntilMs,
+      obstacles: this.#isElected ? this.#findObstacles(isPrimary, completeUntilMs) : [],
+    };
+  }
+
+  get status(): SiteStatus {
+    const { core, state } = this.#replication;
+    const { contact, last } = this.other;
+    return {
+      own: this.report,
+      peer: last?.report,
+      peerAddress: contact && formatAddress(contact.address),
+      problem: this.#isElected ? this.#explain(this.#decide(core.epoch)) : undefined,
+      missed: state.saved.missed,
+    };
+  }
+
+  /** This broker has won the election for `epoch`. Returns whether it becomes the master. */
+  mayServe(epoch: number): boolean {
+    const isPromotion = this.request?.isPromotion === true && !this.#isOutdated(epoch);
+    if (this.isUsed && !isPromotion && this.#decide(epoch).action !== 'serve') return false;
+    if (isPromotion) {
+      this.#remember(generationOf(epoch));
+      this.#replication.mayLackTail = true;
+    }
+    this.#activeGeneration = generationOf(epoch);
+    return true;
+  }
+
+  /** The other site has called. That is enough to learn of a promotion, even if it cannot be called. */
+  onCalled(peer: SiteReport): void {
+    if (!peer.isElected) return;
+    this.#learnFrom(peer);
+    this.tick();
+    this.#recoveryPoint.mark();
+  }
+
+  /** Call it often, and after each election. */
+  tick(): void {
+    const { core, role } = this.#replication;
+    const own = this.isUsed ? this.#ownIn(core.epoch) : undefined;
+    role.isStandby = own?.isActive === false;
+    if (own === undefined && !core.isStandingBy) return;
+    this.other.askEvery(this.#isElected ? ASK_MS.elected : ASK_MS.replica);
+    if (own?.pairing === 'paired') this.#remember(generationOf(core.epoch));
+    const { contact } = this.other;
+    if (contact !== undefined) this.#learnFrom(contact.report);
+    if (this.#isElected) this.#carryOut(this.#decide(core.epoch), contact);
+  }
+
+  get #isElected(): boolean {
+    return this.#replication.role.isMaster || this.#replication.core.isStandingBy;
+  }
+
+  get #hasQuorum(): boolean {
+    const { core, elections } = this.#replication;
+    return core.countInSync(elections.quorum) >= elections.quorum.inSyncMin;
+  }
+
+  #isOutdated(epoch: number): boolean {
+    return generationOf(epoch) < (this.#replication.state.saved.generation ?? 0);
+  }
+
+  #ownIn(epoch: number): OwnSite {
+    const { epochs, store } = this.#replication;
+    const [generation, pairing] = [generationOf(epoch), this.#pairingIn(epoch)];
+    const isCurrent = !this.#isOutdated(epoch);
+    const isActive = isCurrent && this.#activeGeneration === generation;
+    const hasWritten = pairing !== 'new' && generationOf(epochs.last?.epoch ?? -1) === generation;
+    const logEnd = store.writtenEnd;
+    const logEpoch = logEnd === 0 ? -1 : (epochs.at(logEnd - 1)?.epoch ?? -1);
+    const isPrimary = isActive || (isCurrent && hasWritten);
+    return { epoch, logEpoch, logEnd, pairing, isActive, isPrimary };
+  }
+
+  #pairingIn(epoch: number): OwnSite['pairing'] {
+    const { config, state } = this.#replication;
+    if (state.saved.generation !== undefined) return 'paired';
+    if (config.startAsStandby) return 'new';
+    return generationOf(epoch) > 0 ? 'paired' : 'none';
+  }
+
+  #decide(epoch: number): Decision {
+    if (!this.isUsed) return { action: 'serve' };
+    if (this.#isOutdated(epoch)) {
+      return { action: 'wait', problem: 'The controllers have not made this site the standby yet' };
+    }
+    const [own, peer] = [this.#ownIn(epoch), this.other.contact?.report];
+    const isInformed = own.isActive || peer !== undefined || this.other.wasAsked;
+    return isInformed ? decide(own, peer) : { action: 'wait' };
+  }
+
+  /** What holds whatever this broker's own log has. */
+  #learnFrom(peer: SiteReport): void {
+    const { epoch } = this.#replication.core;
+    const [ours, theirs] = [generationOf(epoch), generationOf(peer.epoch)];
+    if (epoch < 0 || theirs <= ours) return;
+    if (peer.isPrimary) this.#remember(theirs + 1);
+    else if (this.#pairingIn(epoch) === 'none' || this.#activeGeneration === ours) {
+      this.#remember(ours);
+    }
+  }
+
+  #remember(generation: number): void {
+    const { state } = this.#replication;
+    if (generation > (state.saved.generation ?? -1)) state.note({ generation });
+  }
+
+  #carryOut(decision: Decision, contact: Contact | undefined): void {
+    const { core, role, runtime } = this.#replication;
+    const { action } = decision;
+    this.#warn(this.#explain(decision));
+    if (action === 'yield' && contact) this.#remember(generationOf(contact.report.epoch) + 1);
+    if ((action === 'serve') !== role.isMaster) this.#wantedEpoch = core.epoch + 1;
+    if (!role.isMaster) this.#copyFrom(action === 'copy' ? contact : undefined);
+    else if (action !== 'serve') {
+      runtime.log.warn('The other site has been promoted: this site takes no more messages');
+      role.isStandby = true;
+      this.#replication.step({ kind: 'lost' });
+    }
+  }
+
+  #copyFrom(contact: Contact | undefined): void {
+    const { core, follower, ownId } = this.#replication;
+    // Controllers take a log with a later epoch than theirs for a sign that they are outdated.
+    const { address, report } = contact ?? {};
+    if (report && report.logEpoch > core.epoch) this.#wantedEpoch = report.logEpoch + 1;
+    const copying = address ? `${core.epoch} ${report?.epoch} ${formatAddress(address)}` : '';
+    if (copying === this.#copying) return;
+    this.#copying = copying;
+    const master = address && { address, log: address, path: this.#path };
+    follower.followElected(master, core.epoch, ownId);
+    if (this.primaryAddress !== undefined) this.onPrimary();
+  }
+
+  get #path(): SitePath {
+    return {
+      client: this.#client('requests'),
+      dial: (address, events) => dialLog(this.#replication, this.#client('log'), address, events),
+    };
+  }
+
+  #client(use: 'reports' | 'requests' | 'log'): RemotingClient {
+    const { atStop, runtime } = this.#replication;
+    if (this.#clients[use] !== undefined) return this.#clients[use];
+    const client = (this.#clients[use] = new RemotingClient(runtime));
+    if (atStop === undefined) void client.close();
+    else atStop.push(() => client.close());
+    return client;
+  }
+
+  #findObstacles(isPrimary: boolean, completeUntilMs: number | undefined): string[] {
+    const { follower, journal, store } = this.#replication;
+    const isComplete = completeUntilMs !== undefined && journal().isInstalled;
+    const checks = [
+      [this.other.contact !== undefined, 'cannot call the other site'],
+      [this.#hasQuorum, 'has too few brokers in sync'],
+      [isPrimary || follower.link !== undefined, 'does not copy the log'],
+      [isPrimary || isComplete, 'has no complete copy yet'],
+      [isPrimary || !store.isFull, 'has a full disk'],
+    ] as const;
+    return checks.flatMap(([isMet, obstacle]) => (isMet ? [] : obstacle));
+  }
+
+  #explain({ action, problem }: Decision): string | undefined {
+    const { contact, failure } = this.other;
+    if (action === 'copy') return this.#replication.follower.refusal;
+    if (contact !== undefined || failure === undefined) return problem;
+    return problem === undefined ? failure : `${problem}. ${failure}`;
+  }
+
+  #warn(reason: string | undefined): void {
+    const nowMs = this.#replication.runtime.clock.monotonicMs();
+    this.#problemSinceMs = reason === undefined ? undefined : (this.#problemSinceMs ?? nowMs);
+    if (nowMs - (this.#problemSinceMs ?? nowMs) > WARN_AFTER_MS) this.#warning.raise({ reason });
+  }
+}

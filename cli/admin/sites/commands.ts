@@ -1,0 +1,23 @@
+/** The commands for a cluster with two sites. They mean the site of the given name servers. */
+import { type CommandTable, command } from '../command-table.ts';
+
+export const siteCommands: CommandTable = {
+  status: command({
+    doc: 'show the role of this site in each group, and how current the standby is',
+    isWatched: true,
+    run: async (it) => (await import('./sites.ts')).showSite(it),
+  }),
+  drill: command({
+    doc: 'check that the standby could take over now; changes nothing',
+    run: async (it) => (await import('./sites.ts')).drill(it),
+  }),
+  switchover: command({
+    doc: 'make this site the primary and the other one the standby, without losing a message',
+    run: async (it) => (await import('./sites.ts')).switchOver(it),
+  }),
+  promote: command({
+    doc: 'make this site the primary after the other one is lost; shows first what would be lost',
+    asks: true,
+    run: async (it, _, consent) => (await import('./sites.ts')).promote(it, consent),
+  }),
+};

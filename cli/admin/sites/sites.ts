@@ -1,0 +1,85 @@
+/** `gantry admin site`. */
+import * as admin from '../../../admin/mod.ts';
+import { withConnection } from '../connection.ts';
+import type { Invocation } from '../invocation.ts';
+import { jsonText, rowsText } from '../rows.ts';
+
+export async function showSite(invocation: Invocation): Promise<void> {
+  await withConnection(invocation, async (connection) => {
+    printGroups(invocation, await admin.readSiteGroups(connection));
+  });
+}
+
+export async function drill(invocation: Invocation): Promise<void> {
+  await withConnection(invocation, async (connection) => {
+    const groups = await admin.readSiteGroups(connection);
+    printGroups(invocation, groups);
+    const names = groups.flatMap((it) => (it.obstacles.length > 0 ? it.brokerName : []));
+    if (names.length > 0) {
+      throw new admin.AdminError('SiteRefused', `The standby is not ready in ${names.join(', ')}`);
+    }
+    invocation.note('The standby could take over all these groups');
+  });
+}
+
+export async function switchOver(invocation: Invocation): Promise<void> {
+  await withConnection(invocation, async (connection) => {
+    const moved = await admin.switchOver(connection);
+    if (invocation.form === 'json') invocation.print(jsonText({ moved }));
+    invocation.note(resultText(moved));
+  });
+}
+
+export async function promote(
+  invocation: Invocation,
+  consent: (what: string) => Promise<void>,
+): Promise<void> {
+  await withConnection(invocation, async (connection) => {
+    const preview = await admin.previewPromotion(connection);
+    const names = preview.map(({ brokerName }) => brokerName);
+    const lines = preview.map((group) => `${group.brokerName}: ${lossText(group)}`);
+    invocation.print(invocation.form === 'json' ? jsonText(preview) : lines.join('\n'));
+    if (names.length > 0) await consent(`make this site the primary of ${names.join(', ')}`);
+    await admin.applyPromotion(connection, preview);
+    invocation.note(resultText(names));
+  });
+}
+
+function printGroups(invocation: Invocation, groups: readonly admin.SiteGroup[]): void {
+  invocation.print(
+    rowsText(invocation.form, groups, {
+      GROUP: ({ brokerName }) => brokerName,
+      'THIS SITE': ({ role }) => role,
+      'STANDBY COMPLETE UNTIL': ({ completeUntilMs: ms }) => (ms ? timeText(ms) : '-'),
+      'BYTES BEHIND': ({ behindBytes }) => String(behindBytes ?? '-'),
+      PROBLEMS: ({ obstacles }) => obstacles.join('; ') || '-',
+    }),
+  );
+  for (const { brokerName, elected } of groups) {
+    if (elected?.missed === undefined) continue;
+    const { bytes, fromMs, untilMs } = elected.missed;
+    const times = `from ${timeText(fromMs)} to ${timeText(untilMs)}`;
+    invocation.note(`${brokerName}: ${bytes} bytes ${times} expired before this site copied them`);
+  }
+}
+
+function lossText({ behindBytes = 0, completeUntilMs, elected, role }: admin.SiteGroup): string {
+  const alive =
+    elected?.peerAddress === undefined
+      ? ''
+      : ' The other site still answers: `gantry admin site switchover` loses nothing.';
+  if (role === 'waiting') {
+    return `nothing is lost, unless the other site was promoted. In that case it stays the primary.${alive}`;
+  }
+  if (completeUntilMs === undefined) {
+    return `this site has no complete copy of what the other one wrote last: any message, topic or user from there may be lost.${alive}`;
+  }
+  const known = behindBytes > 0 ? `, at least ${behindBytes} bytes` : '';
+  return `all that was acknowledged after ${timeText(completeUntilMs)} may be lost${known}.${alive}`;
+}
+
+function resultText(names: readonly string[]): string {
+  return `This site is the primary ${names.length === 0 ? 'already' : `of ${names.join(', ')}`}`;
+}
+
+const timeText = (ms: number): string => new Date(ms).toISOString();

@@ -1,0 +1,69 @@
+/** Only in Gantry: what a broker says about its group in a cluster with two sites (ADR 65). */
+import { type BodyOf, body, bool, listOf, maybe, text, whole } from '../codecs/body.ts';
+
+/** Epochs have 31 bits, so a group can change sites 2,146 times. */
+const EPOCHS_A_GENERATION = 1_000_000;
+const GENERATION_MAX = 2146;
+/** No site takes messages while the standby copies the rest, so that must be little. */
+const BEHIND_MS_MAX = 5000;
+
+/** All epochs of one generation belong to one site. The epoch -1 gives -1. */
+export const generationOf = (epoch: number): number => Math.floor(epoch / EPOCHS_A_GENERATION);
+export const firstEpochOf = (generation: number): number => generation * EPOCHS_A_GENERATION;
+
+/** What the two sites tell each other. */
+export const siteReport = body({
+  clusterName: text,
+  brokerName: text,
+  /** Whether its controllers have elected this broker. Only then does it speak for its site. */
+  isElected: bool,
+  /** Of the last election at its site. */
+  epoch: whole,
+  /** The epoch of the last byte of its log, or -1; and the end of that log. */
+  logEpoch: whole,
+  logEnd: whole,
+  /** Whether its site has begun to write in its present generation. */
+  isPrimary: bool,
+  /** Whether this broker takes messages now. */
+  isServing: bool,
+  /** Whether enough brokers of its site have the whole log. */
+  isConfirmed: bool,
+  nowMs: whole,
+  /** At a standby: it has every message that was acknowledged before this time of the primary. */
+  completeUntilMs: maybe(whole),
+  /** Why this site is not ready for a switchover. */
+  obstacles: listOf(text),
+});
+export type SiteReport = BodyOf<typeof siteReport>;
+
+/** Messages that had expired at the primary before the standby could copy them. */
+const missedLog = body({ fromMs: whole, untilMs: whole, bytes: whole });
+export type MissedLog = BodyOf<typeof missedLog>;
+
+export const siteStatus = body({
+  own: siteReport,
+  /** The last report of the other site, if this process has had one. */
+  peer: maybe(siteReport),
+  /** Where the other site answers now; absent if it does not. */
+  peerAddress: maybe(text),
+  /** Why the group neither serves nor copies, or what is wrong between the sites. */
+  problem: maybe(text),
+  missed: maybe(missedLog),
+});
+export type SiteStatus = BodyOf<typeof siteStatus>;
+
+/** Why `from` cannot let `to` take over now. */
+export function findSwitchObstacles(from: SiteReport, to: SiteReport): string[] {
+  const generation = generationOf(from.epoch);
+  if (generationOf(to.epoch) !== generation + 1) return ['the sites are not primary and standby'];
+  if (generation + 2 > GENERATION_MAX) return [`the group has changed sites ${generation} times`];
+  // To cancel a switchover, the site that was to take over gives the role back.
+  if (!from.isPrimary) return [];
+  const behindMs = from.nowMs - (to.completeUntilMs ?? from.nowMs);
+  const isBehind = behindMs > BEHIND_MS_MAX && to.logEnd < from.logEnd;
+  return [
+    ...from.obstacles.map((obstacle) => `the primary ${obstacle}`),
+    ...to.obstacles.map((obstacle) => `the standby ${obstacle}`),
+    ...(isBehind ? [`the standby is ${behindMs} ms behind, limit is ${BEHIND_MS_MAX} ms`] : []),
+  ];
+}

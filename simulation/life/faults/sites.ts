@@ -1,0 +1,231 @@
+/** What happens between two sites, and at the standby. Each fault leaves the primary as the cluster. */
+import { generationOf } from '../../../protocol/bodies/mod.ts';
+import { signing } from '../../../remoting/mod.ts';
+import { assert } from '../../../runtime/mod.ts';
+import { STORE } from '../../clusters/servers.ts';
+import { injectFaultsEverywhere } from '../../faults/fault-injector.ts';
+import type { Host } from '../../host.ts';
+import { GroupClient } from '../group-client.ts';
+import { BackupModel } from '../models/backup-model.ts';
+import { streams } from '../models/streams.ts';
+import { TwoSites } from '../two-sites.ts';
+import { Violation } from '../violation.ts';
+import type { World } from '../world.ts';
+import { type Fault, type Faults, separate, servers, wait } from './fault.ts';
+
+/** For both sites, if all their servers run. */
+const SWITCH_MS = 2000;
+
+export const siteFaults = {
+  switchover: withSites(1, (sites) => switchOver(sites)),
+
+  'switchovers there and back': withSites(4, async (sites, { requireService }) => {
+    for (let count = 0; count < 4; count++) {
+      await switchOver(sites);
+      await requireService();
+    }
+  }),
+
+  'servers fail during a switchover': withSites(5, async (sites) => {
+    const { generation, simulation } = sites;
+    const { network, prng } = simulation;
+    const elected = [sites.master, sites.atStandby(() => sites.master)];
+    const all = [...servers(sites), ...standbyServers(sites)];
+    void sites.change('SWITCH_SITE', sites.brokers, generation);
+    for (let count = 0; count < 3; count++) {
+      await wait(sites, 1, prng.pick([20, 300]));
+      const victim = prng.pick(prng.pick([elected, all]));
+      const strike = prng.pick([
+        () => victim.kill(),
+        () => (count === 0 ? victim.crash() : network.resetAny()),
+        () => victim.pause(prng.between(100, 3000)),
+        () =>
+          separate(
+            sites,
+            [victim],
+            all.filter((host) => host !== victim),
+          ),
+      ]);
+      if (victim.isRunning) strike();
+    }
+    await wait(sites, 1, 3000);
+    await sites.thaw();
+    sites.endFaults();
+    await stepDown(sites, generation);
+    sites.swap();
+  }),
+
+  'a switchover is cancelled': withSites(3, async (sites) => {
+    const { generation, standby } = sites;
+    await stepDown(sites, generation);
+    await wait(sites, 1, 300);
+    // If it is too late to cancel, this is the way back.
+    await stepDown(sites, generation + 1, standby.brokers);
+  }),
+
+  'the standby is lost during a switchover': withSites(3, async (sites, { requireService }) => {
+    const { generation } = sites;
+    await stepDown(sites, generation);
+    await wait(sites, 1, 500);
+    for (const host of standbyServers(sites)) host.kill();
+    await promote(sites, sites.brokers, generation + 2);
+    await requireService();
+  }),
+
+  'two primaries meet': withSites(4, async (sites, world) => {
+    const lost = await splitAndPromote(sites, world, () => undefined);
+    await failBack(sites, lost);
+  }),
+
+  'the primary is lost, and returns': withSites(4, async (sites, world) => {
+    const former = servers(sites);
+    const lost = await splitAndPromote(sites, world, () => {
+      for (const host of former) host.kill();
+    });
+    for (const host of former) host.restart();
+    const isWriting = (): boolean => former.some((host) => sites.brokerOn(host)?.role.isMaster);
+    await sites.simulation.run(6000, isWriting);
+    if (isWriting()) throw new Violation('a restarted primary writes without asking its standby');
+    await failBack(sites, lost);
+  }),
+
+  'the master is killed while the standby is down': withSites(1, async (sites, world) => {
+    for (const host of standbyServers(sites)) host.crash();
+    await wait(sites, 1, 4000);
+    sites.master.kill();
+    await world.requireService();
+  }),
+
+  'many faults at the standby': withSites(1, async (sites) => {
+    await injectFaultsEverywhere({
+      simulation: sites.simulation,
+      hosts: standbyServers(sites),
+      clients: [],
+      always: ['kill'],
+      sometimes: ['pause', 'partition', 'isolation', 'slow disk'],
+      durationMs: 4000,
+    });
+    await sites.thaw();
+    await switchOver(sites);
+  }),
+
+  'the standby loses disks': withSites(1, async (sites) => {
+    const { brokers, controllers } = sites.standby;
+    const elected = [sites.atStandby(() => sites.master)];
+    const choices = [elected, controllers, [...brokers, ...controllers]];
+    for (const host of sites.simulation.prng.pick(choices)) {
+      host.kill();
+      host.replaceDisk();
+    }
+    await switchOver(sites);
+  }),
+
+  'the standby is away past the retention': withSites(3, async (sites, { expire }) => {
+    const { brokers } = sites.standby;
+    const end = Math.max(...brokers.map((host) => sites.endOf(host)));
+    for (const host of brokers) host.kill();
+    await expire(sites.brokers);
+    const hasGap = (sites.brokerOn(sites.master)?.store.minOffset ?? 0) > end;
+    await sites.healBoth();
+    const missed = sites.atStandby(() => sites.brokerOn(sites.master)?.site?.status.missed);
+    if (hasGap && !missed) throw new Violation('the standby does not say what it has missed');
+    await switchOver(sites);
+  }),
+} as const satisfies Faults;
+
+function withSites(elections: number, run: (sites: TwoSites, world: World) => Promise<void>) {
+  return {
+    elections,
+    async run(world) {
+      assert(world.cluster instanceof TwoSites, 'a life with two sites');
+      await world.cluster.healBoth();
+      await run(world.cluster, world);
+      await world.cluster.healBoth();
+    },
+  } satisfies Fault;
+}
+
+const standbyServers = (sites: TwoSites): Host[] => sites.atStandby(() => servers(sites));
+
+async function switchOver(sites: TwoSites): Promise<void> {
+  await sites.healBoth();
+  await stepDown(sites, sites.generation);
+  sites.swap();
+  const isServing = (): boolean => sites.findReport(sites.brokers)?.isServing === true;
+  await sites.require('the standby takes over', isServing, SWITCH_MS);
+}
+
+function stepDown(sites: TwoSites, generation: number, hosts = sites.brokers): Promise<void> {
+  return sites.require('the site steps down', async () => {
+    await sites.change('SWITCH_SITE', hosts, generation);
+    return generationOf(sites.findReport(hosts)?.epoch ?? -1) > generation;
+  });
+}
+
+function promote(sites: TwoSites, hosts: readonly Host[], generation: number): Promise<void> {
+  return sites.require('the site is promoted', () =>
+    sites.change('PROMOTE_SITE', hosts, generation),
+  );
+}
+
+/**
+ * The models allow no loss, so their clients leave first. Another client stays, and changes their topics
+ * at the former primary. Resolves with the messages that only that site has.
+ */
+async function splitAndPromote(sites: TwoSites, world: World, strike: () => void) {
+  const { brokers, generation, simulation, standby } = sites;
+  const { stage } = world;
+  const runtime = signing(sites.addHost(`stray${generation}`).boot(), sites.admin);
+  const stray = new GroupClient(runtime, () => brokers.map(({ name }) => `${name}:10911`));
+  const acknowledged: { body: string; atMs: number }[] = [];
+  const send = async (topic: string, properties = ''): Promise<void> => {
+    const body = `stray-${generation}-${acknowledged.length}!`;
+    while ((await stray.send(topic, body, properties)) === undefined);
+    acknowledged.push({ body, atMs: runtime.clock.wallMs() });
+  };
+  const sendSome = async (topic: string, properties?: string): Promise<void> => {
+    for (let count = 0; count < 5; count++) {
+      await wait(sites, 1, 100);
+      await stage.complete('the former primary takes a message', send(topic, properties));
+    }
+  };
+  for (const { name } of brokers) simulation.network.partition('clients', name);
+  await wait(sites, 300, 300);
+  await sendSome('stray');
+  separate(sites, brokers, standby.brokers);
+  await sendSome(streams.plain.topic);
+  await sendSome(streams.plain.topic, 'TIMER_DELAY_MS\u00018000\u0002');
+  if (simulation.prng.chance(1, 3)) {
+    const deletion = stray.change('DELETE_TOPIC_IN_BROKER', { topic: streams.plain.topic });
+    await stage.complete('the former primary deletes a topic', deletion);
+  }
+  strike();
+  const backups = world.models.get('backups');
+  if (backups instanceof BackupModel) backups.namesTime = true;
+  const completeUntilMs = sites.findReport(standby.brokers)?.completeUntilMs ?? Infinity;
+  await promote(sites, standby.brokers, generation + 1);
+  sites.swap();
+  const lost = acknowledged.filter(({ body }) => !hasText(sites.master, 'commitlog', body));
+  const broken = lost.find(({ atMs }) => atMs < completeUntilMs);
+  if (broken) {
+    throw new Violation(`the standby lacks ${broken.body}, from before its reported time`);
+  }
+  await world.requireService();
+  await wait(sites, 1, 3000);
+  return lost.map(({ body }) => body);
+}
+
+async function failBack(sites: TwoSites, lost: readonly string[]): Promise<void> {
+  const { brokers } = sites.standby;
+  sites.endFaults();
+  const hasStopped = (): boolean => !brokers.some((host) => sites.brokerOn(host)?.role.isMaster);
+  await sites.require('the former primary stops', hasStopped, 4000);
+  await sites.healBoth();
+  const gone = lost.find((body) => !brokers.some((host) => hasText(host, 'gantry-cut', body)));
+  if (gone !== undefined) throw new Violation(`the former primary has not kept ${gone}`);
+  await switchOver(sites);
+}
+
+function hasText(host: Host, folder: string, text: string): boolean {
+  return host.filesIn(`${STORE}/${folder}`).some((path) => host.readFile(path).includes(text));
+}

@@ -1,0 +1,88 @@
+/** The guide to a second site, with real processes, verified TLS and authentication. */
+import { writeFileSync } from 'node:fs';
+import { expect, onTestFailed, test, vi } from 'vitest';
+import { Producer } from '../../client/mod.ts';
+import { authority } from '../fakes/certificates.ts';
+import { ADMIN, CLOSED } from '../fakes/closed-cluster.ts';
+import { gantry, runBroker, writeServerCertificate } from '../processes/gantry.ts';
+import type { Running } from '../processes/running.ts';
+import { Scratch } from '../processes/scratch.ts';
+
+const [EAST, WEST] = ['127.0.219.1', '127.0.219.2'];
+const WAIT = { timeout: 60_000, interval: 100 };
+
+function startSite(folder: string, site: string): Running[] {
+  const security = {
+    ...Object.fromEntries(CLOSED.map((line) => line.split('=') as [string, string])),
+    ...writeServerCertificate(`${folder}/${site}`),
+    'tls.client.authServer': true,
+    'tls.client.serverName': 'server',
+    'tls.client.trustCertPath': `${folder}/ca.pem`,
+    useTLS: true,
+  };
+  const common = Object.entries({
+    ...security,
+    bindAddress: site,
+    managementAddress: site,
+    managementPort: 0,
+  }).map((it) => it.join('='));
+  const options = {
+    ...security,
+    enableControllerMode: true,
+    controllerAddr: `${site}:9878`,
+    minInSyncReplicas: 2,
+    groupListenPort: 10_913,
+    // Either the elected broker, or one that passes the connection on.
+    otherSiteAddr: `${site === EAST ? WEST : EAST}1:10913`,
+    startAsStandby: site === WEST,
+  };
+  const brokers = [`${site}1`, `${site}2`].map((host) =>
+    runBroker({
+      address: `${host}:10911`,
+      folder: `${folder}/${host}`,
+      nameServer: `${site}:9876`,
+      options,
+    }),
+  );
+  const raft = [
+    `controllerDLegerPeers=n0-${site}:9878`,
+    `controllerStorePath=${folder}/${site}/raft`,
+  ];
+  return [
+    ...brokers,
+    gantry(['nameserver', ...common, `kvConfigPath=${folder}/${site}/kv.json`]),
+    gantry(['controller', ...common, ...raft]),
+  ];
+}
+
+test('one producer goes on with the next offset after a switchover, and after a promotion', async () => {
+  using scratch = new Scratch();
+  await using stack = new AsyncDisposableStack();
+  writeFileSync(`${scratch.path}/ca.pem`, authority);
+  const [east, west] = [startSite(scratch.path, EAST), startSite(scratch.path, WEST)];
+  for (const server of [...east, ...west]) stack.use(server);
+  await Promise.all([...east, ...west].map((server) => server.seen(/ started/)));
+  onTestFailed(() => console.log([...east, ...west].map((server) => server.tail()).join('\n')));
+  const env = { GANTRY_ACCESS_KEY: ADMIN.accessKey, GANTRY_SECRET_KEY: ADMIN.secretKey };
+  const admin = (site: string, command: string) =>
+    gantry(['admin', ...command.split(' '), '-n', `${site}:9876`], { env }).done();
+  await vi.waitFor(() => admin(EAST, 'site drill'), WAIT);
+  await admin(EAST, 'topic create orders');
+  const nameServers = `${EAST}:9876`;
+  await using producer = Producer.start({ nameServers, credentials: ADMIN, routePollMs: 200 });
+  const queue = { topic: 'orders', brokerName: 'broker-a', queueId: 0 };
+  const send = async (body: string) =>
+    (await vi.waitFor(() => producer.send({ topic: 'orders', body }, { queue }), WAIT)).queueOffset;
+
+  const first = await send('in the east');
+  await vi.waitFor(() => admin(WEST, 'site switchover'), WAIT);
+  const second = await send('in the west');
+  const sentMs = Date.now();
+  await vi.waitUntil(async () => {
+    const [time = ''] = /\S+Z/.exec(await admin(EAST, 'site status')) ?? [];
+    return Date.parse(time) > sentMs;
+  }, WAIT);
+  await Promise.all(west.map((server) => server.stop('SIGKILL')));
+  expect(await admin(EAST, 'site promote --yes')).toContain('may be lost');
+  expect([first, second, await send('in the east again')]).toEqual([0, 1, 2]);
+}, 180_000);

@@ -37,7 +37,7 @@ const HARMLESS: ReadonlySet<string> = new Set(
   storePathEpochFile storePathRootDir storeType tls.client.certPath tls.client.keyPath
   tls.client.serverName tls.client.trustCertPath tls.config.file tls.server.certPath
   tls.server.keyPath tls.server.mode tls.server.need.client.auth tls.server.trustCertPath
-  tls.ciphers tls.protocols tlsCertPath tlsKeyPath tokenIssuersPath
+  tls.ciphers tls.protocols tlsCertPath tlsKeyPath tokenIssuersPath otherSiteAddr siteName
   `
     .trim()
     .split(/\s+/),

@@ -10,7 +10,7 @@ import { controllerSchema } from './config.ts';
 import { chooseBest, endsTerm } from './election-rules.ts';
 import type { Elections } from './elections.ts';
 import { isKnownBehind, needsNotice } from './fencing.ts';
-import { hasMaster, heartbeatOf } from './live-brokers.ts';
+import { type Heartbeat, hasMaster, heartbeatOf } from './live-brokers.ts';
 import type { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
 import { completeReplicas, masterFieldsOf, safetyOf } from './safety.ts';
@@ -47,6 +47,7 @@ const ofBrokers = {
   BROKER_HEARTBEAT({ command, connection, header }, { client, clock, elections, relay }) {
     const broker = heartbeatOf(header);
     const election = elections.of(broker.brokerName);
+    requireSameSite(election, broker);
     // After a power cut, the connection to its earlier process looks open, and would lose a notice.
     if (election.live.find(broker) === undefined) client.disconnect(broker.address);
     election.live.onHeartbeat(broker, connection, clock.monotonicMs());
@@ -75,6 +76,7 @@ const ofBrokers = {
     const { appliedBrokerId: brokerId = 0, logEpoch: epoch = -1, logEnd = 0, groupSize } = header;
     const earlierLog = logEnd > 0 ? { epoch, maxOffset: logEnd, groupSize } : undefined;
     const applied = { clusterName, brokerName, brokerId, checkCode, earlierLog };
+    requireSameSite(elections.of(brokerName), { siteName: header.siteName });
     await elections.of(brokerName).propose({ kind: 'apply-broker-id', ...applied });
     return { header: { clusterName, brokerName } };
   },
@@ -243,6 +245,18 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
     return NO_ANSWER;
   },
 };
+
+/** A broker of the standby would lift the primary's controllers into its own generation for good. */
+function requireSameSite({ group, live }: MasterElection, asker: Partial<Heartbeat>): void {
+  const { siteName } = asker;
+  const isMember = ({ brokerId = 0, startId }: Partial<Heartbeat>): boolean =>
+    startId !== undefined && group?.replicas.get(brokerId)?.startId === startId;
+  if (siteName === undefined || isMember(asker)) return;
+  const other = live.alive.find((it) => (it.siteName ?? siteName) !== siteName && isMember(it));
+  if (other === undefined) return;
+  const reason = `these controllers serve the site ${other.siteName}; check controllerAddr and siteName`;
+  throw new Failure('InvalidControllerRequest', `Cannot take a broker of ${siteName}: ${reason}`);
+}
 
 /** Throws a `Failure` if another broker has the id. */
 function requireOwnId({ group, live }: MasterElection, asker: Command<'register-broker'>): void {

@@ -14,6 +14,7 @@ import { formatAddress, readText, replaceFile } from '../../runtime/mod.ts';
 import { heartbeatTimeoutMs } from '../config.ts';
 import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
+import type { Site } from '../site/site.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';
 
@@ -42,7 +43,7 @@ export class ControllerRegistration {
   readonly #replication: Replication;
   readonly #controllers: Controllers;
   readonly #set: { readonly epoch: number };
-  readonly #site: { readonly minEpoch: number | undefined };
+  readonly #site: Pick<Site, 'minEpoch' | 'name'>;
   readonly #path: string;
   /** The newest epoch that the log had at the start. */
   readonly #epochAtStart: number;
@@ -56,7 +57,7 @@ export class ControllerRegistration {
     replication: Replication,
     controllers: Controllers,
     set: { readonly epoch: number },
-    site: { readonly minEpoch: number | undefined },
+    site: Pick<Site, 'minEpoch' | 'name'>,
   ) {
     this.#replication = replication;
     this.#controllers = controllers;
@@ -85,6 +86,7 @@ export class ControllerRegistration {
       heartbeatTimeoutMills: heartbeatTimeoutMs(config, 'controllerHeartBeatTimeoutMills'),
       electionPriority: config.brokerElectionPriority,
       isMaster: role.isMaster || core.isStandingBy,
+      siteName: this.#site.name,
       minEpoch: this.#site.minEpoch,
       masterEpoch: Math.max(core.epoch, this.#epochAtStart),
       setEpoch: this.#set.epoch,

@@ -448,6 +448,7 @@ test('the role of the master passes two full brokers and reaches the third', asy
   await group.handOverTo(first as Host);
   await group.heal();
   const full = [first, second].map((host) => group.brokerOn(host as Host)?.store ?? {});
+  for (const store of full) Object.defineProperty(store, 'isFull', { value: true });
   for (const store of full) Object.defineProperty(store, 'isWritable', { value: false });
   await group.simulation.run(30_000);
   expect(group.master).toBe(third);

@@ -51,8 +51,8 @@ export function decide(own: OwnSite, peer: PeerSite | undefined): Decision {
   if (peer === undefined) return decideAlone(own, own.isPrimary ? 'restarted' : 'unreached');
   const lead = generationOf(peer.epoch) - generationOf(own.epoch);
   if (peer.isPrimary && lead >= 0) {
-    const isConflict = lead === 0 && own.isPrimary;
-    return isConflict ? { action: 'serve', problem: PROBLEMS.twoPrimaries } : { action: 'yield' };
+    if (lead > 0 || !own.isPrimary) return { action: 'yield' };
+    return { action: own.isActive ? 'serve' : 'wait', problem: PROBLEMS.twoPrimaries };
   }
   if (generationOf(peer.logEpoch) > generationOf(own.epoch)) return wait('lostLog');
   if (lead > 0) return takeTurn(own, peer);

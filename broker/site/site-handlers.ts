@@ -3,6 +3,7 @@ import {
   findSwitchObstacles,
   firstEpochOf,
   generationOf,
+  type SiteReport,
   siteReport,
   siteStatus,
 } from '../../protocol/bodies/mod.ts';
@@ -28,14 +29,12 @@ export interface SiteParts {
 
 export function siteHandlers(parts: SiteParts): GroupHandlers {
   const { replication, site } = parts;
-  const { config, core, replicas, role } = replication;
+  const { core, replicas, role } = replication;
   return {
     EXCHANGE_SITE_REPORTS: (request) => {
       const own = requireOtherSite(parts, request);
       const peer = siteReport.decode(request.body);
-      const ours = `${config.brokerName} of ${config.brokerClusterName}`;
-      const theirs = `${peer.brokerName} of ${peer.clusterName}`;
-      if (theirs !== ours) refuse(`be the other site of ${theirs}`, `this is ${ours}`);
+      requireSamePair(replication, peer);
       own.onCalled(peer);
       return { body: siteReport.encode(own.report) };
     },
@@ -99,6 +98,8 @@ async function promote(parts: SiteParts, generation: number): Promise<void> {
     await waitUntil(replication, ELECTION_MS, () => core.epoch >= minEpoch);
     site.request = undefined;
   }
+  // With an incomplete copy, it first looks for a replica that has more.
+  if (core.isFeeding && !core.isAtStandby) return;
   if (!role.isMaster) refuse('promote this site', 'its controllers have not elected this broker');
   journal().appendEmpty();
   await journal().safe();
@@ -111,6 +112,17 @@ function requireElected({ site }: SiteParts, what: string, generation: number): 
   if (site.request !== undefined) refuse(what, 'another change of sites is under way');
   if (generationOf(epoch) === generation) return site;
   return refuse(what, `this site is in generation ${generationOf(epoch)}, not ${generation}`);
+}
+
+/** A third copy of the cluster, made for a test perhaps, must not stop the primary. */
+function requireSamePair({ config, state }: Replication, peer: SiteReport): void {
+  const { otherSiteName = peer.siteName } = state.saved;
+  const ours = `${config.brokerName} of ${config.brokerClusterName}`;
+  const theirs = `${peer.brokerName} of ${peer.clusterName}`;
+  const what = `be the other site of ${theirs} at ${peer.siteName}`;
+  if (theirs !== ours) refuse(what, `this is ${ours}`);
+  if (peer.siteName === config.siteName) refuse(what, 'this broker has the same siteName');
+  if (peer.siteName !== otherSiteName) refuse(what, `otherSiteAddr leads to ${otherSiteName} here`);
 }
 
 /** A broker that only logs refusals also gets requests that no broker has signed. */

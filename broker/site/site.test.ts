@@ -29,7 +29,7 @@ test('a standby serves no consumer, and stays a standby when it loses its option
   const pair = await SitePair.start({ west: ['slaveReadEnable=true'] });
   await pair.send('east-a');
   await pair.simulation.run(500);
-  pair.startBroker('west', 'a', ['otherSiteAddr=', 'startAsStandby=false']);
+  pair.startBroker('west', 'a', ['siteName=', 'otherSiteAddr=', 'startAsStandby=false']);
   await pair.simulation.run(3000);
   const pulled = await pair.simulation.settle(pair.clientOf('west-a').pull('orders', 0));
   expect(pulled?.code).toBe(responseCodes.SYSTEM_BUSY);

@@ -3,6 +3,8 @@
  * broker names a `minEpoch` in its heartbeats, and the controllers elect their master again. So a
  * change is as safe as a failover, and the controllers need to know nothing about sites.
  */
+
+import { ConfigError } from '../../config/mod.ts';
 import {
   firstEpochOf,
   generationOf,
@@ -52,9 +54,12 @@ export class Site {
       client: () => this.#client('reports'),
       ownReport: () => this.report,
     });
+    this.#claimStore();
     replication.role.isStandby = this.isUsed;
     replication.follower.onPrepared = ({ generation, isStandby }, epoch) => {
-      if (generation !== undefined) this.#remember(generation);
+      if (generation !== undefined && (this.isUsed || isStandby === true)) {
+        this.#remember(generation);
+      }
       if (isStandby !== true) this.#activeGeneration = generationOf(epoch);
     };
   }
@@ -62,10 +67,12 @@ export class Site {
   /** A standby stays one without its options: only a person promotes it. */
   get isUsed(): boolean {
     const { config, epochs, state } = this.#replication;
-    const { generation } = state.saved;
-    if (config.otherSiteAddr.length > 0) return true;
-    if (generation === undefined) return config.startAsStandby;
-    return generation > Math.max(0, generationOf(epochs.last?.epoch ?? 0));
+    if (config.siteName !== '') return true;
+    return (state.saved.generation ?? 0) > Math.max(0, generationOf(epochs.last?.epoch ?? 0));
+  }
+
+  get name(): string | undefined {
+    return this.#replication.state.saved.siteName;
   }
 
   /** For heartbeats. The saved generation outlasts controllers that lose their data. */
@@ -90,6 +97,7 @@ export class Site {
     return {
       clusterName: config.brokerClusterName,
       brokerName: config.brokerName,
+      siteName: this.name ?? '',
       isElected: this.#isElected,
       epoch,
       logEpoch,
@@ -144,8 +152,27 @@ export class Site {
     this.other.askEvery(this.#isElected ? ASK_MS.elected : ASK_MS.replica);
     if (own?.pairing === 'paired') this.#remember(generationOf(core.epoch));
     const { contact } = this.other;
-    if (contact !== undefined) this.#learnFrom(contact.report);
+    if (contact !== undefined) this.#onAnswer(contact.report);
     if (this.#isElected) this.#carryOut(this.#decide(core.epoch), contact);
+  }
+
+  /** A copy of the other site's disk, and a primary that has left the pair, forget their generation. */
+  #claimStore(): void {
+    const { config, state } = this.#replication;
+    const siteName = config.siteName || (this.isUsed ? this.name : undefined);
+    if (siteName === this.name) return;
+    if (this.name === undefined) return state.note({ siteName });
+    if (siteName !== undefined && state.saved.generation !== undefined && !config.startAsStandby) {
+      const message = `found "${siteName}", expected "${this.name}" as in the store, or startAsStandby=true for a copy of that store`;
+      throw new ConfigError('broker', [{ place: 'siteName', message }]);
+    }
+    state.note({ siteName, generation: undefined, missed: undefined, otherSiteName: undefined });
+  }
+
+  #onAnswer(peer: SiteReport): void {
+    const { state } = this.#replication;
+    if (peer.siteName !== state.saved.otherSiteName) state.note({ otherSiteName: peer.siteName });
+    this.#learnFrom(peer);
   }
 
   get #isElected(): boolean {
@@ -174,10 +201,10 @@ export class Site {
   }
 
   #pairingIn(epoch: number): OwnSite['pairing'] {
-    const { config, state } = this.#replication;
+    const { config, epochs, state } = this.#replication;
     if (state.saved.generation !== undefined) return 'paired';
     if (config.startAsStandby) return 'new';
-    return generationOf(epoch) > 0 ? 'paired' : 'none';
+    return generationOf(epoch) > generationOf(epochs.last?.epoch ?? 0) ? 'paired' : 'none';
   }
 
   #decide(epoch: number): Decision {
@@ -212,6 +239,8 @@ export class Site {
     this.#warn(this.#explain(decision));
     if (action === 'yield' && contact) this.#remember(generationOf(contact.report.epoch) + 1);
     if ((action === 'serve') !== role.isMaster) this.#wantedEpoch = core.epoch + 1;
+    // A full link delays reports, which is no reason to end the copy.
+    if (contact === undefined && this.#replication.follower.link !== undefined) return;
     if (!role.isMaster) this.#copyFrom(action === 'copy' ? contact : undefined);
     else if (action !== 'serve') {
       runtime.log.warn('The other site has been promoted: this site takes no more messages');

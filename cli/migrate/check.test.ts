@@ -179,7 +179,7 @@ test('a key that RocketMQ 4.9 saves under the name of its field does not block',
 test('no flag of a broker makes a manifest that cannot run, or is dropped without a word', () => {
   const options: Options = brokerSchema.options;
   const flipped = Object.entries(options)
-    .filter(([key, { type }]) => type === 'flag' && !/DLeger|ControllerMode/.test(key))
+    .filter(([key, { type }]) => type === 'flag' && !/DLeger|ControllerMode|Standby/.test(key))
     .map(([key, { fallback }]) => [key, fallback !== true]);
   for (const totalReplicas of [1, 3]) {
     const settings = { ...Object.fromEntries(flipped), totalReplicas };

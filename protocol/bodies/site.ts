@@ -15,6 +15,7 @@ export const firstEpochOf = (generation: number): number => generation * EPOCHS_
 export const siteReport = body({
   clusterName: text,
   brokerName: text,
+  siteName: text,
   /** Whether its controllers have elected this broker. Only then does it speak for its site. */
   isElected: bool,
   /** Of the last election at its site. */

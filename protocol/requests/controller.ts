@@ -172,6 +172,7 @@ export const controllerRequests = {
       logEnd: optional(long),
       /** The brokers that this group had, if its store remembers that. */
       groupSize: optional(int),
+      siteName: optional(text),
     }),
     response: header(named),
   },

@@ -50,6 +50,7 @@ export const brokerHeartbeat = header({
   isInstalling: optional(flag),
   /** If the master epoch is lower, the master is elected again with at least this one. */
   minEpoch: optional(int),
+  siteName: optional(text),
 });
 
 /**

@@ -4,7 +4,7 @@ import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
 import { nothing } from './shared-fields.ts';
 
-const bare = { servedBy: ['broker'], request: nothing, response: nothing } as const;
+const bare = { servedBy: ['broker', 'fast'], request: nothing, response: nothing } as const;
 const betweenSites = { ...bare, isRoutine: true, onlyFrom: 'broker', actions: ['update'] } as const;
 /** It names the present generation of the site, so a late or repeated request changes nothing. */
 const change = { ...bare, actions: ['update'], request: header({ generation: int }) } as const;

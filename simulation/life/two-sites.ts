@@ -114,6 +114,7 @@ export class TwoSites extends Cluster {
       'enableControllerMode=true',
       `controllerAddr=${listOf(this.controllers, 9878)}`,
       `otherSiteAddr=${listOf(this.#other.machines, port)}`,
+      `siteName=${this.#second.includes(host) ? 'west' : 'east'}`,
       'otherSiteInsecure=true',
       `startAsStandby=${this.#second.includes(host)}`,
     ];

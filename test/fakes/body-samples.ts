@@ -1,6 +1,9 @@
 /** A sample of each body of the protocol. */
 import * as bodies from '../../protocol/bodies/mod.ts';
 
+const SITE_REPORT =
+  '{"brokerName":"a","clusterName":"c","completeUntilMs":5,"epoch":1000000,"isConfirmed":true,"isElected":true,"isPrimary":false,"isServing":false,"logEnd":9,"logEpoch":1,"nowMs":7,"obstacles":[],"siteName":"west"}';
+
 const queue = '{"brokerName":"broker-a","queueId":0,"topic":"T"}';
 const version = '{"counter":3,"stateVersion":0,"timestamp":1700000000000}';
 export const subscription =
@@ -43,6 +46,8 @@ export const bodySamples = [
     bodies.backupManifest,
     '{"compacted":[],"formatVersion":1,"mappedFileSizeCommitLog":4096,"role":"master","takenBy":"a","timerPrecisionMs":1000}',
   ],
+  ['siteReport', bodies.siteReport, SITE_REPORT],
+  ['siteStatus', bodies.siteStatus, `{"own":${SITE_REPORT},"problem":"p"}`],
   ['groupDeletions', bodies.groupDeletions, '{"cleanOffset":true,"groupNameList":["g"]}'],
   [
     'liteSubscriptions',

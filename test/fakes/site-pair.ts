@@ -68,6 +68,7 @@ export class SitePair {
       'enableControllerMode=true',
       `controllerAddr=${site}0:9878`,
       `otherSiteAddr=${site === 'east' ? 'west' : 'east'}-${group}:10911`,
+      `siteName=${site}`,
       'otherSiteInsecure=true',
       `startAsStandby=${site === 'west'}`,
       ...(this.#options[site] ?? []),

@@ -34,6 +34,7 @@ function startSite(folder: string, site: string): Running[] {
     groupListenPort: 10_913,
     // Either the elected broker, or one that passes the connection on.
     otherSiteAddr: `${site === EAST ? WEST : EAST}1:10913`,
+    siteName: site === EAST ? 'east' : 'west',
     startAsStandby: site === WEST,
   };
   const brokers = [`${site}1`, `${site}2`].map((host) =>

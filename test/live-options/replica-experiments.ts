@@ -2,11 +2,17 @@
 import { brokerRequests, isOneway } from '../../protocol/mod.ts';
 import { answer, type Dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { brokerProgram, controllerProgram } from '../../simulation/clusters/servers.ts';
+import {
+  brokerProgram,
+  controllerProgram,
+  SMALL_FILES,
+} from '../../simulation/clusters/servers.ts';
+import { GroupClient } from '../../simulation/life/group-client.ts';
 import { pullHeader } from '../fakes/broker-world.ts';
 import type { Experiment, OptionWorld as World } from './option-world.ts';
 
 const elected = ['brokerName=orders', 'enableControllerMode=true', 'controllerAddr=n0:9878'];
+const east = [...elected, 'siteName=east', 'otherSiteInsecure=true'];
 
 export const replicaExperiments: Readonly<Record<string, Experiment>> = {
   controllerAddr: {
@@ -20,6 +26,22 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
     before: 14,
     after: 0,
   },
+  startAsStandby: {
+    given: [...east, 'startAsStandby=true'],
+    prepare: (world) => startController(world),
+    to: 'false',
+    observe: async (world) => {
+      await sleep(world.runtime.clock, 1000);
+      return (await world.send()) === 0;
+    },
+    before: false,
+    after: true,
+  },
+  otherSiteAddr: copiesPrimary([], 'west:10911'),
+  otherSiteBytesPerSecond: copiesPrimary(
+    ['otherSiteAddr=west:10911', 'otherSiteBytesPerSecond=20000'],
+    '0',
+  ),
   minInSyncReplicas: {
     given: elected,
     prepare: (world) => startController(world),
@@ -229,4 +251,24 @@ function inHeartbeats(field: string, before: string, after: string): Experiment 
   };
   const given = [...elected, 'controllerAddr=relay:9878'];
   return { given, prepare, to: after, observe, before, after };
+}
+
+/** After the change, a standby gets the 900 kB of its primary within five seconds. */
+function copiesPrimary(given: readonly string[], to: string): Experiment {
+  const prepare = async (world: World): Promise<void> => {
+    const [controller, host] = [world.simulation.host('w0'), world.simulation.host('west')];
+    const west = ['siteName=west', 'controllerAddr=w0:9878', 'otherSiteAddr=broker:10911'];
+    controller.start(controllerProgram(controller, [controller]));
+    host.start(brokerProgram(host, [...east, ...SMALL_FILES, ...west]));
+    await startController(world);
+    const client = new GroupClient(world.runtime, () => ['west:10911']);
+    for (let count = 0; count < 30; count++) await client.send('orders', '.'.repeat(30_000));
+  };
+  const observe = async (world: World): Promise<boolean> => {
+    await sleep(world.runtime.clock, 5000);
+    const { fields } = await world.ask('GET_MAX_OFFSET', { topic: 'orders', queueId: 0 });
+    return fields['offset'] === '30';
+  };
+  const standby = [...east, ...SMALL_FILES, 'startAsStandby=true', ...given];
+  return { given: standby, prepare, to, observe, before: false, after: true };
 }

@@ -44,6 +44,9 @@ export interface Saved {
   /** With two sites: the generation of this site, and what it last could not copy as the standby. */
   readonly generation?: number | undefined;
   readonly missed?: MissedLog | undefined;
+  /** The site that `generation` belongs to, and the site that last answered at `otherSiteAddr`. */
+  readonly siteName?: string | undefined;
+  readonly otherSiteName?: string | undefined;
   /** The rest is for configured roles. The last start at which the log may have lost its end. */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
   /** Whether the last master of this store waited for it. */

@@ -535,6 +535,71 @@ spec:
                   required:
                     - s3
                     - cluster
+                site:
+                  type: object
+                  description: Its groups have a second site. `site` of a RocketMQCluster sets it.
+                  properties:
+                    name:
+                      type: string
+                      description: The name of this site, such as `east`.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    other:
+                      type: object
+                      description: How to reach the other site.
+                      properties:
+                        name:
+                          type: string
+                          description: Its `site.name`.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        namespace:
+                          type: string
+                          description: Its namespace, if that differs from this one.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        host:
+                          type: string
+                          description: Its `external.host`; `{name}` stands for a broker group. Left out, it is in this Kubernetes.
+                          pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                          maxLength: 200
+                        ports:
+                          type: array
+                          description: "With `host`: its `external.ports`. Other groups have 10911."
+                          maxItems: 2049
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                description: A broker group.
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                maxLength: 63
+                              port:
+                                type: integer
+                                description: Its port.
+                                minimum: 1
+                                maximum: 65535
+                            required:
+                              - name
+                              - port
+                      required:
+                        - name
+                    bytesPerSecond:
+                      type: string
+                      description: The highest rate at which each group copies while this site is the standby.
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    startAsStandby:
+                      type: boolean
+                      description: Whether this site began as the standby. A switchover does not change it.
+                      default: false
+                  required:
+                    - name
+                    - other
                 config:
                   type: object
                   description: Options of the role's own file, by RocketMQ's names; values are text.
@@ -1132,6 +1197,10 @@ spec:
                   message: "cleanAt, forceCleanAt, rejectAt: each must be above the one before"
                   reason: FieldValueForbidden
                   fieldPath: .diskWatermarks
+                - rule: "!has(self.site) || has(self.controllers)"
+                  message: groups with a second site need `controllers`
+                  reason: FieldValueForbidden
+                  fieldPath: .site
                 - rule: "!(has(self.election) && self.election == 'DLedger') || has(self.replicas) && self.replicas in [3, 5]"
                   message: "with `election: DLedger`, a group has 3 or 5 brokers"
                   reason: FieldValueForbidden
@@ -1268,6 +1337,14 @@ spec:
                   message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
                   reason: FieldValueForbidden
                   fieldPath: .config.enableAutoInSyncReplicas
+                - rule: "!has(self.config) || !('siteName' in self.config)"
+                  message: "siteName is rendered from the spec: use `site`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.siteName
+                - rule: "!has(self.config) || !('startAsStandby' in self.config)"
+                  message: "startAsStandby is rendered from the spec: use `site`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.startAsStandby
                 - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
                   message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
                   reason: FieldValueForbidden

@@ -953,6 +953,84 @@ spec:
                   required:
                     - s3
                     - cluster
+                site:
+                  type: object
+                  description: "A second site: a cluster of the same name. One is the primary, and the other copies it."
+                  properties:
+                    name:
+                      type: string
+                      description: The name of this site, such as `east`.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    other:
+                      type: object
+                      description: How to reach the other site.
+                      properties:
+                        name:
+                          type: string
+                          description: Its `site.name`.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        namespace:
+                          type: string
+                          description: Its namespace, if that differs from this one.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        host:
+                          type: string
+                          description: Its `external.host`; `{name}` stands for a broker group. Left out, it is in this Kubernetes.
+                          pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                          maxLength: 200
+                        ports:
+                          type: array
+                          description: "With `host`: its `external.ports`. Other groups have 10911."
+                          maxItems: 2049
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                description: A broker group.
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                maxLength: 63
+                              port:
+                                type: integer
+                                description: Its port.
+                                minimum: 1
+                                maximum: 65535
+                            required:
+                              - name
+                              - port
+                      required:
+                        - name
+                    bytesPerSecond:
+                      type: string
+                      description: The highest rate at which each group copies while this site is the standby.
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    primary:
+                      type: string
+                      description: The site that should be the primary. By itself it only says how a new cluster begins.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    generation:
+                      type: integer
+                      description: For a switchover, set the standby's `primary` to its own name, and this to its `status.site.generation`. Each number works once, so an old manifest changes nothing.
+                      minimum: 0
+                      maximum: 1000000
+                    secretName:
+                      type: string
+                      description: A Secret that is the same at both sites. It has the `password` of the servers and, if the operator issues the certificates, the authority in `ca.crt` and `ca.key`.
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - name
+                    - other
+                    - primary
+                    - secretName
                 monitoring:
                   type: object
                   description: What the monitoring stack is given, with the labels of the cluster.
@@ -2733,6 +2811,14 @@ spec:
                         message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
                         reason: FieldValueForbidden
                         fieldPath: .config.enableAutoInSyncReplicas
+                      - rule: "!has(self.config) || !('siteName' in self.config)"
+                        message: "siteName is rendered from the spec: use `site`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.siteName
+                      - rule: "!has(self.config) || !('startAsStandby' in self.config)"
+                        message: "startAsStandby is rendered from the spec: use `site`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.startAsStandby
                       - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
                         message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
                         reason: FieldValueForbidden
@@ -3688,6 +3774,30 @@ spec:
                   message: "`external` of the cluster sets it: remove one of them"
                   reason: FieldValueForbidden
                   fieldPath: .nameServer.external
+                - rule: "!has(self.site) || self.site.name != self.site.other.name && self.site.primary in [self.site.name, self.site.other.name]"
+                  message: "`name` and `other.name` must differ, and `primary` must be one of them"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.site.other.host) || has(self.site.other.__namespace__) && !has(self.site.other.ports)"
+                  message: expected `other.host`, or for a site in this Kubernetes `other.namespace` without `ports`
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || self.brokerSets.all(set, !(has(set.election) && set.election == 'DLedger') && (has(self.controller) || has(set.replicas) && set.replicas > 1))"
+                  message: "every group needs controllers: add `controller: {}`, and use no `election: DLedger`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.tls) && has(self.tls.mode) && self.tls.mode == 'Enforcing'"
+                  message: "all messages and passwords go to the other site: set `tls.mode: Enforcing`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.auth) && has(self.auth.enabled) && self.auth.enabled && !(has(self.auth.logOnly) && self.auth.logOnly)"
+                  message: "only the other site may copy the log: set `auth.enabled` without `logOnly`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.auth) && has(self.auth.adminSecretName)"
+                  message: "the sites share their administrator: set `auth.adminSecretName` to a Secret that is the same at both"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
                 - rule: "!has(self.dashboard) || !has(self.dashboard.oidc) || has(self.dashboard.ingress) || has(self.dashboard.route) || has(self.dashboard.publicUrl)"
                   message: "the provider sends browsers back to the dashboard: set `route`, `ingress` or `publicUrl`"
                   reason: FieldValueForbidden
@@ -3712,6 +3822,14 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
+                - rule: "!has(self.site) || has(oldSelf.site) || self.site.primary == self.site.name"
+                  message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site.primary
+                - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
+                  message: "it cannot change: this may be the manifest of the other site"
+                  reason: FieldValueForbidden
+                  fieldPath: .site.name
             status:
               type: object
               properties:

@@ -11,6 +11,7 @@ export type { PodOptions } from './fields/pod.ts';
 export { limitsOf } from './fields/quota.ts';
 export type { Reference } from './fields/references.ts';
 export { KUBERNETES_ISSUER } from './fields/sign-in.ts';
+export type { SiteSpec } from './fields/site.ts';
 export type { StorageSpec } from './fields/storage.ts';
 export {
   activeGroups,
@@ -55,7 +56,6 @@ export { TOPIC_ATTRIBUTE_FIELDS, type Topic, topicName } from './kinds/topic.ts'
 export { findTokenSubject, hasPassword, type User, userName } from './kinds/user.ts';
 export {
   BROKER_FILE,
-  BROKER_PORT,
   brokerAccount,
   brokerGroupName,
   type GroupShape,
@@ -83,7 +83,7 @@ export {
   managedMap,
   NOTHING_MANAGED,
 } from './objects/dashboard.ts';
-export { dnsNamesOf } from './objects/dns-names.ts';
+export { dnsNamesOf, serverNamesOf } from './objects/dns-names.ts';
 export {
   type OuterTarget,
   outerGroup,
@@ -131,10 +131,12 @@ export { type Components, readManifest } from './reading/manifest-file.ts';
 export { readObject, type Unusable } from './reading/read-object.ts';
 export { backupProperties, isRestoring, restoreProperties } from './role-files/backup.ts';
 export {
+  BROKER_PORT,
   brokerProperties,
   GROUP_PORT,
   inSyncReplicas,
   masterServiceName,
+  otherSiteAddress,
   PERMISSIONS,
   type WriteAccess,
   writeAccessOf,

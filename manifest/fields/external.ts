@@ -5,22 +5,26 @@ import type { Rule } from '../schema/rule.ts';
 import { dnsLabel, integer, listMap, oneOf, textMap } from '../schema/scalars.ts';
 
 /** The most groups that a cluster can have, and its name servers. */
-const TARGETS_MAX = 32 * 64 + 1;
+export const TARGETS_MAX = 32 * 64 + 1;
 const WORD = '([a-z0-9]|\\{name\\})';
 const LABEL = `${WORD}(-*${WORD})*`;
+
+export const hostTemplate = (description: string) =>
+  Type.String({
+    pattern: `^${LABEL}(\\.${LABEL})*$`,
+    expected: 'a DNS name in lower case or an IPv4 address, perhaps with {name}',
+    maxLength: 200,
+    description,
+  });
 
 export const clusterExternalBlock = () =>
   block(
     {
       type: oneOf(['NodePort', 'LoadBalancer'], { description: 'Type of the Services.' }),
       host: Type.Optional(
-        Type.String({
-          pattern: `^${LABEL}(\\.${LABEL})*$`,
-          expected: 'a DNS name in lower case or an IPv4 address, perhaps with {name}',
-          maxLength: 200,
-          description:
-            'The host that clients connect to. `{name}` stands for the name of a broker group, or for cluster-nameserver. Required with NodePort; otherwise by default that of each load balancer.',
-        }),
+        hostTemplate(
+          'The host that clients connect to. `{name}` stands for the name of a broker group, or for cluster-nameserver. Required with NodePort; otherwise by default that of each load balancer.',
+        ),
       ),
       ports: Type.Optional(
         listMap(

@@ -54,6 +54,8 @@ export const reservedBrokerKeys: ReservedKeys = {
   minInSyncReplicas: 'use `durability`',
   allAckInSyncStateSet: 'use `durability`',
   enableAutoInSyncReplicas: 'use `durability`',
+  siteName: 'use `site`',
+  startAsStandby: 'use `site`',
   restoreEndpoint: 'use `restore`',
   flushDiskType: 'use `flush`',
   fileReservedTime: 'use `retentionHours`',
@@ -180,6 +182,12 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
       return `cleanAt ${cleanAt}, forceCleanAt ${forceCleanAt}, rejectAt ${rejectAt}: each must be above the one before`;
     },
     stated: 'cleanAt, forceCleanAt, rejectAt: each must be above the one before',
+  },
+  {
+    path: 'spec.site',
+    cel: '!has(self.site) || has(self.controllers)',
+    holds: ({ spec }) => spec.site === undefined || spec.controllers !== undefined,
+    message: 'groups with a second site need `controllers`',
   },
   ...dledgerRules,
   ...Object.entries(reservedBrokerKeys).map(([key, why]) => reservedRule<BrokerSetSpec>(key, why)),

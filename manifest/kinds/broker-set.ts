@@ -2,6 +2,7 @@
  * `BrokerSet`: broker groups with the same configuration. A group is one broker name: a master and
  * its replicas. Groups are the unit of scaling, replicas the redundancy in each group.
  */
+
 import Type, { type Static } from 'typebox';
 import { authBlock, networkPolicyBlock } from '../fields/access.ts';
 import { backupBlock, restoreBlock } from '../fields/backup.ts';
@@ -14,6 +15,7 @@ import { overridesBlock, podBlock } from '../fields/pod.ts';
 import { probesBlock } from '../fields/probes.ts';
 import { referenceBlock } from '../fields/references.ts';
 import { configField } from '../fields/role-config.ts';
+import { setSiteBlock } from '../fields/site.ts';
 import { storageBlock } from '../fields/storage.ts';
 import { serverTlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
@@ -94,6 +96,7 @@ export const brokerSetSpec = block({
   encryption: encryptionBlock(),
   backup: backupBlock(),
   restore: restoreBlock(),
+  site: Type.Optional(setSiteBlock()),
   config: configField(),
   memory: block(
     {

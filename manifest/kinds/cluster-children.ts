@@ -2,11 +2,13 @@
  * Turns a RocketMQCluster into manifests of its components: exactly what its user wrote, plus
  * references and labels. Defaults are added later, when a component is read. Pure.
  */
+
 import { inheritedBackupFields } from '../fields/backup.ts';
 import { API_VERSION } from '../fields/metadata.ts';
 import { labels } from '../vocabulary/labels.ts';
 import { type BrokerSetSpec, isDledger } from './broker-set.ts';
 import { securityFields } from './cluster-security.ts';
+import { siteFields } from './cluster-site.ts';
 import { INHERITED, type RocketMQCluster } from './rocketmq-cluster.ts';
 
 /** A component, and for each field of its spec the place of that field in the RocketMQCluster. */
@@ -43,6 +45,7 @@ export function childrenOf(cluster: RocketMQCluster): Child[] {
       given,
       extra: {
         ...inheritedBackupFields(spec, { name, ...given }),
+        ...siteFields(spec),
         clusterName: metadata.name,
         nameServers: { ref },
         ...((isWanted || needsControllers(given)) && !isDledger(given) && { controllers: { ref } }),
@@ -112,7 +115,7 @@ function child(
     placeOf: (field) => {
       const [top = ''] = field.split(/[.[]/, 1);
       const isShared =
-        ['backup', 'encryption', 'restore'].includes(top) && given[top] === undefined;
+        ['backup', 'encryption', 'restore', 'site'].includes(top) && given[top] === undefined;
       return inherited.has(top) || isShared
         ? `spec.${field}`
         : `${path}${field === '' ? '' : `.${field}`}`;

@@ -15,6 +15,7 @@ import type { Named, TransitionRule } from '../schema/rule.ts';
 import { brokerSetSpec, isDledger } from './broker-set.ts';
 import { celIsDledger } from './broker-set-rules.ts';
 import { needsControllers } from './cluster-children.ts';
+import { siteTransitions } from './cluster-site.ts';
 import { controllerSpec } from './controller.ts';
 import { nameServerSpec } from './name-server.ts';
 import type { ClusterSpec } from './rocketmq-cluster.ts';
@@ -93,6 +94,7 @@ const dledgerReplicasRule: ComponentRule = {
 
 export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
   restoreTransition<ClusterSpec>(),
+  ...siteTransitions,
   ...storageRules(nameServerSpec, false).map((rule) => ofServers(rule, 'nameServer', 'NameServer')),
   ...storageRules(controllerSpec).map((rule) => ofServers(rule, 'controller', 'Controller')),
   ...[...storageRules(brokerSetSpec), groupPrefixRule, electionRule, dledgerReplicasRule].map(

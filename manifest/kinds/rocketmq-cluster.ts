@@ -14,11 +14,13 @@ import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { ISSUER_KEYS } from '../fields/shared-rules.ts';
 import { KUBERNETES_ISSUER } from '../fields/sign-in.ts';
+import { clusterSiteBlock } from '../fields/site.ts';
 import { clusterTlsBlock } from '../fields/tls.ts';
 import { block, template, templateFields } from '../schema/block.ts';
 import type { Rule, UnimplementedField } from '../schema/rule.ts';
 import { dnsLabel, listMap, oneOf } from '../schema/scalars.ts';
 import { brokerSetSpec } from './broker-set.ts';
+import { siteRules } from './cluster-site.ts';
 import { controllerSpec } from './controller.ts';
 import { nameServerSpec } from './name-server.ts';
 import { proxyBlock } from './proxy.ts';
@@ -31,6 +33,7 @@ const {
   nameServers: _nameServers,
   controllers: _controllers,
   clusterName: _clusterName,
+  site: _site,
   ...ofTheirOwn
 } = brokerSetSpec.properties;
 
@@ -66,6 +69,7 @@ const clusterSpec = block({
   encryption: encryptionBlock(),
   backup: backupBlock(),
   restore: clusterRestoreBlock(),
+  site: Type.Optional(clusterSiteBlock()),
   monitoring: monitoringBlock(),
   networkPolicy: template(clusterNetworkPolicyBlock(), 'A NetworkPolicy for all pods.'),
   allowedNamespaces: Type.Array(dnsLabel(), {
@@ -149,6 +153,7 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
     message: `each needs \`url\`, \`audience\` and a \`name\` of its own, other than ${KUBERNETES_ISSUER}`,
   },
   ...externalRules,
+  ...siteRules,
   ...dashboardRules,
 ];
 

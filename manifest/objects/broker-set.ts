@@ -13,6 +13,7 @@ import {
 } from '../kinds/broker-set.ts';
 import { withBuckets, withoutRestore } from '../role-files/backup.ts';
 import {
+  BROKER_PORT,
   brokerProperties,
   DLEDGER_PORT,
   GROUP_PORT,
@@ -45,7 +46,6 @@ import {
   statefulSet,
 } from './workload.ts';
 
-export const BROKER_PORT = 10_911;
 export const BROKER_FILE = 'broker.conf';
 
 export const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name';

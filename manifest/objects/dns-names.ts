@@ -24,10 +24,20 @@ export function dnsNamesOf(
   ];
   const suffixes = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`];
   const all = [
-    securityNames(metadata).serverName,
+    ...serverNamesOf({ metadata, spec }),
     ...typedByPeople.flatMap((service) => suffixes.map((suffix) => service + suffix)),
     ...inRoutes.map((host) => `${host}.${namespace}.svc`),
     ...(spec.tls?.dnsNames ?? []),
   ];
   return [...new Set(all)];
+}
+
+/** The servers of each site expect their own name, also when they call the other site. */
+export function serverNamesOf({
+  metadata,
+  spec,
+}: Pick<RocketMQCluster, 'metadata' | 'spec'>): string[] {
+  return [metadata.namespace, spec.site?.other.namespace ?? metadata.namespace].map(
+    (namespace) => securityNames({ ...metadata, namespace }).serverName,
+  );
 }

@@ -1,9 +1,8 @@
 /** The Services by which clients outside of Kubernetes reach a RocketMQCluster. Pure. */
 import type { ExternalSpec } from '../fields/external.ts';
 import type { Metadata } from '../fields/metadata.ts';
-import { GROUP_PORT } from '../role-files/broker-conf.ts';
+import { BROKER_PORT, GROUP_PORT } from '../role-files/broker-conf.ts';
 import { OUTER_NAME_SERVER_PORT } from '../role-files/namesrv-conf.ts';
-import { BROKER_PORT } from './broker-set.ts';
 import type { Service } from './kubernetes.ts';
 import { clusterMetadata, type Labels, selectorOf } from './labels.ts';
 import { NAME_SERVER_PORT } from './name-server.ts';

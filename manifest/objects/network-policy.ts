@@ -4,9 +4,8 @@
  */
 import { PROXY_PORTS } from '../kinds/proxy.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
-import { GROUP_PORT } from '../role-files/broker-conf.ts';
+import { BROKER_PORT, GROUP_PORT } from '../role-files/broker-conf.ts';
 import { labels } from '../vocabulary/labels.ts';
-import { BROKER_PORT } from './broker-set.ts';
 import { DASHBOARD_PORT } from './dashboard.ts';
 import type { KubernetesObject } from './kubernetes.ts';
 import { clusterMetadata } from './labels.ts';
@@ -15,6 +14,8 @@ import { MANAGEMENT_PORT } from './pod-template.ts';
 
 /** Java clients with `vipChannelEnabled` call a broker two ports lower. */
 const CLIENT_PORTS = [NAME_SERVER_PORT, BROKER_PORT, BROKER_PORT - 2, GROUP_PORT];
+
+const NAMESPACE_LABEL = 'kubernetes.io/metadata.name';
 
 const OPERATORS = {
   namespaceSelector: {},
@@ -33,8 +34,10 @@ export function networkPolicy(
   const podSelector = {
     matchLabels: { [labels.name.name]: 'gantry', [labels.cluster.name]: metadata.name },
   };
-  const { clients = namespacesOf(cluster, tenantNamespaces), monitoring } =
-    spec.networkPolicy ?? {};
+  const {
+    clients = namespacesOf(cluster, [...tenantNamespaces, ...otherSiteOf(cluster)]),
+    monitoring,
+  } = spec.networkPolicy ?? {};
   const published = (['grpc', 'remoting'] as const)
     .filter((name) => {
       const { service, route } = spec.proxy?.listeners?.[name] ?? {};
@@ -52,6 +55,13 @@ export function networkPolicy(
       ingress: [
         { from: [{ podSelector }, OPERATORS] },
         ...allow([...clientPorts], clients),
+        ...allow(
+          [GROUP_PORT],
+          otherSiteOf(cluster).map((name) => ({
+            podSelector,
+            namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: name } },
+          })),
+        ),
         ...allow([MANAGEMENT_PORT], monitoring),
         ...allowDashboard(cluster, clients),
         ...(spec.networkPolicy?.clients === undefined
@@ -60,6 +70,12 @@ export function networkPolicy(
       ],
     },
   };
+}
+
+/** The namespace of a second site in this Kubernetes. Its brokers, proxies and clients come here. */
+function otherSiteOf({ spec }: RocketMQCluster): string[] {
+  const { host, namespace } = spec.site?.other ?? {};
+  return host === undefined && namespace !== undefined ? [namespace] : [];
 }
 
 /** The namespace of an Ingress controller or Gateway is not known, and the dashboard has a login. */
@@ -79,6 +95,6 @@ function allow(ports: readonly number[], from: readonly object[] | undefined): o
 
 function namespacesOf({ metadata, spec }: RocketMQCluster, more: readonly string[]): object[] {
   const values = [...new Set([metadata.namespace, ...spec.allowedNamespaces, ...more.toSorted()])];
-  const byName = { key: 'kubernetes.io/metadata.name', operator: 'In', values };
+  const byName = { key: NAMESPACE_LABEL, operator: 'In', values };
   return [{ namespaceSelector: { matchExpressions: [byName] } }];
 }

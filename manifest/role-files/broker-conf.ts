@@ -1,6 +1,9 @@
 /** The `broker.conf` of a group, from the fields of its BrokerSet. */
+
 import { environmentName, NO_USER } from '../../config/mod.ts';
+import type { SiteSpec } from '../fields/site.ts';
 import { type BrokerSet, type BrokerSetSpec, clusterName, isDledger } from '../kinds/broker-set.ts';
+import { requireBytes } from '../schema/quantity.ts';
 import { peerId } from './controller-conf.ts';
 import { BROKER_STORE } from './role-file.ts';
 import { securityProperties } from './security.ts';
@@ -18,6 +21,7 @@ interface GroupFacts {
   readonly access?: WriteAccess | undefined;
 }
 
+export const BROKER_PORT = 10_911;
 /** Every broker of a group takes clients of the master on this port. */
 export const GROUP_PORT = 10_913;
 /** Time for the operator to notice an election, and for all nodes to learn of the Service's change. */
@@ -42,6 +46,7 @@ export function brokerProperties(
     ...((controllers.length > 0 || isDledger(spec)) && groupAddressOf(brokerSet, group)),
     ...(controllers.length > 0 && heartbeatsOf(spec, heartbeatMs)),
     ...zonesOf(spec, zones),
+    ...(controllers.length > 0 && siteOf(brokerSet, group)),
     ...spec.config,
     ...securityProperties(spec),
     ...(wouldTellPasswords(spec) && { innerClientAuthenticationCredentials: NO_USER }),
@@ -63,6 +68,30 @@ export function brokerProperties(
 /** The number of brokers that must be in sync for a group to take messages. */
 export function inSyncReplicas({ durability, replicas }: BrokerSetSpec): number {
   return { Async: 1, Quorum: Math.floor(replicas / 2) + 1, All: replicas }[durability];
+}
+
+/** host:port of a group at the other site. */
+export function otherSiteAddress(
+  { host, namespace, ports }: SiteSpec['other'],
+  group: string,
+): string {
+  if (host === undefined) return `${masterServiceName(group)}.${namespace}.svc:${GROUP_PORT}`;
+  const port = ports?.find(({ name }) => name === group)?.port ?? BROKER_PORT;
+  return `${host.replaceAll('{name}', group)}:${port}`;
+}
+
+function siteOf(
+  { metadata: { namespace }, spec: { site } }: BrokerSet,
+  group: string,
+): Record<string, string> {
+  if (site === undefined) return {};
+  return {
+    groupListenPort: String(GROUP_PORT),
+    siteName: site.name,
+    otherSiteAddr: otherSiteAddress({ namespace, ...site.other }, group),
+    startAsStandby: String(site.startAsStandby),
+    otherSiteBytesPerSecond: String(Math.ceil(requireBytes(site.bytesPerSecond ?? '0'))),
+  };
 }
 
 /** An open broker with only an initial user tells passwords to anybody (ADR 47). */

@@ -19,12 +19,13 @@ export async function unmetDemands(
   simulation: Simulation,
   demands: readonly Demand[],
   limitMs: number,
+  checkMs = CHECK_MS,
 ): Promise<string[]> {
   const endMs = simulation.nowMs + limitMs;
   let open = [...demands];
   const reasons = new Map<Demand, string>();
   while (open.length > 0 && simulation.nowMs < endMs) {
-    await simulation.run(CHECK_MS);
+    await simulation.run(checkMs);
     const answers = open.map(async (demand) => {
       try {
         return await demand.isMet();

@@ -20,6 +20,7 @@ export const LOG_FILE_BYTES = 65_536;
 /** Time for a group without faults to have all its brokers in sync. */
 const HEAL_MS = 20_000;
 const CONTROLLERS = ['c0', 'c1', 'c2'];
+const HOSTS = { machines: ['a', 'b', 'c', 'd', 'e'], operator: 'operator' };
 
 const settings = [
   `brokerName=${GROUP}`,
@@ -71,6 +72,13 @@ interface Replication {
   readonly source?: unknown;
 }
 
+/** A second cluster in the simulation of another one, and the names of its hosts. */
+interface Neighbour {
+  readonly beside: Cluster;
+  readonly machines: readonly string[];
+  readonly operator: string;
+}
+
 export class Cluster {
   readonly simulation: Simulation;
   controllers: readonly Host[];
@@ -93,6 +101,8 @@ export class Cluster {
   durability: Durability = quorumOf(3);
   flushDiskType: 'ASYNC_FLUSH' | 'SYNC_FLUSH' = 'ASYNC_FLUSH';
   flushIntervalCommitLog = 10;
+  /** How often `require` checks, if not at the usual pace. */
+  protected readonly checkMs: number | undefined;
   readonly #brokers = new Map<Host, { readonly life: number; readonly broker: Broker }>();
   readonly #controllers = new Map<Host, { readonly life: number; readonly server: Controller }>();
   /** The user of all clients, if brokers check users. */
@@ -102,13 +112,21 @@ export class Cluster {
   readonly #hosts: Host[] = [];
   #configuredStarts = 0;
 
-  constructor(seed: number, version: Version = present, controllers = CONTROLLERS) {
+  /** `origin` is usually a seed. */
+  constructor(origin: number | Neighbour, version: Version = present, controllers = CONTROLLERS) {
     this.version = version;
-    this.simulation = new Simulation(seed, { eventsATurn: 64 });
+    if (typeof origin === 'number') this.simulation = new Simulation(origin, { eventsATurn: 64 });
+    else {
+      this.simulation = origin.beside.simulation;
+      this.#hosts = origin.beside.#hosts;
+      this.#brokers = origin.beside.#brokers;
+      this.#controllers = origin.beside.#controllers;
+    }
+    const { machines, operator } = typeof origin === 'number' ? HOSTS : origin;
     this.controllers = controllers.map((name) => this.addHost(name));
-    this.machines = ['a', 'b', 'c', 'd', 'e'].map((name) => this.addHost(name));
+    this.machines = machines.map((name) => this.addHost(name));
     this.configuredMaster = this.machines[0] as Host;
-    this.#ofOperator = this.addHost('operator').boot();
+    this.#ofOperator = this.addHost(operator).boot();
     this.#operator = new RemotingClient(this.#ofOperator);
     for (const host of this.controllers) this.startController(host);
   }
@@ -169,10 +187,7 @@ export class Cluster {
 
   /** The leading controller. */
   get leader(): Host | undefined {
-    const running = [...this.#controllers].filter(([host, { life }]) => isLife(host, life));
-    return running.find(
-      ([host, { server }]) => server.isLeader && this.controllers.includes(host),
-    )?.[0];
+    return this.controllers.find((host) => this.controllerOn(host)?.isLeader);
   }
 
   /** The group as the leading controller knows it. */
@@ -367,7 +382,7 @@ export class Cluster {
     isMet: () => boolean | Promise<boolean>,
     limitMs = HEAL_MS,
   ): Promise<void> {
-    const [unmet] = await unmetDemands(this.simulation, [{ what, isMet }], limitMs);
+    const [unmet] = await unmetDemands(this.simulation, [{ what, isMet }], limitMs, this.checkMs);
     if (unmet !== undefined) throw new Violation(unmet);
   }
 

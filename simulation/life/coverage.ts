@@ -4,13 +4,16 @@ import { overlaps } from './faults/overlaps.ts';
 import { features } from './features.ts';
 import type { LifeOutcome } from './life.ts';
 import { existsIn, type ModeName } from './modes.ts';
-import { faultsOf, featuresOf, ROLLBACK } from './plan.ts';
+import { atStandby, faultsOf, featuresOf, ROLLBACK } from './plan.ts';
+import { SITE_FAULTS } from './site-plan.ts';
 
 export class Coverage {
   readonly #hasEarlier: boolean;
+  readonly #hasSites: boolean;
   readonly #counts = new Map<string, number>();
 
-  constructor(hasEarlier: boolean) {
+  constructor(hasEarlier: boolean, hasSites = false) {
+    this.#hasSites = hasSites;
     this.#hasEarlier = hasEarlier;
   }
 
@@ -27,6 +30,7 @@ export class Coverage {
   /** The first line is a summary. */
   report(mode: ModeName): string[] {
     const names = [...faultsOf(mode), ...Object.keys(overlaps)];
+    if (this.#hasSites) names.push(...names.map(atStandby), ...SITE_FAULTS);
     if (this.#hasEarlier) names.push(ROLLBACK);
     const all = featuresOf(mode);
     let unmetPairs = 0;

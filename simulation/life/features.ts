@@ -39,6 +39,8 @@ export interface Feature {
   readonly needs?: Need;
   /** The brokers check users, and all clients sign. */
   readonly isClosed?: boolean;
+  /** It does not work in a group of one broker. */
+  readonly needsReplica?: true;
   /** It keeps the log beyond the retention time. */
   readonly holdsLog?: boolean;
   /** `earlier` has the models of the rows above. Without a model, it works when plain messages do. */
@@ -120,11 +122,13 @@ const table = {
   },
   'group address': {
     only: WITH_ELECTIONS,
+    needsReplica: true,
     settings: [`groupListenPort=${GROUP_PORT}`],
     create: (stage) => new MoveModel(stage),
   },
   'zone reads': {
     only: WITH_ELECTIONS,
+    needsReplica: true,
     newSettings: [ZONES],
     create: (stage) => new ZoneModel(stage),
   },

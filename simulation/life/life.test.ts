@@ -3,7 +3,8 @@ import { slices } from '../seeds.ts';
 import { Coverage } from './coverage.ts';
 import { liveWholeLife } from './life.ts';
 import { modeNames } from './modes.ts';
-import { SITE_FAULTS, seedsARound } from './plan.ts';
+import { seedsARound } from './plan.ts';
+import { SITE_FAULTS } from './site-plan.ts';
 
 describe.each(modeNames)('%s', (mode) => {
   const seeds = { quick: mode === 'controllers' ? 1 : 0, gate: seedsARound(mode), long: 5000 };

@@ -9,8 +9,10 @@ import { overlaps } from './faults/overlaps.ts';
 import { type FeatureName, featureNames } from './features.ts';
 import type { Model } from './models/model.ts';
 import type { ModeName } from './modes.ts';
-import { drawFeatures, drawSiteSteps, drawSteps, type Step } from './plan.ts';
-import { TwoSites } from './two-sites.ts';
+import { atStandby, drawFeatures, drawSteps, type Step } from './plan.ts';
+import { drawLayout, drawSiteSteps, SITE_FAULTS, withLastSwitchover } from './site-plan.ts';
+import { standbyWorld } from './standby-world.ts';
+import { type Layout, TwoSites } from './two-sites.ts';
 import { Violation } from './violation.ts';
 import { type Release, World } from './world.ts';
 
@@ -22,6 +24,8 @@ export interface LifeOptions {
   readonly mode?: ModeName;
   /** With controllers: the group has a standby. */
   readonly hasSites?: boolean | undefined;
+  /** Chosen faults of one group strike the standby. */
+  readonly isAtStandby?: boolean | undefined;
   /** Beside plain messages; by default the seed draws them. */
   readonly features?: readonly FeatureName[] | undefined;
   /** The servers; by default the present ones. */
@@ -39,6 +43,7 @@ export interface LifeOutcome {
   readonly survived: readonly (readonly [ModeName, string])[];
   readonly models: ReadonlyMap<FeatureName, Model>;
   readonly elections: number;
+  readonly layout: Layout | undefined;
   /** The end of the log. */
   readonly lines: readonly string[];
 }
@@ -51,12 +56,11 @@ export async function liveWholeLife(
 ): Promise<LifeOutcome> {
   using _ = forbidGlobals();
   const { earlier, mode = 'controllers' } = options;
-  const steps: Step[] =
-    chosen?.map((fault) => ({ fault })) ??
-    (options.hasSites ? drawSiteSteps(seed) : drawSteps(seed, mode, earlier !== undefined));
+  const steps = planSteps(seed, chosen, options);
   const wanted = options.features ?? drawFeatures(seed, mode, steps);
   const features = featureNames.filter((name) => name === 'plain' || wanted.includes(name));
-  const cluster = createCluster(seed, mode, options);
+  const layout = options.hasSites ? drawLayout(seed, steps, features) : undefined;
+  const cluster = createCluster(seed, layout, options);
   const { history } = cluster.simulation;
   const world = new World(cluster, features, earlier);
   const survived: [ModeName, string][] = [];
@@ -66,7 +70,7 @@ export async function liveWholeLife(
     history.add(`features: ${features.join(', ')}`);
     await world.begin();
     for (const step of steps) {
-      const names = [step.fault, step.overlap].filter((name) => name !== undefined);
+      const names = [step.fault, step.overlap].filter((name) => name !== undefined).map((name) => (step.isAtStandby ? atStandby(name) : name));
       const { modeName } = cluster;
       phase = names.join(' + ');
       await meet(world, step, phase);
@@ -77,13 +81,23 @@ export async function liveWholeLife(
     violation = `${phase}: ${error instanceof Violation ? error.message : String(error)}`;
     history.add(`${cluster.simulation.nowMs / 1000} ${(error as Error).stack}`);
   }
-  const { elections } = cluster;
-  return { violation, features, survived, models: world.models, elections, lines: history.lines };
+  const [{ elections }, { models }] = [cluster, world];
+  return { violation, features, survived, models, elections, layout, lines: history.lines };
 }
 
-function createCluster(seed: number, mode: ModeName, options: LifeOptions): Cluster {
-  const { hasSites, onLine, version } = options;
-  const cluster = hasSites ? new TwoSites(seed, version) : new Cluster(seed, version, []);
+function planSteps(seed: number, chosen: readonly FaultName[] | undefined, options: LifeOptions) {
+  const { earlier, hasSites, isAtStandby, mode = 'controllers' } = options;
+  if (chosen === undefined) {
+    return hasSites ? drawSiteSteps(seed) : drawSteps(seed, mode, earlier !== undefined);
+  }
+  return withLastSwitchover(
+    chosen.map((fault) => (SITE_FAULTS.includes(fault) ? { fault } : { fault, isAtStandby })),
+  );
+}
+
+function createCluster(seed: number, layout: Layout | undefined, options: LifeOptions): Cluster {
+  const { mode = 'controllers', onLine, version } = options;
+  const cluster = layout ? new TwoSites(seed, layout, version) : new Cluster(seed, version, []);
   const { history, prng } = cluster.simulation;
   const add = history.add.bind(history);
   history.add = (line) => {
@@ -92,7 +106,7 @@ function createCluster(seed: number, mode: ModeName, options: LifeOptions): Clus
   };
   cluster.isMetered = true;
   if (mode === 'dledger' && prng.chance(1, 4)) cluster.members = 5;
-  cluster.enter(mode);
+  if (layout === undefined) cluster.enter(mode);
   return cluster;
 }
 
@@ -104,17 +118,19 @@ async function meet(world: World, step: Step, name: string): Promise<void> {
   const leadMs = simulation.prng.between(100, 400);
   stage.keepBusy(leadMs + BUSY_MS);
   await simulation.run(leadMs);
-  await cluster.heal();
+  const sites = cluster instanceof TwoSites ? cluster : undefined;
+  await (sites?.healBoth() ?? cluster.heal());
   simulation.history.add(`${simulation.nowMs / 1000} fault: ${name}`);
   const before = cluster.elections;
-  if (overlap === undefined) await fault.run(world);
-  else await overlap.run(world, () => fault.run(world));
+  const struck = sites && step.isAtStandby ? standbyWorld(world, sites) : world;
+  if (overlap === undefined) await fault.run(struck);
+  else await overlap.run(struck, () => fault.run(struck));
   await cluster.heal();
   await world.requireService();
   const elections = cluster.elections - before;
   const allowed = fault.elections + (overlap?.elections ?? 0);
   if (elections > allowed) throw new Violation(`${elections} elections, ${allowed} are enough`);
-  if (cluster instanceof TwoSites) await cluster.healBoth();
+  await sites?.healBoth();
   await world.audit();
   await world.requireWork();
 }

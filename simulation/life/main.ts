@@ -5,7 +5,8 @@ import { Coverage } from './coverage.ts';
 import { featureNames } from './features.ts';
 import { liveWholeLife } from './life.ts';
 import { type ModeName, modeNames } from './modes.ts';
-import { faultsOf, ROLLBACK, SITE_FAULTS } from './plan.ts';
+import { faultsOf, ROLLBACK } from './plan.ts';
+import { SITE_FAULTS } from './site-plan.ts';
 
 const USAGE = `make lives ARGS='...'
   --mode NAME     ${modeNames.join(', ')}; by default all
@@ -15,6 +16,7 @@ const USAGE = `make lives ARGS='...'
   --servers DIR   run the servers of another checkout
   --earlier DIR   a checkout that some lives roll back to
   --fault NAME    this fault instead of drawn ones; may be repeated
+  --standby       with --sites and --fault: faults of one group strike the standby
   --feature NAME  this feature instead of drawn ones; may be repeated
   --log           print the log of each life
   --brief         do not list the pairs that never met`;
@@ -23,9 +25,10 @@ const campaign = await readArguments().catch((error: unknown) => {
   console.error(`${(error as Error).message}\n\n${USAGE}`);
   process.exit(2);
 });
-const coverage = new Coverage(campaign.options.earlier !== undefined);
+const coverage = new Coverage(campaign.options.earlier !== undefined, campaign.options.hasSites);
 const totals = campaign.modes.map((mode) => ({ mode, lives: 0, bad: 0, elections: 0, cpuUs: 0 }));
 const worked = new Map<string, number>();
+const sizes = new Map<string, number>();
 for (const seed of campaign.seeds) {
   if (process.uptime() > campaign.seconds) break;
   for (const total of totals) {
@@ -36,6 +39,10 @@ for (const seed of campaign.seeds) {
     coverage.add(life);
     for (const [name, model] of life.models) {
       worked.set(name, (worked.get(name) ?? 0) + model.worked);
+    }
+    if (life.layout !== undefined) {
+      const size = `${life.layout.east.brokers} and ${life.layout.west.brokers}`;
+      sizes.set(size, (sizes.get(size) ?? 0) + 1);
     }
     total.lives++;
     total.elections += life.elections;
@@ -53,7 +60,12 @@ for (const { bad, cpuUs, elections, lives, mode } of totals) {
   const lines = coverage.report(mode);
   console.log(campaign.isBrief ? lines[0] : lines.join('\n'));
 }
-console.log(`worked: ${Array.from(worked, ([name, count]) => `${count} × ${name}`).join(', ')}`);
+if (sizes.size > 0) console.log(`brokers: ${listCounts(sizes)}`);
+console.log(`worked: ${listCounts(worked)}`);
+
+function listCounts(counts: ReadonlyMap<string, number>): string {
+  return Array.from(counts, ([name, count]) => `${count} × ${name}`).join(', ');
+}
 
 async function readArguments() {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
@@ -61,8 +73,11 @@ async function readArguments() {
   const lists = { mode: list, fault: list, feature: list };
   const texts = { seeds: text, seconds: text, servers: text, earlier: text };
   const { values } = parseArgs({
-    options: { ...lists, ...texts, log: flag, brief: flag, sites: flag },
+    options: { ...lists, ...texts, log: flag, brief: flag, sites: flag, standby: flag },
   });
+  if (values.standby && !(values.sites && values.fault)) {
+    throw new Error('Cannot use --standby: expected --sites and --fault too');
+  }
   const possible: readonly ModeName[] = values.sites ? ['controllers'] : modeNames;
   const modes = requireKnown('mode', values.mode, possible) ?? possible;
   const seconds = Number(values.seconds ?? Number.POSITIVE_INFINITY);
@@ -79,6 +94,7 @@ async function readArguments() {
     isBrief: values.brief ?? values.log ?? false,
     options: {
       hasSites: values.sites,
+      isAtStandby: values.standby,
       features: requireKnown('feature', values.feature, featureNames),
       version: (await load(values.servers))?.version,
       earlier: await load(values.earlier),

@@ -16,12 +16,13 @@ const FEATURE_ONE_IN = 5;
 export const ROLLBACK = 'rolled back and upgraded again';
 const ROLLBACK_ONE_IN = 20;
 
-export const SITE_FAULTS = Object.keys(siteFaults) as FaultName[];
-
 export interface Step {
   readonly fault: FaultName;
   readonly overlap?: OverlapName | undefined;
+  readonly isAtStandby?: boolean | undefined;
 }
+
+export const atStandby = (name: string): string => `${name}, at the standby`;
 
 export function faultsOf(mode: ModeName): FaultName[] {
   const names = Object.keys(faults) as FaultName[];
@@ -55,15 +56,6 @@ export function drawSteps(seed: number, first: ModeName, hasEarlier: boolean): S
   }
   const canRollBack = hasEarlier && !steps.some(({ fault }) => faults[fault].leavesDamage);
   return canRollBack && prng.chance(1, ROLLBACK_ONE_IN) ? [...steps, { fault: ROLLBACK }] : steps;
-}
-
-/** For a life with two sites: one of their faults, and one of the primary before or after it. */
-export function drawSiteSteps(seed: number): Step[] {
-  const prng = new Prng(seed).stream('faults of two sites');
-  const ofPrimary = drawSteps(seed, 'controllers', false).slice(1);
-  const dealt = SITE_FAULTS[(seed - 1) % SITE_FAULTS.length] as FaultName;
-  const ofSites = ofPrimary.map((_, at) => ({ fault: at === 0 ? dealt : prng.pick(SITE_FAULTS) }));
-  return shuffled(prng, [...ofPrimary, ...ofSites]);
 }
 
 export function drawFeatures(seed: number, mode: ModeName, steps: readonly Step[]): FeatureName[] {

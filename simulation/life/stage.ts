@@ -9,6 +9,7 @@ import type { Host } from '../host.ts';
 import type { Cluster } from './cluster.ts';
 import { ConfirmedLog } from './confirmed-log.ts';
 import { GroupClient } from './group-client.ts';
+import { TwoSites } from './two-sites.ts';
 import { Violation } from './violation.ts';
 
 const TICK_MS = 20;
@@ -37,6 +38,7 @@ export class Stage {
     this.runtime.clock.every(TICK_MS, () => this.#tick());
     cluster.simulation.watch(() => {
       if (this.#complaint !== undefined) throw new Violation(this.#complaint);
+      if (cluster instanceof TwoSites) cluster.checkWriter();
     });
   }
 

@@ -1,59 +1,120 @@
 /**
- * A group with a standby. As a `Cluster` it is the primary, so every fault and feature works with it.
- * After a change of sites, `swap` gives those names to the other machines, and so moves the clients.
+ * A group with a standby. As a `Cluster` it is the primary, and `standby` is another one, so every fault
+ * works with both. After a change of sites, `swap` exchanges their machines, and so moves the clients.
  */
 import { generationOf, type SiteReport } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { Host } from '../host.ts';
 import { GROUP_PORT } from './balanced-path.ts';
-import { Cluster, type Version } from './cluster.ts';
+import { Cluster, quorumOf, type Version } from './cluster.ts';
 import { modes } from './modes.ts';
+import { OneWriter } from './one-writer.ts';
 
 /** A replica that has refused a log tries again after ten seconds. */
 const STANDBY_MS = 40_000;
+/** The east begins as the primary. */
+const WEST = { operator: 'operator2', machines: ['v', 'w', 'x', 'y', 'z'] };
 
-type Side = Pick<Cluster, 'controllers' | 'machines' | 'size'>;
+export interface SiteSize {
+  readonly brokers: number;
+  readonly controllers: number;
+}
 
-export class TwoSites extends Cluster {
-  #other: Side;
-  /** The machines that began as the standby. */
-  readonly #second: readonly Host[];
+export const FULL_SITE: SiteSize = { brokers: 3, controllers: 3 };
 
-  constructor(seed: number, version?: Version) {
+export interface Layout {
+  readonly east: SiteSize;
+  readonly west: SiteSize;
+  /** The standby is added to a primary that has messages. */
+  readonly isStandbyLate: boolean;
+  /** `otherSiteAddr` also names machines that run no broker at first. */
+  readonly namesSpares: boolean;
+}
+
+abstract class Site extends Cluster {
+  protected override readonly checkMs = 25;
+  protected abstract readonly layout: Layout;
+  protected abstract readonly other: Site;
+
+  /** Starts all its servers at once. */
+  open(size: SiteSize, controllerPrefix: string): void {
+    this.controllers = Array.from({ length: size.controllers }, (_, index) =>
+      this.addHost(`${controllerPrefix}${index}`),
+    );
+    for (const host of this.controllers) this.startController(host);
+    this.durability = quorumOf(size.brokers);
+    // The models allow no loss in a power cut.
+    if (size.brokers === 1) this.flushDiskType = 'SYNC_FLUSH';
+    this.grow(size.brokers);
+  }
+
+  override programOf(host: Host, more: readonly string[] = []): ReturnType<Cluster['programOf']> {
+    if (!this.machines.includes(host)) return this.other.programOf(host, more);
+    // Two sites must not share a place for backups. The east takes them in both roles.
+    return super.programOf(host, isWest(host) ? ['backupEndpoint=', ...more] : more);
+  }
+
+  protected override modeOf(host: Host): readonly string[] {
+    const { east, namesSpares, west } = this.layout;
+    const { machines } = this.other;
+    const named = namesSpares ? machines : machines.slice(0, (isWest(host) ? east : west).brokers);
+    const port = this.settings.includes(`groupListenPort=${GROUP_PORT}`) ? GROUP_PORT : 10_911;
+    const listOf = (hosts: readonly Host[], at: number): string =>
+      hosts.map(({ name }) => `${name}:${at}`).join(';');
+    return [
+      'enableControllerMode=true',
+      `controllerAddr=${listOf(this.controllers, 9878)}`,
+      `otherSiteAddr=${listOf(named, port)}`,
+      `siteName=${isWest(host) ? 'west' : 'east'}`,
+      'otherSiteInsecure=true',
+      `startAsStandby=${isWest(host)}`,
+    ];
+  }
+}
+
+class Standby extends Site {
+  protected readonly layout: Layout;
+  protected readonly other: TwoSites;
+
+  constructor(primary: TwoSites) {
+    super({ beside: primary, ...WEST }, primary.version, []);
+    this.layout = primary.layout;
+    this.other = primary;
+  }
+
+  override heal(limitMs?: number): Promise<void> {
+    return this.other.healBoth(limitMs);
+  }
+}
+
+export class TwoSites extends Site {
+  readonly layout: Layout;
+  readonly standby: Site;
+  protected readonly other: Site;
+  readonly #writer: OneWriter;
+
+  constructor(seed: number, layout: Layout, version?: Version) {
     super(seed, version, []);
-    const add = (...names: string[]): Host[] => names.map((name) => this.addHost(name));
-    this.#second = add('v', 'w', 'x', 'y', 'z');
-    this.#other = { controllers: add('k0', 'k1', 'k2'), machines: this.#second, size: 0 };
+    this.layout = layout;
+    this.standby = this.other = new Standby(this);
+    this.#writer = new OneWriter(this, [this.machines, this.standby.machines]);
   }
 
   override get allMachines(): readonly Host[] {
-    return [...this.machines, ...this.#other.machines];
-  }
-
-  get standby(): Pick<Cluster, 'brokers' | 'controllers'> {
-    return this.atStandby(() => ({ brokers: this.brokers, controllers: this.controllers }));
-  }
-
-  /** During `run`, this object is the other site. */
-  atStandby<T>(run: () => T): T {
-    this.swap();
-    try {
-      return run();
-    } finally {
-      this.swap();
-    }
+    return [...this.machines, ...this.standby.machines];
   }
 
   swap(): void {
-    const { controllers, machines, size } = this;
-    Object.assign(this, this.#other);
-    this.#other = { controllers, machines, size };
+    const [own, others] = [sideOf(this), sideOf(this.standby)];
+    Object.assign(this, others);
+    Object.assign(this.standby, own);
   }
 
   /** Of the broker that was elected last among these. */
   findReport(hosts: readonly Host[]): (SiteReport & { readonly host: Host }) | undefined {
     const reports = hosts.flatMap((host) => {
-      const report = this.brokerOn(host)?.site?.report;
+      const broker = this.brokerOn(host);
+      const report = broker?.replication.isLeading === true ? broker.site?.report : undefined;
       return report?.isElected === true ? { ...report, host } : [];
     });
     return reports.toSorted((one, other) => other.epoch - one.epoch)[0];
@@ -63,6 +124,9 @@ export class TwoSites extends Cluster {
   async change(name: 'PROMOTE_SITE' | 'SWITCH_SITE', hosts: readonly Host[], generation: number) {
     const request = { code: brokerRequests[name].code, fields: { generation: String(generation) } };
     const host = this.findReport(hosts)?.host;
+    if (name === 'PROMOTE_SITE') {
+      this.#writer.excuse(this.allMachines.filter((one) => !hosts.includes(one)));
+    }
     return host !== undefined && (await this.ask(host, request));
   }
 
@@ -71,52 +135,49 @@ export class TwoSites extends Cluster {
   }
 
   override async begin(): Promise<void> {
-    await super.begin();
-    this.atStandby(() => {
-      for (const host of this.controllers) this.startController(host);
-      this.grow(3);
-    });
+    const { bucket, flushIntervalCommitLog, isMetered, layout, newSettings, settings } = this;
+    const { standby } = this;
+    if (this.admin !== undefined) standby.requireUsers();
+    Object.assign(standby, { bucket, flushIntervalCommitLog, isMetered, newSettings, settings });
+    this.open(layout.east, 'c');
+    if (layout.isStandbyLate) {
+      await this.heal();
+      await this.simulation.run(500);
+    }
+    standby.open(layout.west, 'k');
     await this.healBoth();
   }
 
   /** Afterwards the standby could take over. */
-  async healBoth(): Promise<void> {
-    await this.heal(STANDBY_MS);
-    const end = this.endOf(this.master);
-    const isReady = (): boolean => {
-      const { brokers } = this.standby;
-      const report = this.findReport(brokers);
-      const isWhole = (host: Host): boolean =>
-        this.endOf(host) >= end && this.brokerOn(host)?.site?.report.completeUntilMs !== undefined;
-      const areInSync = this.atStandby(() => modes.controllers.areInSync(this, end));
-      return report?.obstacles.length === 0 && brokers.every(isWhole) && areInSync;
+  async healBoth(limitMs = STANDBY_MS): Promise<void> {
+    await this.heal(limitMs);
+    const [{ standby }, end] = [this, this.endOf(this.master)];
+    const isWhole = (host: Host): boolean => {
+      const { replication, site } = this.brokerOn(host) ?? {};
+      if (this.endOf(host) < end || replication?.follower.link === undefined) return false;
+      return site?.report.completeUntilMs !== undefined;
     };
-    await this.require('the standby is ready', isReady, STANDBY_MS);
+    const isReady = (): boolean =>
+      modes.controllers.areInSync(standby, end) &&
+      standby.brokers.every(isWhole) &&
+      this.findReport([standby.master])?.obstacles.length === 0;
+    await this.require('the standby is ready', isReady, limitMs);
+    this.#writer.excuse([]);
   }
 
   override endFaults(): void {
     super.endFaults();
-    if (this.#other.size > 0) this.atStandby(() => super.endFaults());
+    this.standby.endFaults();
   }
 
-  /** Two sites must not share a place for backups. The first one takes them in both roles. */
-  override programOf(host: Host, more: readonly string[] = []) {
-    const own = this.#second.includes(host) ? ['backupEndpoint='] : [];
-    return super.programOf(host, [...own, ...more]);
+  /** Call it after each event. */
+  checkWriter(): void {
+    this.#writer.check();
   }
+}
 
-  protected override modeOf(host: Host): readonly string[] {
-    if (!this.machines.includes(host)) return this.atStandby(() => this.modeOf(host));
-    const port = this.settings.includes(`groupListenPort=${GROUP_PORT}`) ? GROUP_PORT : 10_911;
-    const listOf = (hosts: readonly Host[], at: number): string =>
-      hosts.map(({ name }) => `${name}:${at}`).join(';');
-    return [
-      'enableControllerMode=true',
-      `controllerAddr=${listOf(this.controllers, 9878)}`,
-      `otherSiteAddr=${listOf(this.#other.machines, port)}`,
-      `siteName=${this.#second.includes(host) ? 'west' : 'east'}`,
-      'otherSiteInsecure=true',
-      `startAsStandby=${this.#second.includes(host)}`,
-    ];
-  }
+const isWest = ({ name }: Host): boolean => WEST.machines.includes(name);
+
+function sideOf({ controllers, durability, flushDiskType, machines, size }: Cluster) {
+  return { controllers, durability, flushDiskType, machines, size };
 }

@@ -99,12 +99,15 @@ export class World {
 
   /** Demands acknowledgements while the faults stay. */
   readonly requireService = async (): Promise<void> => {
-    const { cluster, stage } = this;
     const before = this.acknowledged();
     const isServed = (): boolean => this.acknowledged() >= before + SERVED_MESSAGES;
-    const moreMs = cluster.simulation.history.sentences.has(MORE_TIME.sentence) ? MORE_TIME.ms : 0;
-    await stage.require('messages are acknowledged', isServed, SERVICE_MS + CLIENT_MS + moreMs);
+    await this.stage.require('messages are acknowledged', isServed, this.serviceMs);
   };
+
+  get serviceMs(): number {
+    const { sentences } = this.cluster.simulation.history;
+    return SERVICE_MS + CLIENT_MS + (sentences.has(MORE_TIME.sentence) ? MORE_TIME.ms : 0);
+  }
 
   /** The same after a fault of the master, if the mode replaces it. */
   readonly requireFailover = (): Promise<void> => {

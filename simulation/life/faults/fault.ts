@@ -19,6 +19,10 @@ export interface Fault {
   /** No rollback follows, because the earlier version fails on what the scan has not found yet. */
   readonly leavesDamage?: true;
   readonly convertsTo?: ModeName;
+  /** Other faults are made for at least three brokers. */
+  readonly fitsAnySize?: boolean;
+  /** Afterwards the former standby is the primary. */
+  readonly swapsSites?: true;
   readonly run: (world: World) => Promise<void>;
 }
 

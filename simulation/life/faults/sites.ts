@@ -12,12 +12,13 @@ import { TwoSites } from '../two-sites.ts';
 import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { type Fault, type Faults, separate, servers, wait } from './fault.ts';
+import { type SwitchStep, strikeSwitchover, switchSteps } from './switch-steps.ts';
 
 /** For both sites, if all their servers run. */
 const SWITCH_MS = 2000;
 
 export const siteFaults = {
-  switchover: withSites(1, (sites) => switchOver(sites)),
+  switchover: swapping(1, (sites) => switchOver(sites)),
 
   'switchovers there and back': withSites(4, async (sites, { requireService }) => {
     for (let count = 0; count < 4; count++) {
@@ -26,34 +27,7 @@ export const siteFaults = {
     }
   }),
 
-  'servers fail during a switchover': withSites(5, async (sites) => {
-    const { generation, simulation } = sites;
-    const { network, prng } = simulation;
-    const elected = [sites.master, sites.atStandby(() => sites.master)];
-    const all = [...servers(sites), ...standbyServers(sites)];
-    void sites.change('SWITCH_SITE', sites.brokers, generation);
-    for (let count = 0; count < 3; count++) {
-      await wait(sites, 1, prng.pick([20, 300]));
-      const victim = prng.pick(prng.pick([elected, all]));
-      const strike = prng.pick([
-        () => victim.kill(),
-        () => (count === 0 ? victim.crash() : network.resetAny()),
-        () => victim.pause(prng.between(100, 3000)),
-        () =>
-          separate(
-            sites,
-            [victim],
-            all.filter((host) => host !== victim),
-          ),
-      ]);
-      if (victim.isRunning) strike();
-    }
-    await wait(sites, 1, 3000);
-    await sites.thaw();
-    sites.endFaults();
-    await stepDown(sites, generation);
-    sites.swap();
-  }),
+  ...faultsAtSteps(),
 
   'a switchover is cancelled': withSites(3, async (sites) => {
     const { generation, standby } = sites;
@@ -67,7 +41,7 @@ export const siteFaults = {
     const { generation } = sites;
     await stepDown(sites, generation);
     await wait(sites, 1, 500);
-    for (const host of standbyServers(sites)) host.kill();
+    for (const host of servers(sites.standby)) host.kill();
     await promote(sites, sites.brokers, generation + 2);
     await requireService();
   }),
@@ -75,6 +49,12 @@ export const siteFaults = {
   'two primaries meet': withSites(4, async (sites, world) => {
     const lost = await splitAndPromote(sites, world, () => undefined);
     await failBack(sites, lost);
+  }),
+
+  'promotions there and back, and there again': swapping(6, async (sites, world) => {
+    for (let count = 0; count < 3; count++) {
+      await rejoin(sites, await splitAndPromote(sites, world, () => undefined));
+    }
   }),
 
   'the primary is lost, and returns': withSites(4, async (sites, world) => {
@@ -89,17 +69,17 @@ export const siteFaults = {
     await failBack(sites, lost);
   }),
 
-  'the master is killed while the standby is down': withSites(1, async (sites, world) => {
-    for (const host of standbyServers(sites)) host.crash();
+  'the master is killed while the standby is down': { ...withSites(1, async (sites, world) => {
+    for (const host of servers(sites.standby)) host.crash();
     await wait(sites, 1, 4000);
     sites.master.kill();
     await world.requireService();
-  }),
+  }), fitsAnySize: false },
 
-  'many faults at the standby': withSites(1, async (sites) => {
+  'many faults at the standby': swapping(1, async (sites) => {
     await injectFaultsEverywhere({
       simulation: sites.simulation,
-      hosts: standbyServers(sites),
+      hosts: servers(sites.standby),
       clients: [],
       always: ['kill'],
       sometimes: ['pause', 'partition', 'isolation', 'slow disk'],
@@ -109,9 +89,9 @@ export const siteFaults = {
     await switchOver(sites);
   }),
 
-  'the standby loses disks': withSites(1, async (sites) => {
+  'the standby loses disks': swapping(1, async (sites) => {
     const { brokers, controllers } = sites.standby;
-    const elected = [sites.atStandby(() => sites.master)];
+    const elected = [sites.standby.master];
     const choices = [elected, controllers, [...brokers, ...controllers]];
     for (const host of sites.simulation.prng.pick(choices)) {
       host.kill();
@@ -120,14 +100,14 @@ export const siteFaults = {
     await switchOver(sites);
   }),
 
-  'the standby is away past the retention': withSites(3, async (sites, { expire }) => {
+  'the standby is away past the retention': swapping(3, async (sites, { expire }) => {
     const { brokers } = sites.standby;
     const end = Math.max(...brokers.map((host) => sites.endOf(host)));
     for (const host of brokers) host.kill();
     await expire(sites.brokers);
     const hasGap = (sites.brokerOn(sites.master)?.store.minOffset ?? 0) > end;
     await sites.healBoth();
-    const missed = sites.atStandby(() => sites.brokerOn(sites.master)?.site?.status.missed);
+    const missed = sites.brokerOn(sites.standby.master)?.site?.status.missed;
     if (hasGap && !missed) throw new Violation('the standby does not say what it has missed');
     await switchOver(sites);
   }),
@@ -136,16 +116,32 @@ export const siteFaults = {
 function withSites(elections: number, run: (sites: TwoSites, world: World) => Promise<void>) {
   return {
     elections,
+    fitsAnySize: true,
     async run(world) {
       assert(world.cluster instanceof TwoSites, 'a life with two sites');
-      await world.cluster.healBoth();
       await run(world.cluster, world);
       await world.cluster.healBoth();
     },
   } satisfies Fault;
 }
 
-const standbyServers = (sites: TwoSites): Host[] => sites.atStandby(() => servers(sites));
+function swapping(...row: Parameters<typeof withSites>): Fault {
+  return { ...withSites(...row), swapsSites: true };
+}
+
+function faultsAtSteps() {
+  const rows = (Object.keys(switchSteps) as SwitchStep[]).map((step) => [
+    `servers fail in a switchover when ${step}`,
+    swapping(5, async (sites) => {
+      const { generation } = sites;
+      await strikeSwitchover(sites, step);
+      sites.endFaults();
+      await stepDown(sites, generation);
+      sites.swap();
+    }),
+  ]);
+  return Object.fromEntries(rows) as Record<`servers fail in a switchover when ${SwitchStep}`, Fault>;
+}
 
 async function switchOver(sites: TwoSites): Promise<void> {
   await sites.healBoth();
@@ -215,7 +211,12 @@ async function splitAndPromote(sites: TwoSites, world: World, strike: () => void
   return lost.map(({ body }) => body);
 }
 
-async function failBack(sites: TwoSites, lost: readonly string[]): Promise<void> {
+async function failBack(...split: Parameters<typeof rejoin>): Promise<void> {
+  await rejoin(...split);
+  await switchOver(split[0]);
+}
+
+async function rejoin(sites: TwoSites, lost: readonly string[]): Promise<void> {
   const { brokers } = sites.standby;
   sites.endFaults();
   const hasStopped = (): boolean => !brokers.some((host) => sites.brokerOn(host)?.role.isMaster);
@@ -223,7 +224,6 @@ async function failBack(sites: TwoSites, lost: readonly string[]): Promise<void>
   await sites.healBoth();
   const gone = lost.find((body) => !brokers.some((host) => hasText(host, 'gantry-cut', body)));
   if (gone !== undefined) throw new Violation(`the former primary has not kept ${gone}`);
-  await switchOver(sites);
 }
 
 function hasText(host: Host, folder: string, text: string): boolean {

@@ -63,6 +63,7 @@ const leftOut = byForm({
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
     'test/kubernetes/with-api-server/add-ons.test.ts',
     'test/sign-in/*.test.ts',
+    'test/site-{clients,routes}.test.ts',
     'tools/shipped/shipped.test.ts',
   ],
   gate: [

@@ -51,6 +51,7 @@ import { fastSend } from './sending/fast-send.ts';
 import { servicesOf } from './services.ts';
 import { withAccounts } from './shares.ts';
 import type { Site } from './site/site.ts';
+import { Surroundings } from './site/surroundings.ts';
 import { withStoredNames } from './stored-names.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 import { AuditedReads } from './users/audited-reads.ts';
@@ -215,15 +216,8 @@ function createRegistry(config: BrokerConfig, labels: BrokerOptions['labels']): 
   });
 }
 
-function createRegistration({
-  runtime,
-  config,
-  address,
-  nameServers,
-  tables,
-  group,
-  escaped,
-}: BrokerParts): Registration {
+function createRegistration(parts: BrokerParts): Registration {
+  const { runtime, config, address, nameServers, tables, group, escaped } = parts;
   const { role, configured, site } = group;
   const registration = new Registration({
     runtime,
@@ -233,13 +227,25 @@ function createRegistration({
     role,
     topics: tables.topics,
     hasTenant: (topic) => tables.users.tenants.findOwner(topic) !== undefined,
-    findPrimary: () => site?.primaryAddress,
+    siteFields: () => site?.surroundings?.fields,
     isHeld: () => escaped.isAwaited,
     // Not with elections: a name server may still know a former master.
     onMaster: (master) => configured?.elections.onRegistered(master),
   });
   role.onChange(() => registration.refresh());
-  if (site !== undefined) site.onPrimary = () => registration.refresh();
+  if (site === undefined) return registration;
+  site.surroundings = new Surroundings({
+    config,
+    nameServers,
+    role,
+    otherBrokers: parts.otherBrokers,
+    replication: group.replication,
+    version: parts.version,
+    site,
+    users: tables.users,
+    knownGroups: () => (config.authenticationEnabled ? parts.userSharing.groups.names() : []),
+    onFields: () => registration.refresh(),
+  });
   return registration;
 }
 

@@ -11,6 +11,7 @@ import {
 } from '../protocol/bodies/mod.ts';
 import { Failure, nameServerRequests } from '../protocol/mod.ts';
 import {
+  isStandbyRefusal,
   RemoteRefusal,
   RemotingClient,
   type Reply,
@@ -47,7 +48,7 @@ export class OtherBrokers {
       const address = this.#known.get(brokerName) ?? (await this.#find(brokerName, topic));
       return await client.request(address, row, { timeoutMs: ANSWER_MS, ...request });
     } catch (error) {
-      if (error instanceof NetworkError) this.#known.delete(brokerName);
+      if (error instanceof NetworkError || isStandbyRefusal(error)) this.#known.delete(brokerName);
       if (!(error instanceof RemoteRefusal)) throw error;
       throw new Failure(error.failure ?? 'InternalError', `Broker ${brokerName}: ${error.remark}`);
     }

@@ -43,6 +43,7 @@ import { recallHandlers } from './sending/recall.ts';
 import { replyHandlers } from './sending/reply.ts';
 import { sendHandlers } from './sending/send.ts';
 import { siteHandlers } from './site/site-handlers.ts';
+import { withStandbyRefusals } from './site/standby-refusals.ts';
 import { logicalOffsetHandlers } from './static-topics/offset-handlers.ts';
 import { timerHandlers } from './timers/timer-handlers.ts';
 import { endHandlers } from './transactions/end-handler.ts';
@@ -87,7 +88,8 @@ export function handlersOf(
       withJournalRoom(parts.tables, withLightQueues(parts.light, parts.otherBrokers, ordinary)),
     ),
   );
-  const handlers = { ...single, ...listDeletionHandlers({ clock, config: parts.config }, single) };
+  const all = { ...single, ...listDeletionHandlers({ clock, config: parts.config }, single) };
+  const handlers = parts.group.site === undefined ? all : withStandbyRefusals(role, all);
   if (!parts.mayHaveMoved) return handlers;
   const { brokerName } = parts.config;
   return withAddresseeCheck({ brokerName, clock, topics: parts.tables.topics }, handlers);

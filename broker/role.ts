@@ -2,6 +2,7 @@
  * The role of a broker, master or slave. It can change while the broker runs. Services that only a
  * master needs are registered here and are started and stopped with the role.
  */
+import { Failure } from '../protocol/mod.ts';
 import { changeState } from '../runtime/mod.ts';
 
 /** A background task that can be started again after a stop. */
@@ -88,4 +89,11 @@ export class BrokerRole {
   get #services(): readonly RoleService[] {
     return this.isMaster ? this.#masterServices : this.#slaveServices;
   }
+}
+
+/** After this refusal, proxies and Gantry's clients look for new routes at once. */
+export function requirePrimarySite(role: Pick<BrokerRole, 'isMaster' | 'isStandby'>): void {
+  if (!role.isStandby || role.isMaster) return;
+  const remark = 'service not available now: this site is a standby, ask the primary';
+  throw new Failure('ServiceNotAvailable', remark, { fields: { isStandby: 'true' } });
 }

@@ -81,12 +81,21 @@ function register(parts: NameServerParts, request: Request<Table, 'REGISTER_BROK
       enableActingMaster: header.enableActingMaster,
       isPart: header.isPart,
       deletedTopics: header.deletedTopics,
+      siteName: header.siteName,
       primaryAddr: header.primaryAddr,
+      otherSiteAddr: header.otherSiteAddr,
+      otherSiteGroups: header.otherSiteGroups,
       channel: connection,
     },
     clock.monotonicMs(),
   );
   if (outcome.kind === 'refused') throw new Failure('InternalError', 'register broker failed');
+  if (outcome.kind === 'otherSite') {
+    throw new Failure(
+      'IllegalOperation',
+      `Cannot register ${brokerName} of site "${header.siteName}": this name server has that group of site "${outcome.siteName}"; expected that namesrvAddr of each broker names only the name servers of its own site`,
+    );
+  }
   if (outcome.kind === 'stale') {
     log.warn('Ignored the registration of an older life of a broker', { brokerName, brokerAddr });
     return { header: {} };

@@ -24,6 +24,7 @@ export function watchLiveness(
       unregistrations.submit(broker);
       (channel as ServerConnection | undefined)?.close();
     }
+    routes.departed.age(clock.monotonicMs());
     onExpired(expired.length);
   };
   const scans = clock.every(config.scanNotActiveBrokerInterval, scan);

@@ -2,13 +2,15 @@
  * The port for clients outside of the brokers' network. It serves routes and lists, and nothing
  * that changes the name server.
  *
- * Invariant: no answer on it has an address that a broker has registered.
+ * Invariant: no answer on it has the address of a broker of this site.
  */
+
 import { nameServerRequests } from '../protocol/mod.ts';
 import type { ServerConnection } from '../remoting/mod.ts';
+import type { BrokerGroup } from './broker-group.ts';
 import type { OuterAddresses } from './outer-addresses.ts';
 import type { NameServerParts } from './parts.ts';
-import { type BrokerGroup, minId, type Routes } from './routes.ts';
+import { minId, type Routes } from './routes.ts';
 
 const SERVED = [
   'GET_ROUTEINFO_BY_TOPIC',
@@ -45,7 +47,7 @@ export function outerGroups(groups: Iterable<BrokerGroup>, outer: OuterAddresses
   });
 }
 
-export type Members = Pick<Routes, 'groups' | 'clusters'>;
+export type Members = Pick<Routes, 'groups' | 'clusters'> & Partial<Pick<Routes, 'departed'>>;
 
 export function outerMembers({ groups, clusters }: Members, outer: OuterAddresses): Members {
   const shown = outerGroups(groups.values(), outer);

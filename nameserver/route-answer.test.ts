@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import type { BrokerGroup } from './broker-group.ts';
 import { type RouteAnswer, withActingMasters, withinZone } from './route-answer.ts';
-import type { BrokerGroup } from './routes.ts';
+import type {} from './routes.ts';
 
 function group(brokerName: string, changes: Partial<BrokerGroup> = {}): BrokerGroup {
   const addresses = new Map([[0, `${brokerName}:10911`]]);

@@ -1,9 +1,11 @@
 /** The answer to a client that asks for a topic: its brokers and queues, as in TopicRouteData. */
+
 import type { BrokerData, QueueData, TopicRouteData } from '../protocol/bodies/mod.ts';
 import { PERMISSION } from '../protocol/mod.ts';
+import type { BrokerGroup } from './broker-group.ts';
 import type { OuterAddresses } from './outer-addresses.ts';
 import { outerGroups } from './outer-port.ts';
-import { type BrokerGroup, MASTER_ID, minId, type Routes } from './routes.ts';
+import { MASTER_ID, minId, type Routes } from './routes.ts';
 
 /** Slaves are never shown as masters of these topics, by which brokers synchronise their groups. */
 const MEMBER_TOPIC_PREFIX = 'rmq_sys_SYNC_BROKER_MEMBER_';
@@ -17,6 +19,12 @@ export interface RouteAnswer {
 export function findRoute(routes: Routes, topic: string): RouteAnswer | undefined {
   const queues = [...(routes.topics.get(topic)?.values() ?? [])];
   const groups = queues.flatMap(({ brokerName }) => routes.groups.get(brokerName) ?? []);
+  for (const { group, topics } of routes.departed.shown) {
+    const last = topics.get(topic);
+    if (last === undefined) continue;
+    groups.push(group);
+    queues.push(last.queues);
+  }
   return groups.length === 0 ? undefined : { groups: groups.map(atPrimary), queues };
 }
 
@@ -76,8 +84,15 @@ export function routeData(
     filterServerTable: new Map(filterServers),
     orderTopicConf,
     queueDatas: queues,
-    topicQueueMappingByBroker: routes.mappings.get(topic),
+    topicQueueMappingByBroker: mappingsOf(routes, topic),
   };
+}
+
+function mappingsOf({ departed, mappings }: Routes, topic: string) {
+  const present = mappings.get(topic);
+  const more = departed.shown.flatMap(({ topics }) => topics.get(topic)?.mapping ?? []);
+  if (more.length === 0) return present;
+  return new Map([...(present ?? []), ...more.map((info) => [info.bname, info] as const)]);
 }
 
 /** Converts a broker group to BrokerData. */

@@ -17,8 +17,13 @@ const unitTests: Readonly<Record<UnitKind, (flag: number) => boolean>> = {
 };
 
 /** Standard JSON. Java writes the ids without quotes, but every client reads both. */
-export function clusters({ clusters: names, groups }: Members): Buffer {
+export function clusters({ clusters: names, departed, groups }: Members): Buffer {
+  const all = [...groups.values(), ...(departed?.shown ?? []).map(({ group }) => group)];
+  const primaries = all.flatMap(({ brokerName, primary }) =>
+    primary ? [[brokerName, primary.address] as const] : [],
+  );
   const content = {
+    primaryAddrTable: primaries.length > 0 ? new Map(primaries) : undefined,
     brokerAddrTable: new Map([...groups].map(([name, group]) => [name, brokerDataOf(group)])),
     clusterAddrTable: new Map([...names].map(([name, brokers]) => [name, [...brokers]])),
   };

@@ -19,6 +19,8 @@ import {
 } from '../protocol/bodies/mod.ts';
 import { PERMISSION } from '../protocol/mod.ts';
 import { changeState } from '../runtime/mod.ts';
+import type { BrokerGroup } from './broker-group.ts';
+import { DepartedGroups } from './departed-groups.ts';
 import { type LiveBroker, LiveBrokers } from './live-brokers.ts';
 
 export const MASTER_ID = 0;
@@ -48,23 +50,16 @@ export interface BrokerRegistration extends BrokerIdentity {
   readonly isPart: boolean | undefined;
   /** With commas. */
   readonly deletedTopics?: string | undefined;
+  /** These four are as in `REGISTER_BROKER`. */
+  readonly siteName?: string | undefined;
   readonly primaryAddr?: string | undefined;
+  readonly otherSiteAddr?: string | undefined;
+  readonly otherSiteGroups?: string | undefined;
   readonly topics: ReadonlyMap<string, TopicQueues>;
   readonly mappings: readonly TopicQueueMappingInfo[];
   readonly filterServers: readonly string[];
   /** The connection of the registration. When it closes, the broker is removed at once. */
   readonly channel: object | undefined;
-}
-
-/** All brokers with one name: a master and its slaves. */
-export interface BrokerGroup {
-  readonly brokerName: string;
-  cluster: string;
-  readonly addresses: Map<number, string>;
-  enableActingMaster: boolean;
-  zoneName: string | undefined;
-  /** At a standby: routes lead there instead. `epoch` is of the broker that has said so. */
-  primary?: { readonly address: string; readonly epoch: number } | undefined;
 }
 
 /** The lowest id of a group has changed, which its members may want to know. */
@@ -79,6 +74,8 @@ export type RegisterOutcome =
   | { readonly kind: 'registered'; readonly master?: Master; readonly minIdChange?: MinIdChange }
   /** An older state of a master that has already registered a newer one. */
   | { readonly kind: 'stale' }
+  /** The group is registered by the brokers of the site with this name. */
+  | { readonly kind: 'otherSite'; readonly siteName: string }
   /** The broker sent a single topic before its first complete table. */
   | { readonly kind: 'refused' };
 
@@ -100,6 +97,7 @@ export class Routes {
   readonly clusters = new Map<string, Set<string>>();
   /** Topic → broker name → logical queues on the broker, while the topic has queues there. */
   readonly mappings = new Map<string, Map<string, TopicQueueMappingInfo>>();
+  readonly departed: DepartedGroups = new DepartedGroups(this);
 
   /** Grows whenever a list of topics may have changed. */
   listVersion = 0;
@@ -115,18 +113,21 @@ export class Routes {
       const { cluster, brokerName, brokerAddr, brokerId, dataVersion } = registration;
       this.listVersion++;
       const known = this.groups.get(brokerName);
-      if (known !== undefined && this.#isStale(known, registration)) {
+      if (this.#isStale(known, registration)) {
         this.live.remove(cluster, brokerAddr);
         return { kind: 'stale' };
       }
       const hasAddress = known?.addresses.has(brokerId) === true;
       if (!hasAddress && registration.topics.size === 1) return { kind: 'refused' };
 
+      const siteName = this.#keepOneSite(known, registration);
+      if (siteName !== undefined) return { kind: 'otherSite', siteName };
       this.#leaveFormerGroup(registration);
       const group = this.#join(registration);
       const idMin = minId(group);
       this.#registerTopics(registration, group, assignId(group, registration));
       this.#notePrimary(group, registration);
+      noteSites(group, registration);
       this.live.put({
         cluster,
         brokerName,
@@ -164,6 +165,7 @@ export class Routes {
           if (address === brokerAddr) group.addresses.delete(id);
         }
         if (group.addresses.size === 0) {
+          this.departed.add(group);
           this.#dropGroup(brokerName);
           gone.add(brokerName);
           reduced.delete(brokerName);
@@ -216,6 +218,7 @@ export class Routes {
   deleteTopic(topic: string, cluster?: string): void {
     changeState(() => {
       this.listVersion++;
+      this.departed.deleteTopic(topic, cluster);
       if (cluster === undefined) {
         this.topics.delete(topic);
         this.mappings.delete(topic);
@@ -226,11 +229,30 @@ export class Routes {
   }
 
   /** Whether another address has the id with a newer state, which an older one must not replace. */
-  #isStale(group: BrokerGroup, { cluster, brokerId, brokerAddr, dataVersion }: BrokerRegistration) {
-    const holder = group.addresses.get(brokerId);
+  #isStale(
+    group: BrokerGroup | undefined,
+    { cluster, brokerId, brokerAddr, dataVersion }: BrokerRegistration,
+  ) {
+    const holder = group?.addresses.get(brokerId);
     if (holder === undefined || holder === brokerAddr) return false;
     const entry = this.live.find(cluster, holder);
     return entry !== undefined && entry.dataVersion.stateVersion > dataVersion.stateVersion;
+  }
+
+  /**
+   * The brokers of two sites have the same ids, so a group has those of one. Only a master replaces
+   * them. Returns the name of their site if they stay.
+   */
+  #keepOneSite(
+    group: BrokerGroup | undefined,
+    { brokerId, cluster, siteName }: BrokerRegistration,
+  ) {
+    if (!siteName || !group?.siteName || siteName === group.siteName) return undefined;
+    if (brokerId !== MASTER_ID) return group.siteName;
+    for (const address of group.addresses.values()) this.live.remove(cluster, address);
+    group.addresses.clear();
+    delete group.primary;
+    return undefined;
   }
 
   /** The broker that was elected last says whether its site is the primary. */
@@ -276,6 +298,7 @@ export class Routes {
     const isMaster = brokerId === MASTER_ID || registration.primaryAddr !== undefined;
     if (!isMaster && !isPrimeSlave(registration, group)) return;
 
+    this.departed.remove(brokerName);
     const isNews = isFirst || this.#isNewVersion(registration);
     this.#dropMissing(registration);
     const mask = !isMaster && group.enableActingMaster ? ~PERMISSION.write : ~0;
@@ -308,8 +331,12 @@ export class Routes {
    * Some registrations contain only new topics, and do not always say so. A complete table is
    * recognized by the topic that each broker keeps under its own name.
    */
-  #dropMissing({ brokerName, topics, mappings, isPart, deletedTopics }: BrokerRegistration): void {
-    for (const topic of deletedTopics?.split(',') ?? []) this.#dropTopic(topic, brokerName);
+  #dropMissing(registration: BrokerRegistration): void {
+    const { brokerName, cluster, topics, mappings, isPart, deletedTopics } = registration;
+    for (const topic of deletedTopics?.split(',') ?? []) {
+      this.#dropTopic(topic, brokerName);
+      this.departed.deleteTopic(topic, cluster);
+    }
     if (!this.#rules.deleteTopicWithBrokerRegistration || mappings.length > 0) return;
     if (isPart || !topics.has(brokerName)) return;
     for (const topic of this.topics.keys()) {
@@ -387,6 +414,16 @@ function assignId({ addresses }: BrokerGroup, { brokerAddr, brokerId }: BrokerId
   const isFree = !addresses.has(brokerId);
   addresses.set(brokerId, brokerAddr);
   return isFree;
+}
+
+/** Only a broker that decides the routes of its group speaks about the other site. */
+function noteSites(group: BrokerGroup, registration: BrokerRegistration): void {
+  const { brokerId, otherSiteAddr, otherSiteGroups = '', primaryAddr, siteName } = registration;
+  group.siteName ??= siteName;
+  if (brokerId !== MASTER_ID && primaryAddr === undefined) return;
+  group.siteName = siteName;
+  group.otherSiteAddr = otherSiteAddr;
+  group.otherSiteGroups = otherSiteAddr === undefined ? undefined : otherSiteGroups.split(',');
 }
 
 /** Whether the broker is the slave that registers topics for a group without a master. */

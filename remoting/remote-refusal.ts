@@ -21,3 +21,8 @@ export class RemoteRefusal extends Error {
     return findFailure(this.code);
   }
 }
+
+/** The broker has done nothing, and new routes lead to the other site. */
+export function isStandbyRefusal(error: unknown): boolean {
+  return error instanceof RemoteRefusal && error.answer.fields['isStandby'] === 'true';
+}

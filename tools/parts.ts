@@ -201,7 +201,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
       dledger: ['options', 'config.ts', 'replication', 'failover'],
       failover: ['config.ts', 'replication', 'site'],
-      site: ['metrics.ts', 'journal', 'replication', 'storing'],
+      site: ['role.ts', 'keys', 'users', 'metrics.ts', 'journal', 'replication', 'storing'],
     },
     layers: [
       ['dledger'],

@@ -1,5 +1,10 @@
 /** The broker groups of the site whose name servers are given, each as its elected broker sees it. */
-import { findSwitchObstacles, generationOf, type SiteStatus } from '../../protocol/bodies/mod.ts';
+import {
+  findSiteDifferences,
+  findSwitchObstacles,
+  generationOf,
+  type SiteStatus,
+} from '../../protocol/bodies/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Connection } from '../connection.ts';
@@ -17,11 +22,16 @@ export interface SiteGroup {
   readonly behindBytes?: number | undefined;
   /** Why the standby could not take over now without loss. */
   readonly obstacles: readonly string[];
+  /** What clients may notice after it has. */
+  readonly differences?: readonly string[];
 }
 
+/** Includes the groups that only the other site has. */
 export async function readSiteGroups(connection: Connection): Promise<SiteGroup[]> {
-  const { direct, nameServers } = connection;
-  const lists = await answersOf(nameServers.map((one) => direct.clusterInfo(one, LIMITS)));
+  const { direct, knownBrokers, nameServers } = connection;
+  const lists = knownBrokers
+    ? [knownBrokers()]
+    : await answersOf(nameServers.map((one) => direct.clusterInfo(one, LIMITS)));
   // This reports why no name server answers.
   if (lists.length === 0) lists.push(await connection.admin.clusterInfo());
   const routes = lists.flatMap(({ brokers }) => [...brokers.values()]);
@@ -31,7 +41,15 @@ export async function readSiteGroups(connection: Connection): Promise<SiteGroup[
     ([name, its]) =>
       readGroup(connection, name, new Set(its.flatMap(({ addresses }) => [...addresses.values()]))),
   );
-  return (await Promise.all(groups)).sort((a, b) => a.brokerName.localeCompare(b.brokerName));
+  const present = await Promise.all(groups);
+  requireOneSite(present.flatMap(({ elected }) => elected ?? []));
+  const missing = new Set(present.flatMap(({ elected }) => elected?.peerGroups ?? []));
+  for (const { brokerName } of present) missing.delete(brokerName);
+  const obstacles = ['the other site has this group, but no broker of it is registered here'];
+  return [
+    ...present,
+    ...Array.from(missing, (brokerName): SiteGroup => ({ brokerName, role: 'unknown', obstacles })),
+  ].sort((a, b) => a.brokerName.localeCompare(b.brokerName));
 }
 
 async function readGroup(
@@ -46,21 +64,30 @@ async function readGroup(
     }),
   );
   const all = answers.flatMap((answer) => (answer?.own.isElected === true ? answer : []));
-  // A site's generation rises by two.
-  if (new Set(all.map(({ generation }) => generation % 2)).size > 1) {
-    throw new AdminError(
-      'SiteRefused',
-      'The name servers are of both sites, expected those of one',
-    );
-  }
+  requireOneSite(answers.filter((answer) => answer !== undefined));
   const [elected] = all.sort((one, other) => other.own.epoch - one.own.epoch);
-  if (elected !== undefined) return { brokerName, elected, ...judge(elected) };
+  if (elected !== undefined) return { brokerName, elected, ...judgeSite(elected) };
   return answers.length > 0 && answers.every((answer) => answer === undefined)
     ? { brokerName, role: 'single', obstacles: ['the group has no second site'] }
     : { brokerName, role: 'unknown', obstacles: ['no elected broker answers at this site'] };
 }
 
-function judge({ own, peer, peerAddress, problem }: SiteStatus): Omit<SiteGroup, 'brokerName'> {
+function requireOneSite(answers: readonly SiteStatus[]): void {
+  const names = [...new Set(answers.map(({ own }) => own.siteName))].sort();
+  if (names.length < 2) return;
+  throw new AdminError(
+    'SiteRefused',
+    `The name servers are of both sites (${names.join(', ')}), expected those of one`,
+  );
+}
+
+/** From the status of an elected broker. */
+export function judgeSite({
+  own,
+  peer,
+  peerAddress,
+  problem,
+}: SiteStatus): Omit<SiteGroup, 'brokerName'> {
   const [primary, standby] = own.isPrimary ? [own, peer] : [peer, own];
   const hasBoth = peerAddress !== undefined && primary !== undefined && standby !== undefined;
   const obstacles = hasBoth
@@ -72,6 +99,7 @@ function judge({ own, peer, peerAddress, problem }: SiteStatus): Omit<SiteGroup,
     completeUntilMs: standby?.completeUntilMs,
     behindBytes: primary && standby && Math.max(0, primary.logEnd - standby.logEnd),
     obstacles: problem === undefined ? obstacles : [problem],
+    differences: findSiteDifferences(primary, standby),
   };
 }
 

@@ -27,22 +27,41 @@ export async function switchOver(connection: Connection): Promise<string[]> {
   return groups.map(({ brokerName }) => brokerName);
 }
 
-/** The groups that a promotion would change. Each says up to when it is complete. */
+/** The groups that this site does not serve. Only those with an elected broker can be promoted. */
 export async function previewPromotion(connection: Connection): Promise<SiteGroup[]> {
   const groups = await readPassiveGroups(connection);
-  const ready = groups.filter(({ elected }) => elected !== undefined);
-  if (ready.length === 0) requireNone('promote this site', groups);
-  return ready;
+  if (!groups.some(({ elected }) => elected)) requireNone('promote this site', groups);
+  return groups;
 }
 
 /** A group without an elected broker does not hold the others up, but makes this fail in the end. */
 export async function applyPromotion(connection: Connection, preview: readonly SiteGroup[]) {
   const { site } = connection.direct;
-  await whenAllEnd(
-    preview.map(async ({ elected: it }) => it && site.promote(it.address, it.generation)),
+  const shown = new Map(preview.map((group) => [group.brokerName, group]));
+  const ready = (await readPassiveGroups(connection)).filter(
+    ({ brokerName, elected }) => elected && shown.get(brokerName)?.elected,
   );
-  await waitForPrimary(connection, preview);
+  const obstacles = ['it may lose more than was shown; look at the promotion again'];
+  const changed = ready.filter((now) => !isCovered(now, shown.get(now.brokerName) ?? now));
+  requireNone(
+    'promote this site',
+    changed.map((group) => ({ ...group, obstacles })),
+  );
+  await whenAllEnd(
+    ready.map(async ({ elected: it }) => it && site.promote(it.address, it.generation)),
+  );
+  await waitForPrimary(connection, ready);
   requireNone('promote all groups', await readPassiveGroups(connection));
+}
+
+/** While a person decides, the site may elect a broker that has less, or change its role. */
+function isCovered(now: SiteGroup, shown: SiteGroup): boolean {
+  if (now.role !== shown.role || now.elected?.generation !== shown.elected?.generation) {
+    return false;
+  }
+  const extentOf = ({ completeUntilMs, elected, role }: SiteGroup): number =>
+    (role === 'waiting' ? elected?.own.logEnd : completeUntilMs) ?? 0;
+  return extentOf(now) >= extentOf(shown);
 }
 
 async function readPassiveGroups(connection: Connection): Promise<SiteGroup[]> {

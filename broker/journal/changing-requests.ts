@@ -73,7 +73,8 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
     const isOnlyCopied =
       name.startsWith('AUTH_') || (name === 'DELETE_TOPIC_IN_BROKER' && !hasElections);
     const answer: Handler = (request) => {
-      if (isOnlyCopied && !role.isMaster && journal.isOn) return { remark: COPIED };
+      const hasMaster = !role.isMaster && !role.isStandby;
+      if (isOnlyCopied && hasMaster && journal.isOn) return { remark: COPIED };
       const waits = hasElections || (kind === 'admin' && role.isMaster && journal.isOn);
       const change = () => answerWhenSaved(parts, kind, () => handler(request));
       const run = name.startsWith('DELETE_') ? () => answerWhenRemoved(parts, change) : change;

@@ -36,7 +36,7 @@ export interface UseSharingParts extends ClusterGroupParts {
   readonly config: BrokerConfig;
   readonly accounts: Accounts;
   readonly tableLimits: TableLimits;
-  readonly role: { readonly brokerId: number };
+  readonly role: ClusterGroupParts['role'] & { readonly brokerId: number };
 }
 
 interface Peer {

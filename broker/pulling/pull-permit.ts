@@ -16,7 +16,7 @@ import {
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import { requireExpression } from '../filters/required-expression.ts';
-import type { BrokerRole } from '../role.ts';
+import { type BrokerRole, requirePrimarySite } from '../role.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { areSlavesReadable } from './zone-reads.ts';
@@ -117,6 +117,7 @@ function requireGroup(
 ): SubscriptionGroupConfig {
   const { config, groups, role } = parts;
   if (!takesPulls(parts, zone)) {
+    if (!role.isNew) requirePrimarySite(role);
     // After the first code a Java client pulls again in 20 ms, after the second in a second.
     throw new Failure(
       role.isNew ? 'FlowControl' : 'SystemBusy',

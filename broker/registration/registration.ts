@@ -11,6 +11,7 @@ import {
   type DataVersion,
   kvTable,
   registration,
+  type SiteFields,
   type TopicConfig,
 } from '../../protocol/bodies/mod.ts';
 import { crc32, nameServerRequests, PERMISSION } from '../../protocol/mod.ts';
@@ -69,8 +70,7 @@ export interface RegistrationParts {
   readonly isHeld?: () => boolean;
   /** Name servers know no tenants, so the broker takes their deleted topics out of the routes. */
   readonly hasTenant?: (topic: string) => boolean;
-  /** Only the elected broker of a standby has a result. It registers the topics, as a master does. */
-  readonly findPrimary?: () => string | undefined;
+  readonly siteFields?: () => SiteFields | undefined;
   /** The address at which clients reach this broker. */
   readonly address: Address;
 }
@@ -98,7 +98,7 @@ export class Registration {
     parts.topics.listen((changed, removed) => {
       const names = changed.map(({ name }) => name);
       // Tools delete a topic only at the name servers of the primary.
-      const isCopy = parts.findPrimary?.() !== undefined;
+      const isCopy = parts.siteFields?.()?.primaryAddr !== undefined;
       const gone = removed.filter(
         ({ name }) => isCopy || (parts.role.isMaster && parts.hasTenant?.(name)),
       );
@@ -308,7 +308,8 @@ export class Registration {
         }),
         compressed: false,
         deletedTopics,
-        primaryAddr: this.#parts.findPrimary?.(),
+        siteName: config.siteName || undefined,
+        ...this.#parts.siteFields?.(),
         bodyCrc32: crc32(body, 0, body.length),
         isPart: topics.length < this.#parts.topics.size,
       },

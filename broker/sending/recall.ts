@@ -31,7 +31,7 @@ type Table = typeof brokerRequests;
 export interface RecallParts extends SlowSendParts {
   readonly clock: Clock;
   readonly store: Pick<MessageStore, 'findRecord' | 'keys'>;
-  readonly role: Pick<BrokerRole, 'isMaster'>;
+  readonly role: Pick<BrokerRole, 'isMaster' | 'isStandby'>;
 }
 
 const TAG = '_RECALL_TAG_';

@@ -2,6 +2,7 @@
  * Shared by all slow paths of sending: the parts that they need, and how they fill the store's
  * input.
  */
+
 import {
   type brokerRequests,
   formatProperty,
@@ -16,6 +17,7 @@ import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { BrokerMeter } from '../metrics.ts';
+import type { BrokerRole } from '../role.ts';
 import { fillAppend } from '../storing/store-message.ts';
 import { offerUniqueKey, type SendParts } from './fast-send.ts';
 
@@ -26,6 +28,7 @@ export type SendRequest = Request<typeof brokerRequests, SendName>;
 export type SignedSend = SendRequest & { readonly userName: string };
 
 export interface SlowSendParts extends SendParts {
+  readonly role: Pick<BrokerRole, 'isMaster' | 'isStandby'>;
   readonly random: Random;
   readonly metadata: SavedTables;
   readonly metrics: BrokerMeter;

@@ -31,6 +31,7 @@ import {
   requireGroup,
   retriesMax,
 } from '../retries/dead-letters.ts';
+import { requirePrimarySite } from '../role.ts';
 import { FAQ, requirePutOk } from '../storing/append-failures.ts';
 import type { TimedDestination } from '../timers/timer-topic.ts';
 import { createForGroup, createForSend } from '../topics/auto-create.ts';
@@ -231,6 +232,7 @@ export function requireTopic(
   { header, connection }: Pick<SendRequest, 'header' | 'connection'>,
 ): Topic {
   const { admission, config, topics } = parts;
+  requirePrimarySite(parts.role);
   admission.require();
   const known = topics.find(header.topic);
   const mayWrite = (config.brokerPermission & PERMISSION.write) !== 0;

@@ -32,7 +32,7 @@ test('a standby serves no consumer, and stays a standby when it loses its option
   pair.startBroker('west', 'a', ['siteName=', 'otherSiteAddr=', 'startAsStandby=false']);
   await pair.simulation.run(3000);
   const pulled = await pair.simulation.settle(pair.clientOf('west-a').pull('orders', 0));
-  expect(pulled?.code).toBe(responseCodes.SYSTEM_BUSY);
+  expect(pulled?.code).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
   expect(await pair.send('west-a')).toBeUndefined();
 });
 

@@ -19,6 +19,7 @@ import { dialLog } from './log-stream.ts';
 import { type Contact, OtherSite } from './other-site.ts';
 import { RecoveryPoint } from './recovery-point.ts';
 import { type Decision, decide, type OwnSite } from './rules.ts';
+import type { Surroundings } from './surroundings.ts';
 
 /** Replicas ask too: the next master must know that there is a standby, or a later primary. */
 const ASK_MS = { elected: 200, replica: 2000 };
@@ -29,8 +30,8 @@ export class Site {
   readonly other: OtherSite;
   /** A change that a person has asked for, while that request waits for its election. */
   request: { readonly minEpoch: number; readonly isPromotion: boolean } | undefined;
-  /** Port to the registration: `primaryAddress` has changed. */
-  onPrimary = (): void => undefined;
+  /** Set before the broker listens. */
+  surroundings: Surroundings | undefined;
   readonly #replication: Replication;
   readonly #recoveryPoint: RecoveryPoint;
   readonly #warning: SampledWarning;
@@ -81,13 +82,6 @@ export class Site {
     return Math.max(saved, this.#wantedEpoch, this.request?.minEpoch ?? 0) || undefined;
   }
 
-  /** Where clients should go, while this broker copies from a serving primary. */
-  get primaryAddress(): string | undefined {
-    const { core, follower } = this.#replication;
-    const isServed = core.isStandingBy && this.other.last?.report.isServing === true;
-    return isServed && follower.master ? formatAddress(follower.master) : undefined;
-  }
-
   get report(): SiteReport {
     const { config, core, role, runtime, store } = this.#replication;
     const { epoch, isPrimary, logEnd, logEpoch } = this.#ownIn(core.epoch);
@@ -108,6 +102,7 @@ export class Site {
       nowMs: runtime.clock.wallMs(),
       completeUntilMs,
       obstacles: this.#isElected ? this.#findObstacles(isPrimary, completeUntilMs) : [],
+      setup: this.surroundings?.setup,
     };
   }
 
@@ -120,6 +115,7 @@ export class Site {
       peerAddress: contact && formatAddress(contact.address),
       problem: this.#isElected ? this.#explain(this.#decide(core.epoch)) : undefined,
       missed: state.saved.missed,
+      peerGroups: this.surroundings?.otherSite.groups ?? [],
     };
   }
 
@@ -154,6 +150,7 @@ export class Site {
     const { contact } = this.other;
     if (contact !== undefined) this.#onAnswer(contact.report);
     if (this.#isElected) this.#carryOut(this.#decide(core.epoch), contact);
+    this.surroundings?.tick();
   }
 
   /** A copy of the other site's disk, and a primary that has left the pair, forget their generation. */
@@ -259,7 +256,6 @@ export class Site {
     this.#copying = copying;
     const master = address && { address, log: address, path: this.#path };
     follower.followElected(master, core.epoch, ownId);
-    if (this.primaryAddress !== undefined) this.onPrimary();
   }
 
   get #path(): SitePath {
@@ -288,7 +284,8 @@ export class Site {
       [isPrimary || isComplete, 'has no complete copy yet'],
       [isPrimary || !store.isFull, 'has a full disk'],
     ] as const;
-    return checks.flatMap(([isMet, obstacle]) => (isMet ? [] : obstacle));
+    const own = checks.flatMap(([isMet, obstacle]) => (isMet ? [] : obstacle));
+    return [...own, ...(this.surroundings?.obstacles ?? [])];
   }
 
   #explain({ action, problem }: Decision): string | undefined {

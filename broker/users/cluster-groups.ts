@@ -1,5 +1,5 @@
 /** Finds the broker groups of this cluster, for the parts that exchange users and their use. */
-import { clusterInfo } from '../../protocol/bodies/mod.ts';
+import { type ClusterInfo, clusterInfo, servingBrokers } from '../../protocol/bodies/mod.ts';
 import { nameServerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
@@ -12,18 +12,20 @@ export type ClusterGroups = ReadonlyMap<string, ReadonlyMap<number, string>>;
 export interface ClusterGroupParts {
   readonly config: { readonly brokerClusterName: string };
   readonly nameServers: { find(): Promise<readonly Address[]> };
+  readonly role: { readonly isStandby?: boolean };
   readonly otherBrokers: { readonly client: RemotingClient };
 }
 
 interface Visitor {
   readonly isStopped: () => boolean;
-  readonly visit: (groups: ClusterGroups) => unknown;
+  /** Unless this broker is at a standby, `groups` has each group at the site that serves it. */
+  readonly visit: (groups: ClusterGroups, listed: ClusterInfo) => unknown;
   readonly onError: (error: unknown) => void;
 }
 
 /** Visits the answer of each name server as it comes, so that a silent one delays no other. */
 export async function visitClusterGroups(
-  { config, nameServers, otherBrokers }: ClusterGroupParts,
+  { config, nameServers, otherBrokers, role }: ClusterGroupParts,
   { isStopped, onError, visit }: Visitor,
 ): Promise<void> {
   const ask = async (nameServer: Address): Promise<void> => {
@@ -31,10 +33,12 @@ export async function visitClusterGroups(
     const row = nameServerRequests.GET_BROKER_CLUSTER_INFO;
     const request = { header: {}, timeoutMs: ANSWER_MS };
     const { body } = await otherBrokers.client.request(nameServer, row, request);
-    const groups = [...clusterInfo.decode(body).brokerAddrTable]
+    const listed = clusterInfo.decode(body);
+    const serving = role.isStandby ? undefined : servingBrokers(listed);
+    const groups = [...listed.brokerAddrTable]
       .filter(([, { cluster }]) => cluster === config.brokerClusterName)
-      .map(([name, { brokerAddrs }]) => [name, brokerAddrs] as const);
-    if (!isStopped()) await visit(new Map(groups));
+      .map(([name, { brokerAddrs }]) => [name, serving?.get(name) ?? brokerAddrs] as const);
+    if (!isStopped()) await visit(new Map(groups), listed);
   };
   const addresses = (await nameServers.find().catch(onError)) ?? [];
   await Promise.all(addresses.map((one) => ask(one).catch(onError)));

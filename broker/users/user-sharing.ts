@@ -36,7 +36,10 @@ export interface SharingParts extends ClusterGroupParts {
   readonly config: BrokerConfig;
   readonly users: Users;
   readonly metadata: SavedTables;
-  readonly role: { readonly isMaster: boolean; onChange(run: () => void): void };
+  readonly role: ClusterGroupParts['role'] & {
+    readonly isMaster: boolean;
+    onChange(run: () => void): void;
+  };
   readonly hasEmptyLog: boolean;
 }
 
@@ -165,8 +168,8 @@ export class UserSharing {
   #chooseSources(all: ClusterGroups): { name: string; address: string }[] {
     const { config, role } = this.#parts;
     const isSlave = this.#timer !== undefined && !role.isMaster;
-    const isFollowing = isSlave && all.get(config.brokerName)?.has(MASTER_ID) === true;
-    if (isFollowing) return [];
+    const hasMaster = role.isStandby || all.get(config.brokerName)?.has(MASTER_ID);
+    if (isSlave && hasMaster) return [];
     return [...all].flatMap(([name, addresses]) => {
       const address = addresses.get(MASTER_ID) ?? [...addresses.values()][0];
       return name !== config.brokerName && address !== undefined ? { name, address } : [];

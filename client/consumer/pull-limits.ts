@@ -1,4 +1,5 @@
 /** Limits of one pull, for consumers and readers alike. */
+import { isStandbyRefusal } from '../../remoting/mod.ts';
 
 export const BATCH_MESSAGES = 32;
 export const BATCH_BYTES_MAX = 262_144;
@@ -7,4 +8,10 @@ export const SUSPEND_MS = 15_000;
 /** Longer than `SUSPEND_MS`, so that a held pull does not time out. */
 export const PULL_TIMEOUT_MS = 30_000;
 /** The pause after a pull that failed. */
-export const RETRY_MS = 1000;
+const RETRY_MS = 1000;
+const STANDBY_MS = 100;
+
+/** The route is looked up after this pause. */
+export function pauseMsAfter(error: unknown): number {
+  return isStandbyRefusal(error) ? STANDBY_MS : RETRY_MS;
+}

@@ -26,7 +26,7 @@ import {
   BATCH_BYTES_MAX,
   BATCH_MESSAGES,
   PULL_TIMEOUT_MS,
-  RETRY_MS,
+  pauseMsAfter,
   SUSPEND_MS,
 } from './pull-limits.ts';
 import type { QueueState } from './running-info.ts';
@@ -243,7 +243,7 @@ export class QueueConsumer {
     const isFlowControl =
       error instanceof RemoteRefusal && error.code === responseCodes.FLOW_CONTROL;
     if (!isFlowControl && error instanceof Error) onError?.(error);
-    const restMs = isFlowControl ? FLOW_CONTROL_MS : RETRY_MS;
+    const restMs = isFlowControl ? FLOW_CONTROL_MS : pauseMsAfter(error);
     this.#brokerId = MASTER_ID;
     await sleep(session.runtime.clock, restMs, signal).catch(() => undefined);
     await unlessRefused(session.routes.refresh(queue.topic));

@@ -25,7 +25,7 @@ import {
   BATCH_BYTES_MAX,
   BATCH_MESSAGES,
   PULL_TIMEOUT_MS,
-  RETRY_MS,
+  pauseMsAfter,
   SUSPEND_MS,
 } from './pull-limits.ts';
 import type { StartFrom } from './queue-consumer.ts';
@@ -199,7 +199,7 @@ export class Reader implements AsyncDisposable {
     this.#filterWarning.note(error);
     this.#reportError(error);
     const { runtime, routes } = this.#session;
-    await sleep(runtime.clock, RETRY_MS, signal).catch(() => undefined);
+    await sleep(runtime.clock, pauseMsAfter(error), signal).catch(() => undefined);
     await unlessRefused(routes.refresh(this.#options.topic));
   }
 

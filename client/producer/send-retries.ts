@@ -1,13 +1,15 @@
 /**
  * The retry policy of one send: whether an error is followed by another try, and when.
  *
- * A message that could not be sent at all, because its broker is not running or the group has no
- * master, does not use up a try. If there is no other broker, the send waits a little longer each
+ * A message that could not be sent at all, because its broker is not running, is at a standby site
+ * or has no master, does not use up a try.
+ *
+ * If there is no other broker, the send waits a little longer each
  * time, until it times out. Without a route it does not wait, because the name server's address may
  * be wrong.
  */
 import { Failure, type FailureName, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
+import { isStandbyRefusal, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, type NetworkErrorCode } from '../../runtime/mod.ts';
 
 const PAUSE_STEP_MS = 50;
@@ -87,7 +89,7 @@ export function mayBeStored(error: unknown): boolean {
 
 function isUnsent(error: unknown): boolean {
   if (error instanceof NetworkError) return unsent.has(error.code);
-  return error instanceof Failure && unsent.has(error.name);
+  return error instanceof Failure ? unsent.has(error.name) : isStandbyRefusal(error);
 }
 
 function isRetriable(error: unknown): boolean {

@@ -106,8 +106,17 @@ export const STANDARD_JSON_VERSION = 401;
 export const clusterInfo = body({
   brokerAddrTable: tableOf(brokerData),
   clusterAddrTable: tableOf(listOf(text)),
+  /** Only in Gantry: the groups whose routes lead to the other site, with their address there. */
+  primaryAddrTable: maybe(tableOf(text)),
 });
 export type ClusterInfo = BodyOf<typeof clusterInfo>;
+
+/** The addresses of each group by id, at the site that serves it. */
+export function servingBrokers({ brokerAddrTable, primaryAddrTable }: ClusterInfo) {
+  const groups = new Map(Array.from(brokerAddrTable, ([name, it]) => [name, it.brokerAddrs]));
+  for (const [name, address] of primaryAddrTable ?? []) groups.set(name, new Map([[0, address]]));
+  return groups;
+}
 
 export const brokerMemberGroup = body({
   brokerAddrs: numberTableOf(text),

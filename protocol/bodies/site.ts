@@ -1,5 +1,7 @@
 /** Only in Gantry: what a broker says about its group in a cluster with two sites (ADR 65). */
+
 import { type BodyOf, body, bool, listOf, maybe, text, whole } from '../codecs/body.ts';
+import { siteSetup } from './site-setup.ts';
 
 /** Epochs have 31 bits, so a group can change sites 2,146 times. */
 const EPOCHS_A_GENERATION = 1_000_000;
@@ -34,6 +36,7 @@ export const siteReport = body({
   completeUntilMs: maybe(whole),
   /** Why this site is not ready for a switchover. */
   obstacles: listOf(text),
+  setup: maybe(siteSetup),
 });
 export type SiteReport = BodyOf<typeof siteReport>;
 
@@ -50,6 +53,8 @@ export const siteStatus = body({
   /** Why the group neither serves nor copies, or what is wrong between the sites. */
   problem: maybe(text),
   missed: maybe(missedLog),
+  /** The broker groups that the other site had when it last answered. */
+  peerGroups: listOf(text),
 });
 export type SiteStatus = BodyOf<typeof siteStatus>;
 

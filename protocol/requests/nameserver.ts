@@ -53,6 +53,10 @@ export const nameServerRequests = {
       deletedTopics: optional(text),
       /** Only in Gantry, from a standby: where the other site serves this group. */
       primaryAddr: optional(text),
+      /** Only in Gantry, with two sites. The groups are those that the other site serves, with commas. */
+      siteName: optional(text),
+      otherSiteAddr: optional(text),
+      otherSiteGroups: optional(text),
       __ZONE_NAME: optional(text),
     }),
     response: header({ haServerAddr: optional(text), masterAddr: optional(text) }),

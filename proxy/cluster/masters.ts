@@ -1,8 +1,9 @@
 /**
  * Finds the master of each broker group, and repeats calls while a group changes its master. The
- * reader of a group is its master, or else its slave with the lowest id.
+ * reader of a group is its master, or else its slave with the lowest id. The master may be at the
+ * other site.
  */
-import { clusterInfo } from '../../protocol/bodies/mod.ts';
+import { clusterInfo, servingBrokers } from '../../protocol/bodies/mod.ts';
 import { Failure, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
 import { type NameServerClient, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
@@ -65,7 +66,7 @@ export class Masters {
       // A name server that has just started knows nothing yet: keep the masters that still work.
       const addresses = new Map([...(previous ?? [])].filter(([name]) => !this.hasFailed(name)));
       this.#slaves.clear();
-      for (const [name, { brokerAddrs }] of clusterInfo.decode(body).brokerAddrTable) {
+      for (const [name, brokerAddrs] of servingBrokers(clusterInfo.decode(body))) {
         const address = brokerAddrs.get(MASTER_ID);
         if (address === undefined) {
           const slave = brokerAddrs.get(Math.min(...brokerAddrs.keys()));

@@ -47,7 +47,13 @@ export const bodySamples = [
     '{"compacted":[],"formatVersion":1,"mappedFileSizeCommitLog":4096,"role":"master","takenBy":"a","timerPrecisionMs":1000}',
   ],
   ['siteReport', bodies.siteReport, SITE_REPORT],
-  ['siteStatus', bodies.siteStatus, `{"own":${SITE_REPORT},"problem":"p"}`],
+  ['siteStatus', bodies.siteStatus, `{"own":${SITE_REPORT},"peerGroups":["a"],"problem":"p"}`],
+  [
+    'siteSetup',
+    bodies.siteSetup,
+    '{"groups":["a"],"keyId":"k","servedGroups":[],"settings":{"enableLmq":"true"},"version":"1"}',
+  ],
+  ['knownSite', bodies.knownSite, '{"address":"h:1","groups":["a"],"servedGroups":["a"]}'],
   ['groupDeletions', bodies.groupDeletions, '{"cleanOffset":true,"groupNameList":["g"]}'],
   [
     'liteSubscriptions',

@@ -213,11 +213,7 @@ export class ClosedCluster {
 
   async grpcClient(who: Credentials | undefined, port = 8081, id = 'client'): Promise<GrpcClient> {
     const client = await GrpcClient.connect(this.#runtime, { host: 'proxy', port }, id);
-    if (who === undefined) return client;
-    const time = new Date(this.plain.clock.wallMs()).toISOString().replace(/[-:]|\.\d+/g, '');
-    const signature = createHmac('sha1', who.secretKey).update(time).digest('hex');
-    const authorization = `MQv2-HMAC-SHA1 Credential=${who.accessKey}//x, SignedHeaders=x-mq-date-time, Signature=${signature}`;
-    client.metadata = { authorization, 'x-mq-date-time': time };
+    if (who !== undefined) client.metadata = signedMetadata(this.plain, who);
     return client;
   }
 
@@ -272,4 +268,11 @@ export class ClosedCluster {
       return program(runtime);
     });
   }
+}
+
+export function signedMetadata({ clock }: Runtime, who: Credentials): Record<string, string> {
+  const time = new Date(clock.wallMs()).toISOString().replace(/[-:]|\.\d+/g, '');
+  const signature = createHmac('sha1', who.secretKey).update(time).digest('hex');
+  const authorization = `MQv2-HMAC-SHA1 Credential=${who.accessKey}//x, SignedHeaders=x-mq-date-time, Signature=${signature}`;
+  return { authorization, 'x-mq-date-time': time };
 }

@@ -79,6 +79,12 @@ export class SitePair {
     );
   }
 
+  /** On the host `SITE-proxy`. */
+  startProxy(site: SiteName): void {
+    const settings = [...this.#security, `namesrvAddr=${site}-names:9876`];
+    this.#start(`${site}-proxy`, (host) => servers.proxyProgram(host, settings, () => undefined));
+  }
+
   connect(site: SiteName) {
     return connect(this.runtime, { nameServers: [`${site}-names:9876`] });
   }

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import { sleep } from '../../../runtime/mod.ts';
 import { SitePair } from '../../../test/fakes/site-pair.ts';
 import type { Invocation } from '../invocation.ts';
 import { drill, promote, showSite, switchOver } from './sites.ts';
 
-async function twoGroups() {
-  const pair = await SitePair.start({ groups: ['a', 'b'] });
+async function twoGroups(options: Parameters<typeof SitePair.start>[0] = {}) {
+  const pair = await SitePair.start({ groups: ['a', 'b'], ...options });
   const run = async (command: (it: Invocation) => Promise<void>, ...sites: string[]) => {
     const printed: string[] = [];
     const print = (text: string): void => void printed.push(text);
@@ -51,4 +52,49 @@ test('a promotion shows the loss and needs consent, also after the standby has r
   const approved = await run((it) => promote(it, () => Promise.resolve()), 'west');
   expect(approved).toContain('This site is the primary of a, b');
   expect(await pair.send('west-a')).toBe(1);
+});
+
+test('a group that the standby lacks is left out of nothing, even after the primary is gone', async () => {
+  const { pair, run } = await twoGroups();
+  pair.hosts.get('west-b')?.kill();
+  await pair.simulation.run(2000);
+  expect(await run(drill, 'west')).toContain('The standby is not ready in b');
+  expect(await run(switchOver, 'west')).toContain('Cannot switch over: b: the other site has');
+  pair.hosts.get('east-b')?.kill();
+  await pair.simulation.run(3000);
+  pair.hosts.get('east-a')?.kill();
+  pair.startBroker('west', 'a');
+  await pair.simulation.run(3000);
+  const printed = await run((it) => promote(it, () => Promise.resolve()), 'west');
+  expect(printed).toMatch(/^b: cannot be promoted.*Cannot promote all groups: b/ms);
+  expect(await pair.send('west-a')).toBe(0);
+});
+
+test('a drill names the settings, keys, controllers and name servers that the standby lacks', async () => {
+  const { pair, run } = await twoGroups({ groups: ['a'], west: ['maxMessageSize=20000'] });
+  expect(await run(drill, 'east')).toMatch(/maxMessageSize is 20000 at the standby.*not ready/s);
+  pair.simulation.mounted.set('/keys', () => Buffer.alloc(32, 1).toString('base64'));
+  pair.startBroker('east', 'a', ['encryptionKeyPath=/keys']);
+  await pair.simulation.run(3000);
+  expect(await run(switchOver, 'west')).toContain('the standby lacks the encryption key');
+  const preview = await run((it) => promote(it, () => Promise.reject(new Error('no'))), 'west');
+  expect(preview).toContain('this site lacks the encryption key');
+  for (const name of ['west0', 'west-names']) pair.hosts.get(name)?.kill();
+  await pair.simulation.run(6000);
+  expect(await run(drill, 'east')).toMatch(/no leader of its controllers.*no name server/);
+});
+
+test('an approval does not cover a standby that has lost its log since the preview', async () => {
+  const { pair, run } = await twoGroups({ groups: ['a'] });
+  pair.hosts.get('east-a')?.kill();
+  const loseDisks = (): Promise<void> => {
+    for (const host of ['west0', 'west-a'].map((name) => pair.hosts.get(name))) {
+      host?.kill();
+      host?.replaceDisk();
+      host?.restart();
+    }
+    return sleep(pair.runtime.clock, 5000);
+  };
+  expect(await run((it) => promote(it, loseDisks), 'west')).toContain('more than was shown');
+  expect(await pair.send('west-a')).toBeUndefined();
 });

@@ -14,7 +14,7 @@ export async function drill(invocation: Invocation): Promise<void> {
   await withConnection(invocation, async (connection) => {
     const groups = await admin.readSiteGroups(connection);
     printGroups(invocation, groups);
-    const names = groups.flatMap((it) => (it.obstacles.length > 0 ? it.brokerName : []));
+    const names = groups.flatMap((it) => (problemsOf(it).length > 0 ? it.brokerName : []));
     if (names.length > 0) {
       throw new admin.AdminError('SiteRefused', `The standby is not ready in ${names.join(', ')}`);
     }
@@ -36,8 +36,8 @@ export async function promote(
 ): Promise<void> {
   await withConnection(invocation, async (connection) => {
     const preview = await admin.previewPromotion(connection);
-    const names = preview.map(({ brokerName }) => brokerName);
-    const lines = preview.map((group) => `${group.brokerName}: ${lossText(group)}`);
+    const names = preview.flatMap(({ brokerName, elected }) => (elected ? brokerName : []));
+    const lines = preview.map((group) => `${group.brokerName}: ${previewText(group)}`);
     invocation.print(invocation.form === 'json' ? jsonText(preview) : lines.join('\n'));
     if (names.length > 0) await consent(`make this site the primary of ${names.join(', ')}`);
     await admin.applyPromotion(connection, preview);
@@ -52,7 +52,7 @@ function printGroups(invocation: Invocation, groups: readonly admin.SiteGroup[])
       'THIS SITE': ({ role }) => role,
       'STANDBY COMPLETE UNTIL': ({ completeUntilMs: ms }) => (ms ? timeText(ms) : '-'),
       'BYTES BEHIND': ({ behindBytes }) => String(behindBytes ?? '-'),
-      PROBLEMS: ({ obstacles }) => obstacles.join('; ') || '-',
+      PROBLEMS: (group) => problemsOf(group).join('; ') || '-',
     }),
   );
   for (const { brokerName, elected } of groups) {
@@ -63,19 +63,33 @@ function printGroups(invocation: Invocation, groups: readonly admin.SiteGroup[])
   }
 }
 
-function lossText({ behindBytes = 0, completeUntilMs, elected, role }: admin.SiteGroup): string {
-  const alive =
-    elected?.peerAddress === undefined
-      ? ''
-      : ' The other site still answers: `gantry admin site switchover` loses nothing.';
+function problemsOf({ differences = [], obstacles }: admin.SiteGroup): string[] {
+  return [...obstacles, ...differences];
+}
+
+function previewText(group: admin.SiteGroup): string {
+  const { differences = [], elected, obstacles } = group;
+  if (elected === undefined) return `cannot be promoted: ${obstacles.join('; ')}.`;
+  const isServed = elected.peerAddress !== undefined && elected.peer?.isServing === true;
+  const notes = [
+    ...elected.own.obstacles.map((obstacle) => `this site ${obstacle}`),
+    ...differences,
+    ...(isServed
+      ? ['the other site still answers: `gantry admin site switchover` loses nothing']
+      : []),
+  ];
+  return [lossText(group), ...notes].join('\n  - ');
+}
+
+function lossText({ behindBytes = 0, completeUntilMs, role }: admin.SiteGroup): string {
   if (role === 'waiting') {
-    return `nothing is lost, unless the other site was promoted. In that case it stays the primary.${alive}`;
+    return 'this site goes on with its own log. If that was restored or has lost its end, what only the standby has is lost. If the other site was promoted, it stays the primary, and what this site takes from now on is set aside.';
   }
   if (completeUntilMs === undefined) {
-    return `this site has no complete copy of what the other one wrote last: any message, topic or user from there may be lost.${alive}`;
+    return 'this site has no complete copy of what the other one wrote last: any message, topic or user from there may be lost.';
   }
   const known = behindBytes > 0 ? `, at least ${behindBytes} bytes` : '';
-  return `all that was acknowledged after ${timeText(completeUntilMs)} may be lost${known}.${alive}`;
+  return `all that was acknowledged after ${timeText(completeUntilMs)} may be lost${known}.`;
 }
 
 function resultText(names: readonly string[]): string {

@@ -1,0 +1,48 @@
+/**
+ * Requests of clients that a slave would serve, or refuse with a code after which nobody looks for
+ * another broker. A standby knows only some members of a group, and a former primary has offsets that
+ * would make a consumer skip messages. Sends, pulls and changes are refused where they are checked.
+ */
+import { type brokerRequests, JAVA, versionName } from '../../protocol/mod.ts';
+import type { Handlers, Request } from '../../remoting/mod.ts';
+import { type BrokerRole, requirePrimarySite } from '../role.ts';
+
+type Table = typeof brokerRequests;
+
+const REFUSED = [
+  'END_TRANSACTION',
+  'RECALL_MESSAGE',
+  'GET_CONSUMER_LIST_BY_GROUP',
+  'QUERY_ASSIGNMENT',
+  'QUERY_CONSUMER_OFFSET',
+  'UNLOCK_BATCH_MQ',
+  'POP_MESSAGE',
+  'NOTIFICATION',
+  'ACK_MESSAGE',
+  'BATCH_ACK_MESSAGE',
+  'CHANGE_MESSAGE_INVISIBLETIME',
+] as const;
+
+type Refused = Request<Table, (typeof REFUSED)[number]>;
+
+export function withStandbyRefusals<H extends Partial<Handlers<Table>>>(
+  role: BrokerRole,
+  handlers: H,
+): H {
+  const checked = REFUSED.map((name) => {
+    const handler = handlers[name] as (request: Refused) => unknown;
+    const withCheck = (request: Refused): unknown => {
+      if (role.isStandby && !role.isMaster && mayMisread(request)) request.connection.close();
+      requirePrimarySite(role);
+      return handler(request);
+    };
+    return [name, withCheck] as const;
+  });
+  return { ...handlers, ...Object.fromEntries(checked) };
+}
+
+/** Clients before Java's version 5 take any refusal for "no offset", and begin at an end of the queue. */
+function mayMisread({ command, name }: Refused): boolean {
+  if (name !== 'QUERY_CONSUMER_OFFSET') return false;
+  return command.language !== JAVA || /^V[34]/.test(versionName(command.version));
+}

@@ -1,0 +1,207 @@
+/**
+ * Connects a group's two sites with the rest of each site: where the routes lead, which other groups
+ * there are, and what a broker needs besides its log to take over.
+ *
+ * `gantry-other-site` keeps the address and the groups of the other site, because they matter most when
+ * that site is gone. If the file is lost or damaged, the next contact brings them back.
+ */
+import {
+  generationOf,
+  type KnownSite,
+  knownSite,
+  type SiteFields,
+  type SiteSetup,
+} from '../../protocol/bodies/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+import { formatAddress, readText, replaceFile } from '../../runtime/mod.ts';
+import { NO_KEY } from '../keys/key.ts';
+import { requireExpected } from '../replication/members.ts';
+import type { Replication } from '../replication/replication.ts';
+import { findDiskError } from '../replication/state/spare-file.ts';
+import { type ClusterGroupParts, visitClusterGroups } from '../users/cluster-groups.ts';
+import type { Users } from '../users/users.ts';
+import type { Contact, OtherSite } from './other-site.ts';
+
+const LIST_MS = 2000;
+/** The groups of a failing site leave its name servers one by one, and must not count as removed. */
+const ABSENT_MS = 60_000;
+/** Longer than a failover, and than the restart of a name server. */
+const UNSERVED_MS = 10_000;
+
+const COMPARED = [
+  'authenticationEnabled',
+  'authorizationEnabled',
+  'accessLogOnly',
+  'autoCreateSubscriptionGroup',
+  'autoCreateTopicEnable',
+  'enableLmq',
+  'enablePropertyFilter',
+  'fileReservedTime',
+  'idempotenceWindow',
+  'maxMessageSize',
+  'messageDelayLevel',
+  'recallMessageEnable',
+  'rejectTransactionMessage',
+  'reviveQueueNum',
+  'timerMaxDelaySec',
+  'timerWheelEnable',
+] as const satisfies readonly (keyof Replication['config'])[];
+
+interface SurroundingParts extends ClusterGroupParts {
+  readonly config: Replication['config'];
+  readonly nameServers: ClusterGroupParts['nameServers'] & { readonly isConfigured: boolean };
+  readonly replication: Replication;
+  readonly site: { readonly other: OtherSite };
+  readonly users: Users;
+  readonly version: string | undefined;
+  /** With authentication, these include groups that are down. */
+  readonly knownGroups: () => readonly string[];
+  /** `fields` has changed. */
+  readonly onFields: () => void;
+}
+
+export class Surroundings {
+  /** For the registration with name servers. */
+  fields: SiteFields = {};
+  readonly #parts: SurroundingParts;
+  readonly #path: string;
+  /** When a name server of this site last listed each group, and last with a master. */
+  readonly #listedMs = new Map<string, number>();
+  readonly #servedMs = new Map<string, number>();
+  #askedMs = Number.NEGATIVE_INFINITY;
+  #known: KnownSite | undefined;
+  #learnt: Contact | undefined;
+  #registered = '';
+
+  constructor(parts: SurroundingParts) {
+    this.#parts = parts;
+    this.#path = `${parts.config.storePathRootDir}/gantry-other-site`;
+  }
+
+  get otherSite(): KnownSite {
+    return (this.#known ??= this.#load());
+  }
+
+  get setup(): SiteSetup {
+    const { config, knownGroups, users, version = '' } = this.#parts;
+    const listed = [...this.#listedMs.keys()];
+    return {
+      groups: listed.length === 0 ? [] : [...new Set([...listed, ...knownGroups()])].sort(),
+      servedGroups: [...this.#servedMs.keys()].sort(),
+      keyId: users.passwords.keys.current?.id,
+      settings: new Map<string, string>([
+        ...COMPARED.map((name) => [name, String(config[name])] as const),
+        ['tokenIssuersPath', config.tokenIssuersPath === '' ? 'empty' : 'set'],
+      ]),
+      version,
+    };
+  }
+
+  /** Each completes "the standby …" or "the primary …". */
+  get obstacles(): string[] {
+    const { nameServers, replication, site, users } = this.#parts;
+    const { elections, isListed, role } = replication;
+    const ofBoth = elections.contact === 'electors' ? [] : ['reaches no leader of its controllers'];
+    if (role.isMaster) return ofBoth;
+    const { keys } = users.passwords;
+    const needed = new Set([...users.keyIds, site.other.last?.report.setup?.keyId ?? NO_KEY]);
+    const lacking = [...needed].filter(
+      (id) => id !== NO_KEY && keys.find(id) === undefined && !keys.lostIds.includes(id),
+    );
+    return [
+      ...ofBoth,
+      ...(isListed() || !nameServers.isConfigured ? [] : ['is registered with no name server']),
+      ...lacking.map((id) => `lacks the encryption key ${id}`),
+    ];
+  }
+
+  /** Call it often, and after each election. */
+  tick(): void {
+    const { config, onFields, replication } = this.#parts;
+    if (config.otherSiteAddr.length === 0 && this.fields.otherSiteAddr === undefined) return;
+    this.#listGroups();
+    this.#learn();
+    this.fields = this.#findFields();
+    const registered = `${replication.core.epoch} ${Object.values(this.fields).join(' ')}`;
+    if (registered === this.#registered) return;
+    this.#registered = registered;
+    if (replication.hasRole) onFields();
+  }
+
+  #findFields(): SiteFields {
+    const { config, replication, site } = this.#parts;
+    const { address, servedGroups } = this.otherSite;
+    const addresses = config.otherSiteAddr.map((one) => formatAddress(one));
+    const otherSiteAddr = addresses.includes(address) ? address : addresses[0];
+    const isAlone = replication.role.isMaster && site.other.contact === undefined;
+    return {
+      otherSiteAddr,
+      otherSiteGroups: isAlone ? '' : servedGroups.join(),
+      primaryAddr: this.#isServedThere ? otherSiteAddr : undefined,
+    };
+  }
+
+  /** Also if that is only likely: this site serves nobody, and a standby refuses clients. */
+  get #isServedThere(): boolean {
+    const { core, epochs, role } = this.#parts.replication;
+    const { contact, wasAsked } = this.#parts.site.other;
+    const own = generationOf(core.epoch);
+    if (contact === undefined) {
+      // A primary that has just started usually goes on in a moment.
+      return core.isStandingBy && (wasAsked || generationOf(epochs.last?.epoch ?? -1) < own);
+    }
+    const { epoch, isServing } = contact.report;
+    if (core.isStandingBy) return generationOf(epoch) < own || isServing;
+    // A replica knows of a promotion even if its site can elect nobody.
+    return !role.isMaster && generationOf(epoch) > own && isServing;
+  }
+
+  #learn(): void {
+    const { replication, site } = this.#parts;
+    const { last } = site.other;
+    if (last === undefined || last === this.#learnt) return;
+    this.#learnt = last;
+    const [before, { setup }] = [this.otherSite, last.report];
+    const { groups, servedGroups } = setup?.groups.length ? setup : before;
+    const known = { address: formatAddress(last.address), groups, servedGroups };
+    const text = JSON.stringify(known);
+    if (text === JSON.stringify(before)) return;
+    this.#known = known;
+    findDiskError(() => replaceFile(replication.runtime.disk, this.#path, text));
+  }
+
+  #load(): KnownSite {
+    let text = '';
+    findDiskError(() => (text = readText(this.#parts.replication.runtime.disk, this.#path)));
+    try {
+      return knownSite.decode(Buffer.from(text || '{}'));
+    } catch (error) {
+      if (error instanceof Failure) return knownSite.fallback();
+      throw error;
+    }
+  }
+
+  #listGroups(): void {
+    const { isListed, isStopped, runtime } = this.#parts.replication;
+    const nowMs = runtime.clock.monotonicMs();
+    if (nowMs - this.#askedMs < LIST_MS || !isListed()) return;
+    this.#askedMs = nowMs;
+    const listing = visitClusterGroups(this.#parts, {
+      isStopped,
+      onError: requireExpected,
+      visit: (groups, { brokerAddrTable }) => {
+        for (const name of groups.keys()) {
+          this.#listedMs.set(name, nowMs);
+          if (brokerAddrTable.get(name)?.brokerAddrs.has(0)) this.#servedMs.set(name, nowMs);
+        }
+        forgetBefore(this.#listedMs, nowMs - ABSENT_MS);
+        forgetBefore(this.#servedMs, nowMs - UNSERVED_MS);
+      },
+    });
+    runtime.internalErrors.watch('list the groups of this site', listing);
+  }
+}
+
+function forgetBefore(times: Map<string, number>, oldestMs: number): void {
+  for (const [name, ms] of times) if (ms < oldestMs) times.delete(name);
+}

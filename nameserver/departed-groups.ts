@@ -1,0 +1,86 @@
+/**
+ * The last routes of groups that have a second site, and no broker left at this one. Clients stay with
+ * a name server as long as it answers, so it must lead them to the other site if that serves the group.
+ *
+ * Bound: a group is forgotten after it has been in no route for a day.
+ */
+
+import type { QueueData, TopicQueueMappingInfo } from '../protocol/bodies/mod.ts';
+import type { BrokerGroup } from './broker-group.ts';
+
+/** If the primary only restarts, its clients should keep their routes. */
+const RESTART_MS = 10_000;
+const FORGET_MS = 86_400_000;
+
+/** The tables of `Routes`. */
+interface Present {
+  readonly groups: ReadonlyMap<string, BrokerGroup>;
+  readonly topics: ReadonlyMap<string, ReadonlyMap<string, QueueData>>;
+  readonly mappings: ReadonlyMap<string, ReadonlyMap<string, TopicQueueMappingInfo>>;
+}
+
+interface Departed {
+  readonly group: BrokerGroup;
+  readonly topics: Map<string, { queues: QueueData; mapping: TopicQueueMappingInfo | undefined }>;
+  mayRestart: boolean;
+  unusedSinceMs?: number | undefined;
+}
+
+export class DepartedGroups {
+  readonly #routes: Present;
+  readonly #all = new Map<string, Departed>();
+
+  constructor(routes: Present) {
+    this.#routes = routes;
+  }
+
+  /** Those that belong in routes now. */
+  get shown(): Departed[] {
+    return [...this.#all.values()].filter((one) => this.#isShown(one));
+  }
+
+  /** Call it while the routes still have the queues of the group. */
+  add(group: BrokerGroup): void {
+    const { brokerName, otherSiteAddr: address, primary } = group;
+    if (address === undefined || this.#all.has(brokerName)) return;
+    const topics: Departed['topics'] = new Map();
+    for (const [topic, byBroker] of this.#routes.topics) {
+      const queues = byBroker.get(brokerName);
+      const mapping = this.#routes.mappings.get(topic)?.get(brokerName);
+      if (queues !== undefined) topics.set(topic, { queues, mapping });
+    }
+    this.#all.set(brokerName, {
+      group: { ...group, primary: primary ?? { address, epoch: 0 } },
+      topics,
+      mayRestart: primary === undefined,
+    });
+  }
+
+  remove(brokerName: string): void {
+    this.#all.delete(brokerName);
+  }
+
+  deleteTopic(topic: string, cluster: string | undefined): void {
+    for (const { group, topics } of this.#all.values()) {
+      if (cluster === undefined || cluster === group.cluster) topics.delete(topic);
+    }
+  }
+
+  /** Call it every few seconds. */
+  age(nowMs: number): void {
+    for (const [name, one] of this.#all) {
+      one.unusedSinceMs = this.#isShown(one) ? undefined : (one.unusedSinceMs ?? nowMs);
+      const unusedMs = nowMs - (one.unusedSinceMs ?? nowMs);
+      if (unusedMs >= RESTART_MS) one.mayRestart = false;
+      if (unusedMs >= FORGET_MS) this.#all.delete(name);
+    }
+  }
+
+  /** The remaining groups know what the other site serves. Without any, only that site can help. */
+  #isShown({ group: { brokerName, cluster }, mayRestart }: Departed): boolean {
+    const lists = [...this.#routes.groups.values()]
+      .map((other) => (other.cluster === cluster ? other.otherSiteGroups : undefined))
+      .filter((list) => list !== undefined);
+    return lists.length === 0 ? !mayRestart : lists.some((list) => list.includes(brokerName));
+  }
+}

@@ -1,0 +1,40 @@
+/** Only in Gantry: what two sites must have in common, so that one can take the place of the other. */
+import { type BodyOf, body, listOf, maybe, tableOf, text } from '../codecs/body.ts';
+
+export const siteSetup = body({
+  /** All broker groups of the site, and those that have a master there. */
+  groups: listOf(text),
+  servedGroups: listOf(text),
+  /** Of the key that encrypts new passwords. */
+  keyId: maybe(text),
+  /** The options that decide what clients may do. */
+  settings: tableOf(text),
+  version: text,
+});
+export type SiteSetup = BodyOf<typeof siteSetup>;
+
+/** What a broker saves about the other site. */
+export const knownSite = body({ address: text, groups: listOf(text), servedGroups: listOf(text) });
+export type KnownSite = BodyOf<typeof knownSite>;
+
+/** As in `REGISTER_BROKER`. A broker with `primaryAddr` registers the topics, as a master does. */
+export type SiteFields = Partial<
+  Record<'otherSiteAddr' | 'otherSiteGroups' | 'primaryAddr', string | undefined>
+>;
+
+interface Described {
+  readonly setup?: SiteSetup | undefined;
+}
+
+/** What clients may notice after a change of sites. It fails a drill, but prevents no switchover. */
+export function findSiteDifferences(primary?: Described, standby?: Described): string[] {
+  const [from, to] = [primary?.setup, standby?.setup];
+  if (from === undefined || to === undefined) return [];
+  const settings = [...from.settings].flatMap(([name, value]) => {
+    const other = to.settings.get(name) ?? value;
+    return other === value ? [] : `${name} is ${other} at the standby, and ${value} at the primary`;
+  });
+  // An upgrade begins at the standby.
+  if (to.version.localeCompare(from.version, 'en', { numeric: true }) >= 0) return settings;
+  return [...settings, `the standby runs version ${to.version}, and the primary ${from.version}`];
+}

@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { applyPromotion, previewPromotion } from '../admin/mod.ts';
+import { brokerRequests, JAVA, versionNumber } from '../protocol/mod.ts';
+import { RemotingClient } from '../remoting/mod.ts';
+import { type SiteName, SitePair } from './fakes/site-pair.ts';
+
+/** The masters in the route of a site, after some time. */
+async function routeAt(pair: SitePair, site: SiteName, afterMs: number) {
+  await pair.simulation.run(afterMs);
+  const route = await pair.simulation.settle(pair.connect(site).admin.findRoute('orders'));
+  return route?.brokers.map(({ addresses }) => nameOf(pair, addresses.get(0) ?? '')).sort();
+}
+
+function nameOf({ hosts }: SitePair, address: string): string {
+  const [host = ''] = address.split(':');
+  return [...hosts.values()].find((one) => one.address === host)?.name ?? host;
+}
+
+function promoteWest(pair: SitePair): Promise<void> {
+  const west = pair.connect('west');
+  return pair.simulation.settle(previewPromotion(west).then((it) => applyPromotion(west, it)));
+}
+
+test('a site that starts without its link leads clients to where the other one last answered', async () => {
+  const pair = await SitePair.start({ west: ['otherSiteAddr=east0:10911;east-a:10911'] });
+  await pair.send('east-a');
+  await pair.simulation.run(1000);
+  pair.simulation.network.partition('east-a', 'west-a');
+  pair.hosts.get('west-names')?.kill();
+  pair.startBroker('west', 'a');
+  pair.hosts.get('west-names')?.restart();
+  expect(await routeAt(pair, 'west', 4000)).toEqual(['east-a']);
+  await promoteWest(pair);
+  expect(await routeAt(pair, 'west', 100)).toEqual(['west-a']);
+  pair.startBroker('east', 'a');
+  expect(await routeAt(pair, 'east', 6000)).toEqual(['west-a']);
+});
+
+test('a name server that has lost a group leads to the other site, if that may serve it', async () => {
+  const pair = await SitePair.start({ groups: ['a', 'b'] });
+  for (const name of ['east-a', 'east-b']) await pair.send(name);
+  await pair.simulation.run(2000);
+  pair.hosts.get('west-b')?.kill();
+  expect(await routeAt(pair, 'west', 500)).toEqual(['east-a', 'east-b']);
+  pair.startBroker('west', 'b');
+  expect(await routeAt(pair, 'west', 2000)).toEqual(['east-a', 'east-b']);
+  pair.hosts.get('east-b')?.kill();
+  expect(await routeAt(pair, 'east', 500)).toEqual(['east-a']);
+  pair.hosts.get('east-a')?.kill();
+  expect(await routeAt(pair, 'east', 500)).toBeUndefined();
+  expect(await routeAt(pair, 'east', 16_000)).toEqual(['west-a', 'west-b']);
+});
+
+test('a standby that registers at both sites does not replace the master', async () => {
+  const pair = await SitePair.start({ west: ['namesrvAddr=east-names:9876;west-names:9876'] });
+  await pair.send('east-a');
+  await pair.simulation.run(1000);
+  const { brokers } = await pair.simulation.settle(pair.connect('east').admin.clusterInfo());
+  const listed = [...(brokers.get('a')?.addresses ?? [])];
+  expect(listed.map(([id, address]) => [id, nameOf(pair, address)])).toEqual([[0, 'east-a']]);
+});
+
+test('a standby tells no offset, and gives an old client no answer that it would misread', async () => {
+  const pair = await SitePair.start();
+  const client = new RemotingClient(pair.runtime);
+  const { code } = brokerRequests.QUERY_CONSUMER_OFFSET;
+  const fields = { consumerGroup: 'billing', topic: 'orders', queueId: '0' };
+  const ask = (version: string) => {
+    const request = { code, fields, language: JAVA, version: versionNumber(version) };
+    return pair.simulation.settle(
+      client.call('west-a:10911', request).then((it) => it.remark, String),
+    );
+  };
+  expect(await ask('5.3.3')).toContain('this site is a standby');
+  expect(await ask('4.9.8')).toContain('NetworkError');
+});

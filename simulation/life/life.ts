@@ -70,7 +70,9 @@ export async function liveWholeLife(
     history.add(`features: ${features.join(', ')}`);
     await world.begin();
     for (const step of steps) {
-      const names = [step.fault, step.overlap].filter((name) => name !== undefined).map((name) => (step.isAtStandby ? atStandby(name) : name));
+      const names = [step.fault, step.overlap]
+        .filter((name) => name !== undefined)
+        .map((name) => (step.isAtStandby ? atStandby(name) : name));
       const { modeName } = cluster;
       phase = names.join(' + ');
       await meet(world, step, phase);

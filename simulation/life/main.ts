@@ -25,6 +25,8 @@ const campaign = await readArguments().catch((error: unknown) => {
   console.error(`${(error as Error).message}\n\n${USAGE}`);
   process.exit(2);
 });
+// Most errors are expected ones, and only the log shows a stack.
+if (campaign.options.onLine === undefined) Error.stackTraceLimit = 0;
 const coverage = new Coverage(campaign.options.earlier !== undefined, campaign.options.hasSites);
 const totals = campaign.modes.map((mode) => ({ mode, lives: 0, bad: 0, elections: 0, cpuUs: 0 }));
 const worked = new Map<string, number>();
@@ -67,7 +69,7 @@ function listCounts(counts: ReadonlyMap<string, number>): string {
   return Array.from(counts, ([name, count]) => `${count} × ${name}`).join(', ');
 }
 
-async function readArguments() {
+function parseArguments() {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
   const list = { ...text, multiple: true } as const;
   const lists = { mode: list, fault: list, feature: list };
@@ -75,9 +77,12 @@ async function readArguments() {
   const { values } = parseArgs({
     options: { ...lists, ...texts, log: flag, brief: flag, sites: flag, standby: flag },
   });
-  if (values.standby && !(values.sites && values.fault)) {
-    throw new Error('Cannot use --standby: expected --sites and --fault too');
-  }
+  if (!values.standby || (values.sites && values.fault)) return values;
+  throw new Error('Cannot use --standby: expected --sites and --fault too');
+}
+
+async function readArguments() {
+  const values = parseArguments();
   const possible: readonly ModeName[] = values.sites ? ['controllers'] : modeNames;
   const modes = requireKnown('mode', values.mode, possible) ?? possible;
   const seconds = Number(values.seconds ?? Number.POSITIVE_INFINITY);

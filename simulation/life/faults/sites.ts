@@ -69,12 +69,15 @@ export const siteFaults = {
     await failBack(sites, lost);
   }),
 
-  'the master is killed while the standby is down': { ...withSites(1, async (sites, world) => {
-    for (const host of servers(sites.standby)) host.crash();
-    await wait(sites, 1, 4000);
-    sites.master.kill();
-    await world.requireService();
-  }), fitsAnySize: false },
+  'the master is killed while the standby is down': {
+    ...withSites(1, async (sites, world) => {
+      for (const host of servers(sites.standby)) host.crash();
+      await wait(sites, 1, 4000);
+      sites.master.kill();
+      await world.requireService();
+    }),
+    fitsAnySize: false,
+  },
 
   'many faults at the standby': swapping(1, async (sites) => {
     await injectFaultsEverywhere({
@@ -140,7 +143,10 @@ function faultsAtSteps() {
       sites.swap();
     }),
   ]);
-  return Object.fromEntries(rows) as Record<`servers fail in a switchover when ${SwitchStep}`, Fault>;
+  return Object.fromEntries(rows) as Record<
+    `servers fail in a switchover when ${SwitchStep}`,
+    Fault
+  >;
 }
 
 async function switchOver(sites: TwoSites): Promise<void> {

@@ -7,6 +7,8 @@ import { reasonOf } from '../replication/link.ts';
 
 /** An older answer counts as none. It includes a TLS handshake between continents. */
 const ANSWER_MS = 3000;
+/** While the elected broker answers and nothing changes, the others only confirm that it has no successor. */
+const ASK_ALL_MS = 1000;
 
 export interface Contact {
   readonly address: Address;
@@ -29,6 +31,7 @@ export class OtherSite {
   readonly #results = new Map<string, Contact | string>();
   readonly #asking = new Set<string>();
   #askedMs = Number.NEGATIVE_INFINITY;
+  #askedAll = { ms: Number.NEGATIVE_INFINITY, epochs: '' };
 
   constructor(parts: OtherSiteParts) {
     this.#parts = parts;
@@ -59,22 +62,30 @@ export class OtherSite {
   askEvery(periodMs: number): void {
     const nowMs = this.#parts.clock.monotonicMs();
     if (nowMs - this.#askedMs < periodMs) return;
+    const [{ contact }, own] = [this, this.#parts.ownReport()];
+    const epochs = `${own.epoch} ${contact?.report.epoch}`;
+    const isSteady = contact?.askedMs === this.#askedMs && epochs === this.#askedAll.epochs;
+    const isOneEnough = isSteady && nowMs - this.#askedAll.ms < ASK_ALL_MS;
     this.#askedMs = nowMs;
-    for (const address of this.#parts.config.otherSiteAddr) void this.#ask(address, nowMs);
+    if (!isOneEnough) this.#askedAll = { ms: nowMs, epochs };
+    const report = siteReport.encode(own);
+    for (const address of isOneEnough ? [contact.address] : this.#parts.config.otherSiteAddr) {
+      void this.#ask(address, nowMs, report);
+    }
   }
 
   get #all() {
     return this.#parts.config.otherSiteAddr.map((one) => this.#results.get(formatAddress(one)));
   }
 
-  async #ask(address: Address, askedMs: number): Promise<void> {
+  async #ask(address: Address, askedMs: number, report: Buffer): Promise<void> {
     const [client, key] = [this.#parts.client(), formatAddress(address)];
     if (this.#asking.has(key)) return;
     this.#asking.add(key);
     try {
       const { body } = await client.request(address, brokerRequests.EXCHANGE_SITE_REPORTS, {
         header: {},
-        body: siteReport.encode(this.#parts.ownReport()),
+        body: report,
         timeoutMs: ANSWER_MS,
         what: 'ask the other site',
       });

@@ -135,9 +135,16 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
   },
 };
 
-export function peersOf(config: ControllerConfig): Member[] {
-  const peers = config.controllerDLegerPeers.matchAll(/([^;-]+)-([^;]*)/g);
-  return Array.from(peers, ([, id = '', address = '']) => ({ id, address }));
+/** Each message of Raft needs the peers, and they seldom change. */
+const parsedPeers = new WeakMap<ControllerConfig, { text: string; peers: readonly Member[] }>();
+
+export function peersOf(config: ControllerConfig): readonly Member[] {
+  const [text, parsed] = [config.controllerDLegerPeers, parsedPeers.get(config)];
+  if (parsed?.text === text) return parsed.peers;
+  const matches = text.matchAll(/([^;-]+)-([^;]*)/g);
+  const peers = Array.from(matches, ([, id = '', address = '']) => ({ id, address }));
+  parsedPeers.set(config, { text, peers });
+  return peers;
 }
 
 export function findOwnPeer(config: ControllerConfig): Member | undefined {

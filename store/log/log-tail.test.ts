@@ -7,9 +7,8 @@ const TAIL_BYTES = 16 * 1024 * 1024;
 /** Appends `bytes` bytes; each is the low byte of its own offset. */
 function append(tail: LogTail, bytes: number): Chunk {
   const chunk = tail.chunkFor(bytes);
-  for (let index = 0; index < bytes; index++) {
-    chunk.buffer[chunk.used + index] = (chunk.start + chunk.used + index) & 255;
-  }
+  const period = new Uint8Array(256).map((_, index) => chunk.start + chunk.used + index);
+  chunk.buffer.fill(period, chunk.used, chunk.used + bytes);
   chunk.used += bytes;
   return chunk;
 }

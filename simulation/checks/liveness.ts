@@ -27,6 +27,7 @@ export async function unmetDemands(
   while (open.length > 0 && simulation.nowMs < endMs) {
     await simulation.run(checkMs);
     const answers = open.map(async (demand) => {
+      reasons.delete(demand);
       try {
         return await demand.isMet();
       } catch (error) {

@@ -11,12 +11,12 @@ import { type GroupClient, type Path, TIMEOUTS } from './group-client.ts';
 export const GROUP_PORT = 10_913;
 /** A master moves no client whose heartbeats are closer than a second. */
 export const HEARTBEAT_MS = 1050;
-const ADDRESS = `balancer:${GROUP_PORT}`;
 
 export class BalancedPath implements Path {
   dials = 0;
   /** How often it has left an open connection at a heartbeat. */
   moves = 0;
+  readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #remoting: RemotingClient;
   readonly #heartbeat: Outgoing;
@@ -33,6 +33,7 @@ export class BalancedPath implements Path {
         return network.dial({ host, port }, ...rest);
       },
     };
+    this.#cluster = cluster;
     this.#clock = clock;
     this.#turn = random.below(cluster.members);
     this.#remoting = new RemotingClient(
@@ -50,24 +51,29 @@ export class BalancedPath implements Path {
       this.#heartbeatDueMs = nowMs + HEARTBEAT_MS;
       this.#beat().catch(() => undefined);
     }
-    return this.#remoting.call(ADDRESS, request);
+    return this.#remoting.call(this.#address, request);
   }
 
   notify(_broker: string, request: Outgoing): Promise<void> {
-    return this.#remoting.notify(ADDRESS, request);
+    return this.#remoting.notify(this.#address, request);
   }
 
   /** The next connection leads to the broker with this index. */
   restartAt(index: number): void {
-    this.#remoting.disconnect(ADDRESS);
+    this.#remoting.disconnect(this.#address);
     this.#turn = index;
     this.#heartbeatDueMs = 0;
   }
 
+  /** Each site has its own load balancer, and routes name that of the primary. */
+  get #address(): string {
+    return `balancer-${this.#cluster.machines[0]?.name}:${GROUP_PORT}`;
+  }
+
   async #beat(): Promise<void> {
-    const connection = await this.#remoting.connect(ADDRESS);
+    const connection = await this.#remoting.connect(this.#address);
     const { dials } = this;
-    await this.#remoting.call(ADDRESS, this.#heartbeat);
+    await this.#remoting.call(this.#address, this.#heartbeat);
     if (this.dials > dials && !connection.closed) this.moves++;
   }
 }

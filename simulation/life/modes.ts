@@ -28,6 +28,7 @@ interface Group {
   readonly simulation: Simulation;
   readonly machines: readonly Host[];
   readonly brokers: readonly Host[];
+  readonly controllers: readonly Host[];
   readonly size: number;
   readonly members: number;
   readonly master: Host;
@@ -76,7 +77,7 @@ export const modes: Readonly<Record<ModeName, Mode>> = {
   },
 
   controllers: {
-    settingsOf: () => ['enableControllerMode=true', 'controllerAddr=c0:9878;c1:9878;c2:9878'],
+    settingsOf: ({ controllers }) => ['enableControllerMode=true', `controllerAddr=${controllers.map(({ name }) => `${name}:9878`).join(';')}`],
     findMaster: (cluster) =>
       cluster.brokers.find((host) => cluster.idOf(host) === cluster.state?.masterId),
     areInSync(cluster) {

@@ -9,6 +9,7 @@ import { GROUP_PORT } from './balanced-path.ts';
 import { Cluster, quorumOf, type Version } from './cluster.ts';
 import { modes } from './modes.ts';
 import { OneWriter } from './one-writer.ts';
+import { Violation } from './violation.ts';
 
 /** A replica that has refused a log tries again after ten seconds. */
 const STANDBY_MS = 40_000;
@@ -59,12 +60,9 @@ abstract class Site extends Cluster {
     const { machines } = this.other;
     const named = namesSpares ? machines : machines.slice(0, (isWest(host) ? east : west).brokers);
     const port = this.settings.includes(`groupListenPort=${GROUP_PORT}`) ? GROUP_PORT : 10_911;
-    const listOf = (hosts: readonly Host[], at: number): string =>
-      hosts.map(({ name }) => `${name}:${at}`).join(';');
     return [
-      'enableControllerMode=true',
-      `controllerAddr=${listOf(this.controllers, 9878)}`,
-      `otherSiteAddr=${listOf(named, port)}`,
+      ...super.modeOf(host),
+      `otherSiteAddr=${named.map(({ name }) => `${name}:${port}`).join(';')}`,
       `siteName=${isWest(host) ? 'west' : 'east'}`,
       'otherSiteInsecure=true',
       `startAsStandby=${isWest(host)}`,
@@ -152,15 +150,18 @@ export class TwoSites extends Site {
   async healBoth(limitMs = STANDBY_MS): Promise<void> {
     await this.heal(limitMs);
     const [{ standby }, end] = [this, this.endOf(this.master)];
-    const isWhole = (host: Host): boolean => {
+    const findLack = (host: Host): string | undefined => {
       const { replication, site } = this.brokerOn(host) ?? {};
-      if (this.endOf(host) < end || replication?.follower.link === undefined) return false;
-      return site?.report.completeUntilMs !== undefined;
+      if (this.endOf(host) < end || replication?.follower.link === undefined) return 'is behind';
+      const { completeUntilMs, isElected, obstacles } = site?.report ?? {};
+      if (host === standby.master && isElected !== true) return 'does not lead';
+      return completeUntilMs === undefined ? 'has no recovery point' : obstacles?.[0];
     };
-    const isReady = (): boolean =>
-      modes.controllers.areInSync(standby, end) &&
-      standby.brokers.every(isWhole) &&
-      this.findReport([standby.master])?.obstacles.length === 0;
+    const isReady = (): boolean => {
+      const lacking = standby.brokers.find(findLack);
+      if (lacking !== undefined) throw new Violation(`${lacking.name} ${findLack(lacking)}`);
+      return modes.controllers.areInSync(standby, end);
+    };
     await this.require('the standby is ready', isReady, limitMs);
     this.#writer.excuse([]);
   }

@@ -1,4 +1,5 @@
 import { globSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { Prng } from '../simulation/mod.ts';
@@ -8,6 +9,7 @@ import { type Outcome, type Parser, samplesOf, textParser, tryInput } from './fu
 import { Probes } from './fuzz/probes.ts';
 import { type Finding, Search } from './fuzz/search.ts';
 import { requireTarget, targets } from './fuzz/targets.ts';
+import { usedBufferBytes } from './used-memory.ts';
 
 /** For each parser, divided by its slowness. */
 const CHANGED = byForm({ quick: 40, gate: 100, long: 5000 });
@@ -64,6 +66,24 @@ test('recursion without a limit is found, even if its error is of a class for re
 test('memory for a claimed length is found', async () => {
   const parser = textParser((text) => Buffer.allocUnsafeSlow(Number(text)), []);
   await expect(tryInput(parser, Buffer.from('2000000000'))).rejects.toThrow('Too much memory');
+});
+
+test.runIf(form !== 'quick')('buffers count while they are in use, and not as garbage', async () => {
+  let kept: Buffer[] = [];
+  const parser = textParser(async (text) => {
+    // The first reading always keeps them, as a late collector would.
+    const isKept = text === 'keep' || kept.length === 0;
+    for (let count = 0; count < 4; count++) {
+      const index = isKept ? kept.length : 4;
+      kept[index] = Buffer.allocUnsafeSlow(20_000_000);
+      await setImmediate();
+    }
+  }, []);
+  usedBufferBytes();
+  await expect(tryInput(parser, Buffer.from('drop'))).resolves.toBe('result');
+  kept = [];
+  usedBufferBytes();
+  await expect(tryInput(parser, Buffer.from('keep'))).rejects.toThrow('Too much memory');
 });
 
 test('coverage leads the search to a bug that chance would not find', async () => {

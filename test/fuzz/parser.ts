@@ -2,7 +2,9 @@
  * What both kinds of fuzzing know about a parser, and the rule that they check: each input gets a
  * result or a clear refusal, in memory that grows no faster than the input.
  */
+import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
+import { usedBufferBytes } from '../used-memory.ts';
 
 export interface Parser {
   /** Valid inputs, from which all others are made. */
@@ -21,13 +23,16 @@ export type Outcome = 'result' | 'refusal';
 
 const BUFFER_BYTES_FIXED = 64 * 1024 * 1024;
 const BUFFER_BYTES_PER_BYTE = 256;
+const GARBAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Throws the finding, if there is one. */
 export async function tryInput(parser: Parser, input: Buffer): Promise<Outcome> {
-  const before = getHeapStatistics().external_memory;
+  const bytesMax = BUFFER_BYTES_FIXED + BUFFER_BYTES_PER_BYTE * input.length;
+  const before = bufferBytes();
   const outcome = await readOrRefuse(parser, Buffer.from(input));
-  const bytes = getHeapStatistics().external_memory - before;
-  if (bytes > BUFFER_BYTES_FIXED + BUFFER_BYTES_PER_BYTE * input.length) {
+  // The first count is cheap, but includes garbage.
+  const bytes = bufferBytes() - before > bytesMax ? await measurePeak(parser, input) : 0;
+  if (bytes > bytesMax) {
     throw new Error(`Too much memory: ${bytes} bytes for an input of ${input.length}`);
   }
   for (const name in Object.prototype) {
@@ -55,6 +60,22 @@ export function* inPieces(input: Buffer): Generator<Buffer> {
   const bytes = [input.length, 1, 7, 100][input.length % 4] as number;
   const step = Math.max(bytes, input.length >> 8);
   for (let at = 0; at < input.length; at += step) yield input.subarray(at, at + step);
+}
+
+const bufferBytes = (): number => getHeapStatistics().external_memory;
+
+/** Reads again, and collects garbage between turns. What one turn takes counts, even if it is dropped. */
+async function measurePeak(parser: Parser, input: Buffer): Promise<number> {
+  const before = usedBufferBytes();
+  const reading = readOrRefuse(parser, Buffer.from(input));
+  let [peak, used] = [before, before];
+  for (let outcome: Outcome | undefined; outcome === undefined; ) {
+    outcome = await Promise.race([reading, setImmediate(undefined)]);
+    const { arrayBuffers } = process.memoryUsage();
+    peak = Math.max(peak, arrayBuffers);
+    if (arrayBuffers > used + GARBAGE_BYTES_MAX) used = usedBufferBytes();
+  }
+  return peak - before;
 }
 
 async function readOrRefuse(parser: Parser, input: Buffer): Promise<Outcome> {

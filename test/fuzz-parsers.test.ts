@@ -68,22 +68,24 @@ test('memory for a claimed length is found', async () => {
   await expect(tryInput(parser, Buffer.from('2000000000'))).rejects.toThrow('Too much memory');
 });
 
-test.runIf(form !== 'quick')('buffers count while they are in use, and not as garbage', async () => {
-  let kept: Buffer[] = [];
-  const parser = textParser(async (text) => {
+const USES = [
+  ['garbage', 'result'],
+  ['in use', 'Too much memory'],
+];
+
+test.each(form === 'quick' ? [] : USES)('many buffers that are %s: %s', async (use, outcome) => {
+  const kept: Buffer[] = [];
+  const parser = textParser(async () => {
     // The first reading always keeps them, as a late collector would.
-    const isKept = text === 'keep' || kept.length === 0;
-    for (let count = 0; count < 4; count++) {
-      const index = isKept ? kept.length : 4;
-      kept[index] = Buffer.allocUnsafeSlow(20_000_000);
+    const isKept = use === 'in use' || kept.length === 0;
+    for (let count = 0; count < 8; count++) {
+      const buffer = Buffer.allocUnsafeSlow(10_000_000);
+      if (isKept) kept.push(buffer);
       await setImmediate();
     }
   }, []);
   usedBufferBytes();
-  await expect(tryInput(parser, Buffer.from('drop'))).resolves.toBe('result');
-  kept = [];
-  usedBufferBytes();
-  await expect(tryInput(parser, Buffer.from('keep'))).rejects.toThrow('Too much memory');
+  expect(await tryInput(parser, Buffer.of()).catch(String)).toContain(outcome);
 });
 
 test('coverage leads the search to a bug that chance would not find', async () => {

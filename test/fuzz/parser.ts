@@ -23,7 +23,7 @@ export type Outcome = 'result' | 'refusal';
 
 const BUFFER_BYTES_FIXED = 64 * 1024 * 1024;
 const BUFFER_BYTES_PER_BYTE = 256;
-const GARBAGE_BYTES_MAX = 4 * 1024 * 1024;
+const GARBAGE_BYTES_MAX = 24 * 1024 * 1024;
 
 /** Throws the finding, if there is one. */
 export async function tryInput(parser: Parser, input: Buffer): Promise<Outcome> {
@@ -69,13 +69,13 @@ async function measurePeak(parser: Parser, input: Buffer): Promise<number> {
   const before = usedBufferBytes();
   const reading = readOrRefuse(parser, Buffer.from(input));
   let [peak, used] = [before, before];
-  for (let outcome: Outcome | undefined; outcome === undefined; ) {
-    outcome = await Promise.race([reading, setImmediate(undefined)]);
+  for (;;) {
+    const outcome = await Promise.race([reading, setImmediate(undefined)]);
     const { arrayBuffers } = process.memoryUsage();
     peak = Math.max(peak, arrayBuffers);
+    if (outcome !== undefined) return peak - before;
     if (arrayBuffers > used + GARBAGE_BYTES_MAX) used = usedBufferBytes();
   }
-  return peak - before;
 }
 
 async function readOrRefuse(parser: Parser, input: Buffer): Promise<Outcome> {

@@ -56,8 +56,8 @@ export class Follower {
   cutOffset: number | undefined;
   /** Why the last attempt to follow has failed, if the reason is not the network. */
   refusal: string | undefined;
-  /** Gets each answer of a master of this site, and the epoch of its election. */
-  onPrepared = (_answer: Prepared, _epoch: number): void => undefined;
+  /** Gets each answer of a master of this site. */
+  onPrepared = (_answer: Prepared): void => undefined;
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
   readonly #dial: ReturnType<typeof replicaDialer>;
@@ -277,7 +277,7 @@ export class Follower {
     const prepared = await this.#askMaster(master, false);
     if (!isWanted()) return false;
     this.answer = prepared ?? {};
-    if (this.#path === undefined) this.onPrepared(this.answer, this.#role.epoch);
+    if (this.#path === undefined) this.onPrepared(this.answer);
     if (this.answer.hasCompacted !== true) store.compactedTransfer.takenFor = undefined;
     if (prepared === undefined) journal().switchOff();
     this.metadataCopy.follow(prepared === undefined ? master : undefined);

@@ -56,6 +56,7 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
       const log = {
         minOffset: store.minOffset,
         hasCompacted: store.compaction.isUsed || undefined,
+        logGeneration: generationOf(replication.epochs.last?.epoch ?? 0) || undefined,
         ...describeSite(replication, header),
       };
       const offer = header.isOtherSite ? {} : replication.replicas.offer(isFromBroker(command));

@@ -57,11 +57,12 @@ export class Site {
     });
     this.#claimStore();
     replication.role.isStandby = this.isUsed;
-    replication.follower.onPrepared = ({ generation, isStandby }, epoch) => {
+    replication.follower.onPrepared = ({ generation, isStandby, logGeneration = 0 }) => {
       if (generation !== undefined && (this.isUsed || isStandby === true)) {
         this.#remember(generation);
       }
-      if (isStandby !== true) this.#activeGeneration = generationOf(epoch);
+      // The master may not know yet of the election that has sent this replica to it.
+      if (isStandby !== true) this.#activeGeneration = logGeneration;
     };
   }
 

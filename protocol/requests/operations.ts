@@ -259,6 +259,8 @@ export const operationRequests = {
       /** The rest is for a group with two sites. It does not write, but passes a log on. */
       isStandby: optional(flag),
       generation: optional(int),
+      /** Of the last epoch in its log, unless that is the first generation. */
+      logGeneration: optional(int),
       /** Confirmed records of earlier epochs that it lacks were given up. */
       lossEpoch: optional(int),
       /** It has given up its log from this offset on, to follow the other site. */

@@ -77,7 +77,10 @@ export const modes: Readonly<Record<ModeName, Mode>> = {
   },
 
   controllers: {
-    settingsOf: ({ controllers }) => ['enableControllerMode=true', `controllerAddr=${controllers.map(({ name }) => `${name}:9878`).join(';')}`],
+    settingsOf: ({ controllers }) => [
+      'enableControllerMode=true',
+      `controllerAddr=${controllers.map(({ name }) => `${name}:9878`).join(';')}`,
+    ],
     findMaster: (cluster) =>
       cluster.brokers.find((host) => cluster.idOf(host) === cluster.state?.masterId),
     areInSync(cluster) {

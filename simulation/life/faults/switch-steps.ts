@@ -77,7 +77,7 @@ export async function strikeSwitchover(sites: TwoSites, step: SwitchStep): Promi
   await sites.thaw();
 }
 
-async function switchUntil(sites: TwoSites, step: SwitchStep): Promise<void> {
+export async function switchUntil(sites: TwoSites, step: SwitchStep): Promise<void> {
   const { generation, simulation, standby } = sites;
   const from = sites.brokerOn(sites.master) as Broker;
   const to = sites.brokerOn(standby.master) as Broker;

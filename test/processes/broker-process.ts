@@ -14,6 +14,8 @@ export interface BrokerPlace {
   readonly env?: Readonly<Record<string, string>>;
   /** Another checkout whose broker to start instead of this one's. */
   readonly checkout?: string;
+  /** The network namespace of a Gantry broker. */
+  readonly namespace?: string;
 }
 
 export interface BrokerProcess extends AsyncDisposable {

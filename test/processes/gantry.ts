@@ -41,6 +41,7 @@ export function runBroker({
   options,
   env = {},
   checkout,
+  namespace,
 }: BrokerPlace): Running {
   const [host = '', port = ''] = address.split(':');
   const file = optionFile(`${folder}/broker.conf`, {
@@ -57,14 +58,14 @@ export function runBroker({
     storePathCommitLog: `${folder}/store/commitlog`,
     ...options,
   });
-  return gantry(['broker', '-c', file], { env }, checkout);
+  return gantry(['broker', '-c', file], { env, namespace }, checkout);
 }
 
 export function startBroker(place: BrokerPlace): Promise<BrokerProcess> {
   return ready(runBroker(place), place);
 }
 
-export interface ProxyPlace extends Omit<BrokerPlace, 'nameServer'> {
+export interface ProxyPlace extends Omit<BrokerPlace, 'nameServer' | 'namespace'> {
   /** host:port of gRPC; the remoting port is one lower. */
   readonly address: string;
   readonly nameServers: string | readonly string[];

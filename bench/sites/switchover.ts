@@ -1,0 +1,80 @@
+/** For how long neither site takes messages. Both are asked all the time, so routes do not count. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { switchOver } from '../../admin/mod.ts';
+import { makeTopics } from '../admin.ts';
+import { BENCH_GROUP, BENCH_TOPIC, manyTopic } from '../frames.ts';
+import { OTHER, SITES, type SiteName } from './network.ts';
+import { addressOf, type Sites } from './sites.ts';
+
+const PROBE_MS = 5;
+/** The former primary then asks for a snapshot, which may delay sends once more. */
+const WATCH_MS = 500;
+const TOPICS_AT_A_TIME = 100;
+const BODY = Buffer.alloc(1024);
+
+export async function switchover(sites: Sites, rounds: number): Promise<void> {
+  await sites.start('east', 2);
+  await sites.start('west', 2);
+  let primary: SiteName = 'east';
+  for (const topics of [1, 10_000]) {
+    await addTopics(sites, primary, topics);
+    for (const roundTripMs of [50, 150]) {
+      await sites.link.open({ roundTripMs });
+      const pausesMs: number[] = [];
+      for (let round = 0; round < rounds; round++) {
+        primary = OTHER[primary];
+        await sites.untilReady(primary);
+        pausesMs.push(await timePause(sites, primary));
+      }
+      console.log(`  ${topics} topics, ${roundTripMs} ms: pauses of ${pausesMs.join(', ')} ms`);
+    }
+  }
+}
+
+/** Each gets a message. */
+async function addTopics(sites: Sites, site: SiteName, length: number): Promise<void> {
+  const names = Array.from({ length }, (_, number) => manyTopic(number));
+  await makeTopics(addressOf(site), names);
+  while (names.length > 0) {
+    await Promise.all(names.splice(-TOPICS_AT_A_TIME).map((it) => sites.send(site, BODY, it)));
+  }
+}
+
+/** The longest time between two acknowledgements. */
+async function timePause(sites: Sites, to: SiteName): Promise<number> {
+  const offsets: number[] = [];
+  const watch = { isOn: true, lastMs: performance.now(), longestMs: 0 };
+  const note = (): void => {
+    watch.longestMs = Math.max(watch.longestMs, performance.now() - watch.lastMs);
+    watch.lastMs = performance.now();
+  };
+  const probes = SITES.map(async (site) => {
+    for (; watch.isOn; await sleep(PROBE_MS)) {
+      const answer = await sites.send(site, BODY).catch(() => undefined);
+      if (answer === undefined) continue;
+      offsets.push(Number(answer.fields['queueOffset']));
+      note();
+    }
+  });
+  // A consumer's commits reach the log until the last moment.
+  const commit = async (): Promise<void> => {
+    const queue = { consumerGroup: BENCH_GROUP, topic: BENCH_TOPIC, queueId: 0 };
+    for (let commitOffset = 0; watch.isOn; commitOffset++) {
+      const header = { ...queue, commitOffset };
+      await sites.ask(addressOf(OTHER[to]), 'UPDATE_CONSUMER_OFFSET', header).catch(() => {});
+      await sleep(2 * PROBE_MS);
+    }
+  };
+  probes.push(commit());
+  try {
+    await switchOver(sites.admins[to]);
+    await Promise.all([sleep(WATCH_MS), sites.untilReady(OTHER[to])]);
+  } finally {
+    watch.isOn = false;
+  }
+  note();
+  await Promise.all(probes);
+  assert.equal(new Set(offsets).size, offsets.length, 'Two messages have one offset');
+  return Math.round(watch.longestMs);
+}

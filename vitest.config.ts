@@ -45,6 +45,7 @@ const leftOut = byForm({
     'broker/limits/disk-shares.test.ts',
     'broker/offsets/{lag,lost-offsets}.test.ts',
     'broker/pop/many-queues.test.ts',
+    'broker/site/log-stream.test.ts',
     'broker/replication/{compacted-copy,copied-tables,replication}.test.ts',
     'cli/{admin/users/take-over,migrate/check,young-heap}.test.ts',
     'client/{consumer/sql-filter,transactions/{half-retries,transaction-producer}}.test.ts',

@@ -82,6 +82,7 @@ export class ControllerElections implements Elections {
       onChanged: () => void recallOthers(),
     });
     this.site = new Site(replication);
+    this.site.recoveryPoint.askControllers = () => this.#sync();
     this.#registration = new ControllerRegistration(
       replication,
       this.#controllers,
@@ -261,6 +262,7 @@ export class ControllerElections implements Elections {
     this.#warning = undefined;
     this.contact = 'electors';
     if (!isRegistered) return;
+    if (this.#registration.isElected(state)) this.site.recoveryPoint.noteElected(asOfMs);
     this.quorum.settle(asOfMs, state.syncStateSetEpoch);
     this.#replication.step({ kind: 'upToDate', asOfMs });
   }

@@ -243,6 +243,11 @@ export class MetadataJournal implements LogTable {
     this.#wake();
   }
 
+  /** Sets the clock for the born time of records, from which a standby reads how current it is. */
+  dateBy(wallMs: () => number): void {
+    this.#writer.clock = { wallMs };
+  }
+
   /** Removes the queues of a deleted topic: on a master with replicas, when that is confirmed. */
   removeQueues(topic: string): void {
     if (topic === METADATA_JOURNAL_TOPIC) return;

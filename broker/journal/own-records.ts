@@ -12,7 +12,7 @@ export const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
 
 /** Records that RocketMQ reads too have the broker as their `host`. */
 export function ownRecord(
-  { clock, host = NO_CLIENT }: { readonly clock: Clock; readonly host?: Host },
+  { clock, host = NO_CLIENT }: { readonly clock: Pick<Clock, 'wallMs'>; readonly host?: Host },
   topic: Topic,
   body: Buffer,
   properties: Buffer = NO_BODY,

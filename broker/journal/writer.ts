@@ -8,7 +8,7 @@
  */
 import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { flatMap, inParts, take } from '../../runtime/mod.ts';
+import { type Clock, flatMap, inParts, take } from '../../runtime/mod.ts';
 import type { AppendStatus } from '../../store/mod.ts';
 import { storeMessage } from '../storing/store-message.ts';
 import { Topic } from '../topics/topic.ts';
@@ -48,6 +48,7 @@ export class Writer {
   readonly rows: Row[] = [];
   /** The end of the last record with a new owner of a lock; 0 if that is safe. */
   locksEnd = 0;
+  clock: Pick<Clock, 'wallMs'>;
   readonly #parts: JournalParts;
   readonly #queueChanges: QueueChanges;
   readonly #topic: Topic;
@@ -57,6 +58,7 @@ export class Writer {
 
   constructor(parts: JournalParts, queueChanges: QueueChanges) {
     this.#parts = parts;
+    this.clock = parts.clock;
     this.#queueChanges = queueChanges;
     this.#topic = new Topic(newTopic(METADATA_JOURNAL_TOPIC, 1), parts.store);
     for (const [name, table] of Object.entries(parts.tables) as [keyof Tables, Table?][]) {
@@ -135,7 +137,7 @@ export class Writer {
   append(record: JournalRecord, audience: Audience = 'all'): AppendStatus {
     const body = journalRecord.encode(record, 'standard');
     if (body.length > BODY_BYTES_MAX) return 'bodyTooLarge';
-    const message = { ...ownRecord(this.#parts, this.#topic, body), flag: AUDIENCE[audience] };
+    const message = { ...ownRecord(this, this.#topic, body), flag: AUDIENCE[audience] };
     const status = storeMessage(this.#parts.intake, message);
     if (status === 'stored') this.#appendedBytes += body.length;
     return status;

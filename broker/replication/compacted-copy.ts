@@ -12,7 +12,19 @@ import { type PolledMaster, requireFollowed } from './master-tables.ts';
 const TIMEOUT_MS = 10_000;
 const { COPY_COMPACTED: row } = brokerRequests;
 
-type Source = Pick<PolledMaster, 'client' | 'isFollowed'> & { readonly address: Address | string };
+type Header = { readonly topic?: string; readonly queueId?: number; readonly offset?: number };
+
+/** Makes one request, and decides how long that may take. */
+export type FetchCompacted = (
+  ask: (header: Header, timeoutMs: number) => Promise<Buffer>,
+  header: Header,
+  requireWanted: () => void,
+) => Promise<Buffer>;
+
+interface Source extends Pick<PolledMaster, 'client' | 'isFollowed'> {
+  readonly address: Address | string;
+  readonly fetch?: FetchCompacted | undefined;
+}
 
 /** Rejects with a `NetworkError` if an empty replica must try again. Others follow in any case. */
 export async function copyCompacted(master: Source, store: MessageStore, log: Log) {
@@ -30,9 +42,11 @@ export async function copyCompacted(master: Source, store: MessageStore, log: Lo
 }
 
 export async function askForOffer(from: Source) {
-  const ask = async (header: { topic?: string; queueId?: number; offset?: number }) => {
-    const request = { header, timeoutMs: TIMEOUT_MS };
-    const { body } = await from.client.request(from.address, row, request);
+  const { address, client, fetch = (call, header) => call(header, TIMEOUT_MS) } = from;
+  const request = async (header: Header, timeoutMs: number): Promise<Buffer> =>
+    (await client.request(address, row, { header, timeoutMs })).body;
+  const ask = async (header: Header): Promise<Buffer> => {
+    const body = await fetch(request, header, () => requireFollowed(from));
     source.requireWanted();
     return body;
   };

@@ -1,6 +1,7 @@
 /** What goes into the state machine in `core.ts`, and what comes out. */
 import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
+import type { FetchCompacted } from './compacted-copy.ts';
 import type { Quorum, Reports } from './quorum.ts';
 
 /** Where a master serves clients and, if that is known yet, where it sends its log from. */
@@ -14,6 +15,7 @@ export interface Master {
 export interface SitePath {
   readonly client: RemotingClient;
   readonly dial: (address: Address, events: ConnectionEvents) => Promise<Connection>;
+  readonly fetchCompacted: FetchCompacted;
 }
 
 /** Another broker that could serve as the master, if it is in sync. */

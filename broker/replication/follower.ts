@@ -347,11 +347,11 @@ export class Follower {
     return path;
   }
 
-  /** A replica of the primary misses nothing that its site ever needs. A standby has had no copy of it. */
+  /** Only the elected broker of a standby knows that its site has had no copy. It tells its replicas. */
   #noteMissed(): void {
     const { runtime, store } = this.#parts;
-    const { isStandby = this.#path !== undefined, minOffset = 0, minOffsetMs = 0 } = this.answer;
-    if (!isStandby || minOffset <= store.writtenEnd) return;
+    const { minOffset = 0, minOffsetMs = 0 } = this.answer;
+    if (this.#path === undefined || minOffset <= store.writtenEnd) return;
     const fromMs = findTimeAt(store, store.rawLog.lastRecord()) ?? 0;
     const missed = { fromMs, untilMs: minOffsetMs, bytes: minOffset - store.writtenEnd };
     runtime.log.warn('Messages have expired at the primary before this broker copied them', missed);
@@ -390,11 +390,8 @@ export class Follower {
       if (prepared.minOffset !== this.#minOffsetAtSnapshot) journal().forgetSnapshot();
     }
     if (prepared.hasCompacted === true) {
-      await copyCompacted(
-        { client: this.#client, address: master, isFollowed },
-        store,
-        runtime.log,
-      );
+      const [client, fetch] = [this.#client, this.#path?.fetchCompacted];
+      await copyCompacted({ client, fetch, address: master, isFollowed }, store, runtime.log);
     }
     const mustAsk = journal().needsSnapshot && prepared.snapshotEnd === undefined;
     const answer = mustAsk ? await this.#askMaster(master, true) : prepared;

@@ -68,6 +68,13 @@ export class Replicas {
     return sender;
   }
 
+  /** Whether a connected standby has the log up to `end`, and the rest is on its way. */
+  isAtOtherSite(end: number): boolean {
+    const sender = this.#ofOtherSite.at(-1);
+    if (sender === undefined) return true;
+    return sender.replicaEnd >= end && sender.nextOffset >= this.#parts.store.appendedEnd;
+  }
+
   /** For a broker that can be elected at any time. Rejects with a `NetworkError` if it is in use. */
   holdPort(): Promise<Listener> {
     this.#isPortHeld = true;

@@ -16,6 +16,7 @@ import { formatAddress } from '../../runtime/mod.ts';
 import type { GroupHandlers } from './elections.ts';
 import type { Prepared } from './log-fit.ts';
 import { withoutAnswer } from './members.ts';
+import { describeMissed } from './missed-log.ts';
 import { findTimeAt } from './own-log.ts';
 import type { Replication } from './replication.ts';
 
@@ -58,6 +59,7 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
         hasCompacted: store.compaction.isUsed || undefined,
         logGeneration: generationOf(replication.epochs.last?.epoch ?? 0) || undefined,
         ...describeSite(replication, header),
+        ...describeMissed(replication.state),
       };
       const offer = header.isOtherSite ? {} : replication.replicas.offer(isFromBroker(command));
       return { header: { ...log, isSync, mayLackTail, startMs, ...offer, ...source } };

@@ -1,56 +1,106 @@
 /**
  * The standby's end of the link between two sites. The log comes through the port for clients, so the
- * primary needs no further address. The standby limits the rate by reading later.
+ * primary needs no further address. The standby limits the rate by reading later. However low the rate
+ * is, only a silent primary ends a copy.
  */
-import { brokerRequests } from '../../protocol/mod.ts';
+import { brokerRequests, NO_BODY } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
-import type { Address, Connection, ConnectionEvents, Timer } from '../../runtime/mod.ts';
+import {
+  type Address,
+  type Connection,
+  type ConnectionEvents,
+  sleep,
+  type Timer,
+} from '../../runtime/mod.ts';
+import type { SitePath } from '../replication/core-events.ts';
+import { reasonOf } from '../replication/link.ts';
 import type { Replication } from '../replication/replication.ts';
+import { LinkLimit } from './link-limit.ts';
 
 /** So much of the log may wait for the replicas of the standby. */
 const UNCONFIRMED_BYTES_MAX = 16 * 1024 * 1024;
-/** After a quiet time, the bytes of this time may come at once. */
-const BURST_MS = 100;
-const CHECK_MS = 5;
+/** For what is watched by heartbeats, and so needs no timeout. */
+export const UNLIMITED_MS = 2 ** 31 - 1;
+/** The primary keeps its compacted queues and its log unchanged for 20 s after each request for them. */
+const REMINDER_MS = 5000;
 
-export function dialLog(
-  replication: Replication,
-  client: RemotingClient,
-  address: Address,
-  events: ConnectionEvents,
-): Promise<Connection> {
-  const { code } = brokerRequests.OPEN_LOG_STREAM;
-  return client.upgrade(address, { code }, (stream) => throttled(replication, stream, events));
-}
+type ClientOf = (use: 'requests' | 'log') => RemotingClient;
 
-function throttled(
-  { config, core, runtime: { clock }, store }: Replication,
-  stream: Connection,
-  events: ConnectionEvents,
-): ConnectionEvents {
-  let readAgainMs = Number.NEGATIVE_INFINITY;
-  let timer: Timer | undefined;
-  const mustWait = (): boolean =>
-    clock.monotonicMs() < readAgainMs ||
-    core.isHandingOver ||
-    store.appendedEnd - Math.max(store.confirmOffset, store.minOffset) > UNCONFIRMED_BYTES_MAX;
-  const check = (): void => {
-    timer = mustWait() ? clock.after(CHECK_MS, check) : undefined;
-    if (timer === undefined) stream.resume();
+export class LogStream implements SitePath {
+  readonly #replication: Replication;
+  readonly #clientOf: ClientOf;
+  readonly #limit: LinkLimit;
+  #fetchCount = 0;
+  #fetchedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(replication: Replication, clientOf: ClientOf) {
+    this.#replication = replication;
+    this.#clientOf = clientOf;
+    this.#limit = new LinkLimit(replication.runtime.clock, replication.config);
+  }
+
+  get client(): RemotingClient {
+    return this.#clientOf('requests');
+  }
+
+  /** Whether the log or the compacted topics are being copied. */
+  get isCopying(): boolean {
+    const { follower, runtime } = this.#replication;
+    const hasFetched = runtime.clock.monotonicMs() - this.#fetchedMs < REMINDER_MS;
+    return follower.link !== undefined || this.#fetchCount > 0 || hasFetched;
+  }
+
+  dial(address: Address, events: ConnectionEvents): Promise<Connection> {
+    const { code } = brokerRequests.OPEN_LOG_STREAM;
+    return this.#clientOf('log').upgrade(address, { code }, (it) => this.#throttle(it, events));
+  }
+
+  readonly fetchCompacted: SitePath['fetchCompacted'] = async (ask, header, requireWanted) => {
+    const { config, runtime } = this.#replication;
+    // It asks for no record. If it times out and no byte has come meanwhile, the connection is closed.
+    const reminder = { topic: '', ...header, offset: Number.MAX_SAFE_INTEGER };
+    const remind = (): void => void ask(reminder, config.haHousekeepingInterval).catch(reasonOf);
+    const timer = runtime.clock.every(REMINDER_MS, remind);
+    this.#fetchCount++;
+    try {
+      const body = await ask(header, UNLIMITED_MS);
+      for (this.#limit.count(body.length); this.#limit.isExceeded; requireWanted()) {
+        await sleep(runtime.clock, this.#limit.checkMs);
+      }
+      this.#fetchedMs = runtime.clock.monotonicMs();
+      return body;
+    } finally {
+      this.#fetchCount--;
+      timer.cancel();
+    }
   };
-  return {
-    onData(bytes) {
-      const costMs = (1000 * bytes.length) / (config.otherSiteBytesPerSecond || Infinity);
-      readAgainMs = Math.max(readAgainMs, clock.monotonicMs() - BURST_MS) + costMs;
-      events.onData(bytes);
-      if (timer !== undefined || !mustWait()) return;
-      stream.pause();
-      timer = clock.after(CHECK_MS, check);
-    },
-    onDrain: () => events.onDrain(),
-    onClose(error) {
-      timer?.cancel();
-      events.onClose(error);
-    },
-  };
+
+  #throttle(stream: Connection, events: ConnectionEvents): ConnectionEvents {
+    const [{ core, runtime, store }, limit] = [this.#replication, this.#limit];
+    let timer: Timer | undefined;
+    const mustWait = (): boolean =>
+      limit.isExceeded ||
+      core.isHandingOver ||
+      store.appendedEnd - Math.max(store.confirmOffset, store.minOffset) > UNCONFIRMED_BYTES_MAX;
+    const check = (): void => {
+      timer = mustWait() ? runtime.clock.after(limit.checkMs, check) : undefined;
+      if (timer === undefined) stream.resume();
+      // This silence is not the primary's.
+      else if (limit.isExceeded) events.onData(NO_BODY);
+    };
+    return {
+      onData(bytes) {
+        limit.count(bytes.length);
+        events.onData(bytes);
+        if (timer !== undefined || !mustWait()) return;
+        stream.pause();
+        timer = runtime.clock.after(limit.checkMs, check);
+      },
+      onDrain: () => events.onDrain(),
+      onClose(error) {
+        timer?.cancel();
+        events.onClose(error);
+      },
+    };
+  }
 }

@@ -73,7 +73,10 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
     // Senders get their answers first: a former master refuses those that still wait.
     journal().flush();
     const isAnswered = () => journal().isFlushed && store.confirmOffset >= store.appendedEnd;
-    await waitUntil(replication, ANSWERS_MS, isAnswered);
+    // The election ends the link, and a new one for the rest would take eight round trips.
+    const heldEnd = store.appendedEnd;
+    const isCopied = () => isAnswered() && replication.replicas.isAtOtherSite(heldEnd);
+    await waitUntil(replication, ANSWERS_MS, isCopied);
     site.request = { minEpoch, isPromotion: false };
     await waitUntil(replication, ELECTION_MS, () => core.epoch >= minEpoch);
   } finally {

@@ -13,9 +13,9 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { formatAddress, SampledWarning } from '../../runtime/mod.ts';
-import type { SitePath } from '../replication/core-events.ts';
+import { adoptMissed } from '../replication/missed-log.ts';
 import type { Replication } from '../replication/replication.ts';
-import { dialLog } from './log-stream.ts';
+import { LogStream, UNLIMITED_MS } from './log-stream.ts';
 import { type Contact, OtherSite } from './other-site.ts';
 import { RecoveryPoint } from './recovery-point.ts';
 import { type Decision, decide, type OwnSite } from './rules.ts';
@@ -28,12 +28,13 @@ const WARN_AFTER_MS = 3000;
 
 export class Site {
   readonly other: OtherSite;
+  readonly recoveryPoint: RecoveryPoint;
   /** A change that a person has asked for, while that request waits for its election. */
   request: { readonly minEpoch: number; readonly isPromotion: boolean } | undefined;
   /** Set before the broker listens. */
   surroundings: Surroundings | undefined;
   readonly #replication: Replication;
-  readonly #recoveryPoint: RecoveryPoint;
+  readonly #stream: LogStream;
   readonly #warning: SampledWarning;
   /** Each has its own connections. A cluster with one site has none. */
   readonly #clients: Partial<Record<'reports' | 'requests' | 'log', RemotingClient>> = {};
@@ -47,7 +48,8 @@ export class Site {
   constructor(replication: Replication) {
     const { config, runtime } = replication;
     this.#replication = replication;
-    this.#recoveryPoint = new RecoveryPoint(replication);
+    this.recoveryPoint = new RecoveryPoint(replication);
+    this.#stream = new LogStream(replication, (use) => this.#client(use));
     this.#warning = new SampledWarning(runtime, 'The two sites do not work together');
     this.other = new OtherSite({
       clock: runtime.clock,
@@ -57,7 +59,9 @@ export class Site {
     });
     this.#claimStore();
     replication.role.isStandby = this.isUsed;
-    replication.follower.onPrepared = ({ generation, isStandby, logGeneration = 0 }) => {
+    replication.follower.onPrepared = (answer) => {
+      const { generation, isStandby, logGeneration = 0 } = answer;
+      adoptMissed(replication.state, answer);
       if (generation !== undefined && (this.isUsed || isStandby === true)) {
         this.#remember(generation);
       }
@@ -88,7 +92,7 @@ export class Site {
     const { epoch, isPrimary, logEnd, logEpoch } = this.#ownIn(core.epoch);
     // A former primary's own records say nothing about its successor's.
     const isCopy = !isPrimary && generationOf(logEpoch) === generationOf(epoch) - 1;
-    const completeUntilMs = isCopy ? this.#recoveryPoint.findMs() : undefined;
+    const completeUntilMs = isCopy ? this.recoveryPoint.findMs() : undefined;
     return {
       clusterName: config.brokerClusterName,
       brokerName: config.brokerName,
@@ -102,6 +106,7 @@ export class Site {
       isConfirmed: this.#hasQuorum && store.confirmOffset >= logEnd,
       nowMs: runtime.clock.wallMs(),
       completeUntilMs,
+      idleAtMs: this.recoveryPoint.idleAtMs,
       obstacles: this.#isElected ? this.#findObstacles(isPrimary, completeUntilMs) : [],
       setup: this.surroundings?.setup,
     };
@@ -137,7 +142,7 @@ export class Site {
     if (!peer.isElected) return;
     this.#learnFrom(peer);
     this.tick();
-    this.#recoveryPoint.mark();
+    if (this.request === undefined) this.recoveryPoint.mark();
   }
 
   /** Call it often, and after each election. */
@@ -217,6 +222,7 @@ export class Site {
 
   /** What holds whatever this broker's own log has. */
   #learnFrom(peer: SiteReport): void {
+    this.recoveryPoint.note(peer);
     const { epoch } = this.#replication.core;
     const [ours, theirs] = [generationOf(epoch), generationOf(peer.epoch)];
     if (epoch < 0 || theirs <= ours) return;
@@ -238,7 +244,7 @@ export class Site {
     if (action === 'yield' && contact) this.#remember(generationOf(contact.report.epoch) + 1);
     if ((action === 'serve') !== role.isMaster) this.#wantedEpoch = core.epoch + 1;
     // A full link delays reports, which is no reason to end the copy.
-    if (contact === undefined && this.#replication.follower.link !== undefined) return;
+    if (contact === undefined && this.#stream.isCopying) return;
     if (!role.isMaster) this.#copyFrom(action === 'copy' ? contact : undefined);
     else if (action !== 'serve') {
       runtime.log.warn('The other site has been promoted: this site takes no more messages');
@@ -255,21 +261,15 @@ export class Site {
     const copying = address ? `${core.epoch} ${report?.epoch} ${formatAddress(address)}` : '';
     if (copying === this.#copying) return;
     this.#copying = copying;
-    const master = address && { address, log: address, path: this.#path };
+    const master = address && { address, log: address, path: this.#stream };
     follower.followElected(master, core.epoch, ownId);
-  }
-
-  get #path(): SitePath {
-    return {
-      client: this.#client('requests'),
-      dial: (address, events) => dialLog(this.#replication, this.#client('log'), address, events),
-    };
   }
 
   #client(use: 'reports' | 'requests' | 'log'): RemotingClient {
     const { atStop, runtime } = this.#replication;
     if (this.#clients[use] !== undefined) return this.#clients[use];
-    const client = (this.#clients[use] = new RemotingClient(runtime));
+    const options = use === 'log' ? { idleMs: UNLIMITED_MS } : {};
+    const client = (this.#clients[use] = new RemotingClient(runtime, options));
     if (atStop === undefined) void client.close();
     else atStop.push(() => client.close());
     return client;

@@ -32,8 +32,10 @@ export const siteReport = body({
   /** Whether enough brokers of its site have the whole log. */
   isConfirmed: bool,
   nowMs: whole,
-  /** At a standby: it has every message that was acknowledged before this time of the primary. */
+  /** At a standby: it has every message that was acknowledged before this time. */
   completeUntilMs: maybe(whole),
+  /** At an idle primary: all that its group has acknowledged before this time is before `logEnd`. */
+  idleAtMs: maybe(whole),
   /** Why this site is not ready for a switchover. */
   obstacles: listOf(text),
   setup: maybe(siteSetup),
@@ -65,7 +67,7 @@ export function findSwitchObstacles(from: SiteReport, to: SiteReport): string[] 
   if (generation + 2 > GENERATION_MAX) return [`the group has changed sites ${generation} times`];
   // To cancel a switchover, the site that was to take over gives the role back.
   if (!from.isPrimary) return [];
-  const behindMs = from.nowMs - (to.completeUntilMs ?? from.nowMs);
+  const behindMs = Math.min(from.nowMs, to.nowMs) - (to.completeUntilMs ?? from.nowMs);
   const isBehind = behindMs > BEHIND_MS_MAX && to.logEnd < from.logEnd;
   return [
     ...from.obstacles.map((obstacle) => `the primary ${obstacle}`),

@@ -267,6 +267,10 @@ export const operationRequests = {
       cutOffset: optional(long),
       /** The time of the record at `minOffset`. */
       minOffsetMs: optional(long),
+      /** What its site has last missed as the standby. */
+      missedFromMs: optional(long),
+      missedUntilMs: optional(long),
+      missedBytes: optional(long),
     }),
   },
   /** Only in Gantry. */

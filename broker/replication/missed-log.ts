@@ -1,0 +1,14 @@
+/** The brokers of a site pass on what it has missed as the standby, so that no election forgets it. */
+import type { Prepared } from './log-fit.ts';
+import type { ReplicaState } from './state/replica-state.ts';
+
+export function describeMissed({ saved: { missed } }: ReplicaState): Prepared {
+  const { bytes, fromMs, untilMs } = missed ?? {};
+  return { missedBytes: bytes, missedFromMs: fromMs, missedUntilMs: untilMs };
+}
+
+/** `answer` is that of the elected broker of the same site. */
+export function adoptMissed(state: ReplicaState, answer: Prepared): void {
+  const { missedBytes: bytes, missedFromMs: fromMs = 0, missedUntilMs: untilMs = 0 } = answer;
+  if (bytes !== undefined) state.note({ missed: { fromMs, untilMs, bytes } });
+}

@@ -1,0 +1,42 @@
+/** Keeps `otherSiteBytesPerSecond` over all connections. It counts bytes, so a new limit holds at once. */
+import type { Clock } from '../../runtime/mod.ts';
+
+/** After a quiet time, the bytes of this time may come at once. */
+const BURST_MS = 100;
+const CHECK_MS = { min: 5, max: 500 };
+
+type Config = { readonly otherSiteBytesPerSecond: number };
+
+export class LinkLimit {
+  readonly #clock: Clock;
+  readonly #config: Config;
+  #excessBytes = 0;
+  #countedMs = 0;
+
+  constructor(clock: Clock, config: Config) {
+    this.#clock = clock;
+    this.#config = config;
+  }
+
+  count(bytes: number): void {
+    const [nowMs, perMs] = [this.#clock.monotonicMs(), this.#bytesPerMs];
+    const left = this.#excessBytes - (nowMs - this.#countedMs) * perMs;
+    this.#excessBytes = perMs === 0 ? 0 : Math.max(left, -BURST_MS * perMs) + bytes;
+    this.#countedMs = nowMs;
+  }
+
+  get isExceeded(): boolean {
+    this.count(0);
+    return this.#excessBytes > 0;
+  }
+
+  /** When to look again. */
+  get checkMs(): number {
+    const ms = this.isExceeded ? Math.ceil(this.#excessBytes / this.#bytesPerMs) : 0;
+    return Math.max(CHECK_MS.min, Math.min(ms, CHECK_MS.max));
+  }
+
+  get #bytesPerMs(): number {
+    return this.#config.otherSiteBytesPerSecond / 1000;
+  }
+}

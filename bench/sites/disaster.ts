@@ -2,32 +2,26 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { applyPromotion, previewPromotion } from '../../admin/mod.ts';
-import { Producer } from '../../client/mod.ts';
 import { decodeRecords } from '../../protocol/mod.ts';
 import { storedByQueue } from '../admin.ts';
 import { BENCH_GROUP, BENCH_QUEUES, BENCH_TOPIC } from '../frames.ts';
 import { spreadOf } from '../statistics.ts';
+import { hostOf } from './network.ts';
+import { type Acknowledged, bodyOf, sendNumbered } from './numbered-load.ts';
 import { addressOf, type Sites } from './sites.ts';
 
 const PER_SECOND = 10_000;
 const ROUND_MS = 5000;
-const SAMPLE_MS = 20;
-const IN_FLIGHT_MAX = 5000;
-
-interface Acknowledged {
-  readonly number: number;
-  readonly atMs: number;
-  readonly queueOffset: number;
-}
+const SAMPLE_MS = 40;
 
 export async function disaster(sites: Sites, rounds: number): Promise<void> {
   await sites.start('east', 2);
   await sites.start('west', 2);
   await sites.load({ ratePerSecond: PER_SECOND / 2, seconds: 3 });
   await sites.untilReady('west');
-  const stop = new AbortController();
-  const sending = sendSteadily(sites, stop.signal);
-  const agesMs = await watchAge(sites, rounds * ROUND_MS).finally(() => stop.abort());
+  const ms = rounds * ROUND_MS;
+  const sending = sendNumbered(hostOf('east', 1), PER_SECOND, (2 * ms * PER_SECOND) / 1000);
+  const agesMs = await watchAge(sites, ms);
   const killedMs = Date.now();
   // Without the cut, the kernel would still deliver what the dead master has written.
   await Promise.all([sites.link.cut(), sites.processes.east.kill()]);
@@ -39,7 +33,7 @@ export async function disaster(sites: Sites, rounds: number): Promise<void> {
   const lost = all.filter(({ number, queueOffset }) => offsets.get(number) !== queueOffset);
   const isPromised = ({ atMs }: Acknowledged): boolean => atMs < reportedMs;
   console.log({
-    perSecond: Math.round((1000 * all.length) / (rounds * ROUND_MS)),
+    perSecond: Math.round((1000 * all.length) / ms),
     ageMs: spreadOf(agesMs),
     ageAtKillMs: killedMs - reportedMs,
     acknowledgedBeforeThatTime: all.filter(isPromised).length,
@@ -47,28 +41,6 @@ export async function disaster(sites: Sites, rounds: number): Promise<void> {
     lostInAll: lost.length,
   });
   assert(all.some(isPromised) && !lost.some(isPromised), 'The reported time is wrong');
-}
-
-const bodyOf = (number: number): Buffer => Buffer.alloc(1024, `${number} `);
-
-async function sendSteadily(sites: Sites, signal: AbortSignal): Promise<Acknowledged[]> {
-  const { nameServers, runtime } = sites.admins.east;
-  await using producer = Producer.start(runtime, { nameServers });
-  const all: Acknowledged[] = [];
-  const count = { sent: 0, ended: 0 };
-  const send = async (number: number): Promise<void> => {
-    const queue = { topic: BENCH_TOPIC, brokerName: 'broker-a', queueId: number % BENCH_QUEUES };
-    const message = { topic: BENCH_TOPIC, body: bodyOf(number) };
-    const answer = await producer.send(message, { queue }).catch(() => undefined);
-    if (answer) all.push({ number, atMs: Date.now(), queueOffset: answer.queueOffset });
-    count.ended++;
-  };
-  for (const startMs = performance.now(); !signal.aborted; await sleep(2)) {
-    const due = ((performance.now() - startMs) * PER_SECOND) / 1000;
-    while (count.sent < Math.min(due, count.ended + IN_FLIGHT_MAX)) void send(count.sent++);
-  }
-  while (count.ended < count.sent) await sleep(10);
-  return all;
 }
 
 /** Each reported time counts until the next answer has come, so no moment had a higher age. */

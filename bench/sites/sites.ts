@@ -16,6 +16,7 @@ import { type Load, type Shape, sendLoad } from '../load.ts';
 import { Processes } from '../sides/processes.ts';
 import { type Settings, settingsOf } from '../sides/settings.ts';
 import { hostOf, type Link, OTHER, type SiteName } from './network.ts';
+import { SEND } from './numbered-load.ts';
 
 type Options = NonNullable<BrokerPlace['options']>;
 
@@ -54,7 +55,9 @@ export class Sites implements AsyncDisposable {
   }
 
   get output(): string {
-    return Array.from(this.#brokers, ([name, it]) => it.output.replace(/^(?=.)/gm, `${name} `)).join('');
+    return Array.from(this.#brokers, ([name, it]) =>
+      it.output.replace(/^(?=.)/gm, `${name} `),
+    ).join('');
   }
 
   /** The first broker becomes the elected one. */
@@ -114,8 +117,7 @@ export class Sites implements AsyncDisposable {
   }
 
   send(site: SiteName, body: Buffer, topic = BENCH_TOPIC): Promise<Command> {
-    const header = { a: 'bench', b: topic, c: 'TBW102', d: 1, e: 0, f: 0, g: 0, h: 0, i: '' };
-    return this.ask(addressOf(site), 'SEND_MESSAGE_V2', header, body);
+    return this.ask(addressOf(site), 'SEND_MESSAGE_V2', { ...SEND, b: topic }, body);
   }
 
   /** Sends to the east. CPU times are those of its master. */

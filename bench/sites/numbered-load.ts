@@ -1,0 +1,66 @@
+/** Signed sends over TLS at a fixed rate. Unlike the C load, it notes when each was acknowledged. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from 'node:tls';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { frameOf } from '../../test/processes/wire.ts';
+import { APPLICATION, BENCH_QUEUES, BENCH_TOPIC, signedFields } from '../frames.ts';
+
+const WRITE_MS = 5;
+const IN_FLIGHT_MAX = 2000;
+export const SEND = {
+  a: 'bench',
+  b: BENCH_TOPIC,
+  c: 'TBW102',
+  d: 1,
+  e: 0,
+  f: 0,
+  g: 0,
+  h: 0,
+  i: '',
+};
+
+export interface Acknowledged {
+  readonly number: number;
+  readonly atMs: number;
+  readonly queueOffset: number;
+}
+
+interface AnswerHeader {
+  readonly code: number;
+  readonly opaque: number;
+  readonly extFields: { readonly queueOffset: string };
+}
+
+export const bodyOf = (number: number): Buffer => Buffer.allocUnsafe(1024).fill(`${number} `);
+
+/** Ends with its connection, or after `countMax` messages. */
+export async function sendNumbered(host: string, perSecond: number, countMax: number) {
+  const all: Acknowledged[] = [];
+  const socket = connect({ host, port: 10_911, rejectUnauthorized: false }).setNoDelay();
+  let [sent, answered, rest] = [0, 0, Buffer.alloc(0)];
+  socket.on('error', () => socket.destroy());
+  socket.on('data', (bytes: Buffer) => {
+    const atMs = Date.now();
+    rest = Buffer.concat([rest, bytes]);
+    for (; rest.length >= 4 && rest.length >= 4 + rest.readInt32BE(); answered++) {
+      const json = rest.toString('latin1', 8, 8 + rest.readUIntBE(5, 3));
+      const { code, extFields, opaque: number } = JSON.parse(json) as AnswerHeader;
+      if (code === 0) all.push({ number, atMs, queueOffset: Number(extFields.queueOffset) });
+      rest = rest.subarray(4 + rest.readInt32BE());
+    }
+  });
+  const startMs = performance.now();
+  for (; !socket.destroyed && sent < countMax; await sleep(WRITE_MS)) {
+    const due = ((performance.now() - startMs) * perSecond) / 1000;
+    const length = Math.min(due, answered + IN_FLIGHT_MAX) - sent;
+    socket.write(Buffer.concat(Array.from({ length }, () => frameFor(sent++))));
+  }
+  socket.destroy();
+  return all;
+}
+
+function frameFor(number: number): Buffer {
+  const body = bodyOf(number);
+  const fields = signedFields(APPLICATION, { ...SEND, e: number % BENCH_QUEUES }, body);
+  return frameOf({ code: brokerRequests.SEND_MESSAGE_V2.code, fields, body }, number);
+}

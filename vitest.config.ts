@@ -46,6 +46,7 @@ const leftOut = byForm({
     'broker/offsets/{lag,lost-offsets}.test.ts',
     'broker/pop/many-queues.test.ts',
     'broker/site/log-stream.test.ts',
+    'broker/site/rebuilt-sites.test.ts',
     'broker/replication/{compacted-copy,copied-tables,replication}.test.ts',
     'cli/{admin/users/take-over,migrate/check,young-heap}.test.ts',
     'client/{consumer/sql-filter,transactions/{half-retries,transaction-producer}}.test.ts',

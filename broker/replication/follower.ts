@@ -25,6 +25,7 @@ import { MasterLink } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { askForFacts, withoutAnswer } from './members.ts';
 import { MetadataCopy } from './metadata-copy.ts';
+import { isOtherLog } from './other-log.ts';
 import { describeLog, findTimeAt } from './own-log.ts';
 import { refuse } from './protocols.ts';
 import { replicaDialer } from './replica-gate.ts';
@@ -281,10 +282,10 @@ export class Follower {
     if (this.answer.hasCompacted !== true) store.compactedTransfer.takenFor = undefined;
     if (prepared === undefined) journal().switchOff();
     this.metadataCopy.follow(prepared === undefined ? master : undefined);
-    const found = await this.#compare(master);
+    const found = await this.#verify(master, { ...prepared, ...(await this.#compare(master)) });
     if (!isWanted() || this.#isOtherTerm(found)) return false;
     // A cut or a new copy may make a snapshot necessary, so they come first.
-    if (this.#fit({ ...prepared, ...found }) === 'refuse') return false;
+    if (this.#fit(found) === 'refuse') return false;
     if (prepared !== undefined) await this.#catchUp(master, prepared, isWanted);
     return true;
   }
@@ -299,6 +300,12 @@ export class Follower {
     const overlaps = store.writtenEnd > Math.max(store.minOffset, this.answer.minOffset ?? 0);
     const found: MasterLog = overlaps ? await logKind.compare(readers, master, epochs) : {};
     return { ...found, history: found.history ?? (await askForHistory(readers, master)) };
+  }
+
+  async #verify(master: Address, found: MasterLog): Promise<MasterLog> {
+    if (this.#path === undefined) return found;
+    const readers = { client: this.#client, store: this.#parts.store };
+    return { ...found, isOtherLog: await isOtherLog(readers, master, this.#ownLog, found) };
   }
 
   #isOtherTerm({ history }: MasterLog): boolean {

@@ -53,6 +53,8 @@ export interface MasterLog extends Prepared {
   readonly hasOtherStart?: boolean;
   /** Whether the group has two sites, whose logs may have differed for a long time. */
   readonly hasSites?: boolean;
+  /** Whether it is the log of the other site, and does not go on from this one (`other-log.ts`). */
+  readonly isOtherLog?: boolean;
 }
 
 /** `saveFrom`: only this log has the records from there on. */
@@ -71,10 +73,17 @@ const NO_OVERLAP =
   'The elected broker lacks its first log files, and this log ends before the rest begins. To give the older messages up, remove this store';
 const DELETED_ALONE =
   'This broker has deleted a topic while it ran without controllers: remove its store';
+const OTHER_LOG =
+  'The sites have different logs, because one was rebuilt or restored. Give the site whose messages you do not need empty stores and startAsStandby=true, and promote the other one if it waits';
+const UNUSED: Fit = {
+  kind: 'copyAnew',
+  reason: 'it has no message to keep, and no record of the master',
+};
 
 export function fitLog(own: OwnLog, master: MasterLog): Fit {
   // An empty log fits any other, even if it has been the master's.
   if (own.end === 0) return { kind: 'follow' };
+  if (master.isOtherLog === true) return replaceIfUnused(own, OTHER_LOG);
   const shared = findSharedEnd(own, master);
   const gap = findGap(own, master);
   const refusal = (gap === undefined ? refuseCut : refuseCopy)(own, master, shared);
@@ -88,12 +97,9 @@ export function fitLog(own: OwnLog, master: MasterLog): Fit {
 
 /** For a log that has gone on by itself while the other site was promoted. */
 function rejoin(own: OwnLog, master: MasterLog, shared?: number, gap?: string): Fit | undefined {
-  const generations = [own, master.history].map((it) =>
-    generationOf(it?.epochs.at(-1)?.epoch ?? 0),
-  );
   const saveFrom = Math.max(own.start, shared ?? 0, master.cutOffset ?? 0);
   if (shared === undefined) {
-    const wasPrimary = gap !== undefined && generations[0] !== generations[1];
+    const wasPrimary = gap !== undefined && hasOtherGeneration(own, master);
     return wasPrimary ? { kind: 'copyAnew', reason: gap, saveFrom } : undefined;
   }
   // A site that has begun again with empty stores must not take the other one's messages along.
@@ -103,6 +109,11 @@ function rejoin(own: OwnLog, master: MasterLog, shared?: number, gap?: string): 
   const reason = gap ?? findLastingChange(own, shared);
   if (reason !== undefined) return { kind: 'copyAnew', reason, saveFrom };
   return own.isBoundary(shared) ? { kind: 'cut', at: shared, saveFrom } : undefined;
+}
+
+export function hasOtherGeneration(own: OwnLog, { history }: MasterLog): boolean {
+  const [ours, theirs] = [own, history].map((it) => generationOf(it?.epochs.at(-1)?.epoch ?? 0));
+  return ours !== theirs;
 }
 
 /** Why a cut would not bring back the state that the store had at `offset`. */
@@ -116,9 +127,13 @@ function findLastingChange(own: OwnLog, offset: number): string | undefined {
 function cutBack(own: OwnLog, at: number): Fit {
   if (at >= own.start && own.isBoundary(at)) return { kind: 'cut', at };
   // With terms, `refuseCut` has shown that none of them was confirmed.
-  return own.hasMessagesFrom(0) && !(own.rules.areTerms && at < own.start)
-    ? { kind: 'refuse', reason: own.rules.nothingShared }
-    : { kind: 'copyAnew', reason: 'it has no message to keep, and no record of the master' };
+  return own.rules.areTerms && at < own.start
+    ? UNUSED
+    : replaceIfUnused(own, own.rules.nothingShared);
+}
+
+function replaceIfUnused(own: OwnLog, reason: string): Fit {
+  return own.hasMessagesFrom(0) ? { kind: 'refuse', reason } : UNUSED;
 }
 
 /** Why following cannot make this log complete. */
@@ -132,7 +147,7 @@ export function findGap(own: OwnLog, { isFeeding, minOffset }: MasterLog): strin
 }
 
 /** The offset up to which the logs are equal; undefined if nothing shows that they are related. */
-function findSharedEnd(own: OwnLog, master: MasterLog): number | undefined {
+export function findSharedEnd(own: OwnLog, master: MasterLog): number | undefined {
   if (master.history === undefined || master.sharedEnd !== undefined) return master.sharedEnd;
   const ours = { epochs: own.epochs, end: Math.min(own.end, own.exitOffset) };
   const end = commonEnd(ours, master.history, own.rules.areTerms);

@@ -31,12 +31,13 @@ export interface Decision {
 }
 
 const PROMOTE = 'see `gantry admin site promote`';
-const PROBLEMS = {
+export const PROBLEMS = {
   restarted: `The other site does not answer, and may have been promoted. If it was not, ${PROMOTE}`,
   unreached: 'The other site does not answer',
   twoPrimaries:
     'Both sites began as the primary of this group. Give one of them empty stores and startAsStandby=true',
   lostLog: `The other site is a standby, and has a log that this site lacks: ${PROMOTE}, and use it there`,
+  olderLog: `The other site serves an older log than this site has. If it was rebuilt, ${PROMOTE}, or give this site empty stores`,
   unconfirmed: 'Too few brokers of the other site are in sync to finish the switchover',
   idle: 'The other site does not serve this group now',
 } as const;
@@ -78,7 +79,8 @@ function takeTurn(own: OwnSite, peer: PeerSite): Decision {
 function decideAbove(own: OwnSite, peer: PeerSite): Decision {
   // A restarted primary waits until the other site has yielded: this report may be from a former master.
   if (own.isPrimary) return decideAlone(own, 'idle');
-  return peer.isServing && peer.epoch >= own.logEpoch ? { action: 'copy' } : wait('idle');
+  if (!peer.isServing) return wait('idle');
+  return peer.epoch >= own.logEpoch ? { action: 'copy' } : wait('olderLog');
 }
 
 /** A log that has lost its epochs is compared by its length. */

@@ -50,6 +50,7 @@ test('the link keeps its limit, senders do not wait for it, and the reported tim
 
 test.each([
   ['brokerClusterName=other', 'this is a of DefaultCluster'],
+  ['siteName=east', 'the same siteName'],
   ['timerPrecisionMs=500', 'timerPrecisionMs is 500'],
 ])('a standby with %s says why it copies nothing', async (setting, reason) => {
   const pair = await SitePair.start({ west: [setting] });
@@ -77,4 +78,45 @@ test('a primary that returns with empty disks does not replace the log of its st
 test('a second site needs verified TLS and authentication, unless that is switched off', async () => {
   const started = SitePair.start({ east: ['otherSiteInsecure=false'] });
   await expect(started).rejects.toThrow('useTLS is false; expected true for a second site');
+});
+
+test('a broker with the store of the other site starts only as a standby', async () => {
+  const pair = await SitePair.start();
+  pair.startBroker('east', 'a', ['siteName=west']);
+  await expect(pair.simulation.run(1000)).rejects.toThrow('expected "east" as in the store');
+});
+
+test('a third site gets no log, and its promotion does not stop the primary', async () => {
+  const pair = await SitePair.start();
+  const elsewhere = ['siteName=test', 'listenPort=20911'];
+  pair.startBroker('west', 'a', elsewhere);
+  await pair.simulation.run(5000);
+  expect(statusOf(pair, 'west-a')?.problem).toContain('otherSiteAddr leads to west');
+  await pair.simulation.settle(pair.connect('west').direct.site.promote('west-a:20911', 1));
+  await pair.simulation.run(2000);
+  expect(await pair.send('east-a')).toBe(0);
+});
+
+test.each([
+  [['controllerAddr=east0:9878']],
+  [['controllerAddr=east0:9878', 'siteName=', 'otherSiteAddr=', 'startAsStandby=false']],
+])('the controllers of the primary refuse a store of the standby: %j', async (settings) => {
+  const pair = await SitePair.start();
+  pair.startBroker('west', 'a', settings);
+  await pair.simulation.run(15_000);
+  expect(statusOf(pair, 'east-a')?.own.epoch).toBeLessThan(1_000_000);
+  pair.startBroker('west', 'a');
+  await pair.simulation.run(3000);
+  expect(await pair.switchTo('west')).toEqual(['a']);
+});
+
+test('a primary that has left a pair does not wait for its next standby', async () => {
+  const pair = await SitePair.start();
+  await pair.switchTo('west');
+  pair.hosts.get('east-a')?.kill();
+  for (const [offset, settings] of [['siteName=', 'otherSiteAddr='], []].entries()) {
+    pair.startBroker('west', 'a', ['startAsStandby=false', ...settings]);
+    await pair.simulation.run(5000);
+    expect(await pair.send('west-a')).toBe(offset);
+  }
 });

@@ -18,7 +18,7 @@ import type { Replication } from '../replication/replication.ts';
 import { LogStream, UNLIMITED_MS } from './log-stream.ts';
 import { type Contact, OtherSite } from './other-site.ts';
 import { RecoveryPoint } from './recovery-point.ts';
-import { type Decision, decide, type OwnSite } from './rules.ts';
+import { type Decision, decide, type OwnSite, PROBLEMS } from './rules.ts';
 import type { Surroundings } from './surroundings.ts';
 
 /** Replicas ask too: the next master must know that there is a standby, or a later primary. */
@@ -291,7 +291,9 @@ export class Site {
 
   #explain({ action, problem }: Decision): string | undefined {
     const { contact, failure } = this.other;
-    if (action === 'copy') return this.#replication.follower.refusal;
+    const { refusal } = this.#replication.follower;
+    const isStuck = refusal !== undefined && contact?.report.isPrimary === false;
+    if (action === 'copy') return isStuck ? `${refusal}. ${PROBLEMS.lostLog}` : refusal;
     if (contact !== undefined || failure === undefined) return problem;
     return problem === undefined ? failure : `${problem}. ${failure}`;
   }

@@ -7,6 +7,7 @@ import * as servers from '../../simulation/clusters/servers.ts';
 import type { Host, Main } from '../../simulation/host.ts';
 import { GroupClient } from '../../simulation/life/group-client.ts';
 import { Simulation } from '../../simulation/mod.ts';
+import { MemoryBucket } from '../s3/memory-bucket.ts';
 import { writeServerFiles } from './certificates.ts';
 import { ADMIN, CLOSED, ENFORCED_TLS } from './closed-cluster.ts';
 
@@ -29,6 +30,7 @@ export class SitePair {
   /** By names such as `east-names` and `west-a`. */
   readonly hosts = new Map<string, Host>();
   readonly brokers = new Map<string, Broker>();
+  readonly #bucket = new MemoryBucket();
   readonly #options: PairOptions;
   readonly #security: readonly string[];
 
@@ -75,7 +77,12 @@ export class SitePair {
       ...more,
     ];
     this.#start(name, (host) =>
-      servers.brokerProgram(host, settings, (broker) => this.brokers.set(name, broker)),
+      servers.brokerProgram(
+        host,
+        settings,
+        (broker) => this.brokers.set(name, broker),
+        this.#bucket,
+      ),
     );
   }
 

@@ -1,0 +1,54 @@
+/**
+ * Notices that the other site has another log. Within a site, equal epochs mean equal records. But a
+ * site that was rebuilt, empty or from a backup, counts its epochs again. So records must confirm them.
+ */
+import type { Address } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import { journalQueue } from '../journal/records.ts';
+import { isShared, type Readers } from './log-comparison.ts';
+import { findSharedEnd, hasOtherGeneration, type MasterLog, type OwnLog } from './log-fit.ts';
+import { findTimeAt } from './own-log.ts';
+
+export async function isOtherLog(
+  readers: Readers & { readonly store: MessageStore },
+  address: Address,
+  own: OwnLog,
+  master: MasterLog,
+): Promise<boolean> {
+  if (own.start === own.end || master.sharedEnd !== undefined) return false;
+  const { minOffset = 0, minOffsetMs = Infinity } = master;
+  const shared = findSharedEnd(own, master);
+  if (shared === undefined) return own.end > minOffset;
+  // Only a promotion explains that all records which this log still has are different.
+  if (shared <= own.start) return shared === 0 || !hasOtherGeneration(own, master);
+  const last = findRecordBefore(readers.store, shared);
+  if (last === undefined) return false;
+  if (last >= minOffset) return !(await isShared(readers, address, last));
+  // What the other site has removed must be older than what it has kept.
+  const isNewer = (findTimeAt(readers.store, last) ?? 0) > minOffsetMs;
+  return isNewer && hasOtherGeneration(own, master);
+}
+
+/** The journal has several records a second, so the search reads little. Undefined after damage. */
+function findRecordBefore(store: MessageStore, end: number): number | undefined {
+  const { rawLog } = store;
+  if (end === store.writtenEnd) return rawLog.lastRecord();
+  const queue = journalQueue(store);
+  let start = rawLog.fileStarts.findLast((file) => file < end);
+  if (start === undefined) return undefined;
+  for (let [low, high] = [Number(queue.minOffset), Number(queue.maxOffset)]; low < high; ) {
+    const middle = Math.floor((low + high) / 2);
+    const offset = queue.logOffsetOf(middle);
+    if (offset < end) [low, start] = [middle + 1, Math.max(start, offset)];
+    else high = middle;
+  }
+  let last: number | undefined;
+  for (
+    let next = rawLog.recordEnd(start);
+    start < end && next > start;
+    next = rawLog.recordEnd(start)
+  ) {
+    [last, start] = [start, next];
+  }
+  return last;
+}

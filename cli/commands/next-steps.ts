@@ -7,13 +7,16 @@ export interface UpArguments {
   readonly file?: string | undefined;
   readonly name?: string | undefined;
   readonly state: string;
+  /** With two sites: the name by which other commands know this one. */
+  readonly site?: string | undefined;
 }
 
 export function nextSteps(
   { nameServers, pods }: Pick<ClusterStatus, 'nameServers' | 'pods'>,
-  { file, ...cluster }: UpArguments,
+  { file, site, ...given }: UpArguments,
   hasTls?: boolean,
 ): string {
+  const cluster = { ...given, name: site ?? given.name };
   const [nameServer = ''] = nameServers;
   const nameServerOption = nameServer === DEFAULT_NAME_SERVER ? '' : ` --nameserver ${nameServer}`;
   const fileOption = file === undefined ? '' : ` -f ${file}`;
@@ -35,7 +38,7 @@ export function nextSteps(
       ? []
       : [['start what is stopped', hint(`start ${stopped}`, cluster)] as const]),
     ['stop, keeping the data', hint('down', cluster)],
-    ['start again', hint(`up${fileOption}${nameServerOption}`, cluster)],
+    ['start again', hint(`up${fileOption}${nameServerOption}`, given)],
   ];
   const width = Math.max(...steps.map(([what]) => what.length));
   return steps.map(([what, how]) => `${what.padEnd(width)}  ${how}`).join('\n');

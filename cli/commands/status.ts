@@ -54,7 +54,8 @@ export async function withGroups(
   return withInSync(found, (question) => askControllers(question, security));
 }
 
-function roleOf({ role, master }: PodLine): string {
+function roleOf({ role, master, standby }: PodLine): string {
+  if (standby) return 'standby';
   if (master === null) return role;
   return master ? 'master' : 'slave';
 }

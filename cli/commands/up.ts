@@ -55,7 +55,9 @@ export async function up(options: UpOptions): Promise<void> {
     );
     progress.end();
     printStatus(status, 'table');
-    print(`\n${nextSteps(status, options, localSecurity(prepared.folder).tls !== undefined)}`);
+    const site = prepared.desired.siteName && prepared.folder.cluster;
+    const hasTls = localSecurity(prepared.folder).tls !== undefined;
+    print(`\n${nextSteps(status, { ...options, site }, hasTls)}`);
     if (options.attach === true) await stayAttached(prepared.folder);
   } finally {
     progress.end();

@@ -152,3 +152,35 @@ describe('what cannot be here is refused', () => {
     await expect(wanted(QUICKSTART)).rejects.toThrow(/2 groups cannot become 1/);
   });
 });
+
+describe('two sites', () => {
+  const [east = '', west = ''] = ['east', 'west'].map((site) =>
+    readFileSync(new URL(`../../examples/site-${site}.yaml`, import.meta.url), 'utf8'),
+  );
+  const brokersOf = ({ desired }: Prepared) =>
+    desired.processes.filter(({ role }) => role === 'broker');
+  const namesBrokers = (one: Prepared, other: Prepared): boolean => {
+    const addresses = brokersOf(other).map(({ host, port }) => `${host}:${port}`);
+    const line = `otherSiteAddr=${addresses.sort().join(';')}\n`;
+    return brokersOf(one).every(({ files }) => files.some(({ text }) => text.includes(line)));
+  };
+
+  test("they share their Secrets, and know each other's brokers or say how they will", async () => {
+    const [first, second] = [await started(east), await started(west)];
+    expect([first.folder.cluster, second.folder.cluster]).toEqual(['orders-east', 'orders-west']);
+    for (const part of ['authority', 'serverPassword', 'adminPassword', 'encryptionKey'] as const) {
+      expect(second.desired.secrets?.[part]).toEqual(first.desired.secrets?.[part] ?? 'none');
+    }
+    expect([namesBrokers(first, second), namesBrokers(second, first)]).toEqual([true, true]);
+    expect(second.notes.join()).not.toContain('again');
+    const larger = await started(west.replace('- name: main', '- { name: main, replicas: 3 }'));
+    expect(larger.notes.join()).toContain('orders-east does not know the addresses');
+    expect(namesBrokers(await wanted(east), larger)).toBe(true);
+  });
+
+  test('a cluster keeps its data when it gets a second site', async () => {
+    await started(east.replace(/ {2}site:\n( {4}.*\n)+/, ''));
+    const [first, second] = [await started(east), await started(west)];
+    expect([first.folder.cluster, second.folder.cluster]).toEqual(['orders', 'orders-west']);
+  });
+});

@@ -3,6 +3,7 @@
  * make the objects, and their pods become processes. Only `up` loads this module, because schemas
  * and YAML take time to load.
  */
+
 import {
   type ComponentManifest,
   type Components,
@@ -25,13 +26,21 @@ import {
   refusedDashboardOptions,
 } from './dashboard/objects.ts';
 import { type LocalProcess, localProcesses } from './local-process.ts';
-import { allocate, expose, firstLocalPort, loopbackPrefix, placesOf } from './networks.ts';
+import {
+  allocate,
+  expose,
+  firstLocalPort,
+  loopbackPrefix,
+  type Place,
+  placesOf,
+} from './networks.ts';
 import { type Pod, podsOf, workloadsOf } from './pods.ts';
 import { canBind } from './port-owner.ts';
 import { exposeProxy } from './proxy-address.ts';
 import { keyChecks, refusedFiles, remarksOn } from './role-files.ts';
 import { filesOf, localSecrets } from './secrets.ts';
-import { type Desired, StateFolder } from './state-folder.ts';
+import { notesOnSites, siteFolders, withOtherSite } from './sites.ts';
+import { type Desired, type StateFolder } from './state-folder.ts';
 
 export interface Wanted {
   readonly file: string;
@@ -58,7 +67,8 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
   const { file, text, root, name } = wanted;
   const components = readManifest(text, { file, name, keyChecks });
   refuseOtherVersions(components, file);
-  const folder = new StateFolder(root, name ?? clusterName(components));
+  const sites = siteFolders(root, name ?? clusterName(components), components);
+  const { folder, other, siteName } = sites;
   refuseForbiddenChanges(components, folder, { file, name });
   refuse(file, await refusedDashboardOptions(components));
 
@@ -70,9 +80,15 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
   const { networks, nameServer, notes } = await chooseAddresses(wanted, folder, pods, objects);
   const choice = { folder, nameServer, isFree: wanted.isFree };
   const exposed = await exposeDashboard(expose(networks, pods, nameServer), pods, choice);
-  const secrets = localSecrets(components, exposed, folder.findDesired()?.secrets);
+  const theirs = other?.findDesired();
+  const secrets = localSecrets(
+    components,
+    exposed,
+    folder.findDesired()?.secrets ?? theirs?.secrets,
+  );
+  const there = other && (theirs?.networks ?? (await allocateIn(other, placesOf(pods, objects))));
   const processes = localProcesses({
-    objects,
+    objects: there ? withOtherSite(objects, there) : objects,
     pods,
     networks: exposed,
     folders: { claims: folder.claims, pods: folder.pods },
@@ -90,12 +106,14 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
       nameServers,
       processes,
       ...(secrets && { secrets }),
+      siteName,
     },
     notes: [
       ...notes,
       ...notesOnVersions(components),
       ...notesOn(objects, components),
       ...notesOnExternal(components),
+      ...notesOnSites(sites, networks, components),
       ...notesOnDashboards(components),
       ...notesOnSecrets(processes),
       ...remarksOn(processes),
@@ -112,17 +130,21 @@ async function chooseAddresses(
   const { networks: before = {}, processes = [] } = folder.findDesired() ?? {};
   const nameServer: Address =
     wanted.nameServer ?? processes.find(({ role }) => role === 'nameserver') ?? DEFAULT_ADDRESS;
-  const prefix = loopbackPrefix(folder.path);
-  const networks = allocate(placesOf(pods, objects), {
-    prefix: (await canBind(`${prefix}.1`)) ? prefix : undefined,
-    firstPort: firstLocalPort(folder.path),
-    before,
-  });
+  const networks = await allocateIn(folder, placesOf(pods, objects), before);
   const { proxy: given, isFree } = wanted;
   return {
     nameServer,
     ...(await exposeProxy(networks, pods, { given, nameServer, before, isFree })),
   };
+}
+
+async function allocateIn(folder: StateFolder, places: readonly Place[], before = {}) {
+  const prefix = loopbackPrefix(folder.path);
+  return allocate(places, {
+    prefix: (await canBind(`${prefix}.1`)) ? prefix : undefined,
+    firstPort: firstLocalPort(folder.path),
+    before,
+  });
 }
 
 function clusterName(components: Components): string {

@@ -15,7 +15,7 @@ interface Processes {
 
 interface Found {
   /** What each broker says of itself, by its address. */
-  readonly brokers: ReadonlyMap<string, Pick<PodLine, 'group' | 'master'>>;
+  readonly brokers: ReadonlyMap<string, Pick<PodLine, 'group' | 'master' | 'standby'>>;
   /** Whether clients find a master for every group. */
   readonly isComplete: boolean;
 }
@@ -48,15 +48,20 @@ export async function askProcesses(
 ): Promise<Found | undefined> {
   const { Admin, NetworkError, RemoteRefusal } = await import('../../client/mod.ts');
   await using admin = Admin.start({ nameServers, requestTimeoutMs: 1000, ...security });
-  const ask = async (broker: string) => {
+  const ask = async (broker: string, atOtherSite: readonly string[]) => {
     const settings = await admin.brokerConfig(broker);
     const master = settings.get('brokerId') === String(MASTER_ID);
-    return [broker, { group: settings.get('brokerName') ?? null, master }] as const;
+    const group = settings.get('brokerName') ?? null;
+    const site = atOtherSite.includes(group ?? '') && ({ standby: true } as const);
+    return [broker, { group, master, ...site }] as const;
   };
   try {
-    const groups = [...(await admin.clusterInfo()).brokers.values()];
-    const isComplete = groups.every(({ addresses }) => addresses.has(MASTER_ID));
-    return { isComplete, brokers: new Map(await Promise.all(brokers.map(ask))) };
+    const { atOtherSite = [], brokers: groups } = await admin.clusterInfo();
+    const isComplete = [...groups].every(
+      ([name, { addresses }]) => addresses.has(MASTER_ID) || atOtherSite.includes(name),
+    );
+    const answers = await Promise.all(brokers.map((broker) => ask(broker, atOtherSite)));
+    return { isComplete, brokers: new Map(answers) };
   } catch (error) {
     if (error instanceof NetworkError || error instanceof RemoteRefusal) return undefined;
     throw error;

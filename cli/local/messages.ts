@@ -31,6 +31,8 @@ export interface PodLine {
   readonly role: string;
   /** Whether this broker is the master; null for other roles, or if no name server reports it. */
   readonly master: boolean | null;
+  /** Only if the other site serves its group. */
+  readonly standby?: true;
   /** Its group as clients call it, for a broker that answers. */
   readonly group: string | null;
   /**

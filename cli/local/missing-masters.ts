@@ -6,7 +6,9 @@ import type { ClusterStatus } from './messages.ts';
 export function missingMasters({ supervisor, pods }: ClusterStatus): string[] {
   if (supervisor === null) return [];
   const groups = new Set(pods.flatMap(({ group }) => group ?? []));
-  const led = new Set(pods.filter(({ master }) => master).map(({ group }) => group));
+  const led = new Set(
+    pods.filter(({ master, standby }) => master || standby).map(({ group }) => group),
+  );
   const controllers = pods.filter(({ role }) => role === 'controller');
   // Running controllers are not ready while they have no majority.
   const running = controllers.filter(({ pid }) => pid !== null).length;

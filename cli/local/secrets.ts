@@ -3,7 +3,13 @@
  * whatever names and issuer the manifest has.
  */
 import { randomBytes } from 'node:crypto';
-import { type Components, callTlsOf, type SecretVolume, secretsOf } from '../../manifest/mod.ts';
+import {
+  type Components,
+  callTlsOf,
+  type SecretVolume,
+  secretsOf,
+  serverNamesOf,
+} from '../../manifest/mod.ts';
 import { type KeyPair, makeCertificate } from '../../runtime/mod.ts';
 import type { Networks } from './networks.ts';
 
@@ -22,7 +28,7 @@ const VALID_DAYS = 3650;
 
 /** Undefined if no pod mounts a Secret. */
 export function localSecrets(
-  { nameServers, controllers, brokerSets, proxies }: Components,
+  { clusters, nameServers, controllers, brokerSets, proxies }: Components,
   networks: Networks,
   before: LocalSecrets | undefined,
 ): LocalSecrets | undefined {
@@ -34,6 +40,7 @@ export function localSecrets(
     ...Object.values(networks).map(({ host }) => host),
     ...specs.flatMap((spec) => callTlsOf(spec)?.serverName ?? []),
     ...proxies.flatMap(({ spec }) => spec.brokerTls?.serverName ?? []),
+    ...clusters.filter(({ spec }) => spec.site !== undefined).flatMap(serverNamesOf),
   ];
   const names = [...new Set(wanted)];
   const encryptionKey = before?.encryptionKey ?? randomBytes(32).toString('base64');

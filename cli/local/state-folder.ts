@@ -30,6 +30,7 @@ export interface Desired {
   readonly nameServers: readonly string[];
   readonly processes: readonly LocalProcess[];
   readonly secrets?: LocalSecrets;
+  readonly siteName?: string | undefined;
 }
 
 /** The processes that ran when this was written: to be ended if the supervisor is gone. */

@@ -474,7 +474,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       producers: ['connection.ts', 'brokers', 'topics'],
       sites: ['admin-error.ts', 'connection.ts'],
       verdicts: ['connection.ts', 'brokers', 'topics', 'groups', 'findings'],
-      survey: ['connection.ts', 'brokers', 'topics'],
+      survey: ['connection.ts', 'brokers', 'topics', 'sites'],
       findings: ['brokers', 'survey'],
       bench: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'survey'],
       'dead-letters': [
@@ -489,8 +489,8 @@ export const inside: Readonly<Record<string, Layering>> = {
     layers: [
       ['dead-letters', 'verdicts'],
       ['messages', 'findings', 'bench'],
-      ['groups', 'transactions', 'survey', 'producers', 'sites'],
-      ['topics', 'delayed', 'users'],
+      ['groups', 'transactions', 'survey', 'producers'],
+      ['topics', 'delayed', 'users', 'sites'],
       ['brokers'],
       ['connection.ts', 'admin-error.ts'],
     ],

@@ -57,6 +57,14 @@ export async function requireMasters(
   const brokers = await requireBrokers(connection, selection);
   const masters = brokers.filter(({ brokerId }) => brokerId === 0);
   if (masters.length > 0) return masters;
+  const { atOtherSite = [] } =
+    connection.knownBrokers?.() ?? (await connection.admin.clusterInfo());
+  if (brokers.some(({ brokerName }) => atOtherSite.includes(brokerName))) {
+    throw new AdminError(
+      'SiteRefused',
+      'This site is a standby: use the name servers of the primary',
+    );
+  }
   throw new AdminError('NoMaster', 'No master is there now');
 }
 

@@ -8,7 +8,7 @@ import type { Connection } from '../connection.ts';
 import { type BrokerProcess, type BrokerSelection, requireBrokers } from './selection.ts';
 
 /** A `read only` master accepts no messages, for example because its disk is full. */
-export type BrokerState = 'ready' | 'read only' | 'replica' | 'no answer';
+export type BrokerState = 'ready' | 'read only' | 'replica' | 'standby' | 'no answer';
 
 export interface BrokerSummary extends BrokerProcess, BrokerFigures {
   readonly state: BrokerState;
@@ -35,7 +35,14 @@ export interface BrokerDescription extends BrokerSummary {
 
 /** All registered brokers, sorted by cluster, name and id. */
 export async function listBrokers({ admin }: Connection): Promise<BrokerSummary[]> {
-  return (await admin.brokers()).map(summaryOf);
+  const brokers = (await admin.brokers()).map(summaryOf);
+  if (brokers.every(({ state }) => state !== 'replica')) return brokers;
+  const { atOtherSite = [] } = await admin.clusterInfo();
+  return brokers.map((it) =>
+    it.state === 'replica' && atOtherSite.includes(it.brokerName)
+      ? { ...it, state: 'standby' }
+      : it,
+  );
 }
 
 /** Like `listBrokers`, with replication. Throws if no broker is selected. */

@@ -33,6 +33,18 @@ export const problemTexts = {
     advice:
       'It takes no messages. Bring back the master, or a broker that was in sync, with its data.',
   },
+  twoPrimaries: {
+    severity: 'critical',
+    summary: 'Both sites take messages for {brokerName}.',
+    advice:
+      'Keep producers away from one, let consumers read what it has, and start it again as a standby with empty stores.',
+  },
+  primaryWaiting: {
+    severity: 'critical',
+    summary: 'Broker group {brokerName} takes no messages, and waits for its other site: {error}',
+    advice:
+      'Bring back that site or the link, or repeat the switchover. If that site is lost, promote this one.',
+  },
   tooFewInSync: {
     severity: 'critical',
     summary: 'Broker group {brokerName} refuses messages: {inSync} in sync, {needed} needed.',
@@ -80,6 +92,27 @@ export const problemTexts = {
     severity: 'warning',
     summary: 'Replica {id} of {brokerName} at {address} does not answer: {error}',
     advice: 'One more fault may stop the group. Read the log of the broker, and start it again.',
+  },
+  standbyBehind: {
+    severity: 'warning',
+    summary: 'The standby of {brokerName} is complete only until {time}, {lagMs} ago: {error}',
+    advice:
+      'A disaster now would lose later messages. Check both sites, the link and its bandwidth limit.',
+  },
+  standbyNotReady: {
+    severity: 'warning',
+    summary: 'The standby of {brokerName} is not ready to take over: {error}',
+    advice: 'A new standby must copy the log first. Otherwise correct this, and run a drill.',
+  },
+  siteLacksGroups: {
+    severity: 'warning',
+    summary: 'Only the other site has these broker groups: {names}.',
+    advice: 'Start them here too. If they were removed here, remove them there.',
+  },
+  sitesSplit: {
+    severity: 'warning',
+    summary: 'Site {site} is the primary of only some broker groups.',
+    advice: 'Clients work, but tools change only the groups of one site. Repeat the switchover.',
   },
   masterReadOnly: {
     severity: 'warning',
@@ -169,6 +202,16 @@ export const problemTexts = {
     severity: 'warning',
     summary: 'More problems of servers are not listed: {count}.',
     advice: 'The list of brokers shows the state of each.',
+  },
+  siteIsPrimary: {
+    severity: 'info',
+    summary: 'Site {site} is the primary. Its standby is complete until {time}, {lagMs} ago.',
+    advice: 'The standby could take over now.',
+  },
+  siteIsStandby: {
+    severity: 'info',
+    summary: 'Site {site} is the standby, and is complete until {time}, {lagMs} ago.',
+    advice: 'It could take over now. Consumers are checked at the primary.',
   },
   groupIdle: {
     severity: 'info',

@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { NOT_YET } from '../survey/probe.ts';
 import type { GroupRow, Tables, TopicRow } from '../survey/tables.ts';
-import type { BrokerGroup, Replica, ReplicaEvent, Topology } from '../survey/topology.ts';
+import type {
+  BrokerGroup,
+  GroupSite,
+  Replica,
+  ReplicaEvent,
+  Topology,
+} from '../survey/topology.ts';
 import { type ProblemKind, problemTexts } from './problem-texts.ts';
 import { findProblems, type Survey } from './problems.ts';
 
@@ -40,6 +46,17 @@ function replica(id: number, changes: Partial<Replica> = {}): Replica {
 function group(changes: Partial<GroupRow>): GroupRow {
   const figures = { lag: 7, lagMs: 60_000, inPerSecond: 1, outPerSecond: 1, deadLetters: 0 };
   return { group: 'billing', topics: [], members: 1, isEnabled: true, ...figures, ...changes };
+}
+
+function atSites(...changes: Partial<GroupSite>[]): Changes {
+  const usual = { name: 'west', state: 'standby', completeTimestamp: NOW, lagMs: 10_000 } as const;
+  const brokerGroups = changes.map((change, at) => ({
+    ...({} as BrokerGroup),
+    brokerName: `g${at}`,
+    replicas: [replica(1, { state: 'standby' })],
+    site: { ...usual, problems: [], otherGroups: ['g0'], ...change },
+  }));
+  return { topology: { brokerGroups } };
 }
 
 /** Without changes, every figure is at the limit of what is healthy. */
@@ -129,6 +146,15 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
     (kind) => [{ replica: { keyProblem: { kind, reason: 'why' } } }, kind] as const,
   ),
   [{ master: { isInRoutes: false } }, 'masterNotInRoutes'],
+  [{ ...atSites({}), ...groups({ members: 0 }) }, 'siteIsStandby'],
+  [atSites({ state: 'primary' }), 'siteIsPrimary'],
+  [atSites({ state: 'primary' }, {}), 'sitesSplit'],
+  [atSites({ state: 'conflict' }), 'twoPrimaries'],
+  [atSites({ state: 'waiting' }), 'primaryWaiting'],
+  [atSites({ lagMs: 10_001 }, {}), 'standbyBehind'],
+  [atSites({ lagMs: null }), 'standbyNotReady'],
+  [atSites({ problems: ['the standby has a full disk'] }), 'standbyNotReady'],
+  [atSites({ otherGroups: ['g1'] }), 'siteLacksGroups'],
   [{ topology: { events: events(3, 'elected') } }, 'frequentElections'],
   [{ topology: { events: events(10, 'handedOver') } }, 'frequentElections'],
   [{ tables: { gaps: [{ brokerName: 'a', error: 'busy' }] } }, 'figuresMissing'],

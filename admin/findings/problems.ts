@@ -2,12 +2,14 @@
  * What is wrong in a cluster, judged from one survey. Unlike an alert, a finding does not wait: it
  * also shows a problem that will be over in a moment, such as a replica that is restarting.
  */
+
 import type { Tables } from '../survey/tables.ts';
 import type { Topology } from '../survey/topology.ts';
 import { bySeverity, type Finding, findingOf } from './finding.ts';
 import { findGroupProblems } from './group-problems.ts';
 import { type ProblemKind, problemTexts } from './problem-texts.ts';
 import { findServerProblems } from './server-problems.ts';
+import { findSiteProblems, isStandby } from './site-problems.ts';
 
 const OF_SERVERS_MAX = 30;
 const OF_TOPICS_MAX = 5;
@@ -21,7 +23,10 @@ export interface Survey {
 
 /** The worst comes first. There are fewer than 80, however large the cluster is. */
 export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>[] {
-  const ofServers = findServerProblems(topology, tables?.gaps ?? []).toSorted(byUrgency);
+  const ofServers = [
+    ...findServerProblems(topology, tables?.gaps ?? []),
+    ...findSiteProblems(topology),
+  ].toSorted(byUrgency);
   const findings = ofServers.slice(0, OF_SERVERS_MAX);
   const count = ofServers.length - findings.length;
   if (count > 0) {
@@ -34,6 +39,7 @@ export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>
 
 /** Those of topics and groups alone. */
 export function findTableProblems(topology: Topology, tables: Tables): Finding<ProblemKind>[] {
+  if (isStandby(topology)) return [];
   return [...findTopicProblems(tables), ...findGroupProblems(topology, tables)].toSorted(byUrgency);
 }
 

@@ -2,9 +2,11 @@
  * Describes one broker group from the answers of its brokers. Controllers or a DLedger master say who
  * the master is and who is in sync; without their answer, the routes and the brokers themselves do.
  */
+import { findStandbyLagMs, type SiteStatus, siteStateOf } from '../../protocol/bodies/mod.ts';
 import { findAging } from '../brokers/aging.ts';
 import { type BrokerState, figuresOf } from '../brokers/status.ts';
-import type { BrokerGroup, Replica } from './topology.ts';
+import { judgeSite } from '../sites/site-groups.ts';
+import type { BrokerGroup, GroupSite, Replica } from './topology.ts';
 import type { GroupSettings, WatchedBroker } from './watched-broker.ts';
 import type { Members } from './watched-controllers.ts';
 
@@ -54,6 +56,7 @@ export function describeGroup(
     lossesTolerated: lossesTolerated(replicas, settings),
     inSyncMin: settings?.inSyncMin ?? null,
     replicas: replicas.toSorted((left, right) => left.id - right.id),
+    ...siteOf(master),
   };
 }
 
@@ -70,7 +73,7 @@ export function findMaster(
     .toSorted((left, right) => right.seenMs - left.seenMs);
   return (
     named.find(({ isInRoutes, error }) => isInRoutes && error === null) ??
-    brokers.find(({ replication }) => replication.value?.isMaster === true) ??
+    brokers.find(({ replication, site }) => replication.value?.isMaster || site?.own.isElected) ??
     named.find(({ isInRoutes }) => isInRoutes) ??
     named.find(({ replication }) => replication.value === undefined)
   );
@@ -160,6 +163,7 @@ function timersWaiting(info: ReadonlyMap<string, string> | undefined): number | 
 
 function stateOf(broker: WatchedBroker, isMaster: boolean): BrokerState {
   if (broker.error !== null) return 'no answer';
+  if (isMaster && isStandingBy(broker.site)) return 'standby';
   // A broker that was just elected is a replica until it has heard of it.
   if (!isMaster || broker.replication.value?.isMaster === false) return 'replica';
   // RocketMQ reports here whether its delivery services run, which says nothing about sends.
@@ -197,4 +201,23 @@ function lossesTolerated(
 function findKeyProblem(info: WatchedBroker['figures']): Replica['keyProblem'] {
   const kind = info?.get('encryptionProblem');
   return kind ? { kind, reason: info?.get('encryptionProblemReason') ?? '' } : undefined;
+}
+
+function isStandingBy(status: SiteStatus | undefined): boolean {
+  return status?.own.isElected === true && !status.own.isServing;
+}
+
+function siteOf(master: WatchedBroker | undefined): { site: GroupSite } | undefined {
+  const status = master?.site;
+  if (status?.own.isElected !== true) return undefined;
+  const { completeUntilMs = null, differences = [], obstacles } = judgeSite(status);
+  const site = {
+    name: status.own.siteName,
+    state: siteStateOf(status),
+    completeTimestamp: completeUntilMs,
+    lagMs: findStandbyLagMs(status) ?? null,
+    problems: [...obstacles, ...differences],
+    otherGroups: status.peerGroups,
+  };
+  return { site };
 }

@@ -63,9 +63,9 @@ export class ReplicaEvents {
   }
 }
 
-/** The master, if it answers and knows that it is the master. */
+/** The master, if it answers and knows that it is the master. At a standby, the elected broker. */
 export function findWorkingMaster({ replicas }: BrokerGroup): Replica | undefined {
-  return replicas.find(({ state }) => state === 'ready' || state === 'read only');
+  return replicas.find(({ state }) => state !== 'replica' && state !== 'no answer');
 }
 
 function knownOf(group: BrokerGroup, before: Known | undefined): Known {

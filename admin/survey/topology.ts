@@ -2,6 +2,7 @@
  * The processes of a cluster and their roles at one moment. Null means that a figure is not known,
  * because a process is silent or because Java RocketMQ does not tell it. It never means zero.
  */
+import type { SiteState } from '../../protocol/bodies/mod.ts';
 import type { Aging } from '../brokers/aging.ts';
 import type { BrokerFigures, BrokerState } from '../brokers/status.ts';
 
@@ -42,6 +43,20 @@ export interface BrokerGroup {
   readonly inSyncMin: number | null;
   /** Sorted by id. Includes brokers that have stopped answering. */
   readonly replicas: readonly Replica[];
+  /** With two sites, while the elected broker answers. */
+  readonly site?: GroupSite;
+}
+
+export interface GroupSite {
+  readonly name: string;
+  readonly state: SiteState;
+  /** The standby has all that was acknowledged before this time, which is `lagMs` ago. */
+  readonly completeTimestamp: number | null;
+  readonly lagMs: number | null;
+  /** Why a drill fails. */
+  readonly problems: readonly string[];
+  /** The broker groups of the other site. */
+  readonly otherGroups: readonly string[];
 }
 
 export interface Replica extends Server, BrokerFigures {

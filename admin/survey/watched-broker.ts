@@ -4,6 +4,7 @@
  */
 
 import type { ReplicasByGroup, Replication } from '../../client/mod.ts';
+import type { SiteStatus } from '../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../protocol/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import { isGantry } from '../brokers/status.ts';
@@ -39,6 +40,7 @@ export interface GroupSettings {
   /** With fewer brokers in sync, sends are refused. */
   readonly inSyncMin: number;
   readonly mayWrite: boolean;
+  readonly hasSite: boolean;
   readonly retentionMs: number | null;
 }
 
@@ -49,6 +51,7 @@ export class WatchedBroker {
   readonly settings: Probe<GroupSettings>;
   /** Only Gantry's DLedger brokers answer. */
   readonly members: Probe<ReplicasByGroup>;
+  readonly #site: Probe<SiteStatus | undefined>;
   cluster = '';
   brokerName = '';
   /** Its id in the routes, now or when it was there last. */
@@ -70,6 +73,12 @@ export class WatchedBroker {
       settingsOf(await direct.brokerConfig(address, {})),
     );
     this.members = new Probe(clock, () => direct.replicas(address, [this.brokerName], {}));
+    this.#site = new Probe(clock, () => direct.site.findStatus(address));
+  }
+
+  /** Undefined without a second site. */
+  get site(): SiteStatus | undefined {
+    return this.error === null && this.settings.last?.hasSite ? this.#site.value : undefined;
   }
 
   /** Why it counts as silent. */
@@ -114,6 +123,7 @@ export class WatchedBroker {
     if (role === 'silent') return;
     ask(this.info, INFO_VALID_MS[this.implementation ?? 'gantry']);
     ask(this.settings, SETTINGS_VALID_MS);
+    if (this.settings.last?.hasSite) ask(this.#site);
   }
 
   get #hasReplication(): boolean {
@@ -148,6 +158,7 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
     waitsForAll: awaited === 'all',
     copies,
     inSyncMin,
+    hasSite: Boolean(all.get('siteName')),
     mayWrite: (Number(all.get('brokerPermission') ?? PERMISSION.write) & PERMISSION.write) !== 0,
     retentionMs: Number.isNaN(hours) ? null : hours * 3_600_000,
   };

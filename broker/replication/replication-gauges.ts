@@ -13,7 +13,8 @@ export function observeReplication(metrics: BrokerMeter, replication: Replicatio
     return show(role.isMaster && Math.max(0, ...replicas.map(({ behindBytes }) => behindBytes)));
   });
   metrics.gantry_dledger_term.observe(() => show(elections.term));
-  const ofLeader = (value: number) => show(role.isMaster && core.isElected && value);
+  const ofLeader = (value: number) =>
+    show((core.isStandingBy || (role.isMaster && core.isElected)) && value);
   metrics.gantry_replicas_in_sync.observe(() => ofLeader(core.countInSync(elections.quorum)));
   metrics.gantry_replicas_in_sync_min.observe(() => ofLeader(elections.quorum.inSyncMin));
 }

@@ -13,6 +13,8 @@ export interface ClusterInfo {
   readonly clusters: ReadonlyMap<string, readonly string[]>;
   /** By broker name. */
   readonly brokers: ReadonlyMap<string, BrokerRoute>;
+  /** With two sites: the groups whose routes lead to the other one. */
+  readonly atOtherSite?: readonly string[];
 }
 
 /** One broker process. */
@@ -61,9 +63,11 @@ export interface TopicDetails extends TopicConfig {
   readonly attributes: ReadonlyMap<string, string>;
 }
 
-export function clusterInfoOf({ clusterAddrTable, brokerAddrTable }: RawClusterInfo): ClusterInfo {
+export function clusterInfoOf(raw: RawClusterInfo): ClusterInfo {
+  const { clusterAddrTable, brokerAddrTable, primaryAddrTable } = raw;
+  const sites = primaryAddrTable && { atOtherSite: [...primaryAddrTable.keys()] };
   const brokers = [...brokerAddrTable].map(([name, data]) => [name, brokerOf(data)] as const);
-  return { clusters: clusterAddrTable, brokers: new Map(brokers) };
+  return { clusters: clusterAddrTable, brokers: new Map(brokers), ...sites };
 }
 
 export function queueStatuses({ offsetTable }: TopicStatsTable): QueueStatus[] {

@@ -448,15 +448,18 @@ export class Admin implements AsyncDisposable {
 
   /** The masters of a cluster, or of all clusters if none is named. */
   async #masters(cluster?: string): Promise<string[]> {
-    const { brokers, clusters } = await this.clusterInfo();
+    const { atOtherSite, brokers, clusters } = await this.clusterInfo();
     const all = [...brokers.values()];
     const chosen = cluster === undefined ? all : all.filter((broker) => broker.cluster === cluster);
     const addresses = mastersOf(chosen);
     if (addresses.length > 0) return addresses;
     const where = cluster === undefined ? 'no cluster' : `cluster "${cluster}"`;
     const known = [...clusters.keys()].join(', ') || 'none';
-    const message = `Cannot find a master: ${where} has none now; clusters are: ${known}`;
-    throw new Failure('BrokerNotFound', message);
+    const reason =
+      atOtherSite && chosen.length > 0
+        ? 'this site is a standby, use the name servers of the primary'
+        : `${where} has none now; clusters are: ${known}`;
+    throw new Failure('BrokerNotFound', `Cannot find a master: ${reason}`);
   }
 
   async #requireRoute(topic: string): Promise<TopicRoute> {

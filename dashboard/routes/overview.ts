@@ -73,6 +73,7 @@ function tenantPartOf({ topology, snapshot: { tables } }: ClusterState, person: 
     events: [],
     brokerGroups: topology.brokerGroups.map((group) => ({
       ...group,
+      ...(group.site && { site: { ...group.site, problems: [] } }),
       replicas: group.replicas.map(
         ({ address, error, id, isInSync, isMaster, retentionMs, state }) => {
           return { ...NO_FIGURES, address, error, id, isInSync, isMaster, retentionMs, state };

@@ -109,6 +109,7 @@ export function Frame({ session }: { readonly session: Session }) {
       </header>
       <main ref={main} tabIndex={-1}>
         <OfflineNotice />
+        <StandbyNotice />
         <UnknownTenants />
         <div key={page} class="stack">
           {section ? (
@@ -121,6 +122,15 @@ export function Frame({ session }: { readonly session: Session }) {
       </main>
     </div>
   );
+}
+
+function StandbyNotice() {
+  const states = new Set(useStore(overview)?.brokerGroups.map(({ site }) => site?.state));
+  if (!states.has('standby') || states.has('primary')) return null;
+  const title = t(
+    'This site is a standby. For clients, messages and changes, use the dashboard of the primary.',
+  );
+  return <Notice tone="info" kind="standby" title={title} />;
 }
 
 function Sidebar({ session, current }: { readonly session: Session; readonly current: string }) {

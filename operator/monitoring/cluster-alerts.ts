@@ -2,10 +2,12 @@
  * Alerts about a cluster. Disk thresholds match those of the broker, which deletes early above 85 %
  * and refuses messages above 90 %.
  */
+
 import { withoutSlaves } from './masters.ts';
 import { proxyAlerts } from './proxies.ts';
 import { brokersDown, replicationAlerts } from './replication.ts';
 import type { AlertRule } from './rule.ts';
+import { siteAlerts, unlessStandby } from './sites.ts';
 
 /** `selector` selects the series, as from `seriesOf`. */
 export function clusterAlerts(selector: string): AlertRule[] {
@@ -16,6 +18,7 @@ export function clusterAlerts(selector: string): AlertRule[] {
     ...diskAlerts(selector),
     ...trafficAlerts(selector),
     ...proxyAlerts(selector),
+    ...siteAlerts(selector),
   ];
 }
 
@@ -172,7 +175,10 @@ const trafficAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryConsumerLag',
     severity: 'warning',
-    expr: `gantry:consumer_lag_milliseconds:max{${selector}} > 10 * 60 * 1000`,
+    expr: unlessStandby(
+      `gantry:consumer_lag_milliseconds:max{${selector}} > 10 * 60 * 1000`,
+      selector,
+    ),
     for: '10m',
     summary: '{{ $labels.consumer_group }} is behind on {{ $labels.topic }}.',
     description:

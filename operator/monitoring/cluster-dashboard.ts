@@ -2,12 +2,14 @@
  * The dashboard of a cluster: traffic, lag, replication, latency and disks. One dashboard lets its reader choose
  * a cluster; a cluster can also have its own.
  */
+
 import { createHash } from 'node:crypto';
 import type { Dashboard } from './dashboard.ts';
 import { withoutSlaves } from './masters.ts';
 import { proxyRow } from './proxies.ts';
 import { incoming } from './recording-rules.ts';
 import { replicationRow } from './replication.ts';
+import { siteRow } from './sites.ts';
 import { type MonitoredCluster, seriesOf } from './target-labels.ts';
 import { tenantRow } from './tenants.ts';
 
@@ -61,6 +63,7 @@ function rowsOf(selector: string): Row[] {
     disk(selector),
     tenantRow(selector),
     processes(selector),
+    siteRow(selector),
   ];
 }
 

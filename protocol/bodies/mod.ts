@@ -12,6 +12,7 @@ export * from './registration.ts';
 export * from './route.ts';
 export * from './shared-types.ts';
 export * from './site.ts';
+export * from './site-health.ts';
 export * from './site-setup.ts';
 export * from './slave-progress.ts';
 export * from './survey.ts';

@@ -1,6 +1,8 @@
 /** Two simulated sites. Each has a name server, a controller, and one broker in each group. */
+
 import { connect, switchOver } from '../../admin/mod.ts';
 import type { Broker } from '../../broker/mod.ts';
+import type { Controller } from '../../controller/mod.ts';
 import { clientTls, overTls, signing } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import * as servers from '../../simulation/clusters/servers.ts';
@@ -31,6 +33,7 @@ export class SitePair {
   readonly hosts = new Map<string, Host>();
   readonly brokers = new Map<string, Broker>();
   readonly #bucket = new MemoryBucket();
+  readonly controllers = new Map<SiteName, Controller>();
   readonly #options: PairOptions;
   readonly #security: readonly string[];
 
@@ -46,7 +49,12 @@ export class SitePair {
     for (const site of SITES) {
       this.#start(`${site}-names`, (host) => servers.nameServerProgram(host, this.#security));
       this.#start(`${site}0`, (host) =>
-        servers.controllerProgram(host, [host], undefined, this.#security),
+        servers.controllerProgram(
+          host,
+          [host],
+          (it) => this.controllers.set(site, it),
+          this.#security,
+        ),
       );
       for (const group of groups) this.startBroker(site, group);
     }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../../runtime/mod.ts';
 import { SitePair } from '../../../test/fakes/site-pair.ts';
+import { doctor } from '../doctor.ts';
 import type { Invocation } from '../invocation.ts';
 import { drill, promote, showSite, switchOver } from './sites.ts';
 
@@ -97,4 +98,16 @@ test('an approval does not cover a standby that has lost its log since the previ
   };
   expect(await run((it) => promote(it, loseDisks), 'west')).toContain('more than was shown');
   expect(await pair.send('west-a')).toBeUndefined();
+});
+
+test('the doctor says at both sites how current the standby is, and nothing else', async () => {
+  const { pair, run } = await twoGroups({ groups: ['a'] });
+  const examine = (site: string) => run((it) => doctor(it, {}), site);
+  expect(await examine('west')).toMatch(/^info +Site west is the standby, and is complete.*\n.*$/);
+  expect(await examine('east')).toMatch(/^info +Site east is the primary.*\n.*$/);
+  pair.simulation.network.partition('east-a', 'west-a');
+  pair.startBroker('east', 'a');
+  await pair.simulation.run(11_000);
+  expect(await examine('west')).toMatch(/^warning +The standby of a is complete only.*\n.*$/);
+  expect(await examine('east')).toMatch(/^critical +Broker group a takes no messages, and waits/);
 });

@@ -63,7 +63,7 @@ export const replica = object({
   ...server,
   id: number,
   isMaster: flag,
-  state: oneOf('ready', 'read only', 'replica', 'no answer'),
+  state: oneOf('ready', 'read only', 'replica', 'standby', 'no answer'),
   isInSync: orNull(flag),
   behindBytes: figure,
   version: orNull(text),
@@ -86,6 +86,14 @@ export const brokerGroup = object({
   epoch: figure,
   lossesTolerated: figure,
   replicas: list(replica),
+  site: optional(
+    object({
+      name: text,
+      state: oneOf('primary', 'standby', 'waiting', 'conflict'),
+      completeTimestamp: figure,
+      lagMs: figure,
+    }),
+  ),
 });
 
 export const replicaEvent = object({

@@ -13,7 +13,7 @@ import { showCount, showDuration, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 import { EventTable, TimeLine } from './elections.tsx';
 import { Findings } from './findings.tsx';
-import { ReplicaTable, ratesOf, Safety, ServerAddress } from './replicas.tsx';
+import { ReplicaTable, ratesOf, Safety, ServerAddress, StandbyAge } from './replicas.tsx';
 
 const MODES = {
   single: 'Single broker',
@@ -146,6 +146,7 @@ function GroupContents({ data, group }: { readonly data: Overview; readonly grou
     <>
       <Findings findings={findings} />
       {!findings.some(({ severity }) => severity === 'critical') && <Safety group={group} />}
+      <StandbyAge group={group} />
       <Card
         title={t('Replicas')}
         tools={epoch !== null && <Badge>{t('Epoch {epoch}', { epoch: showCount(epoch) })}</Badge>}

@@ -34,7 +34,7 @@ function Contents({ data }: { readonly data: Overview }) {
     !useStore(isOffline) &&
     data.gaps.length === 0 &&
     data.grants.every(({ names }) => names?.length !== 0) &&
-    findings.every(({ severity }) => severity === 'info') &&
+    findings.every(({ kind, severity }) => severity === 'info' && kind !== 'siteIsStandby') &&
     [...replicas, ...data.nameServers, ...data.controllers].every(({ error }) => error === null);
   const counted = (count: number) => showCount(answering === 0 ? null : count);
   return (

@@ -5,11 +5,20 @@ import { may } from '../api.ts';
 import { Badge, Time, type Tone } from '../parts/layout.tsx';
 import { Notice } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
-import { showBytes, showCount, showRate, showRatio, UNKNOWN } from '../texts/format.ts';
+import {
+  showBytes,
+  showCount,
+  showDuration,
+  showRate,
+  showRatio,
+  showTime,
+  UNKNOWN,
+} from '../texts/format.ts';
 import { type Text, t } from '../texts/language.ts';
 
 function roleOf({ error, isMaster, isInSync, state }: Replica): readonly [Tone, Text] {
   if (error !== null) return ['critical', 'No answer'];
+  if (state === 'standby') return ['info', 'Standby'];
   if (isMaster) {
     return state === 'read only' ? ['warning', 'Master, read only'] : ['info', 'Master'];
   }
@@ -46,10 +55,11 @@ export function ratesOf(groups: readonly BrokerGroup[]) {
 }
 
 export function Safety({
-  group: { lossesTolerated: count, replicas },
+  group: { lossesTolerated: count, replicas, site },
 }: {
   readonly group: BrokerGroup;
 }) {
+  if (site?.state === 'standby') return null;
   if (!replicas.some(({ isMaster, error }) => isMaster && error === null)) {
     return (
       <Notice
@@ -85,6 +95,18 @@ export function Safety({
         'The group can lose {count} of its brokers now without losing an acknowledged message.',
         { count: showCount(count) },
       )}
+    />
+  );
+}
+
+export function StandbyAge({ group: { site } }: { readonly group: BrokerGroup }) {
+  if (!site?.completeTimestamp) return null;
+  const facts = { time: showTime(site.completeTimestamp), age: showDuration(site.lagMs) };
+  return (
+    <Notice
+      tone="info"
+      kind="site"
+      title={t('The standby is complete until {time}, {age} ago.', facts)}
     />
   );
 }

@@ -20,6 +20,14 @@ export const CHINESE_PROBLEMS = {
     'Broker 组 {brokerName} 没有主节点；{brokers} 个节点中有 {answering} 个有响应。',
     '该组无法接收消息。请连同数据一起恢复主节点或任一曾保持同步的节点。',
   ],
+  twoPrimaries: [
+    '两个站点都在为 {brokerName} 接收消息。',
+    '请让生产者停止向其中一个站点发送，待其消息消费完后，清空存储并将其作为备站点重新启动。',
+  ],
+  primaryWaiting: [
+    'Broker 组 {brokerName} 不接收消息，正在等待另一站点：{error}',
+    '请恢复该站点或链路，或重新执行切换。如果该站点已丢失，请提升本站点。',
+  ],
   tooFewInSync: [
     'Broker 组 {brokerName} 拒绝写入：同步副本 {inSync} 个，需要 {needed} 个。',
     '请恢复一个从节点。期间不要重启主节点。',
@@ -55,6 +63,22 @@ export const CHINESE_PROBLEMS = {
   replicaDown: [
     '{brokerName} 的从节点 {id}（{address}）无响应：{error}',
     '再发生一次故障，该组就可能不可用。请查看 Broker 日志并重新启动。',
+  ],
+  standbyBehind: [
+    '{brokerName} 的备站点数据仅完整到 {time}（{lagMs}前）：{error}',
+    '此时发生灾难会丢失之后的消息。请检查两个站点、链路及其带宽限制。',
+  ],
+  standbyNotReady: [
+    '{brokerName} 的备站点尚不能接管：{error}',
+    '新的备站点需要先复制日志。否则请排除该问题并进行演练。',
+  ],
+  siteLacksGroups: [
+    '以下 Broker 组只存在于另一站点：{names}。',
+    '请在本站点也启动它们。如果已在本站点移除，请在另一站点也移除。',
+  ],
+  sitesSplit: [
+    '站点 {site} 只是部分 Broker 组的主站点。',
+    '客户端不受影响，但管理工具只能修改一个站点的组。请重新执行切换。',
   ],
   masterReadOnly: [
     '{brokerName} 的主节点 {address} 不接收消息。',
@@ -114,6 +138,14 @@ export const CHINESE_PROBLEMS = {
     '失败原因见消费者日志。修复后再重发死信消息。',
   ],
   moreBrokerProblems: ['另有 {count} 个服务器问题未列出。', 'Broker 列表显示每个节点的状态。'],
+  siteIsPrimary: [
+    '站点 {site} 是主站点。备站点数据完整到 {time}（{lagMs}前）。',
+    '备站点现在可以接管。',
+  ],
+  siteIsStandby: [
+    '站点 {site} 是备站点，数据完整到 {time}（{lagMs}前）。',
+    '它现在可以接管。消费者的状态请在主站点查看。',
+  ],
   groupIdle: [
     '消费者组 {group} 目前没有消费者，堆积 {lag} 条。',
     '如果其消费者很快会重新启动，则无需处理。',

@@ -216,6 +216,10 @@ export const CHINESE = {
   'Managed by {object}': '由 {object} 管理',
   Manifest: '资源清单',
   Master: '主节点',
+  Standby: '备站点',
+  'The standby is complete until {time}, {age} ago.': '备站点数据完整到 {time}（{age}前）。',
+  'This site is a standby. For clients, messages and changes, use the dashboard of the primary.':
+    '本站点是备站点。查看客户端和消息或进行修改，请使用主站点的控制台。',
   'Master, read only': '主节点（只读）',
   'May broadcast': '允许广播消费',
   'May consume': '允许消费',

@@ -8,11 +8,34 @@ const controller = { ...cluster, component: 'controller', pod: 'orders-controlle
 const ofLeader = (metric: string, more = {}): string =>
   series(`gantry_controller_group_${metric}`, { ...controller, ...group, ...more });
 
+const inState = (state: string): string => series('gantry_site_state', { ...master, state });
+
 export const replicationCases: Readonly<Record<AlertRule['alert'], Case>> = {
   GantryGroupWithoutMaster: {
     series: { [ofLeader('has_master')]: '1x9 0x60', [ofLeader('replicas')]: '3x70' },
     quietAt: '11m',
     firesAt: '14m',
+    labels: group,
+  },
+  GantryStandbyBehind: {
+    series: {
+      [inState('standby')]: '1x70',
+      [series('gantry_standby_lag_seconds', master)]: '1x9 61+60x60',
+    },
+    quietAt: '12m',
+    firesAt: '14m',
+    labels: group,
+  },
+  GantryPrimaryWaiting: {
+    series: { [inState('primary')]: '1x9 stale', [inState('waiting')]: '_x10 1x60' },
+    quietAt: '10m',
+    firesAt: '12m',
+    labels: group,
+  },
+  GantryTwoPrimaries: {
+    series: { [inState('primary')]: '1x9 stale', [inState('conflict')]: '_x10 1x60' },
+    quietAt: '10m',
+    firesAt: '12m',
     labels: group,
   },
   GantryFrequentElections: {

@@ -2,16 +2,19 @@
  * Each alert about a cluster fires in the situation that it is for, judged by what the processes in
  * it show, and in ordinary operation none does.
  */
+
 import { expect, test } from 'vitest';
 import { clusterSituations, ordinaryCluster } from '../alerts/cluster-situations.ts';
 import { groupSituations, rolledGroup } from '../alerts/group-situations.ts';
 import { processSituations } from '../alerts/process-situations.ts';
+import { siteSituations } from '../alerts/site-situations.ts';
 import { clusterAlertNames, firedIn } from '../alerts/verdict.ts';
 
 const situations = { ...clusterSituations, ...processSituations };
 
 test('every alert about a cluster has its situation, and there is no other', () => {
   const names = Object.keys({ ...situations, ...groupSituations });
+  names.push(...new Set(siteSituations.flatMap(([, , alerts]) => alerts)));
   expect(names.toSorted()).toEqual(clusterAlertNames.toSorted());
 });
 
@@ -33,4 +36,8 @@ test.each(Object.entries(groupSituations))('%s', async (alert, { play, others })
 
 test('a rolling update of a replicated group causes no alert', async () => {
   expect(await firedIn(await rolledGroup())).toEqual([]);
+});
+
+test.each(siteSituations)('two sites: %s', async (_what, play, alerts) => {
+  expect(await firedIn(await play())).toEqual(alerts);
 });

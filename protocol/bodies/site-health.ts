@@ -1,0 +1,18 @@
+/** What metrics and findings make of the status of a site's elected broker. */
+import type { SiteStatus } from './site.ts';
+
+/** `waiting`: as far as this site knows, neither takes messages. `conflict`: both do. */
+export type SiteState = 'primary' | 'standby' | 'waiting' | 'conflict';
+
+export function siteStateOf({ own, peer, peerAddress }: SiteStatus): SiteState {
+  const isOtherServing = peerAddress === undefined ? undefined : peer?.isServing;
+  if (own.isServing) return isOtherServing ? 'conflict' : 'primary';
+  return own.isPrimary || isOtherServing === false ? 'waiting' : 'standby';
+}
+
+/** The age of the standby's copy: by the clock of the primary, unless that does not answer. */
+export function findStandbyLagMs({ own, peer, peerAddress }: SiteStatus): number | undefined {
+  const untilMs = (own.isPrimary ? peer : own)?.completeUntilMs;
+  const { nowMs } = own.isPrimary || peerAddress === undefined ? own : (peer ?? own);
+  return untilMs === undefined ? undefined : Math.max(0, nowMs - untilMs);
+}

@@ -3,6 +3,7 @@ import { applyPromotion, previewPromotion } from '../admin/mod.ts';
 import { brokerRequests, JAVA, versionNumber } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { type SiteName, SitePair } from './fakes/site-pair.ts';
+import { StaticTopic } from './fakes/static-topic.ts';
 
 /** The masters in the route of a site, after some time. */
 async function routeAt(pair: SitePair, site: SiteName, afterMs: number) {
@@ -73,4 +74,32 @@ test('a standby tells no offset, and gives an old client no answer that it would
   };
   expect(await ask('5.3.3')).toContain('this site is a standby');
   expect(await ask('4.9.8')).toContain('NetworkError');
+});
+
+test('the routes of a standby follow a new address of the primary', async () => {
+  const pair = await SitePair.start({ east: ['groupListenPort=10913'] });
+  await pair.send('east-a');
+  await pair.simulation.run(500);
+  pair.brokers.get('west-a')?.follow({ otherSiteAddr: [{ host: 'east-a', port: 10_913 }] });
+  await pair.simulation.run(1000);
+  const route = await pair.simulation.settle(pair.connect('west').admin.findRoute('orders'));
+  expect(route?.brokers[0]?.addresses.get(0)).toBe('east-a:10913');
+});
+
+test('a static topic reads its earlier part from a group that has changed sites', async () => {
+  const pair = await SitePair.start({ groups: ['a', 'b'] });
+  const topic = new StaticTopic(pair.simulation, []);
+  topic.hostOf = (group) => `east-${group}`;
+  await topic.create('a');
+  await pair.send('east-a', 'early');
+  await topic.move(0, 'b');
+  const read = async (): Promise<string> => {
+    await pair.simulation.run(1000);
+    return String((await pair.simulation.settle(pair.clientOf('east-b').pull('orders', 0)))?.body);
+  };
+  expect(await read()).toContain('early');
+  await pair.simulation.settle(pair.connect('east').direct.site.stepDown('east-a:10911', 0));
+  // The first pull learns of the change.
+  await read();
+  expect(await read()).toContain('early');
 });

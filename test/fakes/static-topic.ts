@@ -29,6 +29,8 @@ export class StaticTopic {
   /** Number of physical queues by broker. */
   readonly #counts = new Map<string, number>();
   #epoch = 1;
+  /** For brokers that were started elsewhere. */
+  hostOf = (broker: string): string => broker;
 
   constructor(simulation: Simulation, names: readonly string[], settings: readonly string[] = []) {
     this.simulation = simulation;
@@ -36,7 +38,7 @@ export class StaticTopic {
     const nameServer = simulation.host('names');
     nameServer.start(nameServerProgram(nameServer));
     this.hosts = new Map(names.map((name) => [name, simulation.host(name)]));
-    this.#client = new RemotingClient(simulation.host('client').boot(), { callTimeoutMs: 30_000 });
+    this.#client = new RemotingClient(simulation.host('mqadmin').boot(), { callTimeoutMs: 30_000 });
   }
 
   /** Starts brokers and waits until the name server knows them. */
@@ -53,7 +55,9 @@ export class StaticTopic {
     const { code, request } = brokerRequests[name];
     // The type of the parameter guarantees that the header belongs to this row.
     const fields = request.encode(header as never);
-    return this.simulation.settle(this.#client.call(`${broker}:10911`, { code, fields, body }));
+    return this.simulation.settle(
+      this.#client.call(`${this.hostOf(broker)}:10911`, { code, fields, body }),
+    );
   }
 
   /** Creates a logical queue on each of the brokers, with ids from 0 on. */

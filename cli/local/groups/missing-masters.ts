@@ -1,7 +1,7 @@
 /**
  * Reports which groups of a running cluster have no master, and whether too few controllers run.
  */
-import type { ClusterStatus } from './messages.ts';
+import type { ClusterStatus } from '../messages.ts';
 
 export function missingMasters({ supervisor, pods }: ClusterStatus): string[] {
   if (supervisor === null) return [];

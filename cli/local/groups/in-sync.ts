@@ -1,6 +1,6 @@
 /** Asks the controllers of a local cluster, and the masters of its DLedger groups, who is in sync. */
-import type { Security } from '../connect-as.ts';
-import type { ClusterStatus } from './messages.ts';
+import type { Security } from '../../connect-as.ts';
+import type { ClusterStatus } from '../messages.ts';
 
 const TIMEOUT_MS = 1000;
 
@@ -39,7 +39,7 @@ export async function askControllers(
   { controllers, groups }: Question,
   security: Security,
 ): Promise<InSync> {
-  const { DirectAdmin, NetworkError, RemoteRefusal } = await import('../../client/mod.ts');
+  const { DirectAdmin, NetworkError, RemoteRefusal } = await import('../../../client/mod.ts');
   await using admin = DirectAdmin.start({
     connectTimeoutMs: TIMEOUT_MS,
     callTimeoutMs: TIMEOUT_MS,

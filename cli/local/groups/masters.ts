@@ -1,7 +1,7 @@
 /** Finds out the groups of a local cluster's brokers, and which brokers are masters. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Security } from '../connect-as.ts';
-import type { ClusterStatus, PodLine } from './messages.ts';
+import type { Security } from '../../connect-as.ts';
+import type { ClusterStatus, PodLine } from '../messages.ts';
 
 const MASTER_ID = 0;
 const POLL_MS = 100;
@@ -46,7 +46,7 @@ export async function askProcesses(
   { nameServers, brokers }: Processes,
   security: Security,
 ): Promise<Found | undefined> {
-  const { Admin, NetworkError, RemoteRefusal } = await import('../../client/mod.ts');
+  const { Admin, NetworkError, RemoteRefusal } = await import('../../../client/mod.ts');
   await using admin = Admin.start({ nameServers, requestTimeoutMs: 1000, ...security });
   const ask = async (broker: string, atOtherSite: readonly string[]) => {
     const settings = await admin.brokerConfig(broker);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ClusterStatus, PodLine } from './messages.ts';
+import type { ClusterStatus, PodLine } from '../messages.ts';
 import { missingMasters } from './missing-masters.ts';
 
 const broker = (group: string, master: boolean) =>

@@ -43,7 +43,7 @@ const leftOut = byForm({
     'broker/idempotence/duplicates.test.ts',
     'broker/{removals,clients/held-memory,journal/{log-tables,spare-snapshots}}.test.ts',
     'broker/limits/disk-shares.test.ts',
-    'broker/offsets/{lag,lost-offsets}.test.ts',
+    'broker/offsets/{lag,lost-offsets,promotions}.test.ts',
     'broker/pop/many-queues.test.ts',
     'broker/site/log-stream.test.ts',
     'broker/site/rebuilt-sites.test.ts',
@@ -73,7 +73,7 @@ const leftOut = byForm({
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
     // `make test-java` runs these.
     'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
-    'test/java/{delays,verdicts}.test.ts',
+    'test/java/{delays,promotion,verdicts}.test.ts',
     'test/grpc-clients/{gateways,slow-consumer}.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,ledger}.test.ts',

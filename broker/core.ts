@@ -84,7 +84,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
   const { runtime, config, store, metrics, escaped, schedule } = base;
   const { clock, internalErrors, log } = runtime;
   const tables = openTables(base);
-  const { topics, offsets, timerCounts } = tables;
+  const { topics, timerCounts } = tables;
   const admission = new Admission(clock, config.startAcceptSendRequestTimeStamp);
   const group = openGroup({
     runtime,
@@ -131,11 +131,30 @@ export function createCore(base: Base, ports: CorePorts): Core {
     logTables,
     journal,
     clients,
-    lostOffsets: new LostOffsets({ clock, log, topics, offsets, replication }),
+    lostOffsets: createLostOffsets(base, tables, clients, replication),
     delivered: new DeliveryCounts(),
     nameServers,
     otherBrokers,
   };
+}
+
+function createLostOffsets(
+  { config, runtime: { clock, disk, log }, store }: Base,
+  { offsets, topics }: Tables,
+  { consumers }: ClientParts,
+  replication: Replication,
+): LostOffsets {
+  return new LostOffsets({
+    clock,
+    log,
+    config,
+    memoryBytes: disk.memoryBytes,
+    store,
+    topics,
+    consumers,
+    offsets,
+    replication,
+  });
 }
 
 /** With configured roles, only the name servers know the brokers that have copies of the log. */

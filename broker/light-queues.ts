@@ -15,7 +15,7 @@ type AllHandlers = Handlers<typeof brokerRequests>;
 /** Call it after the metadata journal was given to the role: a new master needs its tables first. */
 export async function openLight(
   { runtime, store, schedule }: Base,
-  { tables, group, storing, logTables, journal }: Core,
+  { tables, group, storing, logTables, journal, lostOffsets }: Core,
   pulling: PullHandlerParts,
 ): Promise<LightService> {
   const { topics, groups, offsets, metadata } = tables;
@@ -35,6 +35,7 @@ export async function openLight(
       topics,
       groups,
       offsets,
+      lostOffsets,
       quotas,
       requireShare: tables.requireShare,
       heldMemory,

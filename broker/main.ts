@@ -283,6 +283,7 @@ async function listen(
   const { transactions, pop } = parts.delivery;
   const { bindAddress: host, listenPort: port } = config;
   const { owners } = sending.producers;
+  const { lostOffsets } = pulling;
   const lite = { lite: parts.light.lite, onDone: timeLiteRequests(metrics) };
   const pullOf = (name: PullName) => whileJournalRoom(parts.tables, fastPull(pulling, name));
   const fast = new Map<number, FastHandler>([
@@ -292,7 +293,7 @@ async function listen(
     [brokerRequests.SEND_BATCH_MESSAGE.code, fastBatch(sending)],
     [
       brokerRequests.END_TRANSACTION.code,
-      fastEnd({ clock, config, store, role, transactions, metrics, owners }),
+      fastEnd({ clock, config, store, role, transactions, metrics, owners, lostOffsets }),
     ],
     ...pullNames.map((name) => [brokerRequests[name].code, pullOf(name)] as const),
   ]);

@@ -100,11 +100,20 @@ function producerHandlers(parts: BrokerParts): BrokerHandlers {
   const { role } = parts.group;
   const { transactions } = parts.delivery;
   const { owners } = sending.producers;
+  const { lostOffsets } = parts.pulling;
   return {
     ...sendHandlers(sending),
     ...replyHandlers(sending),
     ...recallHandlers(sending),
-    ...endHandlers({ clock: runtime.clock, config, store, role, transactions, owners }),
+    ...endHandlers({
+      clock: runtime.clock,
+      config,
+      store,
+      role,
+      transactions,
+      owners,
+      lostOffsets,
+    }),
     ...resumeHandlers({ store, role, transactions }),
   };
 }
@@ -145,6 +154,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
       metadata,
       metrics,
       admission: parts.storing.admission,
+      lostOffsets: pulling.lostOffsets,
       retryOwners: parts.tables.retryOwners,
       quotas: parts.tables.sendQuotas,
       limits: parts.tables.sendLimits,

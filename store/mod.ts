@@ -38,7 +38,7 @@ export { findMisfits } from './misfits.ts';
 export type { StoreObserver } from './observers.ts';
 export type { StoreRuntime } from './opening.ts';
 export { BATCH_MESSAGES_MAX } from './queues/batch-unit.ts';
-export { type ConsumeQueue, firstFrom } from './queues/consume-queue.ts';
+export { type ConsumeQueue, firstFrom, searchQueue } from './queues/consume-queue.ts';
 export { QueueEntries } from './queues/queue-entries.ts';
 export type { StoredTopic } from './queues/stored-topic.ts';
 export type { PropertyReader } from './reading/property-reader.ts';

@@ -65,6 +65,8 @@ export function tablesOf(parts: TableParts) {
       setEntry: (key, mode) => (mode ? modes.put(mode) : modes.remove(...halvesOf(key))),
     },
     offsets,
+    losses: offsets.lossTables.losses,
+    positions: offsets.lossTables.positions,
     locks,
     tenants: usersTable(users, users.tables.tenants),
     deletedUsers: usersTable(users, users.tables.deletedUsers),

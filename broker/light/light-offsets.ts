@@ -8,6 +8,7 @@
 import type { SlaveCommit } from '../../protocol/bodies/mod.ts';
 import { halvesOf, isLightName } from '../../protocol/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
+import type { GroupQueue } from '../offsets/lost-offsets.ts';
 import type { LightJournal } from './light-journal.ts';
 import type { LightParts } from './parts.ts';
 
@@ -37,6 +38,13 @@ export class LightOffsets {
 
   find(queue: LightQueue, group: string): number | undefined {
     return this.atSlave?.find(`${queue.name}@${group}`, 0) ?? this.#journal.offsetOf(queue, group);
+  }
+
+  /** For `LostOffsets`. */
+  placeOf(name: string, group: string): GroupQueue {
+    const { lostOffsets, store } = this.#parts;
+    const queue = lostOffsets.isWatching ? store.light.find(name) : undefined;
+    return { topic: name, group, queueId: 0, lightCommit: queue && this.find(queue, group) };
   }
 
   /** Throws a `Failure` unless consumers may commit now. */

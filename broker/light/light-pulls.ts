@@ -18,6 +18,7 @@ import type { Consumers } from '../clients/consumers.ts';
 import type { Share } from '../clients/held-memory.ts';
 import { filterOf } from '../clients/subscription.ts';
 import { recordFilter } from '../filters/record-filter.ts';
+import type { SetBack } from '../offsets/lost-offsets.ts';
 import { HeldPull, type LongPolling, type PolledQueue } from '../pulling/long-polling.ts';
 import { codeOf, type PullStatus } from '../pulling/pull-answer.ts';
 import { type PermitLookups, type PullPermit, permitPull } from '../pulling/pull-permit.ts';
@@ -38,6 +39,12 @@ export interface PullingParts {
 }
 
 type Ends = Pick<LightQueue, 'maxOffset' | 'minOffset'>;
+
+interface Attempt {
+  readonly mayWait: boolean;
+  readonly userName: string;
+  readonly setBack: SetBack | undefined;
+}
 
 interface Waited extends PolledQueue {
   pulls: number;
@@ -77,20 +84,23 @@ export class LightPulls {
 
   /** `name` is that of the light queue. */
   pull(request: PullRequest, name: string): Promise<PullResponse> | typeof NO_ANSWER {
-    const { clock, quotas, store } = this.#parts;
+    const { clock, lostOffsets, quotas, store } = this.#parts;
     const { command, connection, header } = request;
     const { commitOffset, consumerGroup, sysFlag } = header;
     const permit = this.#permit(request);
     quotas.requireCredit(permit.topic, connection.userName);
     if ((sysFlag & PULL_FLAG.commitOffset) !== 0 && commitOffset >= 0) {
-      this.#offsets.commit(name, consumerGroup, commitOffset);
+      const place = this.#offsets.placeOf(name, consumerGroup);
+      const offset = lostOffsets.limitCommit(place, commitOffset, connection);
+      this.#offsets.commit(name, consumerGroup, offset);
     }
     if (isOneway(command)) return NO_ANSWER;
+    const setBack = this.#findSetBack(request, name);
     const { promise, resolve, reject } = Promise.withResolvers<PullResponse>();
     const { userName } = connection;
     const attempt = (mayWait: boolean): boolean => {
       try {
-        const response = this.#answer(request, name, { mayWait, userName });
+        const response = this.#answer(request, name, { mayWait, userName, setBack });
         if (response === undefined) return false;
         resolve(response);
       } catch (error) {
@@ -124,6 +134,23 @@ export class LightPulls {
     if (this.#grown.size === 0) return;
     for (const waited of this.#grown) this.#polling.onArrival(waited);
     this.#grown.clear();
+  }
+
+  #findSetBack(request: PullRequest, name: string): SetBack | undefined {
+    const { lostOffsets } = this.#parts;
+    const { connection, header } = request;
+    if (!lostOffsets.isWatching || header.queueId !== 0) return undefined;
+    const place = this.#offsets.placeOf(name, header.consumerGroup);
+    const isLite = request.name === 'LITE_PULL_MESSAGE';
+    return lostOffsets.checkPull(place, header.queueOffset, connection, isLite);
+  }
+
+  #noteAnswer({ connection, header }: PullRequest, topic: string, nextOffset: number): void {
+    const { lostOffsets } = this.#parts;
+    if (!lostOffsets.isWatching) return;
+    const { consumerGroup: group, queueId, queueOffset: offset } = header;
+    const answer = { offset, nextOffset, isToSlave: false };
+    lostOffsets.noteAnswer({ topic, group, queueId }, connection, answer);
   }
 
   /** The topic whose permissions and quota apply. */
@@ -182,14 +209,17 @@ export class LightPulls {
   #answer(
     request: PullRequest,
     name: string,
-    { mayWait, userName }: { readonly mayWait: boolean; readonly userName: string },
+    { mayWait, setBack, userName }: Attempt,
   ): PullResponse | undefined {
     const { delivered, quotas, store } = this.#parts;
     const { connection, header } = request;
     const permit = this.#permit(request);
     const queue = header.queueId === 0 ? store.light.find(name) : undefined;
-    const ends = { minOffset: queue?.minOffset ?? 0, maxOffset: queue?.maxOffset ?? 0 };
-    const [status, read] = this.#select(request, name, permit, queue && { queue, ...ends });
+    const { minOffset, maxOffset } = queue ?? NO_ENDS;
+    const ends = { minOffset, maxOffset };
+    const [status, read] = setBack
+      ? [setBack.status, { ...NOTHING, nextOffset: setBack.to }]
+      : this.#select(request, name, permit, queue && { queue, ...ends });
     const code = codeOf(status, header.queueOffset);
     if (mayWait && code === responseCodes.PULL_NOT_FOUND) return undefined;
     const { bytes, nextOffset: nextBeginOffset, records } = read;
@@ -197,6 +227,7 @@ export class LightPulls {
       throw new Failure('FlowControl', 'Cannot send this large message now: pull again');
     }
     quotas.count(permit.topic, userName, records.length, bytes);
+    this.#noteAnswer(request, name, nextBeginOffset);
     // A series for each light queue would be too many.
     const counted = isLightName(header.topic) ? '%LMQ%' : header.topic;
     const group = isLightName(header.consumerGroup) ? '%LMQ%' : header.consumerGroup;

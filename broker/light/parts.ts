@@ -8,6 +8,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { LogTables } from '../journal/log-tables.ts';
 import type { RequireShare } from '../metadata/table-limit.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { LostOffsets } from '../offsets/lost-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
@@ -28,6 +29,7 @@ export interface LightParts {
   readonly groups: SubscriptionGroups;
   /** Those of ordinary topics. Offsets that RocketMQ has made for light queues arrive there too. */
   readonly offsets: ConsumerOffsets;
+  readonly lostOffsets: LostOffsets;
   readonly quotas: RateQuotas;
   readonly heldMemory: HeldMemory;
   readonly delivered: DeliveryCounts;

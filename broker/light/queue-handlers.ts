@@ -9,6 +9,7 @@ import {
   requireReaderName,
 } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
+import { answerToCommit } from '../offsets/lost-offsets.ts';
 import type { LightJournal } from './light-journal.ts';
 import type { LightOffsets } from './light-offsets.ts';
 import type { LightPulls } from './light-pulls.ts';
@@ -45,7 +46,11 @@ export function withQueueHandlers(
   light: QueueHandlerParts,
   ordinary: BrokerHandlers,
 ): BrokerHandlers {
-  const handlers = { ...consumerHandlers(light), ...operatorHandlers(light) };
+  const handlers = {
+    ...consumerHandlers(light),
+    ...lookupHandlers(light.parts),
+    ...operatorHandlers(light),
+  };
   const wrapped = Object.entries(handlers).map(([requestName, handler]) => {
     const other = ordinary[requestName as keyof Table] as (request: Naming) => unknown;
     const choose = (request: Naming): unknown => {
@@ -71,9 +76,7 @@ function findName({ config, store, topics }: LightParts, { header }: Naming): st
 }
 
 function consumerHandlers({ journal, lightOffsets, parts, pulls }: QueueHandlerParts) {
-  const { offsets, store } = parts;
-  const queueOf = ({ queueId }: { readonly queueId: number }, name: string) =>
-    queueId === 0 ? store.light.find(name) : undefined;
+  const { lostOffsets, offsets, store } = parts;
   return {
     PULL_MESSAGE: (request, name) => pulls.pull(request, name),
     LITE_PULL_MESSAGE: (request, name) => pulls.pull(request, name),
@@ -87,7 +90,7 @@ function consumerHandlers({ journal, lightOffsets, parts, pulls }: QueueHandlerP
 
     QUERY_CONSUMER_OFFSET: ({ header }, name) => {
       const { consumerGroup: group, setZeroIfNotFound } = header;
-      const queue = queueOf(header, name);
+      const queue = header.queueId === 0 ? store.light.find(name) : undefined;
       const offset = (queue && lightOffsets.find(queue, group)) ?? offsets.find(name, group, 0);
       if (offset !== undefined) return { header: { offset } };
       // The group's commit may have expired, so its client must not start at the end.
@@ -95,7 +98,8 @@ function consumerHandlers({ journal, lightOffsets, parts, pulls }: QueueHandlerP
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
     },
 
-    UPDATE_CONSUMER_OFFSET: ({ header: { commitOffset, consumerGroup, queueId } }, name) => {
+    UPDATE_CONSUMER_OFFSET: ({ connection, header }, name) => {
+      const { commitOffset, consumerGroup, queueId } = header;
       requireGroup(parts, consumerGroup);
       if (queueId !== 0 || commitOffset < 0) {
         throw new Failure(
@@ -104,23 +108,36 @@ function consumerHandlers({ journal, lightOffsets, parts, pulls }: QueueHandlerP
         );
       }
       lightOffsets.requireWritable();
-      const isTaken = lightOffsets.commit(name, consumerGroup, commitOffset);
-      return journal.whenSafe(isTaken ? {} : { remark: 'Offset has been previously reset' });
+      const place = lightOffsets.placeOf(name, consumerGroup);
+      const offset = lostOffsets.limitCommit(place, commitOffset, connection);
+      const isTaken = lightOffsets.commit(name, consumerGroup, offset);
+      return journal.whenSafe(answerToCommit(isTaken, offset < commitOffset));
+    },
+  } satisfies LightHandlers;
+}
+
+function lookupHandlers({ lostOffsets, store }: LightParts) {
+  const queueOf = ({ queueId }: { readonly queueId: number }, name: string) =>
+    queueId === 0 ? store.light.find(name) : undefined;
+  return {
+    GET_MAX_OFFSET: ({ connection, header }, topic) => {
+      const offset = queueOf(header, topic)?.maxOffset ?? 0;
+      if (offset > 0) lostOffsets.noteLookup(connection, { topic, queueId: 0 }, offset);
+      return { header: { offset } };
     },
 
-    GET_MAX_OFFSET: ({ header }, name) => ({
-      header: { offset: queueOf(header, name)?.maxOffset ?? 0 },
-    }),
-    GET_MIN_OFFSET: ({ header }, name) => ({
-      header: { offset: queueOf(header, name)?.minOffset ?? 0 },
-    }),
+    GET_MIN_OFFSET: ({ connection, header }, topic) => {
+      const queue = queueOf(header, topic);
+      if (queue !== undefined) lostOffsets.noteLookup(connection, { topic, queueId: 0 });
+      return { header: { offset: queue?.minOffset ?? 0 } };
+    },
 
-    SEARCH_OFFSET_BY_TIMESTAMP: ({ header }, name) => {
+    SEARCH_OFFSET_BY_TIMESTAMP: ({ connection, header }, topic) => {
       const { boundaryType = 'LOWER', timestamp } = header;
-      const queue = queueOf(header, name);
-      return {
-        header: { offset: queue ? store.lightOffsetByTime(queue, timestamp, boundaryType) : 0 },
-      };
+      const queue = queueOf(header, topic);
+      if (queue === undefined) return { header: { offset: 0 } };
+      lostOffsets.noteLookup(connection, { topic, queueId: 0 });
+      return { header: { offset: store.lightOffsetByTime(queue, timestamp, boundaryType) } };
     },
 
     GET_EARLIEST_MSG_STORETIME: ({ header }, name) => {

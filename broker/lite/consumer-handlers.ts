@@ -188,7 +188,7 @@ function requireTarget({ journal, parts }: LiteConsumers, header: AckHeader): Ta
 
 /** Throws a `Failure` if it is refused. The answer must wait until the journal is safe. */
 export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
-  const { journal, locks, parts } = lite;
+  const { journal, locks } = lite;
   const target = requireTarget(lite, header);
   const { group, liteTopic, offset, popMs, queue } = target;
   const position = queue && (journal.offsetOf(queue, group) ?? 0);
@@ -198,10 +198,14 @@ export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
     if (lock.popTime === popMs) acknowledgeInLock(lite, queue, target, lock);
     return;
   }
-  // It was popped before this broker became the master. The time rules out a former lite topic.
   const isNext = offset === Math.max(position, queue.minOffset);
-  const isPopped = (parts.store.lightStoreTimeOf(queue, offset) ?? Infinity) <= popMs;
-  if (isNext && isPopped) journal.commit(queue.name, group, offset + 1);
+  if (isNext && wasPopped(lite, queue, target)) journal.commit(queue.name, group, offset + 1);
+}
+
+/** Before this broker became the master. The time rules out a former lite topic, but no lost log. */
+function wasPopped({ parts }: LiteConsumers, queue: LightQueue, { offset, popMs }: Target) {
+  if (parts.lostOffsets.isReused({ topic: queue.name, queueId: 0 }, offset)) return false;
+  return (parts.store.lightStoreTimeOf(queue, offset) ?? Infinity) <= popMs;
 }
 
 function acknowledgeInLock(

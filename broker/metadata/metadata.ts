@@ -49,7 +49,9 @@ export interface MetadataTables {
   readonly topics: Saved<TopicConfigTable> & Pick<TopicsFileParts, 'takeChange'>;
   readonly mappings: Saved<TopicQueueMappingTable>;
   readonly groups: Saved<SubscriptionGroupTable>;
-  readonly offsets: Saved<ConsumerOffsetTable> & Pick<ConsumerOffsetTable, 'pendingResets'>;
+  readonly offsets: Saved<ConsumerOffsetTable> & {
+    readonly onlyInFile?: Partial<ConsumerOffsetTable>;
+  };
   readonly delays: Saved<DelayOffsetTable>;
   readonly timerCounts: Saved<TimerMetrics>;
   readonly modes: Saved<RequestModeTable>;
@@ -299,7 +301,7 @@ export class Metadata {
           ...table,
           hasUsers: this.#usersFile.isWhole || undefined,
           journalOffset: this.#journalOffset,
-          pendingResets: this.#offsetsTable.pendingResets,
+          ...this.#offsetsTable.onlyInFile,
         }),
     };
   }

@@ -12,6 +12,7 @@ import { halvesOf } from '../../protocol/mod.ts';
 import { changeState, failedChange } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
 import { RecentChanges } from '../metadata/recent-changes.ts';
+import { LossTables } from './loss-tables.ts';
 
 type Queues = Map<number, number>;
 
@@ -50,6 +51,9 @@ export class ConsumerOffsets {
   /** Whether there are changes that `consumerOffset.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<Queues>;
+  readonly lossTables = new LossTables(() => {
+    this.isUnsaved = true;
+  });
   watcher: OffsetWatcher | undefined;
 
   constructor(wallMs: () => number) {
@@ -252,8 +256,14 @@ export class ConsumerOffsets {
     return this.#resets.size === 0 ? undefined : this.#resets;
   }
 
+  /** The members of the file that `toBody` leaves out. */
+  get onlyInFile(): Partial<ConsumerOffsetTable> {
+    return { pendingResets: this.pendingResets, ...this.lossTables.toBody() };
+  }
+
   /** Loads the content of `consumerOffset.json`, or of the master's table. */
-  load({ dataVersion, offsetTable, pendingResets }: ConsumerOffsetTable): void {
+  load({ dataVersion, offsetTable, pendingResets, ...rest }: ConsumerOffsetTable): void {
+    this.lossTables.load(rest);
     this.#version = dataVersion;
     for (const [key, queues] of pendingResets ?? []) this.#resets.set(key, new Map(queues));
     for (const [key, committed] of offsetTable) {

@@ -13,10 +13,10 @@ import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 type Requests = typeof brokerRequests;
 
 const { PULL_OFFSET_MOVED, SUCCESS } = responseCodes;
-const GROUP = ['brokerName=g', 'namesrvAddr=names:9876'];
+const GROUP = ['brokerName=g', 'namesrvAddr=names:9876', 'slaveReadEnable=true'];
 const QUEUE = { consumerGroup: 'consumers', topic: 'orders', queueId: 0 };
 
-function clientOf(simulation: Simulation, name: string, broker: string) {
+function clientOf(simulation: Simulation, name: string, broker: string, port = 10_911) {
   const client = new RemotingClient(simulation.host(name).boot());
   const ask = <N extends Extract<keyof Requests, string>>(
     request: N,
@@ -25,7 +25,7 @@ function clientOf(simulation: Simulation, name: string, broker: string) {
   ) => {
     const row = brokerRequests[request];
     const command = { code: row.code, fields: row.request.encode(header as never), body };
-    return simulation.settle(client.call(`${broker}:10911`, command));
+    return simulation.settle(client.call(`${broker}:${port}`, command));
   };
   return {
     ask,
@@ -121,10 +121,54 @@ test('a consumer that has read nothing that is lost notices nothing', async () =
   expect(await committed()).toBe(15);
 });
 
-test('a group without a commit is never moved: it would drop what it has pulled', async () => {
+test('a reader without a commit and a heartbeat is not moved: nothing tells how far it is', async () => {
   const { ask } = await failOver();
   const pull = pullHeader({ consumerGroup: 'broadcasting', queueOffset: 8 });
   expect((await ask('PULL_MESSAGE', pull)).code).toBe(SUCCESS);
+});
+
+test('what one member has pulled does not count for another', async () => {
+  const { simulation, pull, committed } = await failOver();
+  await pull(3);
+  const late = clientOf(simulation, 'late', 'slave');
+  expect((await late.commit(8)).remark).toContain('A lower offset was committed');
+  expect(await committed()).toBe(5);
+  expect(await late.pull(8)).toEqual([PULL_OFFSET_MOVED, 5]);
+});
+
+test('a slave sends its readers to the master, which trusts only those that it has sent there', async () => {
+  const { simulation, master, ask, pull, send } = await failOver();
+  const group = JSON.stringify({ groupName: 'consumers', brokerId: 1 });
+  await ask('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, Buffer.from(group));
+  master.start(brokerProgram(master, [...GROUP, 'brokerRole=SLAVE', 'brokerId=1']));
+  await simulation.run(40_000);
+  const atSlave = clientOf(simulation, 'stale', 'master');
+  const { fields } = await atSlave.ask('PULL_MESSAGE', pullHeader({ queueOffset: 8 }));
+  expect(fields).toMatchObject({ nextBeginOffset: '15', suggestWhichBrokerId: '0' });
+  expect(await pull(15)).toEqual([PULL_OFFSET_MOVED, 3]);
+  expect(await pull(3)).toEqual([SUCCESS, 15]);
+  await send(5);
+  expect(await pull(18)).toEqual([SUCCESS, 20]);
+});
+
+test('a commit at the VIP port counts as far as the group has pulled', async () => {
+  const { simulation, pull, committed } = await failOver();
+  const vip = clientOf(simulation, 'vip', 'slave', 10_909);
+  await vip.commit(8);
+  expect(await committed()).toBe(5);
+  await pull(5);
+  await vip.commit(12);
+  expect(await committed()).toBe(12);
+});
+
+test('a lite pull consumer commits its former offset for a while after it was set back', async () => {
+  const { simulation, ask, commit, committed } = await failOver();
+  for (const queueOffset of [8, 3]) await ask('LITE_PULL_MESSAGE', pullHeader({ queueOffset }));
+  await commit(8);
+  expect(await committed()).toBe(5);
+  await simulation.run(30_000);
+  await commit(8);
+  expect(await committed()).toBe(8);
 });
 
 test('a program may go to the end that it has looked up, and seek any offset', async () => {
@@ -144,7 +188,7 @@ test('a consumer that asks for the end to show its lag is still set back', async
   expect(await pull(8)).toEqual([PULL_OFFSET_MOVED, 3]);
 });
 
-test('a restart of the new master changes nothing, for stale groups and for checked ones', async () => {
+test('after a restart of the new master, each group goes on from its commit', async () => {
   const [stale, checked] = [await failOver(), await failOver()];
   await checked.pull(5);
   await checked.commit(12);
@@ -160,7 +204,8 @@ test('a restart of the new master changes nothing, for stale groups and for chec
   for (const pull of [committing, committing]) {
     expect((await stale.ask('PULL_MESSAGE', pull)).fields['nextBeginOffset']).toBe('5');
   }
-  expect(await checked.pull(14)).toEqual([SUCCESS, 15]);
+  expect(await checked.pull(14)).toEqual([PULL_OFFSET_MOVED, 12]);
+  expect(await checked.pull(12)).toEqual([SUCCESS, 15]);
 });
 
 test('a killed master has lost nothing, so a group may have read on at its slave', async () => {

@@ -1,12 +1,28 @@
 /**
- * Keeps consumers from skipping messages after the end of the log was lost, for example in a power cut
- * or in a failover to a slave that was behind. They may have read the lost messages, and the new
- * master gives the same queue offsets to new ones.
+ * Keeps consumers from skipping messages after the end of the log was lost: in a power cut, a failover
+ * to a slave that was behind, or the promotion of a standby. They may have read the lost messages, and
+ * the new master gives the same queue offsets to new ones (ADR 68).
  *
- * Until a group has pulled from a queue of the new master, its offset cannot be beyond the end that
- * the queue had at the takeover, unless it has looked that offset up. Otherwise it is set back.
+ * An offset does not tell from which log it is. So a pull or a commit counts only up to the highest of:
+ *
+ * - the end that the queue had at the loss;
+ * - the group's commit or, for a consumer that keeps its own offsets, the position of its last pull;
+ * - what this master has told the same connection.
+ *
+ * Only offsets that count become commits and positions, so no message before those was skipped.
  */
-import { halvesOf, isSystemTopic } from '../../protocol/mod.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { LossEntry, PositionEntry } from '../../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  type DecodedRecord,
+  halvesOf,
+  isSystemTopic,
+  offsetMessageId,
+  PROPERTY,
+  parseProperties,
+  TOOLS_GROUP,
+} from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import {
   type Clock,
@@ -17,32 +33,37 @@ import {
   type Slices,
   type Timer,
 } from '../../runtime/mod.ts';
-import { type ConsumeQueue, firstFrom } from '../../store/mod.ts';
+import { type ConsumeQueue, firstFrom, type MessageStore, searchQueue } from '../../store/mod.ts';
+import type { Consumers } from '../clients/consumers.ts';
 import type { Topics } from '../topics/topics.ts';
-import { type ConsumerOffsets } from './consumer-offsets.ts';
+import { ByConnection } from './by-connection.ts';
+import type { ConsumerOffsets } from './consumer-offsets.ts';
+import { lossAfter, type Takeover } from './loss-watch.ts';
 
-/** Running consumers find the new master long before this time has passed. */
-const WATCH_MS = 600_000;
+const HOUR_MS = 3_600_000;
+const TICK_MS = 10_000;
+/** A client that keeps its pulled messages when it is set back commits their offsets for a while. */
+const STALE_COMMITS_MS = 30_000;
+/** The limit is one entry for this much memory. An entry needs about a tenth of it. */
+const MEMORY_PER_ENTRY = 4096;
 /** The check of a queue may open a file. */
 const QUEUES_PER_SLICE = 16;
 const SET_BACK = 'Set a group back: it may have read messages that this master does not have';
 /** In place of an offset: the connection may seek to any offset of the queue. */
 const ANY_OFFSET = -1;
-
-/** A master has taken over with a log that may lack messages which consumers have read. */
-export interface LogLoss {
-  readonly logEnd: number;
-  readonly wallMs: number;
-  /** False if an earlier process has taken over. */
-  readonly isNew: boolean;
-}
+const LIMITED_COMMIT =
+  'A lower offset was committed: the end of the log was lost, and this connection has not read so far';
 
 export interface LostOffsetsParts {
   readonly clock: Clock;
   readonly log: Log;
+  readonly config: { readonly fileReservedTime: number };
+  readonly memoryBytes: number;
+  readonly store: Pick<MessageStore, 'light' | 'writtenEnd'>;
   readonly topics: Pick<Topics, 'find'>;
+  readonly consumers: Pick<Consumers, 'find'>;
   readonly offsets: ConsumerOffsets;
-  readonly replication: { readonly lastLoss: LogLoss | undefined };
+  readonly replication: Takeover;
 }
 
 interface Queue {
@@ -52,45 +73,81 @@ interface Queue {
 
 export interface GroupQueue extends Queue {
   readonly group: string;
+  /** The commits of light queues are in a table of their own. */
+  readonly lightCommit?: number | undefined;
+}
+
+/** The answer to a pull whose offset does not count. */
+export interface SetBack {
+  readonly status: 'OFFSET_RESET' | 'NO_MATCHED_MESSAGE';
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The pulls of a group in a queue over one connection, as long as they leave no gap. */
+interface Reading {
+  /** The offset of the last pull, and the highest one for the next. */
+  last: number;
+  next: number;
+  /** It was sent to a slave, and comes back with a higher offset. */
+  isAtSlave?: boolean;
+  /** Where it began, while the consumer is unknown. */
+  readonly uncheckedFrom?: number;
+  readonly setBack?: SetBack;
+  readonly staleUntilMs?: number;
 }
 
 export class LostOffsets {
   readonly #parts: LostOffsetsParts;
   readonly #warning: SampledWarning;
   readonly #savedCheck: SlicedJob;
-  /** The queues in which a group's offset is known to be from this log. */
-  readonly #trusted = new Set<string>();
-  /** The offset that a connection was last told, by queue. */
-  #told = new WeakMap<ServerConnection, Map<string, number>>();
-  #loss: LogLoss | undefined;
+  readonly #readings: ByConnection<Reading>;
+  /** The offset that a connection has last looked up, by queue. */
+  readonly #told: ByConnection<number>;
+  /** While the saved commits are compared with the log: its end, and the commits that are done. */
+  #saved: { readonly logEnd: number; readonly done: Set<string> } | undefined;
+  #watch: LossEntry['watch'];
   #timer: Timer | undefined;
 
   constructor(parts: LostOffsetsParts) {
     this.#parts = parts;
     this.#warning = new SampledWarning(parts, SET_BACK);
     this.#savedCheck = new SlicedJob(parts.clock);
+    this.#readings = new ByConnection(parts.memoryBytes / MEMORY_PER_ENTRY);
+    this.#told = new ByConnection(parts.memoryBytes / MEMORY_PER_ENTRY);
   }
 
   get isWatching(): boolean {
-    return this.#loss !== undefined;
+    return this.#watch !== undefined;
+  }
+
+  /** Whether this is a slave whose master must see each reader. */
+  get isMasterWatching(): boolean {
+    const { clock, offsets } = this.#parts;
+    const { watch } = offsets.lossTables.last;
+    return watch !== undefined && !this.isWatching && clock.wallMs() < watch.untilMs;
   }
 
   start(): void {
-    const { clock, replication } = this.#parts;
-    const loss = replication.lastLoss;
-    const leftMs = Math.min(WATCH_MS, (loss?.wallMs ?? 0) + WATCH_MS - clock.wallMs());
-    if (loss === undefined || leftMs <= 0) return;
-    this.#loss = loss;
-    this.#timer = clock.after(leftMs, () => this.stop());
-    if (loss.isNew) this.#savedCheck.start(this.#checkSaved());
+    const { clock, config, offsets, replication } = this.#parts;
+    const { lossTables } = offsets;
+    const retentionMs = config.fileReservedTime * HOUR_MS;
+    this.#enter(lossAfter(lossTables.last, replication, clock.wallMs(), retentionMs));
+    if (!this.isWatching) return;
+    this.#timer = clock.every(TICK_MS, () => this.#tick());
+    if (replication.lastLoss?.isNew !== true) return;
+    const { logEnd } = replication.lastLoss;
+    lossTables.forgetPositions(logEnd);
+    this.#saved = { logEnd, done: new Set() };
+    this.#savedCheck.start(this.#checkSaved());
   }
 
   stop(): void {
-    this.#loss = undefined;
+    this.#watch = this.#saved = undefined;
     this.#timer?.cancel();
     this.#savedCheck.cancel();
-    this.#trusted.clear();
-    this.#told = new WeakMap();
+    this.#readings.clear();
+    this.#told.clear();
   }
 
   /**
@@ -98,102 +155,273 @@ export class LostOffsets {
    * only itself, because programs also ask for it to show their lag.
    */
   noteLookup(connection: ServerConnection, queue: Queue, offset = ANY_OFFSET): void {
-    if (!this.isWatching) return;
-    const told = this.#told.get(connection) ?? new Map<string, number>();
-    if (told.get(queueKeyOf(queue)) !== ANY_OFFSET) told.set(queueKeyOf(queue), offset);
-    this.#told.set(connection, told);
+    if (!this.isWatching || this.#wasTold(connection, queue, offset)) return;
+    this.#told.set(connection, queueKeyOf(queue), offset);
   }
 
-  /** Like `commitUnlessReset`, but an offset from the lost log counts only up to the end. */
-  commit(place: GroupQueue, offset: number, connection: ServerConnection): boolean {
-    const limited = this.#limitCommit(place, offset, connection);
-    return this.#parts.offsets.commitUnlessReset(place.topic, place.group, place.queueId, limited);
+  /** Like `commitUnlessReset`, with `limitCommit`. */
+  commit(place: GroupQueue, offset: number, connection: ServerConnection): void {
+    const limited = this.limitCommit(place, offset, connection);
+    this.#parts.offsets.commitUnlessReset(place.topic, place.group, place.queueId, limited);
+  }
+
+  /** How much of a commit counts. */
+  limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
+    if (!this.#watches(place)) return offset;
+    const committed = this.#findCommit(place) ?? 0;
+    if (offset <= committed || this.#hasRead(connection, place, offset)) return offset;
+    if (this.#wasTold(connection, place, offset)) return offset;
+    return Math.min(offset, Math.max(committed, this.#endOf(place)));
   }
 
   /**
    * A commit that was made at a slave. It may arrive after the group was set back, so only an
    * accepted commit beyond the end shows that the group reads this log.
    */
-  commitFromSlave({ topic, group, queueId }: GroupQueue, offset: number): void {
-    const { offsets } = this.#parts;
-    const end = this.#findEnd({ topic, queueId }) ?? offset;
-    const isChecked = (offsets.find(topic, group, queueId) ?? 0) > end;
-    offsets.commitUnlessReset(topic, group, queueId, isChecked ? offset : Math.min(offset, end));
+  commitFromSlave(place: GroupQueue, offset: number): void {
+    const end = this.#watches(place) ? this.#endOf(place) : offset;
+    const limited = (this.#findCommit(place) ?? 0) > end ? offset : Math.min(offset, end);
+    this.#parts.offsets.commitUnlessReset(place.topic, place.group, place.queueId, limited);
   }
 
-  #limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
-    const end = this.#findExceededEnd(place, offset);
-    if (end === undefined) return offset;
-    if (!this.#wasTold(connection, place, offset)) return end;
-    this.#trusted.add(keyOf(place));
-    return offset;
+  /** Undefined if the pull may be served. Call `noteAnswer` then. */
+  checkPull(
+    place: GroupQueue,
+    offset: number,
+    connection: ServerConnection,
+    isLite: boolean,
+  ): SetBack | undefined {
+    if (!this.#watches(place)) return undefined;
+    const key = keyOf(place);
+    const progress = this.#findProgress(place, connection);
+    const former = this.#readings.find(connection, key);
+    const goesOn = former !== undefined && continues(former, offset, typeof progress === 'number');
+    const first = goesOn ? former.uncheckedFrom : offset;
+    const begun =
+      first === undefined
+        ? undefined
+        : this.#begin(place, { connection, first, offset, progress, isLite });
+    const reading = begun ?? (former as Reading);
+    if (begun === undefined) moveTo(reading, offset);
+    else this.#readings.set(connection, key, begun);
+    if (typeof progress === 'string') this.#notePosition(progress, reading);
+    return begun?.setBack;
   }
 
-  /** Resets the group if `offset` is from the lost log. The pull then gets the new offset. */
-  checkPull(place: GroupQueue, offset: number, connection: ServerConnection): void {
-    const end = this.#findExceededEnd(place, offset);
-    if (end === undefined || this.#wasTold(connection, place, offset)) {
-      this.#trusted.add(keyOf(place));
-      return;
+  /** The pull from `offset` is answered with `nextOffset`. */
+  noteAnswer(
+    place: GroupQueue,
+    connection: ServerConnection,
+    answer: { readonly offset: number; readonly nextOffset: number; readonly isToSlave: boolean },
+  ): void {
+    const reading = this.isWatching ? this.#readings.find(connection, keyOf(place)) : undefined;
+    if (reading === undefined || answer.offset > reading.next) return;
+    reading.next = Math.max(reading.next, answer.nextOffset);
+    reading.isAtSlave = answer.isToSlave;
+  }
+
+  /** Whether a lost message may have had this offset too. */
+  isReused(queue: Queue, offset: number): boolean {
+    return this.isWatching && offset >= this.#endOf(queue);
+  }
+
+  /** Whether a request that has found `message` by its log offset names a lost message instead. */
+  isOtherMessage(message: DecodedRecord, ...ids: (string | undefined)[]): boolean {
+    if (message.logOffset < (this.#watch?.logEnd ?? Number.POSITIVE_INFINITY)) return false;
+    const named = ids.filter((id) => id !== undefined && id !== '');
+    const properties = parseProperties(message.properties);
+    const own = [
+      properties.get(PROPERTY.UNIQUE_KEY),
+      properties.get(PROPERTY.ORIGIN_MESSAGE_ID),
+      offsetMessageId(message.storeHost, message.logOffset),
+    ];
+    return named.length > 0 && !named.some((id) => own.includes(id));
+  }
+
+  #enter(entry: LossEntry): void {
+    const { lossTables } = this.#parts.offsets;
+    const { generation, watch } = lossTables.last;
+    if (generation !== entry.generation || !isDeepStrictEqual(watch, entry.watch)) {
+      lossTables.last = entry;
     }
-    const { offsets } = this.#parts;
-    const { topic, group, queueId } = place;
-    // A client that is moved drops the messages that it has pulled and not yet consumed.
-    const to = Math.min(offsets.find(topic, group, queueId) ?? 0, end);
-    offsets.reset(topic, group, queueId, to);
-    this.#warning.raise({ ...place, from: offset, to });
+    this.#watch = entry.watch;
+    if (!this.isWatching) lossTables.forgetPositions();
+  }
+
+  #tick(): void {
+    const { clock, offsets } = this.#parts;
+    this.#readings.forgetClosed();
+    this.#told.forgetClosed();
+    if (clock.wallMs() < (this.#watch?.untilMs ?? 0)) return;
+    this.#enter({ generation: offsets.lossTables.last.generation });
+    this.stop();
+  }
+
+  /** Tools read wherever a person wants. */
+  #watches({ group, topic }: GroupQueue): boolean {
+    return this.isWatching && group !== TOOLS_GROUP && !isSystemTopic(topic);
   }
 
   #wasTold(connection: ServerConnection, queue: Queue, offset: number): boolean {
-    const told = this.#told.get(connection)?.get(queueKeyOf(queue));
+    const told = this.#told.find(connection, queueKeyOf(queue));
     return told === ANY_OFFSET || told === offset;
+  }
+
+  #hasRead(connection: ServerConnection, place: GroupQueue, offset: number): boolean {
+    const { clock, offsets } = this.#parts;
+    // With `vipChannelEnabled`, a client commits at the port that takes no pulls.
+    if (connection.listener.codes?.has(brokerRequests.PULL_MESSAGE.code) === false) {
+      return offset <= (offsets.pulledQueues(place.topic, place.group).get(place.queueId) ?? 0);
+    }
+    const reading = this.#readings.find(connection, keyOf(place));
+    if (reading === undefined || reading.uncheckedFrom !== undefined) return false;
+    const { setBack, staleUntilMs = Number.NEGATIVE_INFINITY } = reading;
+    const mayBeStale = offset <= (setBack?.from ?? 0) && clock.monotonicMs() < staleUntilMs;
+    return !mayBeStale && continues(reading, offset, true);
+  }
+
+  #findProgress(place: GroupQueue, connection: ServerConnection): Progress {
+    const group = this.#parts.consumers.find(place.group);
+    const member = group?.members.get(connection);
+    if (group?.messageModel === 'BROADCASTING') {
+      return member && `${keyOf(place)}@${member.clientId}`;
+    }
+    return this.#findCommit(place) ?? (member && `${keyOf(place)}@`);
+  }
+
+  #begin(place: GroupQueue, pull: Beginning): Reading {
+    const { clock, offsets } = this.#parts;
+    const { topic, group, queueId } = place;
+    const { connection, first, isLite, offset, progress } = pull;
+    const reset = offsets.findReset(topic, group, queueId);
+    if (reset !== undefined) return { last: reset, next: reset };
+    const to = this.#wasTold(connection, place, first)
+      ? first
+      : this.#startOf(place, first, progress);
+    if (to === first) return { last: offset, next: offset };
+    // A heartbeat or a commit will tell who it is. Until then, each new connection would repeat all.
+    if (progress === undefined && offset <= this.#nextOffsetOf(place)) {
+      return { last: offset, next: offset, uncheckedFrom: first };
+    }
+    this.#warning.raise({ topic, group, queueId, from: offset, to });
+    // After a reset, a client drops what it has pulled. Only a commit tells where that begins.
+    const status = typeof progress === 'number' ? 'OFFSET_RESET' : 'NO_MATCHED_MESSAGE';
+    const staleMs = isLite || status !== 'OFFSET_RESET' ? STALE_COMMITS_MS : 0;
+    const setBack = { status, from: offset, to } as const;
+    return { last: to, next: to, setBack, staleUntilMs: clock.monotonicMs() + staleMs };
+  }
+
+  /** From where a consumer that asks for `offset` skips nothing. */
+  #startOf(place: GroupQueue, offset: number, progress: Progress): number {
+    if (typeof progress === 'number') {
+      return offset <= progress || offset <= this.#endOf(place) ? offset : progress;
+    }
+    const { positions } = this.#parts.offsets.lossTables;
+    const { next = 0, setBack } = positions.entryOf(progress ?? '') ?? {};
+    const start = Math.min(offset, Math.max(next, this.#endOf(place)));
+    // The offset in the file of a Java client never falls, so it may still be from the lost log.
+    return setBack !== undefined && start <= setBack.from ? Math.min(start, setBack.to) : start;
+  }
+
+  #notePosition(key: string, reading: Reading): void {
+    const { offsets, store } = this.#parts;
+    const former = offsets.lossTables.positions.entryOf(key);
+    const setBack = joinSetBacks(former?.setBack, reading.setBack);
+    if (former?.next === reading.last && former.setBack?.from === setBack?.from) return;
+    offsets.lossTables.notePosition(key, { next: reading.last, at: store.writtenEnd, setBack });
   }
 
   /** The file of offsets may be newer than the log, and a group may not run now. */
   *#checkSaved(): Slices {
-    const { offsets } = this.#parts;
     let checked = 0;
-    for (const [key, queues] of offsets.toBody().offsetTable) {
+    for (const [key, queues] of this.#parts.offsets.toBody().offsetTable) {
       const [topic, group] = halvesOf(key);
-      for (const queueId of queues.keys()) {
+      for (const queueId of isSystemTopic(topic) ? [] : queues.keys()) {
         if (++checked % QUEUES_PER_SLICE === 0) yield 'pause';
-        const place = { topic, group, queueId };
-        const from = offsets.find(topic, group, queueId) ?? 0;
-        const to = this.#findExceededEnd(place, from);
-        if (to === undefined) continue;
-        offsets.commit(topic, group, queueId, to);
-        this.#warning.raise({ ...place, from, to });
+        this.#findCommit({ topic, group, queueId });
       }
     }
+    this.#saved = undefined;
   }
 
-  /** The end of the queue at the takeover, if `offset` is beyond it and cannot be from this log. */
-  #findExceededEnd(place: GroupQueue, offset: number): number | undefined {
-    if (!this.isWatching || this.#trusted.has(keyOf(place))) return undefined;
-    const end = this.#findEnd(place);
-    if (end === undefined) return undefined;
-    if (!this.#isExempt(place, end)) return offset > end ? end : undefined;
-    this.#trusted.add(keyOf(place));
-    return undefined;
-  }
-
-  /** The end of the queue at the takeover; undefined if the queue is not watched. */
-  #findEnd({ topic, queueId }: Queue): number | undefined {
-    const stored = this.#parts.topics.find(topic)?.stored;
-    if (this.#loss === undefined || stored === undefined) return undefined;
+  /** Corrects a saved commit first, if `#checkSaved` has not come to it. */
+  #findCommit(place: GroupQueue): number | undefined {
+    const { offsets, topics } = this.#parts;
+    const { topic, group, queueId } = place;
+    const from = place.lightCommit ?? offsets.find(topic, group, queueId);
+    if (this.#saved === undefined || this.#saved.done.has(keyOf(place))) return from;
+    this.#saved.done.add(keyOf(place));
+    const stored = topics.find(topic)?.stored;
     // The offsets of a closed topic are about to change.
-    if (stored.isClosed || isSystemTopic(topic)) return undefined;
-    return endAt(stored.queue(queueId), this.#loss.logEnd);
+    if (from === undefined || stored?.isClosed !== false) return from;
+    const to = highestCommit(stored.queue(queueId), this.#saved.logEnd);
+    if (from <= to || offsets.findReset(topic, group, queueId) !== undefined) return from;
+    offsets.commit(topic, group, queueId, to);
+    this.#warning.raise({ topic, group, queueId, from, to });
+    return to;
   }
 
-  #isExempt({ topic, group, queueId }: GroupQueue, end: number): boolean {
-    const { offsets } = this.#parts;
-    const committed = offsets.find(topic, group, queueId);
-    // Without a commit, nobody knows from where the group could go on without skipping.
-    if (committed === undefined) return true;
-    // An earlier process has accepted this commit.
-    if (committed > end && this.#loss?.isNew === false) return true;
-    return (offsets.findReset(topic, group, queueId) ?? 0) > end;
+  /**
+   * The next offset of the queue when the log ended at `logEnd`. It is too low until that much is
+   * confirmed, which causes only repeats. Throws `DiskError`.
+   */
+  #endOf({ topic, queueId }: Queue, logEnd = this.#watch?.logEnd ?? 0): number {
+    const { store, topics } = this.#parts;
+    const queue = topics.find(topic)?.stored.queue(queueId);
+    if (queue !== undefined) return firstFrom(queue, queue.minOffset, logEnd);
+    const light = store.light.find(topic);
+    if (light === undefined) return 0;
+    const isBefore = (at: number): boolean => (light.read(at, 1)[0]?.logOffset ?? logEnd) < logEnd;
+    return searchQueue(light.minOffset, light.maxOffset, isBefore);
+  }
+
+  #nextOffsetOf({ topic, queueId }: Queue): number {
+    const { store, topics } = this.#parts;
+    return topics.find(topic)?.stored.queue(queueId).nextOffset ?? store.light.nextOffset(topic);
+  }
+}
+
+export function answerToCommit(isTaken: boolean, isLimited: boolean): { remark?: string } {
+  if (!isTaken) return { remark: 'Offset has been previously reset' };
+  return isLimited ? { remark: LIMITED_COMMIT } : {};
+}
+
+/** What tells the progress of a consumer: its group's commit, the key of its position, or nothing. */
+type Progress = number | string | undefined;
+
+interface Beginning {
+  readonly connection: ServerConnection;
+  /** The offset to check. The connection has read from there to `offset`. */
+  readonly first: number;
+  readonly offset: number;
+  readonly progress: Progress;
+  readonly isLite: boolean;
+}
+
+function continues({ isAtSlave, last, next }: Reading, offset: number, mayGoBack: boolean) {
+  return (mayGoBack || offset >= last) && (isAtSlave === true || offset <= next);
+}
+
+function moveTo(reading: Reading, offset: number): void {
+  reading.last = offset;
+  reading.next = Math.max(reading.next, offset);
+  reading.isAtSlave = false;
+}
+
+function joinSetBacks(former: PositionEntry['setBack'], later: PositionEntry['setBack']) {
+  if (later === undefined) return former;
+  const { from, to } = former !== undefined && later.to <= former.from ? former : later;
+  return { from: Math.max(from, later.from), to: Math.min(to, later.to) };
+}
+
+/** Like `#endOf`, but too high in doubt: nearly all saved commits are right. */
+function highestCommit(queue: ConsumeQueue, logEnd: number): number {
+  try {
+    const hasNoNewer = queue.minOffset === queue.maxOffset || queue.lastRecord < logEnd;
+    return hasNoNewer ? queue.nextOffset : firstFrom(queue, queue.minOffset, logEnd);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return Number.POSITIVE_INFINITY;
   }
 }
 
@@ -203,16 +431,4 @@ function queueKeyOf({ topic, queueId }: Queue): string {
 
 function keyOf(place: GroupQueue): string {
   return `${queueKeyOf(place)}@${place.group}`;
-}
-
-/** The next offset of the queue when the log ended at `logEnd`; infinite if it cannot be read. */
-function endAt(queue: ConsumeQueue, logEnd: number): number {
-  const [low, high] = [queue.minOffset, queue.maxOffset];
-  try {
-    if (low === high || queue.lastRecord < logEnd) return queue.nextOffset;
-    return firstFrom(queue, low, logEnd);
-  } catch (error) {
-    if (!(error instanceof DiskError)) throw error;
-    return Number.POSITIVE_INFINITY;
-  }
 }

@@ -5,7 +5,7 @@ import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
-import type { LostOffsets } from './lost-offsets.ts';
+import { answerToCommit, type LostOffsets } from './lost-offsets.ts';
 import type { OffsetLimit } from './offset-limit.ts';
 
 export interface OffsetParts {
@@ -72,8 +72,9 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       requireValidCommit(parts, header);
       parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
       const place = { topic, group: consumerGroup, queueId };
-      const isTaken = lostOffsets.commit(place, commitOffset, connection);
-      return isTaken ? {} : { remark: 'Offset has been previously reset' };
+      const offset = lostOffsets.limitCommit(place, commitOffset, connection);
+      const isTaken = offsets.commitUnlessReset(topic, consumerGroup, queueId, offset);
+      return answerToCommit(isTaken, offset < commitOffset);
     },
 
     SEARCH_OFFSET_BY_TIMESTAMP: ({ header, connection }) => {

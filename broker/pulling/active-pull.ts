@@ -21,7 +21,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { FilterKind } from '../filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import type { LostOffsets } from '../offsets/lost-offsets.ts';
+import type { GroupQueue, LostOffsets } from '../offsets/lost-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import type { RateQuotas } from '../users/rate-quotas.ts';
 import type { ColdReads } from './cold-reads.ts';
@@ -164,13 +164,15 @@ export class ActivePull extends HeldPull {
   /** Answers now or starts to wait. After a `Failure` or a `DiskError` nothing was sent. */
   start(): void {
     const { lostOffsets, quotas } = this.#parts;
-    if (lostOffsets.isWatching) {
-      const { topic, group } = this.#terms;
-      const { queueId, offset, connection } = this.#parameters;
-      lostOffsets.checkPull({ topic, group, queueId }, offset, connection);
-    }
     quotas.requireCredit(this.#permit.topic, this.#userName);
-    if (!this.#waitsForEntries() && !this.#waitsForExamined()) this.#answerOrHold();
+    const { connection, offset } = this.#parameters;
+    const setBack = lostOffsets.isWatching
+      ? lostOffsets.checkPull(this.#place, offset, connection, this.#terms.isLite)
+      : undefined;
+    if (setBack !== undefined) {
+      this.#moveTo(this.queue, setBack.to, setBack.status);
+      this.#answer();
+    } else if (!this.#waitsForEntries() && !this.#waitsForExamined()) this.#answerOrHold();
   }
 
   override attempt(): boolean {
@@ -338,11 +340,7 @@ export class ActivePull extends HeldPull {
     const visit = visitOf(this.#parts, this.#terms);
     const reset = visit === 'ordinary' ? offsets.takeReset(topic, group, queueId) : undefined;
     if (reset !== undefined) {
-      this.#status = 'OFFSET_RESET';
-      read.clear();
-      read.nextOffset = queueOffset(reset);
-      read.minOffset = queue.servedFrom;
-      read.maxOffset = queue.maxOffset;
+      this.#moveTo(queue, reset, 'OFFSET_RESET');
       return;
     }
     this.#fillQuery();
@@ -355,6 +353,19 @@ export class ActivePull extends HeldPull {
     else if (!wouldMove && !this.#parts.role.leavesToMaster(queue, this.#offset)) return;
     this.#status = 'OFFSET_FOUND_NULL';
     read.nextOffset = queueOffset(this.#offset);
+  }
+
+  #moveTo(queue: ConsumeQueue, offset: number, status: PullStatus): void {
+    this.#status = status;
+    read.clear();
+    read.nextOffset = queueOffset(offset);
+    read.minOffset = queue.servedFrom;
+    read.maxOffset = queue.maxOffset;
+  }
+
+  get #place(): GroupQueue {
+    const { group, topic } = this.#terms;
+    return { topic, group, queueId: this.#parameters.queueId };
   }
 
   #fillQuery(): void {
@@ -373,10 +384,10 @@ export class ActivePull extends HeldPull {
   }
 
   #answer(): void {
-    const { coldReads, offsets, delivered, store } = this.#parts;
+    const { coldReads, lostOffsets, offsets, delivered, store } = this.#parts;
     if ((read.isFarBehind && this.#waitsForPeriod()) || this.#waitsForDisk()) return;
     const { group, topic } = this.#terms;
-    const { connection, queueId } = this.#parameters;
+    const { connection, offset, queueId } = this.#parameters;
     const { nextOffset, messages } = read;
     if (read.bytes > connection.answerBytesMax) {
       // Only a client that reads its answers pulls again.
@@ -398,6 +409,10 @@ export class ActivePull extends HeldPull {
       }
       connection.countAnswer(read.bytes);
       this.#parts.quotas.count(this.#permit.topic, this.#userName, messages, read.bytes);
+    }
+    if (lostOffsets.isWatching) {
+      const isToSlave = outcome.nextBrokerId !== MASTER_ID;
+      lostOffsets.noteAnswer(this.#place, connection, { offset, nextOffset, isToSlave });
     }
     offsets.notePulled(topic, group, queueId, nextOffset);
     delivered.pulled(topic, group, read);
@@ -446,12 +461,15 @@ export class ActivePull extends HeldPull {
     }
     // After a reset, the master must see where the reader goes on.
     if (codeOf(this.#status, this.#offset) === responseCodes.PULL_OFFSET_MOVED) return undefined;
+    if (read.nextOffset < this.#offset) return undefined;
     return zoneReads.findSlave(this.queue, group, nowMs, zone);
   }
 
   /** A consumer that is far behind may read from a replica, which has more memory left for it. */
   #nextBrokerId(): number {
     if (!this.#parts.config.slaveReadEnable || read.nextOffset < read.minOffset) return MASTER_ID;
+    const { isMasterWatching, isWatching } = this.#parts.lostOffsets;
+    if (isMasterWatching || (isWatching && read.nextOffset < this.#offset)) return MASTER_ID;
     const { brokerId, whichBrokerWhenConsumeSlowly } = this.#permit.group;
     return read.isFarBehind ? whichBrokerWhenConsumeSlowly : brokerId;
   }

@@ -5,7 +5,7 @@
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
 import { type Address, assert, type Facts } from '../../runtime/mod.ts';
-import type { LogLoss } from '../offsets/lost-offsets.ts';
+import type { LogLoss } from '../offsets/loss-watch.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { SendTimeout } from '../storing/intake.ts';
@@ -81,6 +81,8 @@ export class Replication<Source extends Elections = Elections> {
   lastLoss: LogLoss | undefined;
   /** Whether the next takeover is such a one, whatever its own election says. */
   mayLackTail = false;
+  /** The generation that this process has begun with the whole log of the other site. */
+  switchedGeneration: number | undefined;
   readonly #parts: ReplicationParts;
   /** What ends the timers, clients and ports of the elections; undefined after `stop`. */
   atStop: (() => Promise<void> | void)[] | undefined = [];

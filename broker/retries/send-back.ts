@@ -61,6 +61,8 @@ export interface SendBackParts {
     of(retries: string): readonly string[];
     isOnlyOwner(retries: string, group: string): boolean;
   };
+  /** Port to `offsets/`: whether the id is that of a lost message with the same log offset. */
+  readonly lostOffsets: { isOtherMessage(message: DecodedRecord, id?: string): boolean };
   readonly quotas: RateQuotas;
   readonly limits: SendLimits;
   readonly intake: Intake;
@@ -140,10 +142,7 @@ function appendCopy(
   const record = findNamedMessage(store, header.offset) ?? findKept(store, header);
   // The consumer gets the newer message of its key.
   if (record === 'replaced') return 'noCopy';
-  const message = record && messageIn(record, header.originMsgId);
-  if (message === undefined) {
-    throw new Failure('InternalError', `look message by offset failed, ${header.offset}`);
-  }
+  const message = requireMessage(parts, record, header);
   const timesMax = retriesMax(group, command, header.maxReconsumeTimes);
   const isDead = message.reconsumeTimes >= timesMax || header.delayLevel < 0;
   const target = isDead
@@ -164,6 +163,16 @@ function appendCopy(
     sentBytes(message.body.length, message.properties.length),
   );
   return { isDead, topic: message.topic, firstTopic };
+}
+
+function requireMessage(
+  { lostOffsets }: SendBackParts,
+  record: DecodedRecord | undefined,
+  { offset, originMsgId }: SendBack['header'],
+): DecodedRecord {
+  const message = record && messageIn(record, originMsgId);
+  if (message !== undefined && !lostOffsets.isOtherMessage(message, originMsgId)) return message;
+  throw new Failure('InternalError', `look message by offset failed, ${offset}`);
 }
 
 /** A message of a compacted topic that has left the log. Its log offset does not tell its topic. */

@@ -132,6 +132,8 @@ export class Site {
     if (isPromotion) {
       this.#remember(generationOf(epoch));
       this.#replication.mayLackTail = true;
+    } else if (!this.#ownIn(epoch).isPrimary) {
+      this.#replication.switchedGeneration = generationOf(epoch);
     }
     this.#activeGeneration = generationOf(epoch);
     return true;

@@ -30,8 +30,9 @@ export function logicalResult(
   pulled: PullResult,
 ): PullResult & { readonly offsetDelta: number } {
   const { code, nextOffset, minOffset, maxOffset } = pulled;
-  // An operator may have set the group back to an offset in this part.
-  const isSetBack = code === PULL_OFFSET_MOVED && nextOffset < maxOffset;
+  // An operator, or a loss of the log's end, may have set the group back to an offset in this part.
+  const isSetBack =
+    (code === PULL_OFFSET_MOVED || code === PULL_RETRY_IMMEDIATELY) && nextOffset < maxOffset;
   const isAtEnd = code !== SUCCESS && offset >= maxOffset && !isSetBack;
   const following = isAtEnd ? partAfter(queue, part) : undefined;
   if (following !== undefined) {

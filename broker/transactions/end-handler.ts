@@ -13,6 +13,7 @@ import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { OwnersPort } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { LostOffsets } from '../offsets/lost-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { immunityMs } from './half-messages.ts';
@@ -27,6 +28,8 @@ type Header = Pick<
   | 'commitLogOffset'
   | 'commitOrRollback'
   | 'fromTransactionCheck'
+  | 'msgId'
+  | 'transactionId'
 >;
 
 export interface EndParts {
@@ -35,6 +38,7 @@ export interface EndParts {
   readonly store: Pick<MessageStore, 'findRecord'>;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly transactions: Transactions;
+  readonly lostOffsets: Pick<LostOffsets, 'isOtherMessage' | 'isWatching'>;
   readonly owners: Pick<OwnersPort, 'mayEnd'>;
 }
 
@@ -90,9 +94,19 @@ export function endTransaction(
   if (half.queueOffset !== header.tranStateTableOffset) {
     throw new Failure('InternalError', 'The transaction state table offset wrong');
   }
+  requireSame(parts, header, half);
   requireInTime(parts, header, half, immunityMs(properties));
   if (parts.transactions.end(half, properties, decision)) return;
   throw new Failure('SystemBusy', 'the message cannot be stored now: the producer is asked later');
+}
+
+function requireSame({ lostOffsets }: EndParts, header: Header, half: DecodedRecord): void {
+  if (
+    lostOffsets.isWatching &&
+    lostOffsets.isOtherMessage(half, header.msgId, header.transactionId)
+  ) {
+    throw new Failure('InternalError', 'Cannot end the transaction: its half message was lost');
+  }
 }
 
 /** After the producer's immunity time, only its answer to a check is accepted. */

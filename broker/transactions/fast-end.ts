@@ -23,8 +23,10 @@ const FIELDS = {
   commitOrRollback: 3,
   fromTransactionCheck: 4,
   bname: 5,
+  msgId: 6,
+  transactionId: 7,
 } as const;
-const IGNORED = ['topic', 'msgId', 'transactionId', ...ACCESS_FIELDS];
+const IGNORED = ['topic', ...ACCESS_FIELDS];
 
 export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): FastHandler {
   const { clock, config, metrics } = parts;
@@ -33,7 +35,7 @@ export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): Fa
   let times: HistogramSeries | undefined;
   return (scan, buffer, connection) => {
     if ((scan.flag & ONEWAY_FLAG) === 0 || !fields.find(scan, buffer)) return false;
-    const header = readHeader(fields, scan, buffer);
+    const header = readHeader(fields, scan, buffer, parts.lostOffsets.isWatching);
     if (header.producerGroup === undefined) return false;
     const { brokerName } = config;
     if ((fields.text(scan, buffer, FIELDS.bname) ?? brokerName) !== brokerName) return false;
@@ -51,8 +53,10 @@ export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): Fa
 }
 
 /** A value in an unusual form can only cause a refusal here; the slow path then reads it. */
-function readHeader(fields: NamedFields, scan: HeaderScan, buffer: Buffer) {
+function readHeader(fields: NamedFields, scan: HeaderScan, buffer: Buffer, needsIds: boolean) {
   return {
+    msgId: needsIds ? fields.text(scan, buffer, FIELDS.msgId) : undefined,
+    transactionId: needsIds ? fields.text(scan, buffer, FIELDS.transactionId) : undefined,
     producerGroup: fields.text(scan, buffer, FIELDS.producerGroup),
     tranStateTableOffset: fields.number(scan, buffer, FIELDS.tranStateTableOffset),
     commitLogOffset: fields.number(scan, buffer, FIELDS.commitLogOffset),

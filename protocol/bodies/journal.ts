@@ -14,6 +14,7 @@ import {
 import { knownGroup, storedUser } from './access.ts';
 import { requestModeSetting } from './clients.ts';
 import { subscriptionGroupConfig } from './groups.ts';
+import { lossEntry, positionEntry } from './offsets.ts';
 import { tenantEntry } from './tenants.ts';
 import { topicConfigAndQueueMapping } from './topics.ts';
 
@@ -69,6 +70,9 @@ export const journalRecord = body({
   modes: entriesOf(requestModeSetting),
   /** By `topic@group`. */
   offsets: entriesOf(groupOffsets),
+  losses: entriesOf(lossEntry),
+  /** By `topic@queue@group@client`. */
+  positions: entriesOf(positionEntry),
   /** The client that has locked a queue. */
   locks: entriesOf(text),
   tenants: entriesOf(tenantEntry),

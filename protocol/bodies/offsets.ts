@@ -54,6 +54,23 @@ export const consumeStatsList = body({
 });
 export type ConsumeStatsList = BodyOf<typeof consumeStatsList>;
 
+/** Only in Gantry: whether consumers may have offsets from a lost end of the log. */
+export const lossEntry = body({
+  /** That of the last master. It rises with each change of sites. */
+  generation: whole,
+  /** Until that time, offsets of messages from this log offset on are checked. */
+  watch: maybe(body({ logEnd: whole, untilMs: whole })),
+});
+export type LossEntry = BodyOf<typeof lossEntry>;
+
+/** Only in Gantry: the last pull of a consumer that commits nothing, when the log ended at `at`. */
+export const positionEntry = body({
+  at: whole,
+  next: whole,
+  setBack: maybe(body({ from: whole, to: whole })),
+});
+export type PositionEntry = BodyOf<typeof positionEntry>;
+
 /** Offsets by `topic@group`, then by queue. Brokers write `groupTopicMap`, but nobody reads it. */
 export const consumerOffsetTable = body({
   dataVersion,
@@ -62,9 +79,11 @@ export const consumerOffsetTable = body({
   hasUsers: maybe(bool),
   /** Only in Gantry's file: the saved tables include the metadata journal before this offset. */
   journalOffset: maybe(whole),
+  loss: maybe(lossEntry),
   offsetTable: tableOf(numberTableOf(whole)),
   /** Only in Gantry's file: the offsets that an operator has set, until their group is told. */
   pendingResets: maybe(tableOf(numberTableOf(whole))),
+  positions: maybe(tableOf(positionEntry)),
 });
 export type ConsumerOffsetTable = BodyOf<typeof consumerOffsetTable>;
 

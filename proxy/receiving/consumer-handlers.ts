@@ -61,7 +61,7 @@ export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
 
     async ForwardMessageToDeadLetterQueue(request, { clientFields }) {
       await leases.settle(receiptHandleIn(request), (current) =>
-        settlement.deadLetter(current, clientFields),
+        settlement.deadLetter(current, clientFields, request.messageId),
       );
       return { status: OK };
     },

@@ -20,6 +20,8 @@ import { RequestWindow } from './request-window.ts';
 const BITS_MAX = 4096;
 const BATCH_MAX = 1024;
 const DEAD_LETTER_LEVEL = -1;
+/** The id only tells a lost message from the one that has its offset now. */
+const ID_LENGTH_MAX = 256;
 
 interface Batch {
   readonly first: ReceiptHandle;
@@ -89,6 +91,7 @@ export class Settlement {
   async deadLetter(
     receipt: ReceiptHandle,
     fields?: Readonly<Record<string, string>>,
+    messageId = '',
   ): Promise<void> {
     const { group, logOffset } = receipt;
     await this.#request(receipt, brokerRequests.CONSUMER_SEND_MSG_BACK, {
@@ -99,6 +102,7 @@ export class Settlement {
         offset: logOffset,
         delayLevel: DEAD_LETTER_LEVEL,
         originTopic: receipt.topic,
+        originMsgId: messageId.length > ID_LENGTH_MAX || messageId === '' ? undefined : messageId,
         maxReconsumeTimes: 0,
       },
     });

@@ -45,8 +45,6 @@ export class GroupClient {
   /** The pull of a running consumer, which need not go to the master. */
   pullNext = (topic: string, offset: number): Promise<Command | undefined> =>
     this.pull(topic, offset);
-  /** Whether the master may cut its commits, because it cannot know from which log they are. */
-  mayBeSetBack: () => boolean = () => false;
 
   constructor(runtime: Runtime, brokers: () => readonly string[]) {
     this.runtime = runtime;
@@ -152,6 +150,11 @@ export class GroupClient {
 
   pull(topic: string, queueOffset: number, consumerGroup = READERS): Promise<Command | undefined> {
     return this.ask('PULL_MESSAGE', pullOf(topic, queueOffset, consumerGroup));
+  }
+
+  /** Asks what RocketMQ's client asks before a seek. Resolves with whether the broker has answered. */
+  async seek(topic: string): Promise<boolean> {
+    return (await this.ask('GET_MIN_OFFSET', { topic, queueId: 0 })) !== undefined;
   }
 
   async createTopic(topic: string, attributes = '', queues = 1): Promise<void> {

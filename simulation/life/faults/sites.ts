@@ -11,6 +11,7 @@ import { streams } from '../models/streams.ts';
 import { TwoSites } from '../two-sites.ts';
 import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
+import { readAhead } from './consumer-ahead.ts';
 import { type Fault, type Faults, separate, servers, wait } from './fault.ts';
 import { type SwitchStep, strikeSwitchover, switchSteps } from './switch-steps.ts';
 
@@ -196,6 +197,7 @@ async function splitAndPromote(sites: TwoSites, world: World, strike: () => void
   await sendSome('stray');
   separate(sites, brokers, standby.brokers);
   await sendSome(streams.plain.topic);
+  const readOn = await readAhead(world, stray, `ahead${generation}`);
   await sendSome(streams.plain.topic, 'TIMER_DELAY_MS\u00018000\u0002');
   if (simulation.prng.chance(1, 3)) {
     const deletion = stray.change('DELETE_TOPIC_IN_BROKER', { topic: streams.plain.topic });
@@ -213,6 +215,7 @@ async function splitAndPromote(sites: TwoSites, world: World, strike: () => void
     throw new Violation(`the standby lacks ${broken.body}, from before its reported time`);
   }
   await world.requireService();
+  await readOn();
   await wait(sites, 1, 3000);
   return lost.map(({ body }) => body);
 }

@@ -106,7 +106,10 @@ const changes: Readonly<Record<string, Change>> = {
   'first commit': {
     isPossible: (tenant) => hasBoth(tenant) && tenant.facts.offset === undefined,
     async make(client, { facts, place }) {
-      await client.change('UPDATE_CONSUMER_OFFSET', { ...place, commitOffset: facts.end });
+      const commit = { ...place, commitOffset: facts.end };
+      while ((await client.change('UPDATE_CONSUMER_OFFSET', commit)).remark?.includes('lost')) {
+        await client.seek(place.topic);
+      }
       facts.offset = facts.end;
     },
   },

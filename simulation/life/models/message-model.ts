@@ -13,6 +13,7 @@ const REPEAT_MS = 100;
 interface Commit {
   readonly offset: number;
   readonly atMs: number;
+  /** After a loss of the log's end, the master says when it takes less. */
   readonly mayBeCut: boolean;
 }
 
@@ -100,7 +101,7 @@ export class MessageModel implements Model {
         ...place,
         commitOffset: offset,
       });
-      const mayBeCut = client.mayBeSetBack();
+      const mayBeCut = Boolean(answer?.remark);
       if (answer === undefined) hasFailed = true;
       else this.#commits.push({ offset, atMs: clock.monotonicMs(), mayBeCut });
     }

@@ -1,5 +1,5 @@
 /** What clients have learned about one queue: each offset has one message for ever, and none is skipped. */
-import { decodeRecords, responseCodes } from '../../../protocol/mod.ts';
+import { type Command, decodeRecords, responseCodes } from '../../../protocol/mod.ts';
 import type { GroupClient } from '../group-client.ts';
 import type { Complain } from './model.ts';
 
@@ -103,6 +103,7 @@ export class QueueModel {
       }
       return true;
     }
+    if (isSetBack(answer, this.next) && (await client.seek(this.topic))) return false;
     // A slave or a former master may have nothing new for ever.
     const isAtEnd = answer?.code === responseCodes.PULL_NOT_FOUND;
     const isWell =
@@ -121,12 +122,19 @@ export function readQueue(client: GroupClient, topic: string, from: number): Pro
       const answer = await client.pull(topic, offset);
       if (answer?.code !== responseCodes.SUCCESS) await client.pause(50);
       if (answer?.fields['nextBeginOffset'] === undefined) return undefined;
+      if (isSetBack(answer, offset)) return void (await client.seek(topic));
       shown.push(...messagesIn(answer.body));
       const next = Number(answer.fields['nextBeginOffset']);
       if (next < offset || next >= Number(answer.fields['maxOffset'])) return shown;
       offset = next;
     }
   });
+}
+
+/** After a loss of the log's end. These readers have seen nothing that is lost, so they seek. */
+function isSetBack(answer: Command | undefined, offset: number): boolean {
+  const { maxOffset, nextBeginOffset } = answer?.fields ?? {};
+  return Number(nextBeginOffset) < offset && offset <= Number(maxOffset);
 }
 
 function messagesIn(records: Buffer): Shown[] {

@@ -39,8 +39,6 @@ export class ZoneModel implements Model {
   readonly #stage: Stage;
   readonly #remoting: RemotingClient;
   readonly #visits = new Map<GroupClient, Visit>();
-  /** The loss of the log's end after which a master has last accepted a pull of `READERS`. */
-  readonly #checkedAfter = new Map<GroupClient, object | undefined>();
 
   constructor(stage: Stage) {
     const callTimeoutMs = TIMEOUTS.callTimeoutMs + WAITING.suspendTimeoutMillis;
@@ -54,16 +52,6 @@ export class ZoneModel implements Model {
       this.#visits.delete(client);
       return visit ? this.#pullNear(client, pull, visit) : this.#pullFar(client, pull);
     };
-    client.mayBeSetBack = () => {
-      const loss = this.#findLoss(this.#stage.cluster.brokers);
-      return loss !== undefined && loss !== this.#checkedAfter.get(client);
-    };
-  }
-
-  #findLoss(hosts: readonly Host[]): object | undefined {
-    const brokers = hosts.map((host) => this.#stage.cluster.brokerOn(host));
-    return brokers.find((one) => one?.role.isMaster && one.replication.lastLoss)?.replication
-      .lastLoss;
   }
 
   async #pullFar(client: GroupClient, pull: Fields): Promise<Command | undefined> {
@@ -72,12 +60,7 @@ export class ZoneModel implements Model {
     const host = prng.pick(cluster.brokers);
     const id = cluster.idOf(host);
     const terms = { consumerGroup: prng.pick(GROUPS), __ZONE_NAME: `zone${id}` };
-    const loss = this.#findLoss(
-      cluster.brokers.filter(({ name }) => client.broker === `${name}:10911`),
-    );
     const answer = await client.ask('PULL_MESSAGE', { ...pull, ...terms });
-    const isAccepted = terms.consumerGroup === READERS && answer?.code === responseCodes.SUCCESS;
-    if (isAccepted && loss) this.#checkedAfter.set(client, loss);
     const next = suggestionOf(answer);
     if (next === 0) return answer;
     if (next !== id) this.#stage.complain(`a reader in zone${id} is sent to broker ${next}`);

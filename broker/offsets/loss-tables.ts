@@ -1,0 +1,81 @@
+/**
+ * What `lost-offsets.ts` must remember across restarts and masters: two tables of the metadata journal,
+ * saved in `consumerOffset.json`. A group that has never lost its end or changed sites has no entry.
+ */
+import type { ConsumerOffsetTable, LossEntry, PositionEntry } from '../../protocol/bodies/mod.ts';
+import { Changes } from '../metadata/recent-changes.ts';
+
+const LOSS_KEY = 'last';
+const NO_LOSS: LossEntry = { generation: 0 };
+/** A consumer beyond these limits has no position, so each of its connections begins at the loss. */
+const POSITIONS_MAX = 100_000;
+const KEY_LENGTH_MAX = 768;
+
+export class LossTables {
+  readonly losses: SavedMap<LossEntry>;
+  /** By `topic@queue@group@client`. */
+  readonly positions: SavedMap<PositionEntry>;
+
+  constructor(onChange: () => void) {
+    this.losses = new SavedMap(onChange);
+    this.positions = new SavedMap(onChange);
+  }
+
+  get last(): LossEntry {
+    return this.losses.entryOf(LOSS_KEY) ?? NO_LOSS;
+  }
+
+  set last(entry: LossEntry) {
+    const isEmpty = entry.generation === 0 && entry.watch === undefined;
+    this.losses.setEntry(LOSS_KEY, isEmpty ? undefined : entry);
+  }
+
+  notePosition(key: string, position: PositionEntry): void {
+    const { entries } = this.positions;
+    const hasRoom = entries.size < POSITIONS_MAX && key.length <= KEY_LENGTH_MAX;
+    if (hasRoom || entries.has(key)) this.positions.setEntry(key, position, !entries.has(key));
+  }
+
+  /** Forgets those that were noted when the log was longer than `logEnd`. */
+  forgetPositions(logEnd = -1): void {
+    for (const [key, { at }] of this.positions.entries) {
+      if (at > logEnd) this.positions.setEntry(key, undefined);
+    }
+  }
+
+  toBody(): Pick<ConsumerOffsetTable, 'loss' | 'positions'> {
+    const { entries } = this.positions;
+    const positions = entries.size === 0 ? undefined : entries;
+    return { loss: this.losses.entryOf(LOSS_KEY), positions };
+  }
+
+  load({ loss, positions }: Pick<ConsumerOffsetTable, 'loss' | 'positions'>): void {
+    if (loss !== undefined) this.losses.entries.set(LOSS_KEY, loss);
+    for (const [key, position] of positions ?? []) this.positions.entries.set(key, position);
+  }
+}
+
+export class SavedMap<V> {
+  readonly changes = new Changes();
+  readonly entries = new Map<string, V>();
+  readonly #onChange: () => void;
+
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
+  }
+
+  keys(): Iterable<string> {
+    return this.entries.keys();
+  }
+
+  entryOf(key: string): V | undefined {
+    return this.entries.get(key);
+  }
+
+  setEntry(key: string, value: V | undefined, isUrgent = true): void {
+    if (value === undefined) this.entries.delete(key);
+    else this.entries.set(key, value);
+    this.changes.note(key, isUrgent);
+    this.#onChange();
+  }
+}

@@ -1,0 +1,45 @@
+/** Decides from which log offset on, and for how long, a master doubts the offsets of consumers. Pure. */
+import { generationOf, type LossEntry } from '../../protocol/bodies/mod.ts';
+
+/** Within a site, running consumers find the new master long before this time has passed. */
+const WATCH_MS = 600_000;
+
+/** A master has taken over with a log that may lack messages which consumers have read. */
+export interface LogLoss {
+  readonly logEnd: number;
+  readonly wallMs: number;
+  /** False if an earlier process has taken over. */
+  readonly isNew: boolean;
+}
+
+export interface Takeover {
+  readonly lastLoss: LogLoss | undefined;
+  /** The generation that this process has begun with the whole log of the other site. */
+  readonly switchedGeneration: number | undefined;
+  readonly epochs: { readonly all: readonly { readonly epoch: number; readonly start: number }[] };
+}
+
+/**
+ * A generation that the journal does not name counts as a promotion, because its first master may have
+ * died before it could say so. Consumers may stay at the former primary, so the watch then lasts until
+ * the first messages that they would skip have expired.
+ */
+export function lossAfter(
+  before: LossEntry,
+  { epochs, lastLoss, switchedGeneration }: Takeover,
+  nowMs: number,
+  retentionMs: number,
+): LossEntry {
+  const generation = Math.max(0, generationOf(epochs.all.at(-1)?.epoch ?? 0));
+  const isPromotion = ![0, before.generation, switchedGeneration].includes(generation);
+  const first = epochs.all.find(({ epoch }) => isPromotion && generationOf(epoch) === generation);
+  const watches = [
+    before.watch,
+    lastLoss && { logEnd: lastLoss.logEnd, untilMs: Math.min(lastLoss.wallMs, nowMs) + WATCH_MS },
+    first && { logEnd: first.start, untilMs: nowMs + Math.max(WATCH_MS, retentionMs) },
+  ].flatMap((watch) => (watch !== undefined && watch.untilMs > nowMs ? watch : []));
+  if (watches.length === 0) return { generation };
+  const logEnd = Math.min(...watches.map((watch) => watch.logEnd));
+  const untilMs = Math.floor(Math.max(...watches.map((watch) => watch.untilMs)));
+  return { generation, watch: { logEnd, untilMs } };
+}

@@ -2,8 +2,8 @@
 import { localSecurity } from '../connect-as.ts';
 import { askControllers, withInSync } from '../local/groups/in-sync.ts';
 import { askProcesses, withMasters } from '../local/groups/masters.ts';
-import type { ClusterStatus, PodLine } from '../local/messages.ts';
 import { missingMasters } from '../local/groups/missing-masters.ts';
+import type { ClusterStatus, PodLine } from '../local/messages.ts';
 import { clustersOf, requireCluster, type StateFolder } from '../local/state-folder.ts';
 import { findSupervisor } from '../local/supervisor-client.ts';
 import { type OutputForm, print, printJson, printRows } from '../output.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { byAddress, withInSync } from './in-sync.ts';
 import type { ClusterStatus, PodLine } from '../messages.ts';
+import { byAddress, withInSync } from './in-sync.ts';
 
 const pod = (address: string, role: string, more: Partial<PodLine> = {}) =>
   ({ address, role, ready: true, group: null, inSync: null, ...more }) as PodLine;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { withMasters } from './masters.ts';
 import type { ClusterStatus, PodLine } from '../messages.ts';
+import { withMasters } from './masters.ts';
 
 const pod = (name: string, role: string, ready = true): PodLine => ({
   name,

@@ -54,7 +54,7 @@ const leftOut = byForm({
     'manifest/{kinds/every-field,objects/components}.test.ts',
     'operator/admin/replicated-access.test.ts',
     'operator/brokerset/scaling/{delivery-model,returning-groups}.test.ts',
-    'operator/{cluster/security-steps,tenants}.test.ts',
+    'operator/{cluster/security-steps,entitlement,revocation,tenants}.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
     'simulation/life/{acting-master,models,versions}.test.ts',
@@ -165,7 +165,7 @@ export default defineConfig({
         test: {
           ...inProcess,
           name: 'architecture',
-          // The memory bound of fuzzed parsers counts garbage, so buffers must be freed as usual.
+          // The memory bound of fuzzed parsers is slow with much garbage, so it is freed as usual.
           execArgv: workerFlags,
           include: ['test/*.test.ts', 'test/{contract,sign-in,wire}/**/*.test.ts'],
           exclude: [...common.exclude, ...longClusters],

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../test/form.ts';
 import { meter } from '../metrics/mod.ts';
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
@@ -156,7 +157,7 @@ test('allows no changed frame that the guard refuses, also right after the uncha
         expect(decide(changed, request.host)).not.toEqual([true, false]);
       }
     }),
-    { numRuns: 25 },
+    { numRuns: runsOf(25) },
   );
 });
 

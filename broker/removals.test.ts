@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { brokerRequests } from '../protocol/mod.ts';
 import { MASTER, SLAVE } from '../simulation/clusters/acting-pair.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
-import { Cluster } from '../simulation/life/cluster.ts';
+import { Cluster, ONE_CONTROLLER } from '../simulation/life/cluster.ts';
 import { DledgerCluster } from '../simulation/life/dledger-cluster.ts';
 import { GroupClient } from '../simulation/life/group-client.ts';
 import type { Host } from '../simulation/mod.ts';
@@ -99,7 +99,7 @@ test.each(seeds)(
 );
 
 async function groupWithFiles(waitMs = CHECKPOINT_MS): Promise<Group> {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   for (let count = 0; count < 8; count++) await group.send('orders', 30_000);
   await group.simulation.run(waitMs);
   return group;

@@ -9,7 +9,7 @@ import { RaftMembership } from './raft-membership.ts';
 import { StalledMasters } from './stalled-masters.ts';
 
 test('a command with a bug ends no controller, and the election is tried again', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  ClosedCluster.run({ controllerCount: 3 }, async (cluster) => {
     const survivors = new Set<string>();
     for (const host of cluster.hosts) host.onContained = () => void survivors.add(host.name);
     {
@@ -36,7 +36,7 @@ const METHODS = [
 );
 
 test('a bug in any method ends no controller while a master is lost, and leaves no group stuck', () =>
-  ClosedCluster.run({}, async (cluster) => {
+  ClosedCluster.run({ controllerCount: 3 }, async (cluster) => {
     const met = new Set<string>();
     for (const { title, prototype, method } of METHODS) {
       for (const host of cluster.hosts) host.onContained = () => void met.add(title);

@@ -51,7 +51,7 @@ test('a request that has waited in a frozen controller is not passed on', async 
 });
 
 test('with TLS and users, a broker that does not reach the leader is elected', () =>
-  ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
+  ClosedCluster.run({ all: ENFORCED_TLS, controllerCount: 3 }, async (cluster) => {
     const { code } = controllerRequests.CONTROLLER_GET_METADATA_INFO;
     const { fields } = await cluster.call(ADMIN, { code }, 'controller:9878');
     for (const { name } of cluster.brokerHosts) {

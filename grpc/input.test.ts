@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../test/form.ts';
 import { simulated } from '../simulation/mod.ts';
 import { OPENING, RawClient } from './fixtures/raw-client.ts';
 import { Service } from './fixtures/service.ts';
@@ -224,7 +225,7 @@ test('messages arrive unchanged, however they are framed, interleaved and cut', 
       expect(lines).toContain(`${2 * index + 1} status 0`);
     }
   });
-  await fc.assert(property, { seed: 2, numRuns: 300 });
+  await fc.assert(property, { seed: 2, numRuns: runsOf(300) });
 });
 
 test('damaged input throws nothing, and leaves no call and no used budget behind', () =>
@@ -236,7 +237,7 @@ test('damaged input throws nothing, and leaves no call and no used budget behind
     const damage = fc.array(fc.noBias(fc.tuple(fc.nat(), fc.nat(255))), { maxLength: 3 });
     const cases = fc.sample(fc.tuple(anyCalls, anySizes, damage, anyFrame, fc.nat(30)), {
       seed: 3,
-      numRuns: 1000,
+      numRuns: runsOf(1000),
     });
     for (const [calls, sizes, changes, extra, position] of cases) {
       const bytes = Buffer.concat([

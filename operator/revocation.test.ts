@@ -1,6 +1,6 @@
 /** Every state of a User that is older than its Tenant, with every way to take its rights away. */
 import { expect, test } from 'vitest';
-import { form } from '../test/form.ts';
+import { isLong } from '../test/form.ts';
 import { allowing, teamObject } from '../test/tenants/team-objects.ts';
 import { TenantWorld } from '../test/tenants/tenant-world.ts';
 import { consumerGroupReconciler } from './consumergroup/reconciler.ts';
@@ -63,7 +63,10 @@ const CASES = Object.entries(TENANTS).flatMap(([state, spec]) =>
   Object.entries(WAYS).map(([way, take]) => ({ state, spec, way, take })),
 );
 
-test.each(form === 'quick' ? CASES.slice(0, 1) : CASES)(
+/** Each state and each way once. */
+const DIAGONAL = CASES.filter((_, index) => index % (Object.keys(WAYS).length + 1) === 0);
+
+test.each(isLong ? CASES : DIAGONAL)(
   'with a Tenant that is $state, no User sends after $way',
   (one) =>
     TenantWorld.run(RECONCILERS, async (world) => {

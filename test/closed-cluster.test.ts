@@ -44,7 +44,7 @@ describe('a closed cluster', () => {
     ['without TLS', []],
     ['with enforced TLS', ENFORCED_TLS],
   ])('%s serves its users directly and through a proxy, also after a failover', (_name, all) =>
-    ClosedCluster.run({ all }, async (cluster) => {
+    ClosedCluster.run({ all, controllerCount: 3 }, async (cluster) => {
       await using admin = Admin.start(cluster.runtimeOf(ADMIN), { nameServers: NAME_SERVER });
       await admin.putTopic({ topic: 'orders' });
       const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');

@@ -95,7 +95,7 @@ type Outcome = 'refused' | 'served' | 'unknown';
 type Callers = readonly (Credentials | undefined)[];
 
 const table: string[] = [];
-const OPTIONS = { nameServer: ['externalListenPort=9877'] };
+const OPTIONS = { controllerCount: 3, nameServer: ['externalListenPort=9877'] };
 
 function note(port: string, request: string, needs: string, outcomes: readonly Outcome[]): void {
   table.push(`| ${[port, request, needs, ...outcomes].join(' | ')} |`);

@@ -25,5 +25,9 @@ export const isLong: boolean = form === 'long';
 
 export const byForm = <T>(values: ByForm<T>): T => values[form];
 
+/** How often a property runs, if the gate runs it `gate` times. */
+export const runsOf = (gate: number): number =>
+  byForm({ quick: Math.ceil(gate / 4), gate, long: 10 * gate });
+
 /** The seed of properties, and the first seed of simulations. `SEED=n` chooses another. */
 export const firstSeed: number = Number(process.env['SEED'] ?? 1);

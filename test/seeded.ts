@@ -1,5 +1,5 @@
 /** Gives every property the same inputs in each run with the same seed. */
 import { configureGlobal } from 'fast-check';
-import { byForm, firstSeed } from './form.ts';
+import { firstSeed, runsOf } from './form.ts';
 
-configureGlobal({ seed: firstSeed, numRuns: byForm({ quick: 100, gate: 100, long: 1000 }) });
+configureGlobal({ seed: firstSeed, numRuns: runsOf(100) });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { decodeRecords, SYS_FLAG } from '../../protocol/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
-import { LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
+import { LOG_FILE_BYTES, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 
@@ -36,7 +36,7 @@ const damages = {
 const damageNames = Object.keys(damages) as (keyof typeof damages)[];
 
 async function filledGroup(properties = ''): Promise<Group> {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   for (let sent = 0; sent < COUNT; sent++) {
     await group.send('orders', BODY.length, properties + NOTE);
   }
@@ -107,7 +107,7 @@ test.each(damageNames)('timed messages are delivered despite %s', async (name) =
 });
 
 test.each(damageNames)('open transactions can be committed despite %s', async (name) => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const decisions = [];
   for (let sent = 0; sent < COUNT; sent++) {
     const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001payers\u0002UNIQ_KEY\u0001${sent}\u0002${NOTE}`;
@@ -149,7 +149,7 @@ test('files that expired before a power cut, or before a first copy, are not mis
 });
 
 test('a killed replica that has lost log files and its checkpoint is not elected', async () => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const [master, lagging, damaged] = group.roles;
   await group.stop(lagging);
   await group.simulation.run(5000);
@@ -169,7 +169,7 @@ test('a killed replica that has lost log files and its checkpoint is not elected
 });
 
 test('a repeated send is stored once, although the first one is damaged', async () => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const properties = 'UNIQ_KEY\u0001once\u0002__IDEMPOTENT\u0001true\u0002';
   const send = () => group.send('orders', BODY.length, properties);
   await send();

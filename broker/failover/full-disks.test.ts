@@ -1,7 +1,7 @@
 /** A group with controllers in which one disk fills up, on simulated hosts. */
 import { expect, test } from 'vitest';
 import { HALF_TOPIC, responseCodes } from '../../protocol/mod.ts';
-import { ASYNC } from '../../simulation/life/cluster.ts';
+import { ASYNC, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { isLong } from '../../test/form.ts';
@@ -11,7 +11,7 @@ import { isLong } from '../../test/form.ts';
  * logs begin. Both are in the order of `roles`.
  */
 async function groupWithFiles(totalBytes = 100e9) {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const usage = new Map<Host, number>();
   const start = (host: Host, more: string[] = []) =>
     host.start((runtime) => {
@@ -165,7 +165,7 @@ test('a broker that was full at its election removes files early while no contro
 });
 
 test('a replica that stops on a full disk keeps the changes that it could not save', async () => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const queue = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
   for (let count = 0; count < 3; count++) await group.send('orders');
   await group.simulation.run(11_000);
@@ -186,7 +186,7 @@ test('a replica that stops on a full disk keeps the changes that it could not sa
 });
 
 test('a commit that a full disk has refused is not acknowledged with an earlier one', async () => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const [master, ...replicas] = group.roles;
   const commitOf = async (key: string, bytes: number) => {
     const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001p\u0002UNIQ_KEY\u0001${key}\u0002`;
@@ -217,7 +217,7 @@ test('a commit that a full disk has refused is not acknowledged with an earlier 
 test.each(isLong ? [300, 75_000] : [300])(
   'a broker with the same log replaces a full elected one after %i ms',
   async (awayMs) => {
-    const group = await Group.ofThree();
+    const group = await Group.ofThree(ONE_CONTROLLER);
     const [master, full, away] = group.roles;
     await group.stop(away);
     await group.simulation.run(3000);
@@ -248,7 +248,7 @@ test('a full broker does not lead while the others are only filling up', async (
 });
 
 test('a full broker that is elected removes nothing while another one can take over', async () => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const [master, ...others] = group.roles;
   const [full] = others.toSorted((one, other) => group.idOf(one) - group.idOf(other)) as [Host];
   for (let count = 0; count < 20; count++) await group.send('orders', 30_000);
@@ -266,7 +266,7 @@ test('a full broker that is elected removes nothing while another one can take o
 });
 
 test('each time the disk of a master fills up, a first commit waits for the hand-over', async () => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const [master, ...replicas] = group.roles;
   await group.send('orders');
   for (const consumerGroup of ['first', 'second']) {

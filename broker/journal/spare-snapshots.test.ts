@@ -1,5 +1,6 @@
 /** The snapshots that each log file gets, in a simulated group with controllers. */
 import { expect, test } from 'vitest';
+import { ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { responseCodes } from '../../protocol/mod.ts';
 import { readBytes, replaceFile } from '../../runtime/mod.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
@@ -17,7 +18,7 @@ async function createGroup(group: Group, groupName: string): Promise<void> {
 
 /** What all replicas do for the topic and the group `quiet` when one of them returns. */
 async function workAtReturn(missedFiles: number): Promise<{ changes: number; entries: number }> {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const [, away] = group.roles;
   await group.send('quiet');
   await createGroup(group, 'quiet');
@@ -49,7 +50,7 @@ test('the work of a replica for the tables does not grow with the files that it 
 });
 
 test('a repair removes a group whose deletion has expired', async () => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const [master] = group.roles;
   await createGroup(group, 'deleted');
   await group.stop(master);
@@ -75,7 +76,7 @@ test('a repair removes a group whose deletion has expired', async () => {
 });
 
 test('requests do not wait for a snapshot that only a replica needs', async () => {
-  const group = await Group.ofThree();
+  const group = await Group.ofThree(ONE_CONTROLLER);
   const [, away] = group.roles;
   const needs: boolean[] = [];
   using _ = replace(MetadataJournal.prototype, 'writeSnapshot', (write, journal) => () => {

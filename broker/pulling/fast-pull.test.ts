@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import {
   brokerRequests,
   type Command,
@@ -75,7 +76,7 @@ test('the fast path gives the same answers as the slow one', async () => {
     fc.asyncProperty(fc.array(asked, { minLength: 1, maxLength: 15 }), async (all) => {
       expect(await answers(all, false)).toEqual(await answers(all, true));
     }),
-    { numRuns: 40 },
+    { numRuns: runsOf(40) },
   );
 });
 

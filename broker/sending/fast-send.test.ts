@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import {
   brokerRequests,
   decodeRecords,
@@ -230,7 +231,7 @@ test('the fast path stores and answers exactly like the slow one', async () => {
         expect(slow.stored.filter(({ bornTimestamp }) => !times.has(bornTimestamp))).toEqual([]);
       },
     ),
-    { numRuns: 40 },
+    { numRuns: runsOf(40) },
   );
 });
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import { childrenOf } from './cluster-children.ts';
 import { type ComponentManifest, type Kind, kinds } from './kinds.ts';
 import type { RocketMQCluster } from './rocketmq-cluster.ts';
@@ -50,7 +51,7 @@ test('a cluster refuses the changes that its components refuse, and no others', 
     fc.property(specs, specs, (before, now) => {
       expect(refused(cluster(before), now)).toHaveLength(countRefusals(cluster(before), now));
     }),
-    { numRuns: 300 },
+    { numRuns: runsOf(300) },
   );
 });
 

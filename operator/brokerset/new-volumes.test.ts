@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import { exampleClaim, exampleStatefulSet, NOW_MS } from '../workload/fixtures/facts.ts';
 import { type Group, type Member, reconciled } from './fixtures/replicated.ts';
 
@@ -166,7 +167,7 @@ test('a claim is deleted only while another broker is a master that serves', () 
       deletions++;
       return !one.isUnknown && (status.masters ?? disruptive.pod) !== disruptive.pod;
     }),
-    { numRuns: 500 },
+    { numRuns: runsOf(500) },
   );
   expect(deletions).toBeGreaterThan(0);
 });

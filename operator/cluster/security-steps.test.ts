@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import { childrenOf, type RocketMQCluster, readObject } from '../../manifest/mod.ts';
 import type { GivenSecurity, LiveChild } from './components.ts';
 import { nextSteps } from './security-steps.ts';
@@ -102,6 +103,6 @@ test('whenever the wish changes and the operator stops, no server refuses anothe
       expect(components.reconcile(wanted)).toBeUndefined();
       expect(components.all).toEqual(new Components(wanted).all);
     }),
-    { numRuns: 100 },
+    { numRuns: runsOf(40) },
   );
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import type { TopicContents, TopicSettings } from '../admin/mod.ts';
 import { type LeavingBroker, type LeavingFacts, planLeaving } from './leaving.ts';
 
@@ -271,7 +272,7 @@ test('whatever happens, no message is removed before all groups have read it, an
       }
       expect(one).toMatchObject({ perm: undefined, before: [], lost: 0 });
     }),
-    { numRuns: 300 },
+    { numRuns: runsOf(300) },
   );
 });
 

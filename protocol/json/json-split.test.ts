@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import { consumerOffsetTable } from '../bodies/mod.ts';
 import { type JsonObject, parseLenient, printJson, printLegacy } from './json.ts';
 import { splitTable } from './json-split.ts';
@@ -29,7 +30,7 @@ test('the parts have each entry once, and the last part has the other members', 
       expect({ ...parts.at(-1), table: Object.fromEntries(entries) }).toEqual(body);
       expect(partsOf(print(body), 1)).toHaveLength(Math.max(1, entries.length));
     }),
-    { numRuns: 500 },
+    { numRuns: runsOf(500) },
   );
 });
 

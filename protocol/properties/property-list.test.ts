@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import { parseProperties } from './properties.ts';
 import { PropertyList } from './property-list.ts';
 
@@ -64,7 +65,7 @@ test('a reused list is the map of parseProperties, whatever is set and deleted',
         expect(source.toString()).toBe(quoted);
       }
     }),
-    { numRuns: 600, seed: 1 },
+    { numRuns: runsOf(600), seed: 1 },
   );
 });
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import { type Command, decodeCommand, encodeCommand, NO_BODY } from '../frames/command.ts';
 import { MalformedFrame } from '../frames/command-header.ts';
 import { quoteJson } from '../json/json-quote.ts';
@@ -107,7 +108,7 @@ test('every frame of the encoder is taken, and read as the decoder reads it', ()
       const isPlain = Object.keys(header.fields).every((key) => quoteJson(key) === `"${key}"`);
       expect(scanLikeDecode(frame)).toBe(isPlain || serialization === 'ROCKETMQ');
     }),
-    { numRuns: 500 },
+    { numRuns: runsOf(500) },
   );
 });
 
@@ -188,7 +189,7 @@ test('whatever JSON a peer sends is read as the decoder reads it, or not taken',
     fc.property(withFields, (json) => {
       if (scanLikeDecode(frameOf(json))) taken++;
     }),
-    { numRuns: 3000 },
+    { numRuns: runsOf(3000) },
   );
   expect(taken).toBeGreaterThan(300);
 });
@@ -207,7 +208,7 @@ test('whatever bytes come are read as the decoder reads them, or not taken', () 
       const { code, opaque, flag } = decodeCommand(frame);
       expect([scan.code, scan.opaque, scan.flag]).toEqual([code, opaque, flag]);
     }),
-    { numRuns: 2000 },
+    { numRuns: runsOf(2000) },
   );
   expect(taken).toBeGreaterThan(300);
 });
@@ -241,7 +242,7 @@ test('a header like the one before it is read as the decoder reads it, whatever 
         scanLikeDecode(frame);
       }
     }),
-    { numRuns: 500 },
+    { numRuns: runsOf(500) },
   );
   expect(taken).toBeGreaterThan(100);
 });

@@ -1,6 +1,7 @@
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { runsOf } from '../../test/form.ts';
 import { MalformedFrame } from '../../protocol/mod.ts';
 import { calls } from './calls.ts';
 import type { MessageCodec, Written } from './protobuf.ts';
@@ -76,7 +77,7 @@ test('the official codec and ours read each other', () => {
       expect(read?.systemProperties).toMatchObject(systemProperties);
       expect(read?.body.equals(body)).toBe(true);
     }),
-    { seed: 1, numRuns: 300 },
+    { seed: 1, numRuns: runsOf(300) },
   );
 });
 

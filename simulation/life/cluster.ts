@@ -20,6 +20,8 @@ export const LOG_FILE_BYTES = 65_536;
 /** Time for a group without faults to have all its brokers in sync. */
 const HEAL_MS = 20_000;
 const CONTROLLERS = ['c0', 'c1', 'c2'];
+/** For tests that are not about controllers: an idle group costs half as much. */
+export const ONE_CONTROLLER = ['c0'];
 const HOSTS = { machines: ['a', 'b', 'c', 'd', 'e'], operator: 'operator' };
 
 const settings = [

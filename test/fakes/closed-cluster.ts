@@ -1,4 +1,4 @@
-/** A simulated cluster with authentication: a name server, three controllers, two brokers and a proxy. */
+/** A simulated cluster with authentication: a name server, controllers, two brokers and a proxy. */
 import { createHmac } from 'node:crypto';
 import type { Broker } from '../../broker/mod.ts';
 import { UserAdmin } from '../../client/mod.ts';
@@ -12,6 +12,7 @@ import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
 import * as servers from '../../simulation/clusters/servers.ts';
 import type { Host, Main } from '../../simulation/host.ts';
 import { Simulation } from '../../simulation/mod.ts';
+import { isLong } from '../form.ts';
 import { writeServerFiles } from './certificates.ts';
 
 export const ADMIN: Credentials = { accessKey: 'admin', secretKey: 'admin-password' };
@@ -36,6 +37,8 @@ export interface ClosedOptions {
   readonly brokers?: readonly string[];
   readonly proxy?: readonly string[];
   readonly nameServer?: readonly string[];
+  /** Three cost more than all other idle servers, so only the long form has them by default. */
+  readonly controllerCount?: number;
   /** Of each broker. */
   readonly diskBytes?: number;
   /** See `Simulation`. */
@@ -220,13 +223,14 @@ export class ClosedCluster {
   async #start({
     all = [],
     brokers = [],
+    controllerCount = isLong ? 3 : 1,
     nameServer = [],
     proxy: ofProxy = [],
   }: ClosedOptions): Promise<void> {
     const settings = [...CLOSED, ...all];
     const ofClients = [...settings, `namesrvAddr=${NAME_SERVER}`];
     const [names, proxy] = [this.simulation.host('names'), this.simulation.host('proxy')];
-    const controllers = ['controller', 'second', 'third'].map((name) => this.simulation.host(name));
+    const controllers = ['controller', 'second', 'third'].slice(0, controllerCount).map((name) => this.simulation.host(name));
     if (all.includes('useTLS=true')) {
       this.#runtime = overTls(this.plain, clientTls({ verifiesServer: false }));
     }
@@ -237,7 +241,7 @@ export class ClosedCluster {
     const group = [
       'brokerName=group',
       'enableControllerMode=true',
-      'controllerAddr=controller:9878;second:9878;third:9878',
+      `controllerAddr=${controllers.map(({ name }) => `${name}:9878`).join(';')}`,
       'groupListenPort=10921',
     ];
     for (const host of this.brokerHosts) {

@@ -10,8 +10,8 @@ export class Group extends Cluster {
   readonly #runtime = this.simulation.host('client').boot();
   readonly #client = new GroupClient(this.#runtime, () => [this.#target]);
 
-  static async ofThree(): Promise<Group> {
-    const group = new Group(1);
+  static async ofThree(controllers?: string[]): Promise<Group> {
+    const group = new Group(1, undefined, controllers);
     group.grow(3);
     await group.heal();
     return group;

@@ -184,7 +184,7 @@ function featureOf(name: string): string {
 }
 
 test('an exception fails its request, and ends the server only in a change of state', () =>
-  ClosedCluster.run({ brokers: BROKER_SETTINGS }, async (cluster) => {
+  ClosedCluster.run({ brokers: BROKER_SETTINGS, controllerCount: 3 }, async (cluster) => {
     await cluster.addContainer();
     await cluster.addDledgerGroup();
     const trial = new Trial(cluster);

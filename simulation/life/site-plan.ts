@@ -8,7 +8,7 @@ import { drawSteps, type Step } from './plan.ts';
 import { FULL_SITE, type Layout, type SiteSize } from './two-sites.ts';
 
 export const SITE_FAULTS = Object.keys(siteFaults) as FaultName[];
-/** Twelve servers cost twice as much as six. In other lives, a site is as large as its faults need. */
+/** Each server costs processor time. So in the other lives, a site is only as large as its faults need. */
 const FULL_ONE_IN = 5;
 
 /** Faults of two sites, and as many of one group, each at the primary or at the standby. */
@@ -48,5 +48,5 @@ export function drawLayout(
     if (swapsSites) [primary, standby] = [standby, primary];
   }
   const grows = steps.some(({ fault }) => fault === 'five brokers in a ring, then three again');
-  return { east, west, isStandbyLate: prng.chance(1, 3), namesSpares: prng.chance(1, 8) || grows };
+  return { east, west, isStandbyLate: prng.chance(1, 3), namesSpares: prng.chance(1, 8) || grows, roundTripMs: prng.pick([0, 0, 10, 50]) };
 }

@@ -11,6 +11,7 @@ async function startSites(eastBrokers: number): Promise<TwoSites> {
   const sites = new TwoSites(1, {
     east: { brokers: eastBrokers, controllers: 1 },
     west: { brokers: 1, controllers: 1 },
+    roundTripMs: 0,
     isStandbyLate: false,
     namesSpares: false,
   });

@@ -26,6 +26,8 @@ export const FULL_SITE: SiteSize = { brokers: 3, controllers: 3 };
 export interface Layout {
   readonly east: SiteSize;
   readonly west: SiteSize;
+  /** Between the brokers of the two sites. Clients are near both. */
+  readonly roundTripMs: number;
   /** The standby is added to a primary that has messages. */
   readonly isStandbyLate: boolean;
   /** `otherSiteAddr` also names machines that run no broker at first. */
@@ -96,6 +98,9 @@ export class TwoSites extends Site {
     this.layout = layout;
     this.standby = this.other = new Standby(this);
     this.#writer = new OneWriter(this, [this.machines, this.standby.machines]);
+    const sides = new Map(this.allMachines.map((host) => [host.name, isWest(host)]));
+    this.simulation.network.distanceUs = (one, other) =>
+      sides.has(one) && sides.get(other) === !sides.get(one) ? layout.roundTripMs * 500 : 0;
   }
 
   override get allMachines(): readonly Host[] {

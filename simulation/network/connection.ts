@@ -27,8 +27,9 @@ export function connect(
   near: End,
   far: End,
 ): [SimulatedConnection, SimulatedConnection] {
-  const out = new Pipe(network, near.process, far.process);
-  const back = new Pipe(network, far.process, near.process);
+  const distanceUs = network.distanceUs(near.machine.name, far.machine.name);
+  const out = new Pipe(network, near.process, far.process, distanceUs);
+  const back = new Pipe(network, far.process, near.process, distanceUs);
   const ours = new SimulatedConnection({
     network,
     here: near,

@@ -54,6 +54,7 @@ export class Pipe {
   readonly #network: SharedNetwork;
   readonly #from: Process;
   readonly #to: Process;
+  readonly #distanceUs: number;
   readonly #bandwidth: Bandwidth;
   #sender: Sender | undefined;
   #receiver: Receiver | undefined;
@@ -67,7 +68,8 @@ export class Pipe {
   #delivery: Scheduled | undefined;
   #isAdvancing = false;
 
-  constructor(network: SharedNetwork, from: Process, to: Process) {
+  constructor(network: SharedNetwork, from: Process, to: Process, distanceUs: number) {
+    this.#distanceUs = distanceUs;
     this.#network = network;
     this.#from = from;
     this.#to = to;
@@ -158,7 +160,7 @@ export class Pipe {
 
   /** Later than all before it: TCP keeps order. */
   #arrivalUs(sentUs = this.#from.nowUs): number {
-    return Math.max(this.#lastAtUs, sentUs + this.#network.delayUs());
+    return Math.max(this.#lastAtUs, sentUs + this.#distanceUs + this.#network.delayUs());
   }
 
   #advanceSoon(): void {

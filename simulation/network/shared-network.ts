@@ -59,6 +59,8 @@ export class SharedNetwork {
   readonly prng: Prng;
   readonly scheduler: Scheduler;
   readonly faults: NetworkFaults;
+  /** What bytes need beyond the usual delay, by the names of two machines; for later connections. */
+  distanceUs = (_one: string, _other: string): number => 0;
   readonly #machines: Machine[] = [];
   readonly #bound = new Map<string, Bound>();
   readonly #connections = new Set<Breakable>();

@@ -13,6 +13,7 @@ import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { readAhead } from './consumer-ahead.ts';
 import { type Fault, type Faults, separate, servers, wait } from './fault.ts';
+import { rebuildStandby } from './rebuilt-standby.ts';
 import { type SwitchStep, strikeSwitchover, switchSteps } from './switch-steps.ts';
 
 /** For both sites, if all their servers run. */
@@ -49,6 +50,22 @@ export const siteFaults = {
 
   'two primaries meet': withSites(4, async (sites, world) => {
     const lost = await splitAndPromote(sites, world, () => undefined);
+    await failBack(sites, lost);
+  }),
+
+  'brokers fail while two primaries meet': withSites(6, async (sites, world) => {
+    const { master, simulation } = sites;
+    const lost = await splitAndPromote(sites, world, () => undefined);
+    const former = sites.brokerOn(master);
+    const end = sites.endOf(master);
+    const moments = [() => former?.role.isMaster !== true, () => sites.endOf(master) < end];
+    sites.endFaults();
+    await simulation.run(4000, simulation.prng.pick(moments));
+    await wait(sites, 0, simulation.prng.pick([0, 10, 300]));
+    const victims = simulation.prng.pick([[master], sites.standby.brokers, [sites.master]]);
+    for (const host of victims) host.kill();
+    if (simulation.prng.chance(1, 2)) victims[0]?.crash();
+    await wait(sites, 1, 1000);
     await failBack(sites, lost);
   }),
 
@@ -103,6 +120,14 @@ export const siteFaults = {
     }
     await switchOver(sites);
   }),
+
+  'the standby is rebuilt from a backup or a copy': {
+    ...swapping(1, async (sites, world) => {
+      await rebuildStandby(sites, world);
+      await switchOver(sites);
+    }),
+    invites: ['backups'],
+  },
 
   'the standby is away past the retention': swapping(3, async (sites, { expire }) => {
     const { brokers } = sites.standby;

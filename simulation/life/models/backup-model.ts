@@ -6,18 +6,17 @@ import type { Stage } from '../stage.ts';
 import { MessageModel } from './message-model.ts';
 import { streams } from './streams.ts';
 
-const RESTORING = [
+export const RESTORING = [
   'restoreEndpoint=s3',
   'restoreCluster=DefaultCluster',
   'restoreGroup=group',
-  'brokerClusterName=copy',
 ];
 /** A backup that has failed is tried again after some time. */
 const BACKUP_MS = 120_000;
 
 export class BackupModel extends MessageModel {
   /** The settings of the restored broker. */
-  readonly restoring = [...RESTORING];
+  readonly restoring = [...RESTORING, 'brokerClusterName=copy'];
   restored: Host | undefined;
   /** A restore needs that after the log of the backups was given up. */
   namesTime = false;
@@ -34,8 +33,9 @@ export class BackupModel extends MessageModel {
     return this.#bucket.writes.length === 0 ? 0 : super.worked;
   }
 
-  override async finish(): Promise<void> {
-    const { cluster, connectTo, runtime } = this.#stage;
+  /** Waits for one that has the present log. */
+  async requireBackup(): Promise<void> {
+    const { cluster, runtime } = this.#stage;
     const logEnd = cluster.endOf(cluster.master);
     const bucket = this.#bucket.openedBy('model', runtime.clock);
     const sinceMs = this.namesTime ? runtime.clock.wallMs() : 0;
@@ -48,6 +48,11 @@ export class BackupModel extends MessageModel {
       return found !== undefined;
     };
     await cluster.require('a backup is taken', isBackedUp, BACKUP_MS);
+  }
+
+  override async finish(): Promise<void> {
+    const { cluster, connectTo } = this.#stage;
+    await this.requireBackup();
     const restored = cluster.startOutside('restored', this.restoring);
     this.restored = restored;
     const audit = this.audit(connectTo(() => [restored]));

@@ -191,7 +191,7 @@ test('whatever JSON a peer sends is read as the decoder reads it, or not taken',
     }),
     { numRuns: runsOf(3000) },
   );
-  expect(taken).toBeGreaterThan(300);
+  expect(taken).toBeGreaterThan(runsOf(300));
 });
 
 test('whatever bytes come are read as the decoder reads them, or not taken', () => {
@@ -210,7 +210,7 @@ test('whatever bytes come are read as the decoder reads them, or not taken', () 
     }),
     { numRuns: runsOf(2000) },
   );
-  expect(taken).toBeGreaterThan(300);
+  expect(taken).toBeGreaterThan(runsOf(300));
 });
 
 /** Bytes that may be in a value, that end it, or that JSON does not allow there. */
@@ -244,7 +244,7 @@ test('a header like the one before it is read as the decoder reads it, whatever 
     }),
     { numRuns: runsOf(500) },
   );
-  expect(taken).toBeGreaterThan(100);
+  expect(taken).toBeGreaterThan(runsOf(100));
 });
 
 describe('the scan', () => {

@@ -71,7 +71,10 @@ async function end(it: ClosedCluster, who: Credentials, half: Command, commitOrR
     tranStateTableOffset: half.fields['queueOffset'] ?? '',
     commitOrRollback,
   };
-  return (await it.call(who, { code: END_TRANSACTION.code, fields })).code;
+  const ask = async () => (await it.call(who, { code: END_TRANSACTION.code, fields })).code;
+  const code = await ask();
+  // An end that meets a check must be sent again.
+  return code === responseCodes.SYSTEM_BUSY ? it.sleep(100).then(ask) : code;
 }
 
 test.each(['new topic', 'fast path', 'proxy'])(

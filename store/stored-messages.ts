@@ -238,6 +238,11 @@ export class StoredMessages {
     return record === undefined || isPadding(record) ? undefined : record;
   }
 
+  /** The log offsets of the queue's messages that wait for their confirmation. */
+  unconfirmedOf(queue: ConsumeQueue): Iterable<number> {
+    return this.parts.dispatch.pending.startsOf(queue.reference);
+  }
+
   /** Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic. */
   findServedRecord(offset: number): Buffer | undefined {
     const record = this.findRecord(offset);

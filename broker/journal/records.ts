@@ -24,6 +24,15 @@ export function recordOf({ body, bornHost }: DecodedRecord): JournalRecord | und
   return bornHost.port === NO_CLIENT.port ? decodeOwn(journalRecord, body) : undefined;
 }
 
+/** Whether a record from `logOffset` on that is not confirmed deletes a topic. */
+export function hasUnconfirmedDeletion(store: MessageStore, logOffset: number): boolean {
+  for (const start of store.unconfirmedOf(journalQueue(store))) {
+    const message = start < logOffset ? undefined : findMessage(store, start);
+    if (message && (recordOf(message)?.deletedTopics?.length ?? 0) > 0) return true;
+  }
+  return false;
+}
+
 /** The confirmed records from the newest back to `logOffset`; undefined for a damaged entry. */
 export function* readBack(store: MessageStore, logOffset = Number.NEGATIVE_INFINITY) {
   const queue = journalQueue(store);

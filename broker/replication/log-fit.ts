@@ -33,7 +33,7 @@ export interface OwnLog extends LogHistory {
   readonly confirmOffset: number;
   /** These may have to read the disk, so they are asked only when they decide. */
   readonly hasMessagesFrom: (offset: number) => boolean;
-  readonly hasDeletionFrom: (offset: number) => boolean;
+  readonly hasDeletionFrom: (offset: number, alsoUnconfirmed?: boolean) => boolean;
   readonly isBoundary: (offset: number) => boolean;
   readonly hasJournal: () => boolean;
   /** Whether its own retention would remove all its messages. */
@@ -106,7 +106,7 @@ function rejoin(own: OwnLog, master: MasterLog, shared?: number, gap?: string): 
   if (saveFrom === 0 && own.confirmOffset > 0 && own.hasMessagesFrom(0)) {
     return { kind: 'refuse', reason: own.rules.nothingShared };
   }
-  const reason = gap ?? findLastingChange(own, shared);
+  const reason = gap ?? findLastingChange(own, master, shared);
   if (reason !== undefined) return { kind: 'copyAnew', reason, saveFrom };
   return own.isBoundary(shared) ? { kind: 'cut', at: shared, saveFrom } : undefined;
 }
@@ -117,9 +117,10 @@ export function hasOtherGeneration(own: OwnLog, { history }: MasterLog): boolean
 }
 
 /** Why a cut would not bring back the state that the store had at `offset`. */
-function findLastingChange(own: OwnLog, offset: number): string | undefined {
+function findLastingChange(own: OwnLog, master: MasterLog, offset: number): string | undefined {
   if (offset < own.start) return 'it has removed all that the logs had in common';
-  const hasDeleted = offset < own.confirmOffset && own.hasDeletionFrom(offset);
+  // After a crash, records that the store has applied may count as unconfirmed again.
+  const hasDeleted = own.hasDeletionFrom(offset, isGivenUp(offset, own, master));
   return hasDeleted ? 'it has deleted a topic since the logs differ' : undefined;
 }
 

@@ -1,6 +1,7 @@
 /** What a replica knows about its own log when it compares that with a master's (`log-fit.ts`). */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import { hasUnconfirmedDeletion } from '../journal/records.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { LinkParts } from './link.ts';
 import type { OwnLog } from './log-fit.ts';
@@ -20,7 +21,8 @@ export function describeLog(parts: LinkParts, state: ReplicaState): OwnLog {
     end: store.writtenEnd,
     confirmOffset: store.confirmOffset,
     hasMessagesFrom: (offset) => hasMessagesFrom(store, offset),
-    hasDeletionFrom: (offset) => journal().hasDeletionSince(offset),
+    hasDeletionFrom: (offset, alsoUnconfirmed = false) =>
+ journal().hasDeletionSince(offset) || (alsoUnconfirmed && hasUnconfirmedDeletion(store, offset)),
     isBoundary: (offset) => store.rawLog.boundaryAt(offset) !== undefined,
     hasJournal: () => journal().hasRecords,
     hasExpired: () => {

@@ -171,6 +171,8 @@ export class Site {
       const message = `found "${siteName}", expected "${this.name}" as in the store, or startAsStandby=true for a copy of that store`;
       throw new ConfigError('broker', [{ place: 'siteName', message }]);
     }
+    // The controllers of a smaller site would wait for as many brokers as the copy has seen.
+    if (siteName !== undefined) state.note({ groupSize: undefined });
     state.note({ siteName, generation: undefined, missed: undefined, otherSiteName: undefined });
   }
 

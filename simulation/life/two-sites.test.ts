@@ -7,10 +7,10 @@ import { switchUntil } from './faults/switch-steps.ts';
 import { GroupClient } from './group-client.ts';
 import { TwoSites } from './two-sites.ts';
 
-async function startSites(eastBrokers: number): Promise<TwoSites> {
+async function startSites(eastBrokers: number, westBrokers = 1): Promise<TwoSites> {
   const sites = new TwoSites(1, {
     east: { brokers: eastBrokers, controllers: 1 },
-    west: { brokers: 1, controllers: 1 },
+    west: { brokers: westBrokers, controllers: 1 },
     roundTripMs: 0,
     isStandbyLate: false,
     namesSpares: false,
@@ -39,4 +39,40 @@ test('the check fails if both sites serve, and the life has made no promotion', 
   const promotion = { code: brokerRequests.PROMOTE_SITE.code, fields: { generation: '1' } };
   await simulation.settle(standby.ask(standby.master, promotion));
   await expect(simulation.settle(client.send('orders', 'x'))).rejects.toThrow('a serves although');
+});
+
+test('a topic that only the former primary has deleted comes back, also after a crash', async () => {
+  const sites = await startSites(2);
+  const { brokers, simulation, standby } = sites;
+  const addresses = brokers.map(({ name }) => `${name}:10911`);
+  const client = new GroupClient(sites.addHost('client').boot(), () => addresses);
+  await simulation.settle(client.createTopic('orders'));
+  await simulation.settle(client.send('orders', 'x'));
+  // Recovery does not read the log before its checkpoint.
+  for (let count = 0; count < 9; count++) {
+    await simulation.settle(client.send('filler', '.'.repeat(30_000)));
+  }
+  await sites.skip(11_000);
+  await simulation.run(500);
+  await sites.healBoth();
+  separate(sites, brokers, standby.brokers);
+  await simulation.settle(client.change('DELETE_TOPIC_IN_BROKER', { topic: 'orders' }));
+  await simulation.run(100);
+  for (const host of brokers) host.kill();
+  await simulation.settle(sites.change('PROMOTE_SITE', standby.brokers, 1));
+  sites.swap();
+  await sites.healBoth();
+  const queues = brokers.map((host) => sites.brokerOn(host)?.store.topic('orders').queue(0));
+  expect(queues.map((queue) => queue?.maxOffset)).toEqual([1, 1]);
+});
+
+test('a standby may begin with the copied store of a larger site', async () => {
+  const sites = await startSites(3, 2);
+  const { brokers, controllers } = sites.standby;
+  await sites.simulation.run(1500);
+  for (const host of [...brokers, ...controllers]) {
+    host.kill();
+    host.replaceDisk(host === brokers[0] ? sites.master.snapshot() : undefined);
+  }
+  await expect(sites.healBoth()).resolves.toBeUndefined();
 });

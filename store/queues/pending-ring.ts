@@ -141,6 +141,15 @@ export class PendingRing {
     return found;
   }
 
+  /** Where the messages of the queue with this reference begin in the log. */
+  *startsOf(reference: number): Generator<number> {
+    for (let entry = this.#head; entry < this.#tail; entry++) {
+      const place = entry & this.#mask;
+      if (this.#queues[place] !== reference) continue;
+      yield (this.#ends[place] as number) - (this.#sizes[place] as number);
+    }
+  }
+
   /** Whether a message of the queue with this reference ends after `offset`. */
   hasAfter(reference: number, offset: number): boolean {
     for (let entry = this.#tail - 1; entry >= this.#head; entry--) {

@@ -74,6 +74,8 @@ export class ZoneModel implements Model {
     const [startMs, { elections }] = [cluster.simulation.nowMs, cluster];
     const request = requestOf('PULL_MESSAGE', { ...pull, ...terms, ...WAITING });
     const answer = await this.#remoting.call(`${host.name}:10911`, request).catch(() => undefined);
+    // A site that was cut off answers late, and from a log that it has gone on with alone.
+    if (!cluster.brokers.includes(host)) return undefined;
     const isSlave = cluster.brokerOn(host)?.role.isMaster === false;
     if (!isSlave || host.lives !== life) return answer;
     if (answer?.code === responseCodes.SUCCESS) this.worked++;

@@ -57,7 +57,7 @@ const leftOut = byForm({
     'operator/{cluster/security-steps,entitlement,revocation,tenants}.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
-    'simulation/life/{acting-master,models,versions}.test.ts',
+    'simulation/life/{acting-master,models,two-sites,versions}.test.ts',
     'simulation/scenarios/{*-and-crash,*failover,elected-master}.test.ts',
     'store/{long-run,appending/record-copier,checkpoint/write-behind,repair/index-build}.test.ts',
     'test/{closed-*,internal-records,quotas,searches-and-lists,survey,without-server-user}.test.ts',

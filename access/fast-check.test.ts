@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../test/form.ts';
 import { meter } from '../metrics/mod.ts';
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
@@ -13,6 +12,7 @@ import {
   signed,
 } from '../protocol/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
+import { runsOf } from '../test/form.ts';
 import { accessMetrics } from './audit.ts';
 import { FastCheck } from './fast-check.ts';
 import { RemotingGuard } from './remoting-guard.ts';

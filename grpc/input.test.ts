@@ -1,8 +1,8 @@
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../test/form.ts';
 import { simulated } from '../simulation/mod.ts';
+import { runsOf } from '../test/form.ts';
 import { OPENING, RawClient } from './fixtures/raw-client.ts';
 import { Service } from './fixtures/service.ts';
 import {

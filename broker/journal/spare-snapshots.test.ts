@@ -1,8 +1,8 @@
 /** The snapshots that each log file gets, in a simulated group with controllers. */
 import { expect, test } from 'vitest';
-import { ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { responseCodes } from '../../protocol/mod.ts';
 import { readBytes, replaceFile } from '../../runtime/mod.ts';
+import { ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { SubscriptionGroups } from '../clients/subscription-groups.ts';

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
 import {
   brokerRequests,
   type Command,
@@ -12,6 +11,7 @@ import {
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { BROKER_AT, pullHeader, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
+import { runsOf } from '../../test/form.ts';
 import { KnownTerms } from './known-terms.ts';
 import { PullTerms } from './pull-terms.ts';
 

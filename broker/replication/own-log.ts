@@ -22,7 +22,8 @@ export function describeLog(parts: LinkParts, state: ReplicaState): OwnLog {
     confirmOffset: store.confirmOffset,
     hasMessagesFrom: (offset) => hasMessagesFrom(store, offset),
     hasDeletionFrom: (offset, alsoUnconfirmed = false) =>
- journal().hasDeletionSince(offset) || (alsoUnconfirmed && hasUnconfirmedDeletion(store, offset)),
+      journal().hasDeletionSince(offset) ||
+      (alsoUnconfirmed && hasUnconfirmedDeletion(store, offset)),
     isBoundary: (offset) => store.rawLog.boundaryAt(offset) !== undefined,
     hasJournal: () => journal().hasRecords,
     hasExpired: () => {

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
 import {
   brokerRequests,
   decodeRecords,
@@ -22,6 +21,7 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
+import { runsOf } from '../../test/form.ts';
 
 const { SEND_BATCH_MESSAGE, SEND_MESSAGE_V2, PULL_MESSAGE } = brokerRequests;
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
 import { childrenOf, type RocketMQCluster, readObject } from '../../manifest/mod.ts';
+import { runsOf } from '../../test/form.ts';
 import type { GivenSecurity, LiveChild } from './components.ts';
 import { nextSteps } from './security-steps.ts';
 

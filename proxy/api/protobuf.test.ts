@@ -1,8 +1,8 @@
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runsOf } from '../../test/form.ts';
 import { MalformedFrame } from '../../protocol/mod.ts';
+import { runsOf } from '../../test/form.ts';
 import { calls } from './calls.ts';
 import type { MessageCodec, Written } from './protobuf.ts';
 import { WireWriter } from './protobuf-wire.ts';

@@ -48,5 +48,11 @@ export function drawLayout(
     if (swapsSites) [primary, standby] = [standby, primary];
   }
   const grows = steps.some(({ fault }) => fault === 'five brokers in a ring, then three again');
-  return { east, west, isStandbyLate: prng.chance(1, 3), namesSpares: prng.chance(1, 8) || grows, roundTripMs: prng.pick([0, 0, 10, 50]) };
+  return {
+    east,
+    west,
+    isStandbyLate: prng.chance(1, 3),
+    namesSpares: prng.chance(1, 8) || grows,
+    roundTripMs: prng.pick([0, 0, 10, 50]),
+  };
 }

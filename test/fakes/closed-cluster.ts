@@ -230,7 +230,9 @@ export class ClosedCluster {
     const settings = [...CLOSED, ...all];
     const ofClients = [...settings, `namesrvAddr=${NAME_SERVER}`];
     const [names, proxy] = [this.simulation.host('names'), this.simulation.host('proxy')];
-    const controllers = ['controller', 'second', 'third'].slice(0, controllerCount).map((name) => this.simulation.host(name));
+    const controllers = ['controller', 'second', 'third']
+      .slice(0, controllerCount)
+      .map((name) => this.simulation.host(name));
     if (all.includes('useTLS=true')) {
       this.#runtime = overTls(this.plain, clientTls({ verifiesServer: false }));
     }

@@ -5,7 +5,7 @@ import { loadConfig } from '../../config/mod.ts';
 import { kvTable } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, type Command, decodeRecords } from '../../protocol/mod.ts';
 import { type brokerProgram, controllerProgram, STORE } from '../../simulation/clusters/servers.ts';
-import { ONE_CONTROLLER, Cluster, LOG_FILE_BYTES } from '../../simulation/life/cluster.ts';
+import { Cluster, LOG_FILE_BYTES, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { type Fields, GroupClient } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { age } from '../stores/aging.ts';

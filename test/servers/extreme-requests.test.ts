@@ -19,7 +19,8 @@ import { Extremes, NUMBERS, TEXTS } from './extremes.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';
 
 const ROUNDS = byForm({ quick: 1, gate: 5, long: 15 });
-const OPTIONS = { controllerCount: 3,
+const OPTIONS = {
+  controllerCount: 3,
   brokers: [...BROKER_SETTINGS, 'enablePropertyFilter=true', 'transactionCheckInterval=5000'],
 };
 const IN_CLUSTER = SERVED.filter(({ server }) => server !== 'container' && server !== 'dledger');

@@ -113,7 +113,9 @@ export const siteFaults = {
   'the standby loses disks': swapping(1, async (sites) => {
     const { brokers, controllers } = sites.standby;
     const elected = [sites.standby.master];
-    const choices = [elected, controllers, [...brokers, ...controllers]];
+    // Controllers that know a group wait for a person if all its brokers are empty.
+    const choices = [controllers, [...brokers, ...controllers]];
+    if (brokers.length > 1) choices.push(elected);
     for (const host of sites.simulation.prng.pick(choices)) {
       host.kill();
       host.replaceDisk();

@@ -2,6 +2,7 @@
  * The pulling consumers of all features name a zone, and go where brokers suggest. Their own models
  * check the messages. A slave moves no offset, and keeps no reader beyond its lease.
  */
+import { generationOf } from '../../../protocol/bodies/mod.ts';
 import { type Command, PULL_FLAG, responseCodes } from '../../../protocol/mod.ts';
 import { RemotingClient } from '../../../remoting/mod.ts';
 import type { Host } from '../../host.ts';
@@ -29,7 +30,8 @@ interface Visit {
   readonly host: Host;
   readonly life: number;
   readonly terms: Fields;
-  untilMs?: number;
+  untilMs?: number | undefined;
+  generation?: number;
 }
 
 export class ZoneModel implements Model {
@@ -83,10 +85,19 @@ export class ZoneModel implements Model {
       complain(`the slave ${host.name} moves a reader of ${pull['topic']}`);
     }
     if (suggestionOf(answer) === 0) return answer;
-    visit.untilMs ??= cluster.simulation.nowMs + LEASE_MS;
-    if (startMs > visit.untilMs) complain(`${host.name} keeps a reader beyond its lease`);
+    this.#checkLease(visit, startMs);
     this.#visits.set(client, visit);
     return answer;
+  }
+
+  #checkLease(visit: Visit, startMs: number): void {
+    const [{ cluster, complain }, { host }] = [this.#stage, visit];
+    // A former primary may have copied its queues anew, and a lease belongs to a queue.
+    const generation = generationOf(cluster.termOf(host));
+    if (generation > (visit.generation ?? 0)) visit.untilMs = undefined;
+    visit.generation = Math.max(0, generation);
+    visit.untilMs ??= cluster.simulation.nowMs + LEASE_MS;
+    if (startMs > visit.untilMs) complain(`${host.name} keeps a reader beyond its lease`);
   }
 }
 

@@ -54,7 +54,7 @@ const leftOut = byForm({
     'manifest/{kinds/every-field,objects/components}.test.ts',
     'operator/admin/replicated-access.test.ts',
     'operator/brokerset/scaling/{delivery-model,returning-groups}.test.ts',
-    'operator/{cluster/security-steps,entitlement,revocation,tenants}.test.ts',
+    'operator/{cluster/security-steps,entitlement,revocation,site-changes,sites,tenants}.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
     'simulation/life/{acting-master,models,two-sites,versions}.test.ts',
@@ -69,6 +69,7 @@ const leftOut = byForm({
     'tools/shipped/shipped.test.ts',
   ],
   gate: [
+    'operator/site-changes.test.ts',
     'test/integration/keycloak.test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
     // `make test-java` runs these.

@@ -148,7 +148,12 @@ export {
   type ProducerSummary,
   type RecentSender,
 } from './producers/list.ts';
-export { readSiteGroups, type SiteGroup } from './sites/site-groups.ts';
+export {
+  judgeSite,
+  readSiteGroups,
+  type SiteConnection,
+  type SiteGroup,
+} from './sites/site-groups.ts';
 export { applyPromotion, previewPromotion, switchOver } from './sites/take-over.ts';
 export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
 export type { Gap, GroupRow, Tables, TopicRow } from './survey/tables.ts';

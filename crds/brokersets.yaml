@@ -1337,6 +1337,10 @@ spec:
                   message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
                   reason: FieldValueForbidden
                   fieldPath: .config.enableAutoInSyncReplicas
+                - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
+                  message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.siteGroupRemoved
                 - rule: "!has(self.config) || !('siteName' in self.config)"
                   message: "siteName is rendered from the spec: use `site`; leave it out"
                   reason: FieldValueForbidden
@@ -1585,6 +1589,29 @@ spec:
                       description: Every time from this one to `lastAt` can be restored in all groups.
                       format: date-time
                       maxLength: 40
+                followed:
+                  type: object
+                  description: A standby has the groups of its primary. After it has taken over, they stay until `groups` or `retire` is changed.
+                  properties:
+                    indexes:
+                      type: array
+                      description: Those of the primary.
+                      maxItems: 128
+                      items:
+                        type: integer
+                        minimum: 0
+                        maximum: 127
+                      x-kubernetes-list-type: atomic
+                    insteadOf:
+                      type: string
+                      description: The indexes that the spec had.
+                      maxLength: 512
+                    isCurrent:
+                      type: boolean
+                      description: False once this site is the primary.
+                  required:
+                    - insteadOf
+                    - isCurrent
                 groupStatus:
                   type: array
                   description: Each group, by its index.
@@ -1825,6 +1852,13 @@ spec:
                           - Restoring
                           - Restored
                           - Skipped
+                      siteRole:
+                        type: string
+                        description: "The role of this site for the group. Waiting: it was the primary, and cannot learn whether it still is."
+                        enum:
+                          - Primary
+                          - Standby
+                          - Waiting
                       members:
                         type: array
                         description: Brokers of the group.

@@ -370,6 +370,9 @@ spec:
                   required:
                     - step
                     - until
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, a generated Secret gets the password that the brokers have.
               default:
                 observedGeneration: -1
           x-kubernetes-validations:

@@ -46,6 +46,10 @@ spec:
         - name: Upgrade
           type: string
           jsonPath: .status.conditions[?(@.type=="UpgradePending")].reason
+        - name: Site
+          type: string
+          jsonPath: .status.site.role
+          priority: 1
         - name: Last-Backup
           type: date
           jsonPath: .status.backup.lastAt
@@ -2812,6 +2816,10 @@ spec:
                         message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
                         reason: FieldValueForbidden
                         fieldPath: .config.enableAutoInSyncReplicas
+                      - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
+                        message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.siteGroupRemoved
                       - rule: "!has(self.config) || !('siteName' in self.config)"
                         message: "siteName is rendered from the spec: use `site`; leave it out"
                         reason: FieldValueForbidden
@@ -4090,6 +4098,102 @@ spec:
                       description: Every time from this one to `lastAt` can be restored in all groups.
                       format: date-time
                       maxLength: 40
+                site:
+                  type: object
+                  description: Present with `spec.site`.
+                  properties:
+                    role:
+                      type: string
+                      description: "The last known role of this site. Mixed: each site is the primary of some groups."
+                      enum:
+                        - Primary
+                        - Standby
+                        - Waiting
+                        - Mixed
+                    generation:
+                      type: integer
+                      description: What `spec.site.generation` must be for a switchover to this site. It rises whenever this site gives up a group.
+                      minimum: 0
+                    message:
+                      type: string
+                      description: Why `spec.site.primary` is not the primary, and what to do.
+                      maxLength: 4096
+                    checkedAt:
+                      type: string
+                      description: The time of these figures, renewed every 30 seconds.
+                      format: date-time
+                      maxLength: 40
+                    completeUntil:
+                      type: string
+                      description: The standby has every message that was acknowledged before this time.
+                      format: date-time
+                      maxLength: 40
+                    behindBytes:
+                      type: integer
+                      description: What the standby lacked at the last contact.
+                      minimum: 0
+                    missed:
+                      type: string
+                      description: What had expired at the primary before this site copied it.
+                      maxLength: 4096
+                    obstacles:
+                      type: string
+                      description: Why the standby could not take over now.
+                      maxLength: 4096
+                    promotion:
+                      type: object
+                      description: Present while groups neither take messages nor copy them.
+                      properties:
+                        loses:
+                          type: string
+                          description: What it would lose.
+                          maxLength: 4096
+                        approve:
+                          type: string
+                          description: The value of the annotation `gantrymq.io/approve` that accepts exactly this.
+                          maxLength: 64
+                      required:
+                        - loses
+                        - approve
+                    groups:
+                      type: array
+                      description: Each broker group of this site.
+                      maxItems: 4096
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: Its name.
+                            maxLength: 253
+                          role:
+                            type: string
+                            description: "The role of this site for the group. Waiting: it was the primary, and cannot learn whether it still is."
+                            enum:
+                              - Primary
+                              - Standby
+                              - Waiting
+                          generation:
+                            type: integer
+                            description: Its last known generation at this site.
+                            minimum: 0
+                        required:
+                          - name
+                    newGroups:
+                      type: array
+                      description: Groups of the primary that are about to be added here.
+                      maxItems: 4096
+                      items:
+                        type: string
+                        maxLength: 63
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - role
+                    - generation
+                    - checkedAt
                 endpoints:
                   type: array
                   description: Where clients connect.
@@ -7232,6 +7336,10 @@ spec:
                   message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
                   reason: FieldValueForbidden
                   fieldPath: .config.enableAutoInSyncReplicas
+                - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
+                  message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.siteGroupRemoved
                 - rule: "!has(self.config) || !('siteName' in self.config)"
                   message: "siteName is rendered from the spec: use `site`; leave it out"
                   reason: FieldValueForbidden
@@ -7480,6 +7588,29 @@ spec:
                       description: Every time from this one to `lastAt` can be restored in all groups.
                       format: date-time
                       maxLength: 40
+                followed:
+                  type: object
+                  description: A standby has the groups of its primary. After it has taken over, they stay until `groups` or `retire` is changed.
+                  properties:
+                    indexes:
+                      type: array
+                      description: Those of the primary.
+                      maxItems: 128
+                      items:
+                        type: integer
+                        minimum: 0
+                        maximum: 127
+                      x-kubernetes-list-type: atomic
+                    insteadOf:
+                      type: string
+                      description: The indexes that the spec had.
+                      maxLength: 512
+                    isCurrent:
+                      type: boolean
+                      description: False once this site is the primary.
+                  required:
+                    - insteadOf
+                    - isCurrent
                 groupStatus:
                   type: array
                   description: Each group, by its index.
@@ -7720,6 +7851,13 @@ spec:
                           - Restoring
                           - Restored
                           - Skipped
+                      siteRole:
+                        type: string
+                        description: "The role of this site for the group. Waiting: it was the primary, and cannot learn whether it still is."
+                        enum:
+                          - Primary
+                          - Standby
+                          - Waiting
                       members:
                         type: array
                         description: Brokers of the group.
@@ -9901,6 +10039,9 @@ spec:
                   required:
                     - step
                     - until
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, a generated Secret gets the password that the brokers have.
               default:
                 observedGeneration: -1
           x-kubernetes-validations:

@@ -171,6 +171,7 @@ export type { ControllerStatus, ProxyStatus } from './status/controller-and-prox
 export type { NameServerStatus } from './status/name-server.ts';
 export { type ClusterStatus, OUTER_ENDPOINT } from './status/rocketmq-cluster.ts';
 export type { Phase } from './status/shared.ts';
+export { type GroupSiteRole, SITE_TEXT_MAX, type SiteStatus } from './status/site.ts';
 export type { TopicStatus } from './status/topic-and-consumer-group.ts';
 export { annotations } from './vocabulary/annotations.ts';
 export { leftByArgoCd } from './vocabulary/argo-cd.ts';

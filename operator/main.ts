@@ -114,7 +114,7 @@ export async function startOperator(
 }
 
 /** The reconcilers of all kinds. */
-function allReconcilers(keys: RoleKeys, config: OperatorConfig): readonly Reconciler[] {
+export function allReconcilers(keys: RoleKeys, config: OperatorConfig): readonly Reconciler[] {
   const { imageRepository: images, supervisedUpgrades: isSupervised, upgradePause } = config;
   const { upgradeWindow: window } = config;
   return [

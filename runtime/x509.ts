@@ -25,7 +25,7 @@ export interface CertificateRequest {
   readonly names?: readonly string[];
   readonly nowMs: number;
   readonly validDays: number;
-  /** An authority that this function has made. Without it, the certificate signs itself. */
+  /** An authority with an EC key and only a common name. Without it, the certificate signs itself. */
   readonly issuer?: KeyPair;
 }
 
@@ -71,7 +71,10 @@ export function makeCertificate(request: CertificateRequest): KeyPair {
   const algorithm = sequence(objectId(ID.ecdsaWithSha256));
   const extensions = sequence(
     extension(ID.subjectKeyId, der(TAG.octetString, idOf(publicKey))),
-    extension(ID.authorityKeyId, sequence(der(TAG.keyId, idOf(createPublicKey(signingKey))))),
+    extension(
+      ID.authorityKeyId,
+      sequence(der(TAG.keyId, findKeyId(issuer) ?? idOf(createPublicKey(signingKey)))),
+    ),
     ...(names === undefined ? ofAuthority() : ofServer(names)),
   );
   const content = sequence(
@@ -121,6 +124,15 @@ function extension(id: string, value: Buffer, ...critical: Buffer[]): Buffer {
 function idOf(publicKey: KeyObject): Buffer {
   const bytes = publicKey.export({ type: 'spki', format: 'der' });
   return createHash('sha256').update(bytes).digest().subarray(0, 16);
+}
+
+/** Other tools compute the id of a key differently. It is an octet string within another. */
+function findKeyId(issuer: KeyPair | undefined): Buffer | undefined {
+  if (issuer === undefined) return undefined;
+  const [{ raw }, id] = [new X509Certificate(issuer.cert), objectId(ID.subjectKeyId)];
+  if (!raw.includes(id)) return undefined;
+  const start = raw.indexOf(id) + id.length + 4;
+  return raw.subarray(start, start + raw.readUInt8(start - 1));
 }
 
 function commonNameOf({ cert }: KeyPair): string {

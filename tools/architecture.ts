@@ -31,7 +31,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   proxy: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'grpc'],
   client: ['runtime', 'protocol', 'remoting'],
   manifest: ['runtime', 'config'],
-  operator: ['runtime', 'config', 'metrics', 'access', 'client', 'manifest'],
+  operator: ['runtime', 'config', 'metrics', 'access', 'client', 'manifest', 'admin'],
   admin: ['runtime', 'protocol', 'config', 'access', 'client'],
   dashboard: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'client', 'admin'],
   cli: [
@@ -56,8 +56,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
 /** The layers in the picture, highest first. Every import goes at least one line down. */
 export const layers: readonly (readonly string[])[] = [
   ['cli'],
-  ['dashboard'],
-  ['operator', 'admin'],
+  ['dashboard', 'operator'],
+  ['admin'],
   ['nameserver', 'broker', 'container', 'controller', 'proxy', 'client'],
   ['remoting', 'access', 'grpc', 'store', 'bucket', 'raft', 'manifest'],
   ['protocol', 'config', 'metrics'],

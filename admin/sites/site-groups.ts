@@ -11,6 +11,10 @@ import type { Connection } from '../connection.ts';
 
 const LIMITS = { timeoutMs: 2000 };
 
+/** A caller with `knownBrokers` needs no name servers. */
+export type SiteConnection = Pick<Connection, 'direct' | 'nameServers' | 'onProgress' | 'runtime'> &
+  Partial<Connection>;
+
 export interface SiteGroup {
   readonly brokerName: string;
   /** `waiting`: the primary takes no messages. `single`: the group has no second site. */
@@ -27,13 +31,13 @@ export interface SiteGroup {
 }
 
 /** Includes the groups that only the other site has. */
-export async function readSiteGroups(connection: Connection): Promise<SiteGroup[]> {
+export async function readSiteGroups(connection: SiteConnection): Promise<SiteGroup[]> {
   const { direct, knownBrokers, nameServers } = connection;
   const lists = knownBrokers
     ? [knownBrokers()]
     : await answersOf(nameServers.map((one) => direct.clusterInfo(one, LIMITS)));
   // This reports why no name server answers.
-  if (lists.length === 0) lists.push(await connection.admin.clusterInfo());
+  if (lists.length === 0 && connection.admin) lists.push(await connection.admin.clusterInfo());
   const routes = lists.flatMap(({ brokers }) => [...brokers.values()]);
   if (routes.length === 0) throw new AdminError('NotFound', 'The name servers know no broker');
   const groups = Array.from(
@@ -53,7 +57,7 @@ export async function readSiteGroups(connection: Connection): Promise<SiteGroup[
 }
 
 async function readGroup(
-  { direct }: Connection,
+  { direct }: SiteConnection,
   brokerName: string,
   addresses: ReadonlySet<string>,
 ): Promise<SiteGroup> {

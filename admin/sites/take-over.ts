@@ -5,13 +5,12 @@
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import type { Connection } from '../connection.ts';
-import { readSiteGroups, type SiteGroup } from './site-groups.ts';
+import { readSiteGroups, type SiteConnection, type SiteGroup } from './site-groups.ts';
 
 const WAIT = { maxMs: 30_000, checkMs: 50 };
 
 /** Loses nothing, and begins only if all groups are ready. Resolves with the groups that have moved. */
-export async function switchOver(connection: Connection): Promise<string[]> {
+export async function switchOver(connection: SiteConnection): Promise<string[]> {
   const groups = await readPassiveGroups(connection);
   const steps = groups.map((group) => ({ group, from: findWriter(group) }));
   // After the primary has stepped down, the switchover only needs to be finished or cancelled.
@@ -28,14 +27,14 @@ export async function switchOver(connection: Connection): Promise<string[]> {
 }
 
 /** The groups that this site does not serve. Only those with an elected broker can be promoted. */
-export async function previewPromotion(connection: Connection): Promise<SiteGroup[]> {
+export async function previewPromotion(connection: SiteConnection): Promise<SiteGroup[]> {
   const groups = await readPassiveGroups(connection);
   if (!groups.some(({ elected }) => elected)) requireNone('promote this site', groups);
   return groups;
 }
 
 /** A group without an elected broker does not hold the others up, but makes this fail in the end. */
-export async function applyPromotion(connection: Connection, preview: readonly SiteGroup[]) {
+export async function applyPromotion(connection: SiteConnection, preview: readonly SiteGroup[]) {
   const { site } = connection.direct;
   const shown = new Map(preview.map((group) => [group.brokerName, group]));
   const ready = (await readPassiveGroups(connection)).filter(
@@ -64,7 +63,7 @@ function isCovered(now: SiteGroup, shown: SiteGroup): boolean {
   return extentOf(now) >= extentOf(shown);
 }
 
-async function readPassiveGroups(connection: Connection): Promise<SiteGroup[]> {
+async function readPassiveGroups(connection: SiteConnection): Promise<SiteGroup[]> {
   const groups = await readSiteGroups(connection);
   if (groups.every(({ role }) => role === 'single')) requireNone('change sites', groups);
   return groups.filter(({ role }) => role !== 'primary' && role !== 'single');
@@ -77,7 +76,10 @@ function findWriter({ elected }: SiteGroup): [string, number] | undefined {
   return generation < elected.generation ? [elected.peerAddress, generation] : undefined;
 }
 
-async function waitForPrimary(connection: Connection, groups: readonly SiteGroup[]): Promise<void> {
+async function waitForPrimary(
+  connection: SiteConnection,
+  groups: readonly SiteGroup[],
+): Promise<void> {
   const { clock } = connection.runtime;
   const untilMs = clock.monotonicMs() + WAIT.maxMs;
   connection.onProgress('Waiting until this site takes messages');

@@ -25,6 +25,11 @@ export const siteOptions = {
     max: Number.MAX_SAFE_INTEGER,
     doc: 'The highest rate at which this group copies the log of the other site. 0: no limit. An option of Gantry.',
   }),
+  siteGroupRemoved: flag({
+    live: true,
+    fallback: false,
+    doc: 'Tells the operator of the other site that this group is drained and about to be removed. The broker only shows it. An option of Gantry.',
+  }),
   otherSiteInsecure: flag({
     fallback: false,
     doc: 'Allows a second site without authentication and verified TLS. The log contains all messages and passwords. An option of Gantry.',

@@ -54,6 +54,7 @@ export const reservedBrokerKeys: ReservedKeys = {
   minInSyncReplicas: 'use `durability`',
   allAckInSyncStateSet: 'use `durability`',
   enableAutoInSyncReplicas: 'use `durability`',
+  siteGroupRemoved: 'the operator uses it to remove a group at both sites',
   siteName: 'use `site`',
   startAsStandby: 'use `site`',
   restoreEndpoint: 'use `restore`',

@@ -66,6 +66,7 @@ export const definitions: Readonly<Record<KindName, Definition>> = {
         type: 'string',
         jsonPath: '.status.conditions[?(@.type=="UpgradePending")].reason',
       },
+      { name: 'Site', type: 'string', jsonPath: '.status.site.role', priority: 1 },
       { name: 'Last-Backup', type: 'date', jsonPath: '.status.backup.lastAt', priority: 1 },
       {
         name: 'Name-Server',

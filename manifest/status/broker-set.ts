@@ -1,4 +1,5 @@
 /** The status of a `BrokerSet`: its groups, their members, and work under way. */
+
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { integer, listMap, oneOf, time } from '../schema/scalars.ts';
@@ -15,6 +16,7 @@ import {
   versionFields,
   volumeFloor,
 } from './shared.ts';
+import { followedGroups, groupSiteRole } from './site.ts';
 
 /** Groups of a set, including retired ones. */
 const GROUPS_MAX = 128;
@@ -131,6 +133,7 @@ const group = block({
   losses: Type.Optional(losses),
   drain: Type.Optional(drain),
   ...groupBackupFields,
+  siteRole: groupSiteRole(),
   members: listMap(member, ['pod'], {
     default: [],
     maxItems: MEMBERS_MAX,
@@ -155,6 +158,7 @@ export const brokerSetStatus = block({
   renderedBy: renderedBy(),
   volumeFloor: volumeFloor(),
   backup: backupSummary(),
+  followed: followedGroups(),
   groupStatus: Type.Optional(
     listMap(group, ['index'], { maxItems: GROUPS_MAX, description: 'Each group, by its index.' }),
   ),

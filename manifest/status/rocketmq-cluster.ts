@@ -1,10 +1,12 @@
 /** The status of a `RocketMQCluster`, which sums up its components. */
+
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { listMap, oneOf, time } from '../schema/scalars.ts';
 import { backupSummary } from './backup.ts';
 import { conditionList } from './conditions.ts';
 import { count, observedGeneration, phase, rotation, text, volumeFloor } from './shared.ts';
+import { siteStatus } from './site.ts';
 
 /** The name in `endpoints` of the name servers' address for outside clients. */
 export const OUTER_ENDPOINT = 'nameserver-external';
@@ -83,6 +85,7 @@ export const clusterStatus = block({
     ),
   ),
   backup: backupSummary(),
+  site: Type.Optional(siteStatus),
   endpoints: Type.Optional(
     listMap(
       block({

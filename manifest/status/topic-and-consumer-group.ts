@@ -79,6 +79,12 @@ export const userStatus = block({
   secretName: text('The Secret with its password.'),
   configMapName: text('Without a password: the ConfigMap with all that its clients need.'),
   rotation: rotation('Its password is being replaced.'),
+  wasStandby: Type.Optional(
+    Type.Boolean({
+      description:
+        'When its site takes over, a generated Secret gets the password that the brokers have.',
+    }),
+  ),
 });
 
 const texts = (description: string) =>

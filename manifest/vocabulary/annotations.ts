@@ -42,7 +42,7 @@ export const annotations = {
   approve: {
     name: 'gantrymq.io/approve',
     by: 'person',
-    doc: 'On a BrokerSet: steps that may be taken, separated by commas. The status shows the value for an update of a group, its removal, keeping or discarding what only its kept claims have, or an election that may lose messages. Each value approves one step only.',
+    doc: 'On a BrokerSet: steps that may be taken, separated by commas. The status shows the value for an update of a group, its removal, keeping or discarding what only its kept claims have, or an election that may lose messages. On a RocketMQCluster: the promotion of its site. Each value approves one step only.',
   },
   upgradeTo: {
     name: 'gantrymq.io/upgrade-to',
@@ -62,12 +62,12 @@ export const annotations = {
   replaceAuthority: {
     name: 'gantrymq.io/replace-authority',
     by: 'person',
-    doc: 'On a RocketMQCluster: any new value replaces the certificate authority of the operator.',
+    doc: 'On a RocketMQCluster: any new value replaces the certificate authority of the operator. With `site`, change its Secret instead.',
   },
   replacePassword: {
     name: 'gantrymq.io/replace-password',
     by: 'person',
-    doc: 'Any new value replaces the generated password of a User, or on a RocketMQCluster that of its servers.',
+    doc: 'Any new value replaces the generated password of a User, or on a RocketMQCluster that of its servers, unless it has `site`.',
   },
   rotation: {
     name: 'gantrymq.io/rotation',

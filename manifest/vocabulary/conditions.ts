@@ -1,8 +1,8 @@
 /**
  * Every condition that the operator writes into a status, with all of its reasons. Code with
  * another type or reason does not compile. `Reconciling`, `Stalled` and `UpgradePending` exist only
- * while they are true, as in kstatus, and `BackedUp` and `Restored` only with their fields; the others
- * always exist, with status Unknown if necessary.
+ * while they are true, as in kstatus, and `BackedUp`, `Restored` and `StandbyReady` only with their
+ * fields; the others always exist, with status Unknown if necessary.
  */
 
 interface ConditionRow {
@@ -31,6 +31,8 @@ export const conditionTypes = {
       ClusterNotReady: 'The cluster that `clusterRef` names does not serve yet.',
       TenantNotReady: 'The brokers do not have its tenant yet, or its Tenant is invalid.',
       BrokersUnreachable: 'Not every broker answered; the message names those that did not.',
+      Standby:
+        'Its cluster is a standby, and gets topics, groups, users and tenants from the primary.',
       Unmanaged: 'An annotation keeps the operator from changing it.',
     },
   },
@@ -96,6 +98,14 @@ export const conditionTypes = {
       InvalidGrant: 'Only the owner of a topic grants it, and only to a tenant that exists.',
       LastBrokerSet:
         'The last broker set of a cluster is deleted only with `deletionPolicy: Delete`.',
+    },
+  },
+  StandbyReady: {
+    doc: 'Of a RocketMQCluster with `site`, at both sites: the result of `gantry admin site drill`.',
+    isAsked: true,
+    reasons: {
+      CanTakeOver: 'The standby could take over now, without loss.',
+      CannotTakeOver: 'It could not, or its settings differ; the message says why.',
     },
   },
   NeedsAction: {

@@ -77,6 +77,14 @@ export const eventReasons = {
   Suspended: { type: 'Normal', doc: 'All pods are stopped; the data stays.' },
   Upgrading: { type: 'Normal', doc: 'A component gets a new version.' },
   Upgraded: { type: 'Normal', doc: 'Every component has the new version.' },
+  SwitchedOver: { type: 'Normal', doc: 'This site has taken over without loss.' },
+  Promoting: {
+    type: 'Warning',
+    doc: 'This site takes over as approved; the message says what is lost.',
+  },
+  SiteRoleChanged: { type: 'Normal', doc: 'This site has another role, for whatever reason.' },
+  StandbyNotReady: { type: 'Warning', doc: 'The standby could no longer take over.' },
+  StandbyMissedMessages: { type: 'Warning', doc: 'Messages expired before this site copied them.' },
   SecretChanged: {
     type: 'Normal',
     doc: 'A certificate or a password was made, or its replacement went a step further.',

@@ -6,6 +6,7 @@
  * unknown and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`.
  * Every call has a short timeout and is cancelled by its signal.
  */
+import type { SiteGroup } from '../../admin/mod.ts';
 import type {
   Credentials,
   ElectionLoss,
@@ -68,6 +69,17 @@ export interface ClusterAccess extends AsyncDisposable {
   forceElection(
     controller: string,
     election: { readonly group: string; readonly brokerId: number; readonly masterEpoch: number },
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined>;
+
+  /** `'none'`: the broker has no second site, or is not the elected one of its site. */
+  siteOfBroker(address: string, signal?: AbortSignal): Promise<Found<BrokerSite>>;
+  siteGroups(brokers: SiteBrokers, signal?: AbortSignal): Promise<readonly SiteGroup[] | undefined>;
+  /** The site of these brokers takes over without loss. This and `promote` may take 30 seconds. */
+  switchOver(brokers: SiteBrokers, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
+  promote(
+    brokers: SiteBrokers,
+    shown: readonly SiteGroup[],
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined>;
 
@@ -187,6 +199,15 @@ export interface Caller {
   readonly tls?: TlsOptions;
   readonly credentials?: Credentials;
 }
+
+/** The addresses of a site's brokers, by group. */
+export type SiteBrokers = ReadonlyMap<string, readonly string[]>;
+
+export type BrokerSite = Pick<SiteGroup, 'role'> &
+  Pick<
+    NonNullable<SiteGroup['elected']>,
+    'own' | 'peer' | 'peerAddress' | 'peerGroups' | 'problem'
+  >;
 
 export type NamedTenant = TenantChange & { readonly name: string };
 

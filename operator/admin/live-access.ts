@@ -4,6 +4,7 @@
  * Bounds: `CONNECTIONS_MAX` connections; a call ends after two seconds unless it has a timeout of its
  * own, and sooner for a process that did not answer before (`answer-timeouts.ts`).
  */
+
 import { BrokerInspector, DirectAdmin, UserAdmin } from '../../client/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { startPolling } from './call-results.ts';
@@ -11,6 +12,7 @@ import type { Caller, ClusterAccess } from './cluster-access.ts';
 import { metadataCalls } from './metadata-calls.ts';
 import { scalingCalls } from './scaling-calls.ts';
 import { controllerCalls, serverCalls } from './server-calls.ts';
+import { siteCalls } from './site-calls.ts';
 import { userCalls } from './user-calls.ts';
 
 const CONNECTIONS_MAX = 256;
@@ -43,6 +45,7 @@ function open(runtime: Runtime, caller: Caller, callers: Callers): Opened {
     ...controllerCalls(admin, poll),
     ...metadataCalls(admin),
     ...userCalls(users),
+    ...siteCalls({ direct: admin, runtime }, poll),
     ...scalingCalls({ admin, inspector, users, signs: caller.credentials !== undefined }),
     as: (other) => accessOf(runtime, other, callers),
     [Symbol.asyncDispose]: async () => {

@@ -1,5 +1,7 @@
+export type { SiteGroup } from '../../admin/mod.ts';
 export type {
   BrokerFacts,
+  BrokerSite,
   ChangeAnswer,
   ClusterAccess,
   ControllerFacts,
@@ -17,6 +19,7 @@ export type {
   ReplicaSet,
   RoutedBroker,
   Settings,
+  SiteBrokers,
   TopicContents,
   TopicOfCluster,
   TopicSettings,

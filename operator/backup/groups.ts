@@ -46,7 +46,7 @@ export function holdsMessages({ isWanted, was }: Group): boolean {
 }
 
 interface LiveSet extends KubeObject {
-  readonly status?: Pick<BrokerSetStatus, 'conditions' | 'groupStatus'>;
+  readonly status?: Pick<BrokerSetStatus, 'conditions' | 'followed' | 'groupStatus'>;
 }
 
 const ID_LENGTH = 8;
@@ -59,8 +59,11 @@ export function withBuckets<G extends Group>(
   if (spec.backup === undefined && spec.restore === undefined) return groups;
   // The sets of a cluster share it, and a cluster that is created again gets another one.
   const id = (controllerOf(object) ?? object.metadata).uid.slice(0, ID_LENGTH);
-  const { conditions = [], groupStatus = [] } = object.status ?? {};
-  const isNew = groupStatus.length === 0 && !conditions.some(({ type }) => type === 'Restored');
+  const { conditions = [], followed, groupStatus = [] } = object.status ?? {};
+  const isNew =
+    followed === undefined &&
+    groupStatus.length === 0 &&
+    !conditions.some(({ type }) => type === 'Restored');
   // A restore with too few groups is refused, and a person then adds the others.
   const isBeginning = isNew || groupStatus.some(({ restore }) => restore === 'Restoring');
   return groups.map((group) => {

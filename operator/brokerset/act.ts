@@ -162,6 +162,7 @@ async function removeGroup(group: string, acting: Acting): Promise<void> {
 
 /** Otherwise each change of users would miss the removed group. One group tells the others. */
 async function tellOtherGroups(removed: string, { observed, context }: Acting): Promise<boolean> {
+  if (observed.site?.isFollowing === true) return true;
   const answers = await Promise.all(
     [...observed.groups, ...observed.otherGroups]
       .flatMap(({ name }) => (name === removed ? [] : (findAddress(name, observed) ?? [])))

@@ -1,4 +1,5 @@
 /** Computes the `broker.conf` of each broker group. Pure. */
+
 import { brokerProperties, type KeyTable, type Properties } from '../../manifest/mod.ts';
 import { checkProperties } from '../workload/settings/refused-settings.ts';
 import {
@@ -10,6 +11,7 @@ import {
 } from './observed.ts';
 import { inSyncOf } from './replication.ts';
 import type { ScalingPlan } from './scaling/plan.ts';
+import { siteProperties } from './site.ts';
 
 export interface Files {
   /** By group. */
@@ -22,12 +24,9 @@ export interface Files {
  * The file of every group that can have one. A group whose objects have another owner gets none,
  * and a new group gets none until the name servers and controllers are known.
  */
-export function filesOf(
-  observed: Observed,
-  { access, disruptive }: ScalingPlan,
-  keys: KeyTable,
-): Files {
+export function filesOf(observed: Observed, scaling: ScalingPlan, keys: KeyTable): Files {
   const { brokerSet } = observed;
+  const { access, disruptive } = scaling;
   const properties = new Map<string, Properties>();
   const refused = new Map<string, string>();
   for (const group of observed.groups) {
@@ -39,6 +38,7 @@ export function filesOf(
     const wanted = {
       ...brokerProperties({ ...brokerSet, spec: specOf(group, brokerSet.spec) }, facts),
       ...group.bucket?.properties,
+      ...siteProperties(group, observed, scaling),
     };
     const judged = checkProperties(withReachedMin(wanted, group), file, keys);
     properties.set(name, judged.properties);

@@ -160,7 +160,15 @@ export async function queryBroker(
   const isIt = facts?.brokerName === broker.group && facts.clusterName === clusterName(brokerSet);
   if (facts === undefined || !isIt) return broker;
   const settings = await access.brokerConfig(address, signal);
-  return { ...broker, settings, answers: true, brokerId: facts.brokerId, facts };
+  const site = brokerSet.spec.site && (await access.siteOfBroker(address, signal));
+  return {
+    ...broker,
+    settings,
+    answers: true,
+    brokerId: facts.brokerId,
+    facts,
+    ...(typeof site === 'object' && { site }),
+  };
 }
 
 /** How many name servers have routes to one group. */

@@ -36,6 +36,7 @@ import {
 } from './observed.ts';
 import { isRisky, type Plan, workloadOf } from './plan.ts';
 import { inSyncMin, inSyncOf, lacksReplicas } from './replication.ts';
+import { findLeftBehind } from './scaling/following.ts';
 import { isReturning } from './scaling/witnesses.ts';
 
 /** What the status is made from: the observed state, the plan, and the results of its actions. */
@@ -197,9 +198,11 @@ function budgetCondition({ observed, plan }: StatusFacts): StatedCondition {
   );
 }
 
-function drainCondition({ plan: { scaling } }: StatusFacts): StatedCondition {
+function drainCondition({ observed, plan: { scaling } }: StatusFacts): StatedCondition {
   const type = 'DrainBlocked';
   const { blocked } = scaling;
+  const left = findLeftBehind(observed).join('\n');
+  if (left !== '') return { type, status: 'True', reason: 'AwaitsApproval', message: left };
   return blocked === undefined
     ? {
         type,
@@ -237,7 +240,8 @@ function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): Sta
     const message = `a name server has no route to ${names} yet`;
     return { type, status: 'False', reason: 'NotRouted', message };
   }
-  const message = `${wanted.length} of ${wanted.length} groups take messages`;
+  const work = wanted.some(({ site }) => site?.role === 'standby') ? 'stand by' : 'take messages';
+  const message = `${wanted.length} of ${wanted.length} groups ${work}`;
   const late = findMissingCopies(observed);
   if (late === undefined) return { type, status: 'True', reason: 'AllReady', message };
   return { type, status: 'True', reason: 'Degraded', message: `${message}, but ${late}` };
@@ -248,15 +252,19 @@ export function isReadyGroup(group: ObservedGroup, plan: Plan): boolean {
   return takesMessages(group, plan) && !isMissingRoutes(group);
 }
 
+/** At a standby: from the primary. The link does not count, so that it holds up no change here. */
 function takesMessages(group: ObservedGroup, plan: Plan): boolean {
-  return isOpen(group, plan) && isServing(group) && !lacksReplicas(group) && !isUnwritable(group);
+  const { role } = group.site ?? {};
+  const isAllowed = role === 'standby' || (role !== 'waiting' && isOpen(group, plan));
+  return isAllowed && isServing(group) && !lacksReplicas(group) && !isUnwritable(group);
 }
 
 /**
  * Whether its master refuses new messages, as with a full disk. Stored messages are still served.
  */
-function isUnwritable({ facts }: ObservedGroup): boolean {
-  return facts?.isWritable === false;
+function isUnwritable({ facts, site }: ObservedGroup): boolean {
+  // A standby never says that it is writable. The cluster's `StandbyReady` shows its full disk.
+  return facts?.isWritable === false && site?.role !== 'standby';
 }
 
 /** Whether clients may write to it, according to its file and to its running broker. */
@@ -270,6 +278,9 @@ function isOpen({ name, file, settings }: ObservedGroup, { scaling }: Plan): boo
 function whyNotReady(group: ObservedGroup, spec: BrokerSet['spec']): string {
   const { name, brokers, foreign } = group;
   const down = brokers.filter((broker) => !isServing(broker));
+  if (group.site?.role === 'waiting') {
+    return `${name} waits for the other site: see status.site of the cluster`;
+  }
   if (isServing(group)) {
     if (isUnwritable(group)) return `${name} refuses messages: ${whyUnwritable(group, spec)}`;
     const step = isReturning(group)

@@ -2,6 +2,7 @@
  * Observes a broker set: its objects in the caches, and the answers of its brokers and name
  * servers. Changes nothing.
  */
+
 import {
   activeGroups,
   BROKER_FILE,
@@ -47,6 +48,7 @@ import { brokerCount, type GroupObjects, groupOf, hasObjects, type Observed } fr
 import type { LiveBrokerSet } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 import { areControllersRolling } from './rolling-controllers.ts';
+import { observeSite, queryPeer } from './site.ts';
 
 export async function observe(
   object: LiveBrokerSet,
@@ -78,11 +80,12 @@ export async function observe(
       : replicas.get(group.name);
     const routes = routesTo(group.name, cluster, answers);
     const whole = groupOf({ ...group, routes }, withReplicas(own, known), known);
-    return queryElection(whole, leader, queried);
+    return queryElection(await queryPeer(whole, queried), leader, queried);
   });
   const withOptions = withBuckets(await Promise.all(running), object, brokerSet.spec);
-  const groups = await queryContents(withOptions, queried);
-  const otherGroups = await queryOtherGroups(groups, queried);
+  const site = observeSite(withOptions, queried);
+  const groups = site?.isFollowing ? withOptions : await queryContents(withOptions, queried);
+  const otherGroups = site?.isFollowing ? [] : await queryOtherGroups(groups, queried);
   return {
     brokerSet,
     isDeleting: object.metadata.deletionTimestamp !== undefined,
@@ -92,6 +95,7 @@ export async function observe(
     version: context.version,
     nameServers: findNameServers(brokerSet.spec.nameServers, brokerSet.metadata.namespace, context),
     ...findControllers(queried),
+    site,
     leader,
     areControllersRolling: areControllersRolling(brokerSet, context.caches),
     isExpandable: await findGrowable(groups, brokerSet.spec.storage, context),

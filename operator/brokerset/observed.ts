@@ -2,9 +2,16 @@
  * An observed broker set: its objects in Kubernetes, and the answers of brokers and name servers.
  * Plain data, so that plans are functions of it. `undefined` is unknown, never "bad".
  */
-import type { BrokerSet, Condition, GroupStatus, Properties } from '../../manifest/mod.ts';
+import type {
+  BrokerSet,
+  BrokerSetStatus,
+  Condition,
+  GroupStatus,
+  Properties,
+} from '../../manifest/mod.ts';
 import type {
   BrokerFacts,
+  BrokerSite,
   ElectionPreview,
   Inventory,
   Replica,
@@ -32,6 +39,8 @@ export interface ObservedBroker extends ObservedUnit {
   readonly replica: Replica | undefined;
   /** What it says about its store; undefined: no answer. */
   readonly facts: BrokerFacts | undefined;
+  /** Only if it says that it is the elected broker of one of two sites. */
+  readonly site?: BrokerSite | undefined;
 }
 
 /**
@@ -65,6 +74,22 @@ export interface ObservedGroup extends ObservedUnit {
   readonly was: GroupStatus | undefined;
   /** Only with `backup` or `restore`. */
   readonly bucket?: GroupBucket;
+  /** With a second site. The elected broker of a standby counts as its master. */
+  readonly site?: BrokerSite | undefined;
+  /** Of its elected broker at the other site; queried only at a standby, or while it leaves. */
+  readonly peerSettings?: Settings | undefined;
+}
+
+export interface ObservedSite {
+  /** Whether the other site decides which groups there are. */
+  readonly isFollowing: boolean;
+  readonly followed: BrokerSetStatus['followed'];
+  /** The indexes that the spec itself asks for, with commas. */
+  readonly written: string;
+  /** Of groups that only the primary has; undefined without a RocketMQCluster, which finds them. */
+  readonly newIndexes: readonly number[] | undefined;
+  /** The groups that the other site lists; none while it does not answer. */
+  readonly peerGroups: readonly string[];
 }
 
 /** A group of another set of the same cluster, which clients may have used. */
@@ -98,6 +123,7 @@ export interface Observed {
   /** Address of the controller that leads; undefined if none answers as the leader. */
   readonly leader: string | undefined;
   readonly areControllersRolling?: boolean;
+  readonly site?: ObservedSite | undefined;
   /** By index. */
   readonly groups: readonly ObservedGroup[];
   /** Queried only while the set scales. */
@@ -137,6 +163,7 @@ export function groupOf(
     answers: master?.answers,
     settings: master?.settings,
     facts: master?.facts,
+    site: master?.site,
   };
 }
 

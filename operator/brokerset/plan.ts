@@ -54,6 +54,7 @@ import {
 } from './observed.ts';
 import { planScaling, type ScalingPlan } from './scaling/plan.ts';
 import { planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
+import { acceptedBy } from './site.ts';
 import { planElections } from './unclean-election.ts';
 
 export interface PlannedGroup extends GroupShape {
@@ -76,23 +77,17 @@ export interface Plan extends WorkloadPlan<QuietAction, DisruptiveAction> {
 }
 
 export function plan(observed: Observed, keys: KeyTable): Plan {
-  const { brokerSet, groups, otherGroups, nowMs, version } = observed;
+  const { brokerSet, groups, version } = observed;
   const { spec, metadata } = brokerSet;
-  const scaling = planScaling({
-    groups,
-    otherGroups,
-    metadata,
-    spec,
-    clusterName: clusterName(brokerSet),
-    nowMs,
-  });
+  const scaling = planScaling({ ...observed, metadata, spec, clusterName: clusterName(brokerSet) });
   const replicas = planReplicas(groups, spec);
   const brokers = groups.flatMap((group) => group.brokers);
   const units = planBrokers(observed, scaling, replicas);
   const steps = planDisruption(observed, units, scaling.disruptive ?? replicas.disruptive);
   const { disruptive } = steps;
   const files = filesOf(observed, scaling, keys);
-  const settingsPlans = planSettings(brokers, ({ group }) => files.properties.get(group), {
+  const fileOf = (broker: ObservedBroker) => acceptedBy(broker, files.properties.get(broker.group));
+  const settingsPlans = planSettings(brokers, fileOf, {
     annotations: metadata.annotations,
     keys,
     version,

@@ -2,6 +2,7 @@
  * `BrokerSet`: one StatefulSet for each broker group. A set that is deleted while its cluster
  * stays is drained first.
  */
+
 import {
   type BrokerSet,
   type BrokerSetStatus,
@@ -41,6 +42,8 @@ import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { LiveBrokerSet } from './other-sets.ts';
 import { type Plan, plan } from './plan.ts';
+import { withFollowedGroups } from './scaling/following.ts';
+import { FOLLOW_SITE } from './site.ts';
 import { statusOf } from './status.ts';
 
 /** How often to check whether a group that cannot be removed yet has been read. */
@@ -67,6 +70,7 @@ const FOLLOWS: readonly Follow[] = [
   ...followUnits('broker'),
   followReferred('nameServers'),
   followReferred('controllers'),
+  FOLLOW_SITE,
 ];
 
 type Servers = 'nameServers' | 'controllers';
@@ -121,7 +125,9 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
   read: (object) => {
     const read = readObject('BrokerSet', object);
     const isDeleting = object.metadata.deletionTimestamp !== undefined;
-    return isDeleting && 'manifest' in read ? { manifest: withoutGroups(read.manifest) } : read;
+    if (!('manifest' in read)) return read;
+    const manifest = withFollowedGroups(read.manifest, object.status?.followed);
+    return { manifest: isDeleting ? withoutGroups(manifest) : manifest };
   },
   observe,
   referred: ({ nameServers, controllers }) => ({ nameServers, controllers }),

@@ -24,7 +24,9 @@ function findMaster(
   brokers: readonly ObservedBroker[],
   known: ReplicaSet | undefined,
 ): ObservedBroker | undefined {
-  const masters = brokers.filter((broker) => broker.brokerId === MASTER_ID && broker.answers);
+  const masters = brokers.filter(
+    ({ answers, brokerId, site }) => answers && (brokerId === MASTER_ID || site !== undefined),
+  );
   if (known === undefined) return masters[0];
   return masters.find((broker) => replicaOf(broker, known)?.id === known.masterId);
 }

@@ -1,4 +1,5 @@
 /** The status of a broker set, from what was observed, planned and refused. Pure. */
+
 import type {
   BrokerSetStatus,
   GroupStatus,
@@ -15,12 +16,15 @@ import { showLosses } from './lost-pods.ts';
 import { brokerCount, type Observed, type ObservedBroker, type ObservedGroup } from './observed.ts';
 import { type Plan, workloadOf } from './plan.ts';
 import { inSyncOf } from './replication.ts';
+import { nextFollowed } from './scaling/following.ts';
+import { siteRoleOf } from './site.ts';
 import { noMasterSince } from './unclean-election.ts';
 
 export function statusOf(facts: StatusFacts): BrokerSetStatus {
   const { observed, plan } = facts;
   const { brokerSet: manifest, groups, version } = observed;
   const conditions = conditionsOf(facts);
+  const followed = nextFollowed(observed);
   const masters = groups.flatMap((group) => (isServing(group) && group.pod?.name) || []);
   const workload = { ...facts, workload: workloadOf(observed) };
   return {
@@ -30,6 +34,7 @@ export function statusOf(facts: StatusFacts): BrokerSetStatus {
     readyGroups: groups.filter((group) => group.isWanted && isReadyGroup(group, plan)).length,
     ...(masters.length > 0 && { masters: masters.join(',').slice(0, MASTERS_CHARACTERS_MAX) }),
     ...setBackupStatus(observed),
+    ...(followed && { followed }),
     groupStatus: groups.map((group) => groupStatus(group, facts)),
   };
 }
@@ -94,10 +99,12 @@ function masterNotes(
   group: ObservedGroup,
   observed: Observed,
   { balanced, handOver }: Plan,
-): Pick<GroupStatus, 'balancedAt' | 'handOverSince' | 'noMasterSince'> {
+): Pick<GroupStatus, 'balancedAt' | 'handOverSince' | 'noMasterSince' | 'siteRole'> {
+  const siteRole = observed.site && siteRoleOf(group);
   const since = noMasterSince(group, observed);
   const balancedAt = balanced === group.name ? timeText(observed.nowMs) : group.was?.balancedAt;
   return {
+    ...(siteRole && { siteRole }),
     ...(since !== undefined && { noMasterSince: since }),
     ...(handOver?.group === group.name && { handOverSince: timeText(handOver.sinceMs) }),
     ...(balancedAt !== undefined && { balancedAt }),

@@ -1,4 +1,5 @@
 /** Keeps the certificate of a cluster's servers current, and publishes its authorities. */
+
 import {
   annotations,
   type ClusterStatus,
@@ -7,6 +8,7 @@ import {
   dnsNamesOf,
   parseDurationMs,
   securityNames,
+  serverNamesOf,
 } from '../../manifest/mod.ts';
 import { applyChild, resources, timeText } from '../kube/mod.ts';
 import { expiryMsOf, nextMounted, nextOffer, whyUnusable } from '../secrets/certificates.ts';
@@ -17,6 +19,7 @@ import { notIssued, readIssuance } from './issuance.ts';
 import { ownName } from './plan.ts';
 import type { Kept, Securing } from './securing.ts';
 import { keepClientAuthorities } from './sign-in.ts';
+import { readSharedAuthority } from './site-secret.ts';
 
 type Offer = Pick<Kept<never>, 'problem' | 'waiting'> & { readonly data?: SecretContent['data'] };
 
@@ -69,7 +72,10 @@ async function offerOf(securing: Securing): Promise<Offer> {
   const { type = 'Operator', secretName = '' } = spec.tls?.issuer ?? {};
   if (type === 'Secret') return readOffer(secretName, securing);
   if (type === 'CertManager') return askCertManager(securing);
+  const { given, problem } = await readSharedAuthority(securing);
+  if (problem !== undefined) return { problem };
   const facts = {
+    given,
     names: namesOf(securing),
     request: metadata.annotations[annotations.replaceAuthority.name],
     nowMs: context.clock.wallMs(),
@@ -80,16 +86,15 @@ async function offerOf(securing: Securing): Promise<Offer> {
   };
 }
 
-async function readOffer(
-  name: string,
-  { cluster: { metadata }, context }: Securing,
-): Promise<Offer> {
+async function readOffer(name: string, { cluster, context }: Securing): Promise<Offer> {
+  const { metadata } = cluster;
   const { data } = (await findSecret(context, { namespace: metadata.namespace, name })) ?? {};
-  const { serverName } = securityNames(metadata);
   const why =
     data === undefined
       ? 'it does not exist'
-      : whyUnusable(data, serverName, context.clock.wallMs());
+      : serverNamesOf(cluster)
+          .map((one) => whyUnusable(data, one, context.clock.wallMs()))
+          .find((one) => one !== undefined);
   if (data !== undefined && why === undefined) return { data };
   return {
     problem: {

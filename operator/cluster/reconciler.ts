@@ -1,4 +1,5 @@
 /** `RocketMQCluster`: creates its components one after another, and sums up their state. */
+
 import {
   annotations,
   CLUSTER_LABEL,
@@ -16,6 +17,8 @@ import {
   resources,
   writeStatus,
 } from '../kube/mod.ts';
+import { type OwnedSet, withFollowedSets } from '../site/followed-sets.ts';
+import { keepSite, reportSite, SITE_POLL_MS } from '../site/keep-site.ts';
 import { followTenants } from '../topics-and-groups/tenancy.ts';
 import { hasFinalizer } from '../workload/deletion.ts';
 import { outcomeOf } from '../workload/reconciler.ts';
@@ -86,6 +89,7 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
   // The object is gone with its last finalizer.
   if (plan.actions.some(({ kind }) => kind === 'DropFinalizer')) return {};
   const { monitoring, dashboard } = await keepExtras(object, observed, parts, context);
+  const site = await siteOf(object, read, seen, context);
   const { metadata } = object;
   const status = clusterStatus({
     observed: { ...observed, children: observed.children.map((one) => afterActions(one, results)) },
@@ -95,6 +99,7 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
     monitoring,
     dashboard,
     security,
+    site,
     exposure,
     before: object.status ?? {},
     key: { name: metadata.name, namespace: metadata.namespace ?? '' },
@@ -103,7 +108,23 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
   });
   await writeStatus(context, resources.rocketMQClusters, object, status);
   reportUpgrade(object, status, context);
-  return nextReconcile(status, wait, [security, dashboard]);
+  reportSite(object, site, context);
+  return nextReconcile(status, wait, [
+    security,
+    dashboard,
+    site && { requeueAfterMs: SITE_POLL_MS },
+  ]);
+}
+
+/** The last status stays while the spec is invalid. */
+async function siteOf(
+  object: LiveCluster,
+  read: Read,
+  { isPaused, isDeleting }: Observed,
+  context: Context,
+): Promise<ClusterStatus['site']> {
+  if (!('manifest' in read) || isDeleting) return object.status?.site;
+  return await keepSite(object, { cluster: read.manifest, mayChange: !isPaused }, context);
 }
 
 function problemOf(
@@ -118,7 +139,7 @@ function problemOf(
 function nextReconcile(
   status: ClusterStatus,
   wait: Wait | undefined,
-  steps: readonly (Security | KeptDashboard | undefined)[],
+  steps: readonly (Outcome | KeptDashboard | undefined)[],
 ): Outcome {
   const outcome = wait === undefined ? outcomeOf(status) : { requeueAfterMs: WAITING_REQUEUE_MS };
   const stepMs = Math.min(...steps.map((one) => one?.requeueAfterMs ?? Infinity));
@@ -187,7 +208,9 @@ function afterActions(child: LiveChild, { changed }: ActionResults): LiveChild {
 
 function observe(object: LiveCluster, read: Read, { caches, version }: Context): Observed {
   const { metadata } = object;
-  const written = 'manifest' in read ? read.manifest : undefined;
+  const sets = caches.of<OwnedSet>(resources.brokerSets).ownedBy(metadata);
+  const written =
+    'manifest' in read ? withFollowedSets(read.manifest, sets, object.status?.site) : undefined;
   const nearby = COMPONENTS.flatMap((resource) =>
     caches.of<LiveComponent>(resource).all(metadata.namespace),
   );

@@ -1,4 +1,5 @@
 /** Everything that `tls`, `auth` and `networkPolicy` of a cluster need, before its components. */
+
 import { roleCredentials } from '../../client/mod.ts';
 import {
   annotations,
@@ -10,7 +11,7 @@ import {
   securityNames,
 } from '../../manifest/mod.ts';
 import { applyChild, resources, sweep } from '../kube/mod.ts';
-import { nextPasswords, passwordsIn } from '../secrets/passwords.ts';
+import { nextPasswords, type PasswordFacts, passwordsIn } from '../secrets/passwords.ts';
 import { msUntilNextStep, type RotationFacts, rotationStatus } from '../secrets/rotation.ts';
 import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
 import { tenantsOf } from '../topics-and-groups/tenancy.ts';
@@ -20,6 +21,7 @@ import type { Stalled } from './plan.ts';
 import type { Kept, Securing } from './securing.ts';
 import { nextSteps } from './security-steps.ts';
 import { keepIssuers } from './sign-in.ts';
+import { readSharedPassword } from './site-secret.ts';
 
 export interface Security {
   /** With the modes that the components are to have now. */
@@ -78,7 +80,10 @@ async function keepPasswords(securing: Securing): Promise<Kept<ClusterStatus['au
   const overlapMs = parseDurationMs(spec.auth?.overlap ?? '10m');
   const durations = { Announcing: overlapMs, Retiring: overlapMs };
   const facts = { nowMs: context.clock.wallMs(), durations, isHealthy: areReady(children) };
-  const { rotation } = await keepServerUser(securing, facts);
+  const shared = await readSharedPassword(securing);
+  const { problem, waiting, requeueAfterMs = Infinity } = await keepIssuers(securing);
+  if (shared.problem !== undefined) return { isAvailable: false, problem: shared.problem };
+  const { rotation } = await keepServerUser(securing, { ...facts, given: shared.given });
   const given = spec.auth?.adminSecretName;
   const admin = await (given === undefined
     ? updateSecret(context, object, clusterMetadata(metadata, adminSecret), (present) =>
@@ -87,7 +92,6 @@ async function keepPasswords(securing: Securing): Promise<Kept<ClusterStatus['au
     : findSecret(context, { namespace: metadata.namespace, name: given }));
   const isAvailable = passwordsIn(admin) !== undefined && Boolean(admin?.data['username']);
   const message = `spec.auth.adminSecretName: expected a Secret "${given}" with the keys "username" and "password"`;
-  const { problem, waiting, requeueAfterMs = Infinity } = await keepIssuers(securing);
   return {
     isAvailable,
     waiting,
@@ -100,7 +104,7 @@ async function keepPasswords(securing: Securing): Promise<Kept<ClusterStatus['au
 /** The Secret of the proxies comes first, so that no step begins without them. */
 async function keepServerUser(
   { object, cluster: { metadata }, context }: Securing,
-  facts: RotationFacts,
+  facts: RotationFacts & Pick<PasswordFacts, 'given'>,
 ): Promise<SecretContent> {
   const { serverSecret, proxySecret } = securityNames(metadata);
   const accessKey = 'gantry-servers';

@@ -1,4 +1,5 @@
 /** The status of a `RocketMQCluster`: a roll-up of its components. Pure. */
+
 import {
   annotations,
   type Child,
@@ -11,6 +12,7 @@ import {
 } from '../../manifest/mod.ts';
 import { clusterBackupConditions, clusterBackupStatus } from '../backup/summary.ts';
 import { stampConditions } from '../kube/mod.ts';
+import { siteConditions } from '../site/status.ts';
 import { stalledPhase } from '../workload/status.ts';
 import type { LiveChild, Release, Work } from './components.ts';
 import type { Exposure } from './external.ts';
@@ -41,6 +43,7 @@ export interface StatusFacts {
   readonly exposure?: Pick<Exposure, 'pending' | 'address'> | undefined;
   /** Undefined when it was not checked. */
   readonly dashboard?: { readonly status: ClusterStatus['dashboard'] } | undefined;
+  readonly site?: ClusterStatus['site'] | undefined;
   readonly before: ClusterStatus;
   readonly key: { readonly name: string; readonly namespace: string };
   readonly generation: number;
@@ -74,6 +77,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
     ...securityOf(facts),
     ...dashboardOf(facts),
     ...clusterBackupStatus(sets),
+    ...(facts.site && { site: facts.site }),
   };
 }
 
@@ -235,18 +239,20 @@ function conditionsOf(facts: StatusFacts, standing: PhaseFacts): StatedCondition
     ...(facts.wait === undefined
       ? []
       : [{ type: 'UpgradePending', status: 'True', ...facts.wait } as const]),
-    needsAction(observed),
+    needsAction(facts),
     redundancyOf(observed, standing),
     monitoringOf(facts),
     ...clusterBackupConditions(observed.children),
+    ...siteConditions(facts.site),
   ];
 }
 
-function needsAction({ children }: StatusFacts['observed']): StatedCondition {
+function needsAction({ observed: { children }, site }: StatusFacts): StatedCondition {
   const type = 'NeedsAction';
   const each = children.flatMap((child) =>
     child.problems.map((problem) => `${shownChild(child)}: ${problem}`),
   );
+  if (site?.role === 'Waiting' && site.promotion) each.push(`${site.message}: see status.site`);
   return each.length === 0
     ? { type, status: 'False', reason: 'None', message: 'no component has a problem' }
     : { type, status: 'True', reason: 'ComponentProblem', message: each.join('\n') };

@@ -20,21 +20,25 @@ export interface IssuerFacts {
   readonly names: readonly string[];
   /** The value of the annotation that asks for a new authority. */
   readonly request: string | undefined;
+  /** The authority to use, instead of generated ones. */
+  readonly given?: KeyPair | undefined;
   readonly nowMs: number;
 }
 
 /** The next content of the Secret with the operator's authority and its newest certificate. */
 export function nextOffer(present: SecretContent | undefined, facts: IssuerFacts): SecretContent {
-  const { names, request, nowMs } = facts;
+  const { names, request, given, nowMs } = facts;
   const { data = {}, replacedFor } = present ?? {};
   const isAsked = request !== undefined && request !== replacedFor;
   const [authority, server] = [pairIn(data, 'ca'), pairIn(data, 'tls')];
-  const keepsAuthority = !isAsked && isFresh(authority, [], nowMs);
+  const keepsAuthority = given
+    ? given.cert === authority.cert
+    : !isAsked && isFresh(authority, [], nowMs);
   // Some clients look up an authority by its name alone.
   const commonName = `Gantry authority ${new Date(nowMs).toISOString()}`;
   const issuer = keepsAuthority
     ? authority
-    : makeCertificate({ commonName, nowMs, validDays: VALID_DAYS.authority });
+    : (given ?? makeCertificate({ commonName, nowMs, validDays: VALID_DAYS.authority }));
   const { cert, key } =
     keepsAuthority && isFresh(server, names, nowMs)
       ? server
@@ -49,6 +53,18 @@ export function nextOffer(present: SecretContent | undefined, facts: IssuerFacts
     data: { 'ca.crt': issuer.cert, 'ca.key': issuer.key, 'tls.crt': cert, 'tls.key': key },
     replacedFor: request ?? replacedFor,
   };
+}
+
+/** Undefined unless `ca.crt` is a valid root authority that `makeCertificate` can use, and `ca.key` its key. */
+export function findAuthority(data: Data, nowMs: number): KeyPair | undefined {
+  const pair = pairIn(data, 'ca');
+  const [root] = certificatesIn(pair.cert);
+  if (root?.publicKey.asymmetricKeyType !== 'ec' || !/^CN=[^\n\\]+$/.test(root.subject)) {
+    return undefined;
+  }
+  const isUsable =
+    root.ca && isSignedBy(root, root) && isKeyOf(root, pair.key) && nowMs < endOf(root);
+  return isUsable ? pair : undefined;
 }
 
 /** Why servers could not call each other with this certificate; undefined if they could. */

@@ -13,6 +13,8 @@ export interface PasswordFacts extends RotationFacts {
   readonly username: string;
   /** The value of the annotation that asks for a replacement. */
   readonly request: string | undefined;
+  /** The password to arrive at, instead of generated ones. */
+  readonly given?: string | undefined;
 }
 
 /** Undefined without a password. Like servers, it ignores a line end after one. */
@@ -28,22 +30,22 @@ export function nextPasswords(
   present: SecretContent | undefined,
   facts: PasswordFacts,
 ): SecretContent {
-  const { username, request, nowMs } = facts;
+  const { username, request, given, nowMs } = facts;
   const content = (password: string, otherPassword: string, rest: Omit<SecretContent, 'data'>) => ({
     data: { username, password, otherPassword },
     ...rest,
   });
   const passwords = passwordsIn(present);
   if (present === undefined || passwords === undefined) {
-    return content(newPassword(), '', { replacedFor: request });
+    return content(given ?? newPassword(), '', { replacedFor: request });
   }
   const { password, otherPassword } = passwords;
   const { rotation, replacedFor } = present;
   if (rotation === undefined) {
-    if (request === undefined || request === replacedFor) {
+    if (!isReplacementDue(password, replacedFor, facts)) {
       return content(password, otherPassword, { replacedFor });
     }
-    return content(password, newPassword(), {
+    return content(password, given ?? newPassword(), {
       rotation: { step: 'Announcing', sinceMs: nowMs },
       replacedFor: request,
     });
@@ -58,6 +60,16 @@ export function nextPasswords(
     rotation: { step: 'Retiring', sinceMs: nowMs },
     replacedFor,
   });
+}
+
+function isReplacementDue(
+  password: string,
+  replacedFor: string | undefined,
+  { given, request }: PasswordFacts,
+): boolean {
+  return given === undefined
+    ? request !== undefined && request !== replacedFor
+    : given !== password;
 }
 
 function newPassword(): string {

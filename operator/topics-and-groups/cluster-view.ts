@@ -41,7 +41,7 @@ export interface GroupPlace {
 }
 
 export interface ClusterView {
-  readonly state: 'missing' | 'notAllowed' | 'deleting' | 'there';
+  readonly state: 'missing' | 'notAllowed' | 'deleting' | 'standby' | 'there';
   /** `namespace/name`. */
   readonly shown: string;
   /** Name of the cluster for clients. */
@@ -87,12 +87,14 @@ export function clusterView(
     cluster.spec.allowedNamespaces?.includes(namespace) === true ||
     tenantsWith(tenantsOf(caches, key), namespace).length > 0;
   if (!isAllowed) return { ...view, state: 'notAllowed' };
+  const { endpoints, site } = { ...cluster.status };
+  if (site?.role === 'Standby') return { ...view, state: 'standby' };
   return {
     ...view,
     state: 'there',
     groups: groupsOf(caches, cluster),
     nameServers: nameServersOf(caches, cluster),
-    outerAddress: cluster.status?.endpoints?.find(({ name }) => name === OUTER_ENDPOINT)?.address,
+    outerAddress: endpoints?.find(({ name }) => name === OUTER_ENDPOINT)?.address,
     security: securityOf(caches, cluster),
   };
 }
@@ -151,7 +153,11 @@ export function isServingGroup({ phase, drain }: GroupStatus): boolean {
 }
 
 /** The pod that the status of the set names as master; without one, the only pod of the group. */
-function masterOf(pods: readonly LivePod[], { name, master }: GroupStatus): LivePod | undefined {
+function masterOf(
+  pods: readonly LivePod[],
+  { name, master, siteRole = 'Primary' }: GroupStatus,
+): LivePod | undefined {
+  if (siteRole !== 'Primary') return undefined;
   const members = pods.filter(
     ({ metadata }) => metadata.labels?.[labels.brokerGroup.name] === name,
   );
@@ -169,7 +175,7 @@ function nameServersOf(caches: Caches, cluster: LiveCluster): string[] {
 }
 
 /** Pods whose `label` is the name of `owner`, in its namespace. */
-function podsWith(caches: Caches, label: string, owner: KubeObject): LivePod[] {
+export function podsWith(caches: Caches, label: string, owner: KubeObject): LivePod[] {
   const { name, namespace } = owner.metadata;
   return caches
     .of<LivePod>(resources.pods)
@@ -178,7 +184,7 @@ function podsWith(caches: Caches, label: string, owner: KubeObject): LivePod[] {
 }
 
 /** The IP address of a pod that is being deleted may already belong to another one. */
-function addressOf(pod: LivePod | undefined, port: number): string | undefined {
+export function addressOf(pod: LivePod | undefined, port: number): string | undefined {
   const ip = pod?.status?.podIP;
   if (ip === undefined || ip === '' || pod?.metadata.deletionTimestamp !== undefined) {
     return undefined;

@@ -1,6 +1,6 @@
 /** Finds objects that describe the same topic or group, and objects of the same cluster. Pure. */
 import { ownsName } from '../../access/mod.ts';
-import type { GroupStatus } from '../../manifest/mod.ts';
+import type { ClusterStatus, GroupStatus } from '../../manifest/mod.ts';
 import {
   type Caches,
   controllerOf,
@@ -123,10 +123,18 @@ function placesOf({ metadata, status }: KubeObject): unknown {
   const groups = groupStatus.map((group) => {
     const { name, master, members } = group;
     const pods = members.map(({ pod, ready }) => [pod, ready]);
-    return [name, isServingGroup(group), master?.pod, pods];
+    return [name, isServingGroup(group), master?.pod, pods, group.siteRole];
   });
   const { ownerReferences, deletionTimestamp } = metadata;
   return { groups, ownerReferences, deletionTimestamp };
+}
+
+/** Those figures change all the time. */
+function withoutSiteFigures({ metadata, spec, status }: KubeObject): unknown {
+  const { site, conditions, ...rest } = (status ?? {}) as ClusterStatus;
+  const others = conditions?.filter(({ type }) => type !== 'StandbyReady');
+  const { annotations, deletionTimestamp, uid } = metadata;
+  return { annotations, deletionTimestamp, uid, spec, rest, others, role: site?.role };
 }
 
 /**
@@ -143,6 +151,7 @@ export function followsOf(resource: Resource): Follow[] {
   return [
     {
       resource: resources.rocketMQClusters,
+      matter: withoutSiteFigures,
       keysOf: (cluster, caches) => ofCluster(caches, keyOf(cluster)),
     },
     {

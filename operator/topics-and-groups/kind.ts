@@ -26,6 +26,7 @@ export interface EntityStatus {
   readonly tenantName?: string;
   /** Of a user. */
   readonly tenant?: string;
+  readonly wasStandby?: boolean;
 }
 
 export interface LiveEntity extends EntityObject {

@@ -112,7 +112,7 @@ export interface BrokerView<Settings> {
 
 export interface Observed<Settings> {
   readonly cluster: {
-    readonly state: 'missing' | 'notAllowed' | 'deleting' | 'there';
+    readonly state: ClusterView['state'];
     readonly shown: string;
   };
   /** Why its spec is invalid. */

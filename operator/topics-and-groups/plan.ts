@@ -33,6 +33,12 @@ export function planEntity<Settings>(
   const refused = refusalOf(observed);
   if (refused !== undefined) return stalled(refused.reason, refused.message);
   const { cluster, isManaged } = observed;
+  if (cluster.state === 'standby') {
+    const message = `cluster ${cluster.shown} is a standby: this object takes effect when it becomes the primary`;
+    // True, so that GitOps tools do not wait for it.
+    const conditions = [condition('Ready', 'True', 'Standby', message)];
+    return { actions: [], phase: 'Ready', conditions, isSynced: false };
+  }
   if (cluster.state !== 'there') {
     const isMissing = cluster.state === 'missing';
     const message = `cluster ${cluster.shown} ${isMissing ? 'does not exist' : 'is being deleted'}`;

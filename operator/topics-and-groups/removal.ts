@@ -64,6 +64,7 @@ function whyReleased(observed: Observed<unknown>): string | undefined {
   if (unusable !== undefined) return 'its spec cannot be used';
   if (cluster.state === 'missing') return `cluster ${cluster.shown} is gone`;
   if (cluster.state === 'deleting') return `cluster ${cluster.shown} is being deleted`;
+  if (cluster.state === 'standby') return `cluster ${cluster.shown} is a standby`;
   if (cluster.state === 'notAllowed') return `cluster ${cluster.shown} does not allow it`;
   if (olderDuplicate !== undefined) return `it belongs to ${olderDuplicate}`;
   if (!observed.isManaged) return `it is not managed: annotation ${annotations.managed.name}`;

@@ -15,7 +15,7 @@ import {
 import { applyChild, type Context, ForeignObjectError, type KubeObject } from '../kube/mod.ts';
 import { nextPasswords, type Passwords, passwordsIn } from '../secrets/passwords.ts';
 import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
-import { findSecret, updateSecret } from '../secrets/secret.ts';
+import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
 import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
 
 /** Proxies learn a password within ten seconds, and only then may clients get it. */
@@ -35,6 +35,8 @@ interface Facts {
   readonly cluster: ClusterView;
   /** The passwords that each broker group has; undefined if it has none or does not answer. */
   readonly known: readonly (Partial<Record<keyof Passwords, string | undefined>> | undefined)[];
+  /** After this site has taken over: clients have these, so they replace generated ones. */
+  readonly inherited: Facts['known'][number];
 }
 
 export async function credentialsOf(
@@ -84,7 +86,7 @@ async function publish(
 
 async function generate(
   object: KubeObject,
-  { user, cluster, known }: Facts,
+  { user, cluster, known, inherited }: Facts,
   context: Context,
 ): Promise<UserCredentials> {
   const { metadata, spec } = user;
@@ -96,14 +98,16 @@ async function generate(
     { name: cluster.clusterName, namespace: metadata.namespace },
     secretName,
   );
-  const secret = await updateSecret(context, object, place, (present) => {
+  const secret = await updateSecret(context, object, place, (own) => {
+    const request = metadata.annotations[annotations.replacePassword.name];
+    const present = withInherited(own, inherited, { request, nowMs: times.nowMs });
     const other = passwordsIn(present)?.otherPassword;
     const isAnnounced = known.length > 0 && known.every((one) => one?.otherPassword === other);
     const next = nextPasswords(present, {
       ...times,
       isHealthy: present?.rotation?.step === 'Retiring' || isAnnounced,
       username: userName(user),
-      request: metadata.annotations[annotations.replacePassword.name],
+      request,
     });
     return { ...next, data: { ...next.data, ...forClients } };
   });
@@ -112,6 +116,17 @@ async function generate(
     status: { secretName, ...rotationStatus(secret.rotation, durations) },
     requeueAfterMs: msUntilNextStep(secret.rotation, times),
   };
+}
+
+function withInherited(
+  own: SecretContent | undefined,
+  { password = '', otherPassword = '' }: Facts['inherited'] = {},
+  { request, nowMs }: { readonly request: string | undefined; readonly nowMs: number },
+): SecretContent | undefined {
+  if (password === '' || password === passwordsIn(own)?.password) return own;
+  const rotation =
+    otherPassword === '' ? undefined : ({ step: 'Retiring', sinceMs: nowMs } as const);
+  return { data: { password, otherPassword }, rotation, replacedFor: request };
 }
 
 /** What else a client needs. Pods of other namespaces cannot mount the bundle of the cluster. */

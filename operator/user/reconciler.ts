@@ -85,8 +85,8 @@ async function reconcile(live: LiveEntity, context: Context): Promise<Outcome> {
     ? withRevocation({ kind, object, claim, observed: seen.observed }, context, apply)
     : apply());
   if (said.conditions.length > 0) {
-    const { userName: claimed, tenant } = object.status ?? {};
-    const fields = Object.entries({ userName: claimed, tenant, ...status });
+    const { userName: claimed, tenant, wasStandby } = object.status ?? {};
+    const fields = Object.entries({ userName: claimed, tenant, wasStandby, ...status });
     await writeStatus(context, resources.users, object, {
       ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
       ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)),
@@ -135,6 +135,8 @@ async function sync(
     status: {
       ...claimOf(name, seen, plan),
       ...credentials?.status,
+      ...(seen.cluster.state === 'standby' && { wasStandby: true }),
+      ...(plan.isSynced && { wasStandby: undefined }),
       brokers: syncedBrokers(observed, plan),
     },
   };
@@ -173,9 +175,10 @@ async function wantedOf(user: User, context: Context): Promise<Wanted> {
 async function findCredentials(
   object: LiveEntity,
   user: User | undefined,
-  { observed, cluster }: Seen<WholeUser>,
+  seen: Seen<WholeUser>,
   context: Context,
 ): Promise<UserCredentials | undefined> {
+  const { observed, cluster } = seen;
   if (!user || observed.deletedForMs !== undefined || observed.brokers.length === 0) {
     return undefined;
   }
@@ -183,7 +186,16 @@ async function findCredentials(
   const known = observed.brokers.map(({ found }) =>
     typeof found === 'object' ? found : undefined,
   );
-  return await credentialsOf(object, { user, cluster, known }, context);
+  const inherited = object.status?.wasStandby === true ? findInherited(seen) : undefined;
+  return await credentialsOf(object, { user, cluster, known, inherited }, context);
+}
+
+/** The user as the other site has left it, if this object may have its password. */
+function findInherited(seen: Seen<WholeUser>): WholeUser | undefined {
+  const { observed, scope } = seen;
+  const [user] = usersOn(seen);
+  const isOwn = user?.tenant ? user.tenant === scope.own?.name : observed.isClaimed;
+  return scope.isTrusted || isOwn ? user : undefined;
 }
 
 /** An object of another namespace may take over no user but those of its tenant. */

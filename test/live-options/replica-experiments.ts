@@ -37,6 +37,13 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
     before: false,
     after: true,
   },
+  siteGroupRemoved: {
+    to: 'true',
+    observe: async (world) =>
+      (await world.ask('GET_BROKER_CONFIG', {})).body.includes('siteGroupRemoved=true'),
+    before: false,
+    after: true,
+  },
   otherSiteAddr: copiesPrimary([], 'west:10911'),
   otherSiteBytesPerSecond: copiesPrimary(
     ['otherSiteAddr=west:10911', 'otherSiteBytesPerSecond=20000'],

@@ -2,6 +2,7 @@
  * Removes one group step by step. Each step can be observed from outside, or is noted in the status
  * before it is taken. Pure.
  */
+
 import { PERMISSIONS, parseDurationMs, type WriteAccess } from '../../../manifest/mod.ts';
 import { timeText } from '../../kube/mod.ts';
 import type { CopyMetadata, CopyReaders, MarkDrained, RemoveGroup, StopGroup } from '../actions.ts';
@@ -14,10 +15,11 @@ import {
   findGroupsToCopy,
   findTopicsToCopy,
 } from './drain-blockers.ts';
+import { findSiteWait, isGone } from './following.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { leavingAccess } from './new-groups.ts';
 import { findReadersToCopy } from './readers.ts';
-import { witnessesOf } from './witnesses.ts';
+import { hasNeverRun, witnessesOf } from './witnesses.ts';
 
 export type DrainStep =
   | 'Waiting'
@@ -49,6 +51,9 @@ export interface Draining {
 export const NOT_DRAINING: Draining = { note: undefined, waiting: [] };
 
 export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining {
+  if (facts.site?.isFollowing === true || leaving.site?.role === 'standby') {
+    return planAtStandby(leaving, facts);
+  }
   const access = leavingAccess(leaving);
   if (access === 'Closed') return planClosed(leaving, facts);
   if (isPastChecking(leaving)) return planStop(leaving, facts);
@@ -61,6 +66,17 @@ export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining
     return { note: noteOf(leaving, 'Checking', facts), access, copy, waiting };
   }
   return { ...planEmptying(leaving, blocked, facts), copy: findGroupsToCopy(leaving, facts) };
+}
+
+/** The primary drains the group. */
+function planAtStandby(leaving: ObservedGroup, facts: ScalingFacts): Draining {
+  if (isGone(leaving, facts.metadata) || hasNeverRun(leaving)) {
+    return isToStop(leaving) ? planStop(leaving, facts) : stopNext(leaving, facts);
+  }
+  return {
+    note: noteOf(leaving, 'Waiting', facts),
+    waiting: [findSiteWait(leaving, facts) ?? []].flat(),
+  };
 }
 
 function planEmptying(
@@ -186,10 +202,7 @@ function planStop(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   const note = noteOf(leaving, 'Stopping', facts);
   const { set, brokers, name, routes, claims } = leaving;
   const base = { note, access: leavingAccess(leaving) };
-  if (set !== undefined && set.replicas > 0) {
-    const disruptive = { kind: 'StopGroup', group: name } as const;
-    return { ...base, disruptive, waiting: [`${name} is being stopped`] };
-  }
+  if (set !== undefined && set.replicas > 0) return { ...base, ...stopPods(leaving, facts) };
   const pod = brokers.find((broker) => broker.pod !== undefined)?.pod;
   if (pod !== undefined) return { ...base, waiting: [`pod ${pod.name} is stopping`] };
   if (!isUnrouted(leaving)) {
@@ -211,6 +224,13 @@ function planStop(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   }
   const disruptive = { kind: 'RemoveGroup', group: name } as const;
   return { ...base, disruptive, waiting: [`${name} is being removed`] };
+}
+
+function stopPods(leaving: ObservedGroup, facts: ScalingFacts): Omit<Draining, 'note'> {
+  const { name } = leaving;
+  const wait = findSiteWait(leaving, facts);
+  if (wait !== undefined) return { waiting: [wait] };
+  return { disruptive: { kind: 'StopGroup', group: name }, waiting: [`${name} is being stopped`] };
 }
 
 export function noteOf(

@@ -1,7 +1,7 @@
 /** The facts that scaling is planned from, and which group is removed next. Pure. */
 import type { BrokerSetSpec } from '../../../manifest/mod.ts';
 import type { Approver } from '../approvals.ts';
-import { hasObjects, type ObservedGroup, type OtherGroup } from '../observed.ts';
+import { hasObjects, type ObservedGroup, type ObservedSite, type OtherGroup } from '../observed.ts';
 
 type Spec = Pick<BrokerSetSpec, 'drain' | 'storage' | 'suspend'>;
 
@@ -13,6 +13,7 @@ export interface ScalingFacts {
   readonly spec: Spec;
   readonly clusterName: string;
   readonly nowMs: number;
+  readonly site?: ObservedSite | undefined;
 }
 
 /** The group that is removed next: the one with the highest index that is not wanted. */

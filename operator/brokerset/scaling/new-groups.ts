@@ -1,12 +1,15 @@
 /** Decides whether clients may use a group, and which topics a new group must get first. Pure. */
+
 import { type BrokerSetStatus, type WriteAccess, writeAccessOf } from '../../../manifest/mod.ts';
 import { isServing } from '../../workload/unit.ts';
 import type { ObservedGroup } from '../observed.ts';
+import { followedAccess } from './following.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { type Filling, planReturn } from './returning-groups.ts';
 import { hasNeverRun, isReturning, isUnopened, witnessesOf } from './witnesses.ts';
 
 export function accessOf(group: ObservedGroup, facts: ScalingFacts): WriteAccess {
+  if (facts.site?.isFollowing === true) return followedAccess(group);
   if (!group.isWanted) return leavingAccess(group);
   if (isReturning(group)) return witnessesOf(group, facts).length > 0 ? 'Closed' : 'Open';
   return accessUntilFilled(group, facts);
@@ -47,9 +50,13 @@ export function planFilling(facts: ScalingFacts): Filling {
   const unfilled = groups.filter(
     (group) => group.isWanted && group.file !== undefined && accessOf(group, facts) === 'Closed',
   );
-  if (unfilled.length === 0) return { copy: undefined, waiting: [] };
+  if (unfilled.length === 0 || facts.site?.isFollowing === true) {
+    return { copy: undefined, waiting: [] };
+  }
   const reference = groups.find((group) => isOpen(group) && isServing(group));
-  const serving = unfilled.filter(isServing);
+  const serving = unfilled.filter(
+    (group) => isServing(group) && (group.site?.role ?? 'primary') === 'primary',
+  );
   // One that returns may wait for a person, and must not hold up the others.
   const ready = serving.find((group) => !isReturning(group));
   const returns = serving.filter(isReturning).map((group) => planReturn(group, reference, facts));

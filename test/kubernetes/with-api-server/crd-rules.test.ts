@@ -3,6 +3,7 @@
  * checks. This test sends generated specs to a real API server as dry runs, and checks that both
  * refuse the same specs for the same reasons.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -17,6 +18,7 @@ import { firstSeed } from '../../form.ts';
 import type { ApiServer } from '../api-server.ts';
 import { KubeApiError } from '../kube-api.ts';
 import { borrowApiServer } from '../shared-api-server.ts';
+import { orPaired } from './paired-specs.ts';
 
 let server: ApiServer;
 
@@ -183,6 +185,7 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
         controllers: reference,
         ...buckets,
         groupPrefix: word(40),
+        site: oneOf({ name: 'a', other: { name: 'b' } }),
         clusterName: oneOf('it', 'that'),
         groups: fc.integer({ min: 0, max: 64 }),
         retire: fc.uniqueArray(fc.integer({ min: 0, max: 127 }), { maxLength: 3 }),
@@ -315,7 +318,7 @@ const written = (kind: KindName, spec = specs[kind]): fc.Arbitrary<Written> =>
     apiVersion: fc.constant(API_VERSION),
     kind: fc.constant(kind),
     metadata: fc.record({ name: names(kind) }),
-    spec,
+    spec: kind === 'RocketMQCluster' ? orPaired(spec) : spec,
   });
 
 const kindOf = (kind: KindName): Kind<Named> => kinds[kind] as unknown as Kind<Named>;

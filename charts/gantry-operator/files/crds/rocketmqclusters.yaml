@@ -45,6 +45,10 @@ spec:
         - name: Upgrade
           type: string
           jsonPath: .status.conditions[?(@.type=="UpgradePending")].reason
+        - name: Site
+          type: string
+          jsonPath: .status.site.role
+          priority: 1
         - name: Last-Backup
           type: date
           jsonPath: .status.backup.lastAt
@@ -2811,6 +2815,10 @@ spec:
                         message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
                         reason: FieldValueForbidden
                         fieldPath: .config.enableAutoInSyncReplicas
+                      - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
+                        message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.siteGroupRemoved
                       - rule: "!has(self.config) || !('siteName' in self.config)"
                         message: "siteName is rendered from the spec: use `site`; leave it out"
                         reason: FieldValueForbidden
@@ -4089,6 +4097,102 @@ spec:
                       description: Every time from this one to `lastAt` can be restored in all groups.
                       format: date-time
                       maxLength: 40
+                site:
+                  type: object
+                  description: Present with `spec.site`.
+                  properties:
+                    role:
+                      type: string
+                      description: "The last known role of this site. Mixed: each site is the primary of some groups."
+                      enum:
+                        - Primary
+                        - Standby
+                        - Waiting
+                        - Mixed
+                    generation:
+                      type: integer
+                      description: What `spec.site.generation` must be for a switchover to this site. It rises whenever this site gives up a group.
+                      minimum: 0
+                    message:
+                      type: string
+                      description: Why `spec.site.primary` is not the primary, and what to do.
+                      maxLength: 4096
+                    checkedAt:
+                      type: string
+                      description: The time of these figures, renewed every 30 seconds.
+                      format: date-time
+                      maxLength: 40
+                    completeUntil:
+                      type: string
+                      description: The standby has every message that was acknowledged before this time.
+                      format: date-time
+                      maxLength: 40
+                    behindBytes:
+                      type: integer
+                      description: What the standby lacked at the last contact.
+                      minimum: 0
+                    missed:
+                      type: string
+                      description: What had expired at the primary before this site copied it.
+                      maxLength: 4096
+                    obstacles:
+                      type: string
+                      description: Why the standby could not take over now.
+                      maxLength: 4096
+                    promotion:
+                      type: object
+                      description: Present while groups neither take messages nor copy them.
+                      properties:
+                        loses:
+                          type: string
+                          description: What it would lose.
+                          maxLength: 4096
+                        approve:
+                          type: string
+                          description: The value of the annotation `gantrymq.io/approve` that accepts exactly this.
+                          maxLength: 64
+                      required:
+                        - loses
+                        - approve
+                    groups:
+                      type: array
+                      description: Each broker group of this site.
+                      maxItems: 4096
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: Its name.
+                            maxLength: 253
+                          role:
+                            type: string
+                            description: "The role of this site for the group. Waiting: it was the primary, and cannot learn whether it still is."
+                            enum:
+                              - Primary
+                              - Standby
+                              - Waiting
+                          generation:
+                            type: integer
+                            description: Its last known generation at this site.
+                            minimum: 0
+                        required:
+                          - name
+                    newGroups:
+                      type: array
+                      description: Groups of the primary that are about to be added here.
+                      maxItems: 4096
+                      items:
+                        type: string
+                        maxLength: 63
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - role
+                    - generation
+                    - checkedAt
                 endpoints:
                   type: array
                   description: Where clients connect.

@@ -1,0 +1,119 @@
+/**
+ * The groups of a set with a second site (ADR 66). Pure.
+ *
+ * Invariant: a standby removes a group only if the broker whose log it copies says that the group is
+ * drained, or if a person approves it. The sites say that to each other with `siteGroupRemoved`: the
+ * primary sets it and waits until the standby has too, and the standby waits until the primary has stopped.
+ */
+import {
+  activeGroups,
+  type BrokerSet,
+  type BrokerSetStatus,
+  PERMISSIONS,
+  type WriteAccess,
+  writeAccessOf,
+} from '../../../manifest/mod.ts';
+import { type Approver, approvalCommand, isApproved } from '../approvals.ts';
+import { hasObjects, type Observed, type ObservedGroup, takesWrites } from '../observed.ts';
+import type { ScalingFacts } from './leaving-groups.ts';
+import { hasNeverRun, isReturning } from './witnesses.ts';
+
+type Followed = BrokerSetStatus['followed'];
+
+/** The set with the groups that it has taken from the primary. */
+export function withFollowedGroups(brokerSet: BrokerSet, followed: Followed): BrokerSet {
+  const { spec } = brokerSet;
+  if (spec.site === undefined || followed === undefined) return brokerSet;
+  if (!followed.isCurrent && followed.insteadOf !== activeGroups(spec).join()) return brokerSet;
+  const { indexes = [] } = followed;
+  const below = Array.from({ length: Math.max(0, ...indexes) }, (_, index) => index);
+  const retire = below.filter((index) => !indexes.includes(index));
+  return { ...brokerSet, spec: { ...spec, groups: indexes.length, retire } };
+}
+
+/** For the status, from which the next reconcile takes its groups. */
+export function nextFollowed({ brokerSet, groups, site }: Observed): Followed {
+  if (site?.newIndexes === undefined) return undefined;
+  const { followed, newIndexes, written } = site;
+  if (!site.isFollowing) return keptAsPrimary(followed, written);
+  // Until a broker has started, as during a restore, the spec can still be corrected.
+  if (followed === undefined && groups.length > 0 && !groups.some((one) => one.site)) {
+    return undefined;
+  }
+  const kept = groups
+    .filter((group) => (group.isWanted || hasObjects(group)) && !isGone(group, brokerSet.metadata))
+    .map(({ index }) => index);
+  const indexes = [...new Set([...kept, ...newIndexes])].sort((one, other) => one - other);
+  const isAsWritten = followed === undefined || indexes.join() === written;
+  return { indexes, insteadOf: isAsWritten ? written : followed.insteadOf, isCurrent: true };
+}
+
+/** Whether a standby may remove the group. */
+export function isGone(group: ObservedGroup, metadata: Approver): boolean {
+  const { site, peerSettings, was } = group;
+  if (isApproved(aloneStep(group), metadata)) return true;
+  if (peerSettings === undefined) return was?.drain?.step === 'Stopping';
+  const isCopy =
+    site?.role === 'standby' && site.peer?.isServing === true && site.problem === undefined;
+  return isCopy && isMarkedThere(group);
+}
+
+/** Why a group that is to be removed keeps running for the other site. */
+export function findSiteWait(
+  group: ObservedGroup,
+  { metadata, site }: ScalingFacts,
+): string | undefined {
+  if (site === undefined || hasNeverRun(group) || isApproved(aloneStep(group), metadata)) {
+    return undefined;
+  }
+  const mayStop =
+    site.isFollowing || group.site?.role === 'standby'
+      ? isGone(group, metadata) && group.site?.peerAddress === undefined
+      : isMarkedThere(group);
+  return mayStop
+    ? undefined
+    : `${group.name} waits for the other site to remove it. ${aloneAdvice(group, metadata)}`;
+}
+
+/** Groups whose removal this standby has missed, or that the primary never had. */
+export function findLeftBehind({ brokerSet, groups, site }: Observed): string[] {
+  if (site?.isFollowing !== true || site.peerGroups.length === 0) return [];
+  return groups
+    .filter(
+      (group) =>
+        group.isWanted && group.site?.role === 'standby' && group.site.peerAddress === undefined,
+    )
+    .filter(({ name }) => !site.peerGroups.includes(name))
+    .map(
+      (group) =>
+        `the primary does not list ${group.name}. ${aloneAdvice(group, brokerSet.metadata)}`,
+    );
+}
+
+/** The routes of a standby lead to the primary, so they must permit what the primary does. */
+export function followedAccess(group: ObservedGroup): WriteAccess {
+  const { file, peerSettings, site } = group;
+  if (peerSettings !== undefined && site?.role === 'standby') {
+    if (peerSettings['brokerPermission'] === PERMISSIONS.Closed) return 'Closed';
+    return takesWrites(peerSettings) ? 'Open' : 'ReadOnly';
+  }
+  if (file !== undefined) return writeAccessOf(file);
+  return isReturning(group) ? 'Closed' : 'Open';
+}
+
+function keptAsPrimary(followed: Followed, written: string): Followed {
+  const stays = followed?.insteadOf === written && (followed.indexes ?? []).join() !== written;
+  return stays ? { ...followed, isCurrent: false } : undefined;
+}
+
+function isMarkedThere({ peerSettings }: ObservedGroup): boolean {
+  return peerSettings?.['siteGroupRemoved'] === 'true';
+}
+
+function aloneStep({ name, set }: ObservedGroup): string {
+  return `remove-here-${name}-${set?.uid.slice(0, 8) ?? 'stopped'}`;
+}
+
+function aloneAdvice(group: ObservedGroup, metadata: Approver): string {
+  return `To remove it only here, run ${approvalCommand(aloneStep(group), metadata)}`;
+}

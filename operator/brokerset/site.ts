@@ -1,0 +1,96 @@
+/** What a broker set with a second site observes, and the options that its groups get. */
+import {
+  activeGroups,
+  type BrokerSetSpec,
+  type ClusterStatus,
+  type GroupSiteRole,
+  groupPrefix,
+  type Properties,
+  type SiteStatus,
+} from '../../manifest/mod.ts';
+import { controllerOf, type Follow, type KubeObject, keyOf, resources } from '../kube/mod.ts';
+import { findSiteRole, ROLES, splitGroupName } from '../site/roles.ts';
+import type { QueriedSet } from './broker-queries.ts';
+import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
+import type { ScalingPlan } from './scaling/plan.ts';
+import { isUnopened } from './scaling/witnesses.ts';
+
+export const FOLLOW_SITE: Follow = {
+  resource: resources.rocketMQClusters,
+  matter: (cluster) => {
+    const { role, groups, newGroups } = siteOf(cluster) ?? {};
+    return { role, groups, newGroups };
+  },
+  keysOf: ({ metadata }, caches) => caches.of(resources.brokerSets).ownedBy(metadata).map(keyOf),
+};
+
+export function siteRoleOf({ answers, site }: ObservedGroup): GroupSiteRole | undefined {
+  return answers === true ? ROLES[site?.role ?? 'single'] : undefined;
+}
+
+export async function queryPeer(
+  group: ObservedGroup,
+  { context }: QueriedSet,
+): Promise<ObservedGroup> {
+  const { site, isWanted } = group;
+  if (site?.peerAddress === undefined || (site.role !== 'standby' && isWanted)) return group;
+  const settings = await context.access.brokerConfig(site.peerAddress, context.signal);
+  return settings?.['brokerName'] === group.name ? { ...group, peerSettings: settings } : group;
+}
+
+/** The brokers know best. A set that has none yet asks its cluster, and only then the spec. */
+export function observeSite(
+  groups: readonly ObservedGroup[],
+  { object, brokerSet, context }: QueriedSet,
+): Observed['site'] {
+  const { metadata, spec } = brokerSet;
+  if (spec.site === undefined) return undefined;
+  const key = { namespace: metadata.namespace, name: controllerOf(object)?.name ?? '' };
+  const cluster = siteOf(context.caches.of(resources.rocketMQClusters).find(key));
+  const role =
+    findSiteRole(groups.filter((group) => !isUnopened(group)).map(siteRoleOf)) ?? cluster?.role;
+  const { groups: count = 1, retire = [] } = object.spec as Partial<BrokerSetSpec>;
+  return {
+    isFollowing:
+      role === undefined ? spec.site.startAsStandby : ['Standby', 'Mixed'].includes(role),
+    followed: object.status?.followed,
+    written: activeGroups({ groups: count, retire }).join(),
+    newIndexes: cluster && indexesIn(cluster, groupPrefix(brokerSet)),
+    peerGroups: groups.flatMap(({ site }) =>
+      site?.peerAddress === undefined ? [] : site.peerGroups,
+    ),
+  };
+}
+
+/** A group begins in the role that its site has then. One that ran before it had a site is a primary. */
+export function siteProperties(
+  { file, name }: ObservedGroup,
+  { site }: Observed,
+  { drains }: ScalingPlan,
+): Properties {
+  if (site === undefined) return {};
+  return {
+    startAsStandby: String(
+      file === undefined ? site.isFollowing : file['startAsStandby'] === 'true',
+    ),
+    siteGroupRemoved: String(drains.get(name)?.step === 'Stopping'),
+  };
+}
+
+/** A broker refuses the address of another site until it has been restarted with `siteName`. */
+export function acceptedBy(
+  { settings }: ObservedBroker,
+  file: Properties | undefined,
+): Properties | undefined {
+  if (file === undefined || settings?.['siteName'] !== '') return file;
+  const { otherSiteAddr: _address, startAsStandby: _start, ...rest } = file;
+  return rest;
+}
+
+function indexesIn({ newGroups = [] }: SiteStatus, prefix: string): number[] {
+  return newGroups.map(splitGroupName).flatMap((one) => (one?.prefix === prefix ? one.index : []));
+}
+
+function siteOf(cluster: KubeObject | undefined): SiteStatus | undefined {
+  return (cluster?.status as ClusterStatus | undefined)?.site;
+}

@@ -1,0 +1,53 @@
+/**
+ * The cluster as its components get it, with a second site. Groups of the primary that fit no broker set
+ * get one with the settings of the first. It has `groups: 0`, and stays while it follows any group. Pure.
+ */
+import type {
+  BrokerSetSpec,
+  BrokerSetStatus,
+  RocketMQCluster,
+  SiteStatus,
+} from '../../manifest/mod.ts';
+import type { KubeObject } from '../kube/mod.ts';
+import { splitGroupName } from './roles.ts';
+
+const SETS_MAX = 32;
+
+export interface OwnedSet extends KubeObject {
+  readonly spec: Partial<BrokerSetSpec>;
+  readonly status?: BrokerSetStatus;
+}
+
+export function withFollowedSets(
+  cluster: RocketMQCluster,
+  sets: readonly OwnedSet[],
+  status: SiteStatus | undefined,
+): RocketMQCluster {
+  const { metadata, spec } = cluster;
+  const { site, brokerSets } = spec;
+  if (site === undefined) return cluster;
+  const start = `${metadata.name}-`;
+  const kept = sets
+    .filter((set) => set.spec.groups === 0 && (set.status?.followed?.indexes ?? []).length > 0)
+    .map((set) => [set.metadata.name, set.spec.groupPrefix ?? set.metadata.name] as const);
+  const added = (status?.newGroups ?? [])
+    .flatMap((name) => splitGroupName(name)?.prefix ?? [])
+    .map((prefix) => [prefix.startsWith(start) ? prefix : start + prefix, prefix] as const);
+  const all = [...brokerSets];
+  for (const [whole, groupPrefix] of [...kept, ...added]) {
+    const name = whole.slice(start.length);
+    const isThere = all.some(
+      (set) => set.name === name || (set.groupPrefix ?? start + set.name) === groupPrefix,
+    );
+    if (!isThere && all.length < SETS_MAX) {
+      all.push({ ...brokerSets[0], name, groupPrefix, groups: 0, retire: [] });
+    }
+  }
+  // An edit of `primary` must change no set: that would also replace pods that wait for an upgrade.
+  const began = sets.find((set) => set.spec.site !== undefined)?.spec.site;
+  const first = began && (began.startAsStandby ? site.other.name : site.name);
+  return {
+    ...cluster,
+    spec: { ...spec, brokerSets: all, site: { ...site, primary: first ?? site.primary } },
+  };
+}

@@ -1,0 +1,211 @@
+/**
+ * What a cluster with two sites says about them, and which change of roles is due (ADR 66). Pure.
+ *
+ * Invariants:
+ * - An operator only takes the role of the primary, and never gives it away.
+ * - `generation` rises whenever a group of this site has given the role up, and never becomes the number
+ *   that the spec already has. So the two are equal only by an edit that was made since then.
+ * - The name of a promotion covers the election and the log of each group, so it fits no later one.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  hashText,
+  SITE_TEXT_MAX,
+  type SiteSpec,
+  type SiteStatus,
+  type StatedCondition,
+} from '../../manifest/mod.ts';
+import type { SiteGroup } from '../admin/mod.ts';
+import { timeText } from '../kube/mod.ts';
+import { findSiteRole, ROLES } from './roles.ts';
+
+const RENEW_MS = 30_000;
+
+export interface SiteFacts {
+  readonly spec: SiteSpec;
+  /** Of the cluster's object. */
+  readonly uid: string;
+  readonly before: SiteStatus | undefined;
+  /** Also those that only the other site has. */
+  readonly groups: readonly SiteGroup[];
+  /** Groups that are still closed. One on kept claims returns with the role that it had. */
+  readonly unopened: ReadonlySet<string>;
+  /** This cluster has no group yet, and the other site has a log. */
+  readonly isSecond: boolean;
+  readonly nowMs: number;
+}
+
+export function siteStatusOf(facts: SiteFacts): SiteStatus {
+  const { spec, before, groups, nowMs } = facts;
+  const known = new Map(before?.groups?.map(({ name, generation }) => [name, generation]));
+  const shown: NonNullable<SiteStatus['groups']> = groups.map(
+    ({ brokerName: name, role, elected }) => {
+      // A new standby has no generation before it has met its primary.
+      const own = role === 'standby' ? elected?.generation || undefined : elected?.generation;
+      return defined({ name, role: ROLES[role], generation: own ?? known.get(name) });
+    },
+  );
+  const hasGivenUp = shown.some(
+    ({ name, generation = 0 }) => generation > (known.get(name) ?? Infinity),
+  );
+  const least = (before?.generation ?? 0) + (hasGivenUp ? 2 : 0);
+  const next = shown.reduce((most, { generation = 0 }) => Math.max(most, generation), least);
+  const isForetold = next !== before?.generation && next === spec.generation;
+  const standing = { role: roleOf(facts), generation: isForetold ? next + 2 : next };
+  return {
+    ...standing,
+    ...defined({
+      message: explain(spec, standing),
+      promotion: promotionOf(facts),
+      ...figuresOf(groups),
+    }),
+    checkedAt: timeText(nowMs),
+    groups: shown,
+  };
+}
+
+/** A primary also fetches a group that has returned at the other site. */
+export function isSwitchoverDue(spec: SiteSpec, status: SiteStatus): boolean {
+  const isWanted = status.role === 'Primary' || isRequested(spec, status);
+  return isWanted && (status.groups ?? []).some(({ role }) => role === 'Standby');
+}
+
+/** The groups that neither take messages nor copy them. The others can change sites without loss. */
+export function findStranded(groups: readonly SiteGroup[]): SiteGroup[] {
+  return groups.filter(
+    ({ role, elected }) =>
+      (role === 'standby' || role === 'waiting') && elected?.problem !== undefined,
+  );
+}
+
+/** `before`, while only figures have changed and it is recent: they change all the time. */
+export function withFewWrites(now: SiteStatus, before: SiteStatus | undefined): SiteStatus {
+  if (before === undefined) return now;
+  const isRecent = Math.abs(Date.parse(now.checkedAt) - Date.parse(before.checkedAt)) < RENEW_MS;
+  return isRecent && isDeepStrictEqual(essenceOf(now), essenceOf(before)) ? before : now;
+}
+
+export function siteConditions(status: SiteStatus | undefined): StatedCondition[] {
+  if (status === undefined) return [];
+  const type = 'StandbyReady';
+  const { obstacles: message } = status;
+  return message === undefined
+    ? [{ type, status: 'True', reason: 'CanTakeOver', message: 'the standby could take over now' }]
+    : [{ type, status: 'False', reason: 'CannotTakeOver', message }];
+}
+
+function roleOf({ spec, before, groups, unopened, isSecond }: SiteFacts): SiteStatus['role'] {
+  if (isSecond) return 'Standby';
+  const opened = groups.filter(({ brokerName }) => !unopened.has(brokerName));
+  const deciding = opened.length > 0 ? opened : groups;
+  const first = spec.primary === spec.name ? 'Primary' : 'Standby';
+  return findSiteRole(deciding.map(({ role }) => ROLES[role])) ?? before?.role ?? first;
+}
+
+type Standing = Pick<SiteStatus, 'role' | 'generation'>;
+
+function isRequested(spec: SiteSpec, { generation }: Standing): boolean {
+  return spec.primary === spec.name && spec.generation === generation;
+}
+
+function explain(spec: SiteSpec, standing: Standing): string | undefined {
+  const { name, other, primary } = spec;
+  const { role, generation } = standing;
+  if (role === 'Waiting') {
+    return `${name} takes no messages until ${other.name} answers, or a promotion is approved`;
+  }
+  if (role === 'Primary') {
+    return primary === name
+      ? undefined
+      : `${name} is the primary. A switchover begins at ${other.name}: set site.primary and site.generation there`;
+  }
+  if (isRequested(spec, standing)) return `${name} takes over as soon as nothing is in the way`;
+  if (role === 'Standby' && primary !== name) return undefined;
+  const some = role === 'Mixed' ? ' of some groups' : '';
+  return `${other.name} is the primary${some}. To switch over, set site.primary to ${name} and site.generation to ${generation}`;
+}
+
+function figuresOf(groups: readonly SiteGroup[]) {
+  if (groups.length === 0) return { obstacles: 'no broker group runs yet' };
+  const oldestMs = groups.reduce((ms, one) => Math.min(ms, one.completeUntilMs ?? 0), Infinity);
+  const behind = groups.flatMap(({ behindBytes }) => behindBytes ?? []);
+  return {
+    completeUntil: oldestMs === 0 ? undefined : timeText(oldestMs),
+    behindBytes:
+      behind.length < groups.length ? undefined : behind.reduce((sum, bytes) => sum + bytes),
+    missed: linesOf(groups, ({ elected }) => {
+      const { missed } = elected ?? {};
+      return (
+        missed &&
+        `${missed.bytes} bytes from ${timeText(missed.fromMs)} to ${timeText(missed.untilMs)}`
+      );
+    }),
+    obstacles: linesOf(groups, ({ obstacles, differences = [] }) =>
+      [...obstacles, ...differences].join('; '),
+    ),
+  };
+}
+
+function promotionOf({ groups, spec, uid }: SiteFacts): SiteStatus['promotion'] {
+  const stranded = findStranded(groups);
+  if (stranded.length === 0) return undefined;
+  const affected = [...groups.filter(({ role }) => role === 'unknown'), ...stranded];
+  const states = affected.map(({ brokerName, role, elected }) => [
+    brokerName,
+    role,
+    elected?.own.epoch,
+    elected?.own.logEnd,
+  ]);
+  return {
+    loses: linesOf(affected, (group) => lossOf(group, spec.other.name)) ?? '',
+    approve: `promote-${spec.name.slice(0, 30)}-${hashText(JSON.stringify([uid, states]))}`,
+  };
+}
+
+function lossOf({ role, completeUntilMs, elected }: SiteGroup, other: string): string {
+  if (role === 'unknown') return 'it is not promoted, because no elected broker answers here';
+  if (elected?.peerAddress !== undefined && elected.peer?.logEnd !== 0) {
+    return `all that only ${other} has, although it answers: see the obstacles`;
+  }
+  if (role === 'waiting') {
+    return `nothing, unless ${other} was promoted; then what this site takes from now on`;
+  }
+  return completeUntilMs === undefined
+    ? `perhaps all that ${other} has acknowledged: there is no complete copy here`
+    : `what ${other} has acknowledged since ${timeText(completeUntilMs)}`;
+}
+
+function linesOf(
+  groups: readonly SiteGroup[],
+  say: (group: SiteGroup) => string | undefined,
+): string | undefined {
+  const lines = Array.from(Map.groupBy(groups, say), ([line, same]) =>
+    line ? `${same.map(({ brokerName }) => brokerName).join(', ')}: ${line}` : [],
+  );
+  const text = lines.flat().join('\n');
+  return text.length > SITE_TEXT_MAX ? `${text.slice(0, SITE_TEXT_MAX - 1)}…` : text || undefined;
+}
+
+function essenceOf(status: SiteStatus): unknown[] {
+  const {
+    role,
+    generation,
+    groups = [],
+    newGroups = [],
+    promotion,
+    message,
+    missed,
+    obstacles,
+  } = status;
+  const words = [message, missed, obstacles].map((text) => text?.replaceAll(/\d+/g, ''));
+  return [role, generation, groups, newGroups, promotion, words];
+}
+
+type Defined<T> = { [Key in keyof T]: Exclude<T[Key], undefined> };
+
+/** Leaves out the fields that are undefined. */
+function defined<T extends object>(fields: T): Defined<T> {
+  return Object.fromEntries(
+    Object.entries(fields).filter(([, value]) => value !== undefined),
+  ) as Defined<T>;
+}

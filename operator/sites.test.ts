@@ -1,0 +1,117 @@
+/** Two operators that share nothing but the link between their brokers. */
+import { expect, test } from 'vitest';
+import { connect, switchOver } from '../admin/mod.ts';
+import { byForm } from '../test/form.ts';
+import { type OperatedSite, OperatedSites } from '../test/sites/operated-sites.ts';
+import { resources } from './kube/mod.ts';
+import { allReconcilers } from './main.ts';
+
+const MASTER = 'it-main-0-master:10913';
+const ENTITY = { clusterRef: { name: 'it' }, deletionPolicy: 'Delete' };
+
+test('one edit switches over, the new primary takes up its objects, and no old manifest switches back', () =>
+  OperatedSites.paired(allReconcilers, {}, async (sites) => {
+    const { east, west } = sites;
+    const kinds = [resources.topics, resources.consumerGroups, resources.users, resources.tenants];
+    const reasons = (site: OperatedSite) =>
+      new Set(kinds.map((kind) => site.said('Ready', kind, 'orders').split(':')[0]));
+    for (const site of [east, west]) {
+      for (const { kind } of kinds) {
+        site.put(kind, 'orders', { ...ENTITY, ...(kind === 'Tenant' && { prefixes: ['team-'] }) });
+      }
+    }
+    await sites.pass(3);
+    expect([...reasons(east), ...reasons(west)]).toEqual(['True Synced', 'True Standby']);
+    expect([await east.send(), await west.send()]).toEqual([0, undefined]);
+    const starts = east.starts + west.starts;
+
+    // It asks in advance for the number that the east would have next.
+    east.pair('east', 2);
+    await sites.switchTo(west);
+    await sites.pass(2);
+    expect([await east.send(), await west.send()]).toEqual([undefined, 1]);
+    expect([...reasons(east), ...reasons(west)]).toEqual(['True Standby', 'True Synced']);
+    expect(west.secret('orders-credentials')['password']).toBe(
+      east.secret('orders-credentials')['password'],
+    );
+    expect(east.status?.message).toContain('site.generation to 4');
+
+    for (const kind of kinds) east.kube.delete(kind, 'orders');
+    await sites.pass(1);
+    expect(kinds.flatMap((kind) => east.kube.find(kind, 'orders') ?? [])).toEqual([]);
+    expect(await west.access.findUser(MASTER, 'orders')).toMatchObject({ userStatus: 'enable' });
+
+    await switchOver(connect(east.runtime, { nameServers: ['it-nameserver:9876'] }));
+    await sites.settle(east);
+    await sites.pass(2);
+    const writes = west.kube.writes.length;
+    await sites.pass(4);
+    expect(west.kube.writes.slice(writes)).toEqual([]);
+    expect([await east.send(), await west.send()]).toEqual([2, undefined]);
+    expect(east.starts + west.starts).toBe(starts);
+  }));
+
+test('an approval promotes once, and lets a restarted primary go on once', () =>
+  OperatedSites.paired(allReconcilers, {}, async (sites) => {
+    const { east, west } = sites;
+    expect(west.status?.promotion).toBeUndefined();
+    east.down = /main/;
+    await sites.until(() => west.status?.promotion !== undefined);
+    expect(west.status?.promotion?.loses).toContain(`since ${west.status?.completeUntil}`);
+    expect(west.said('Ready')).toMatch(/^True/);
+    west.approve(west.status?.promotion?.approve);
+    await sites.until(() => west.status?.role === 'Primary');
+
+    west.kube.delete(resources.pods, 'it-main-0-0');
+    await sites.until(() => west.said('NeedsAction').includes('takes no messages'));
+    await sites.pass(2);
+    expect(await west.send()).toBeUndefined();
+    west.approve(west.status?.promotion?.approve);
+    await sites.until(() => west.status?.role === 'Primary');
+
+    east.down = undefined;
+    await sites.settle(west);
+    expect([await east.send(), await west.send()]).toEqual([undefined, 0]);
+  }));
+
+test('groups follow the primary, also after a switchover, and none goes because it is silent', () =>
+  OperatedSites.paired(allReconcilers, {}, async (sites) => {
+    const { east, west } = sites;
+    east.scale({ groups: 2 });
+    await sites.until(() => west.groups.length === 2);
+    await sites.settle(east);
+    await sites.switchTo(west);
+    west.down = /main-1|nameserver/;
+    await sites.pass(byForm({ quick: 4, gate: 4, long: 80 }));
+    expect([east.groups.length, west.groups.length]).toEqual([2, 2]);
+    west.down = undefined;
+
+    east.hasOperator = false;
+    west.scale({ groups: 1, retire: [0] });
+    await sites.until(() => west.said('Reconciling').includes('waits for the other site'));
+    east.hasOperator = true;
+    await sites.until(() => east.groups.length + west.groups.length === 2);
+    await sites.pass(3);
+    expect([...east.groups, ...west.groups]).toEqual(['it-main-1', 'it-main-1']);
+  }));
+
+test('both sites take authority and password from their Secret, and say what it lacks', () =>
+  OperatedSites.run(allReconcilers, async ({ east }) => {
+    const shared = east.secret('sites');
+    east.down = /./;
+    east.pair('east');
+    for (const key of ['password', 'ca.key']) {
+      east.putSecret('sites', { ...shared, [key]: '' });
+      await east.reconcile();
+      expect(east.said('Stalled')).toMatch(
+        new RegExp(`InvalidSecret: spec.site.secretName.*${key}`),
+      );
+    }
+    expect(east.secret('it-server-tls')['ca.crt']).toBe(shared['ca.crt']);
+    east.putSecret('sites', { ...shared, password: 'next' });
+    await east.reconcile();
+    expect(east.secret('it-server-user')).toMatchObject({
+      password: shared['password'],
+      otherPassword: 'next',
+    });
+  }));

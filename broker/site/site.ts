@@ -41,6 +41,7 @@ export class Site {
   /** The last generation in which this process has been, or has followed, a serving master. */
   #activeGeneration: number | undefined;
   #wantedEpoch = 0;
+  #recheckedEpoch = -1;
   /** Names the elections at both sites for which the log is copied. */
   #copying = '';
   #problemSinceMs: number | undefined;
@@ -153,6 +154,7 @@ export class Site {
     const own = this.isUsed ? this.#ownIn(core.epoch) : undefined;
     role.isStandby = own?.isActive === false;
     if (own === undefined && !core.isStandingBy) return;
+    this.#recheckMaster();
     this.other.askEvery(this.#isElected ? ASK_MS.elected : ASK_MS.replica);
     if (own?.pairing === 'paired') this.#remember(generationOf(core.epoch));
     const { contact } = this.other;
@@ -174,6 +176,15 @@ export class Site {
     // The controllers of a smaller site would wait for as many brokers as the copy has seen.
     if (siteName !== undefined) state.note({ groupSize: undefined });
     state.note({ siteName, generation: undefined, missed: undefined, otherSiteName: undefined });
+  }
+
+  /** A master may have answered this replica as a standby, a moment before it began to serve. */
+  #recheckMaster(): void {
+    const { core, epochs, follower } = this.#replication;
+    if (this.#isElected || follower.answer.isStandby !== true) return;
+    if (epochs.last?.epoch !== core.epoch || this.#recheckedEpoch === core.epoch) return;
+    this.#recheckedEpoch = core.epoch;
+    follower.reconnect('it has begun to serve');
   }
 
   #onAnswer(peer: SiteReport): void {

@@ -244,7 +244,9 @@ function createRegistration(parts: BrokerParts): Registration {
     site,
     users: tables.users,
     knownGroups: () => (config.authenticationEnabled ? parts.userSharing.groups.names() : []),
-    onFields: () => registration.refresh(),
+    // Many topics would delay a switchover. Name servers need them only for routes to the primary.
+    onFields: ({ primaryAddr }) =>
+      primaryAddr === undefined ? registration.askForMaster() : registration.refresh(),
   });
   return registration;
 }

@@ -57,7 +57,7 @@ interface SurroundingParts extends ClusterGroupParts {
   /** With authentication, these include groups that are down. */
   readonly knownGroups: () => readonly string[];
   /** `fields` has changed. */
-  readonly onFields: () => void;
+  readonly onFields: (fields: SiteFields) => void;
 }
 
 export class Surroundings {
@@ -125,7 +125,7 @@ export class Surroundings {
     const registered = `${replication.core.epoch} ${Object.values(this.fields).join(' ')}`;
     if (registered === this.#registered) return;
     this.#registered = registered;
-    if (replication.hasRole) onFields();
+    if (replication.hasRole) onFields(this.fields);
   }
 
   #findFields(): SiteFields {

@@ -73,7 +73,8 @@ export async function frozen(sites: Sites): Promise<void> {
 export async function cold(sites: Sites, rounds: number): Promise<void> {
   await sites.link.open(WIDE_LINK);
   await sites.start('east', 1, ALONE);
-  await sites.load({ answersMax: 400_000 });
+  await sites.load({ answersMax: 300_000, batch: 32, depth: 2 });
+  await sites.load({ seconds: 2 });
   const loads = { none: [] as Load[], disk: [] as Load[], cache: [] as Load[] };
   for (let round = 0; round < rounds; round++) {
     for (const file of globSync(`${sites.folder}/east/1/store/commitlog/*`)) {

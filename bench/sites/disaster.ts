@@ -7,7 +7,7 @@ import { storedByQueue } from '../admin.ts';
 import { BENCH_GROUP, BENCH_QUEUES, BENCH_TOPIC } from '../frames.ts';
 import { spreadOf } from '../statistics.ts';
 import { hostOf } from './network.ts';
-import { type Acknowledged, bodyOf, sendNumbered } from './numbered-load.ts';
+import { type Acknowledged, bodyOf, FRAMES, sendNumbered } from './numbered-load.ts';
 import { addressOf, type Sites } from './sites.ts';
 
 const PER_SECOND = 10_000;
@@ -29,8 +29,10 @@ export async function disaster(sites: Sites, rounds: number): Promise<void> {
   const preview = await previewPromotion(sites.admins.west);
   const reportedMs = preview[0]?.completeUntilMs ?? assert.fail('The standby reports no time');
   await applyPromotion(sites.admins.west, preview);
-  const offsets = await readAll(sites);
-  const lost = all.filter(({ number, queueOffset }) => offsets.get(number) !== queueOffset);
+  const queues = await readAll(sites);
+  const lost = all.filter(
+    ({ number, queueOffset }) => queues[number % BENCH_QUEUES]?.[queueOffset] !== number % FRAMES,
+  );
   const isPromised = ({ atMs }: Acknowledged): boolean => atMs < reportedMs;
   console.log({
     perSecond: Math.round((1000 * all.length) / ms),
@@ -55,23 +57,22 @@ async function watchAge(sites: Sites, ms: number): Promise<number[]> {
   return agesMs;
 }
 
-/** The queue offset of each intact message at the west, by its number. */
-async function readAll(sites: Sites): Promise<Map<number, number>> {
-  const [offsets, address] = [new Map<number, number>(), addressOf('west')];
+/** The number in each body at the west, by queue and offset; NaN for another body. */
+async function readAll(sites: Sites): Promise<number[][]> {
+  const address = addressOf('west');
   const pull = { consumerGroup: BENCH_GROUP, topic: BENCH_TOPIC, maxMsgNums: 32, sysFlag: 4 };
   const rest = { subscription: '*', subVersion: 0, commitOffset: 0, suspendTimeoutMillis: 0 };
-  const readQueue = async (end: number, queueId: number): Promise<void> => {
-    for (let queueOffset = 0; queueOffset < end; ) {
-      const header = { ...pull, ...rest, queueId, queueOffset };
+  const readQueue = async (end: number, queueId: number): Promise<number[]> => {
+    const numbers: number[] = [];
+    while (numbers.length < end) {
+      const header = { ...pull, ...rest, queueId, queueOffset: numbers.length };
       const answer = await sites.ask(address, 'PULL_MESSAGE', header);
       for (const { body } of decodeRecords(answer.body)) {
         const number = Number.parseInt(body.toString('latin1', 0, 12), 10);
-        const isIntact = body.equals(bodyOf(number)) && number % BENCH_QUEUES === queueId;
-        if (isIntact) offsets.set(number, queueOffset);
-        queueOffset++;
+        numbers.push(body.equals(bodyOf(number)) ? number : NaN);
       }
     }
+    return numbers;
   };
-  await Promise.all((await storedByQueue(address)).map(readQueue));
-  return offsets;
+  return Promise.all((await storedByQueue(address)).map(readQueue));
 }

@@ -46,13 +46,14 @@ async function measure(prefix: string): Promise<void> {
     console.log(name);
     await using sites = new Sites(link, values.folder);
     await link.open({ roundTripMs: 50 });
+    const { logs } = values;
+    if (logs !== undefined) process.on('exit', () => appendFileSync(logs, sites.output));
     try {
       await parts.get(name)?.(sites, Number(values.rounds));
     } catch (error) {
       console.error(...SITES.map((site) => sites.processes[site].stateAndOutput), error);
       process.exitCode = 1;
     }
-    if (values.logs !== undefined) appendFileSync(values.logs, sites.output);
   }
 }
 

@@ -7,6 +7,9 @@ import { APPLICATION, BENCH_QUEUES, BENCH_TOPIC, signedFields } from '../frames.
 
 const WRITE_MS = 5;
 const IN_FLIGHT_MAX = 2000;
+/** So many different frames are signed in advance, and sent in turn. */
+export const FRAMES = 512 * BENCH_QUEUES;
+const FIRST_OPAQUE = 1_000_000_000;
 export const SEND = {
   a: 'bench',
   b: BENCH_TOPIC,
@@ -36,6 +39,13 @@ export const bodyOf = (number: number): Buffer => Buffer.allocUnsafe(1024).fill(
 /** Ends with its connection, or after `countMax` messages. */
 export async function sendNumbered(host: string, perSecond: number, countMax: number) {
   const all: Acknowledged[] = [];
+  const frames = Array.from({ length: FRAMES }, (_, number) => frameFor(number));
+  const opaqueAt = frameFor(0).indexOf(String(FIRST_OPAQUE));
+  const takeFrame = (number: number): Buffer => {
+    const frame = frames[number % FRAMES] as Buffer;
+    frame.write(String(FIRST_OPAQUE + number), opaqueAt, 'latin1');
+    return frame;
+  };
   const socket = connect({ host, port: 10_911, rejectUnauthorized: false }).setNoDelay();
   let [sent, answered, rest] = [0, 0, Buffer.alloc(0)];
   socket.on('error', () => socket.destroy());
@@ -44,7 +54,8 @@ export async function sendNumbered(host: string, perSecond: number, countMax: nu
     rest = Buffer.concat([rest, bytes]);
     for (; rest.length >= 4 && rest.length >= 4 + rest.readInt32BE(); answered++) {
       const json = rest.toString('latin1', 8, 8 + rest.readUIntBE(5, 3));
-      const { code, extFields, opaque: number } = JSON.parse(json) as AnswerHeader;
+      const { code, extFields, opaque } = JSON.parse(json) as AnswerHeader;
+      const number = opaque - FIRST_OPAQUE;
       if (code === 0) all.push({ number, atMs, queueOffset: Number(extFields.queueOffset) });
       rest = rest.subarray(4 + rest.readInt32BE());
     }
@@ -53,7 +64,7 @@ export async function sendNumbered(host: string, perSecond: number, countMax: nu
   for (; !socket.destroyed && sent < countMax; await sleep(WRITE_MS)) {
     const due = ((performance.now() - startMs) * perSecond) / 1000;
     const length = Math.min(due, answered + IN_FLIGHT_MAX) - sent;
-    socket.write(Buffer.concat(Array.from({ length }, () => frameFor(sent++))));
+    socket.write(Buffer.concat(Array.from({ length }, () => takeFrame(sent++))));
   }
   socket.destroy();
   return all;
@@ -62,5 +73,5 @@ export async function sendNumbered(host: string, perSecond: number, countMax: nu
 function frameFor(number: number): Buffer {
   const body = bodyOf(number);
   const fields = signedFields(APPLICATION, { ...SEND, e: number % BENCH_QUEUES }, body);
-  return frameOf({ code: brokerRequests.SEND_MESSAGE_V2.code, fields, body }, number);
+  return frameOf({ code: brokerRequests.SEND_MESSAGE_V2.code, fields, body }, FIRST_OPAQUE);
 }

@@ -21,13 +21,12 @@ export async function switchover(sites: Sites, rounds: number): Promise<void> {
     await addTopics(sites, primary, topics);
     for (const roundTripMs of [50, 150]) {
       await sites.link.open({ roundTripMs });
-      const pausesMs: number[] = [];
       for (let round = 0; round < rounds; round++) {
         primary = OTHER[primary];
         await sites.untilReady(primary);
-        pausesMs.push(await timePause(sites, primary));
+        const pauseMs = await timePause(sites, primary);
+        console.log(`  ${topics} topics, ${roundTripMs} ms: a pause of ${pauseMs} ms`);
       }
-      console.log(`  ${topics} topics, ${roundTripMs} ms: pauses of ${pausesMs.join(', ')} ms`);
     }
   }
 }

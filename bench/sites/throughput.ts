@@ -12,7 +12,7 @@ const LINKS: readonly LinkShape[] = [
     { roundTripMs, bufferMiB: 32, lossPercent: 0.1, congestion: 'bbr' },
   ]),
 ];
-const MESSAGES = 1_000_000;
+const MESSAGES = 600_000;
 const ROUND_MS = 500;
 /** TCP needs them to find its rate. */
 const FIRST_ROUND_TRIPS = 20;

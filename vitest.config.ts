@@ -47,6 +47,7 @@ const leftOut = byForm({
     'broker/pop/many-queues.test.ts',
     'broker/site/log-stream.test.ts',
     'broker/site/rebuilt-sites.test.ts',
+    '{admin/sites/lost-messages,cli/admin/sites/lost}.test.ts',
     'broker/replication/{compacted-copy,copied-tables,replication}.test.ts',
     'cli/{admin/users/take-over,migrate/check,young-heap}.test.ts',
     'client/{consumer/sql-filter,transactions/{half-retries,transaction-producer}}.test.ts',

@@ -149,6 +149,15 @@ export {
   type RecentSender,
 } from './producers/list.ts';
 export {
+  discardLoss,
+  type Loss,
+  type ResendReport,
+  readGroupLosses,
+  readLosses,
+  readLostMessages,
+  resendLoss,
+} from './sites/lost-messages.ts';
+export {
   judgeSite,
   readSiteGroups,
   type SiteConnection,

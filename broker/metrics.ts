@@ -229,6 +229,10 @@ export const brokerMetrics = {
     'The age of the copy at the standby, if there is one. On the elected broker of each site.',
     replicated,
   ),
+  gantry_site_lost_messages: gauge(
+    'Messages that the other site lacked at its promotion, and that this broker keeps until they are resent or discarded.',
+    replicated,
+  ),
   gantry_standby_complete_until_seconds: gauge(
     'The standby has all that was acknowledged before this Unix time; 0 if unknown. On the elected broker of each site.',
     replicated,

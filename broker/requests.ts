@@ -42,6 +42,7 @@ import { sendBackHandlers } from './retries/send-back.ts';
 import { recallHandlers } from './sending/recall.ts';
 import { replyHandlers } from './sending/reply.ts';
 import { sendHandlers } from './sending/send.ts';
+import { lostHandlers } from './site/lost/lost-handlers.ts';
 import { siteHandlers } from './site/site-handlers.ts';
 import { withStandbyRefusals } from './site/standby-refusals.ts';
 import { logicalOffsetHandlers } from './static-topics/offset-handlers.ts';
@@ -171,9 +172,23 @@ function replicaGroupHandlers(parts: BrokerParts, registration: Registration): B
   const { replication, site } = parts.group;
   const isFromBroker = (command: Command): boolean =>
     hasRole(parts.tables.users.findSigner(command), 'broker');
+  const { delayTopic, timerTopic, topics } = parts.tables;
+  const { admission, intake } = parts.storing;
+  const { transactions } = parts.delivery;
   return {
     ...copyHandlers({ replication, light: parts.light, isFromBroker }),
-    ...siteHandlers({ replication, site, admission: parts.storing.admission, isFromBroker }),
+    ...siteHandlers({ replication, site, admission, isFromBroker }),
+    ...lostHandlers({
+      replication,
+      site,
+      admission,
+      isFromBroker,
+      intake,
+      topics,
+      delayTopic,
+      timerTopic,
+      transactions,
+    }),
     ...roleHandlers(replication),
     ...memberHandlers(registration),
     ...timerHandlers({ timers: parts.delivery.timers, timerCounts: parts.tables.timerCounts }),

@@ -31,6 +31,7 @@ export type { ConfirmPolicy, Watermarks } from './log/confirm-offset.ts';
 export { BLANK_BYTES, isBlankAt, sizeAt } from './log/entry-layout.ts';
 export type { FlushMode } from './log/flusher.ts';
 export { BLANK, CUT, ScannedRecord } from './log/log-scan.ts';
+export type { TailPage, TailRange } from './log/lost-files.ts';
 export { type LogOffset, type QueueOffset, queueOffset } from './log/offsets.ts';
 export { TOPIC_BYTES_MAX } from './log/record-layout.ts';
 export { MessageStore, STAGED_BYTES_MAX, type StoreFacts } from './message-store.ts';

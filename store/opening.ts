@@ -48,6 +48,7 @@ import { ExpiryClock } from './log/expiry-clock.ts';
 import { FilesEnd } from './log/files-end.ts';
 import { clearUnreadable } from './log/leftovers.ts';
 import { recordBefore } from './log/log-scan.ts';
+import { LostFiles } from './log/lost-files.ts';
 import { TruncationArchive } from './log/truncation-archive.ts';
 import { findMissingLog } from './misfits.ts';
 import { Observers } from './observers.ts';
@@ -79,6 +80,7 @@ export interface StoreParts {
   readonly cold: ColdFiles;
   readonly removers: readonly FileRemover[];
   readonly truncationArchive: TruncationArchive;
+  readonly lostFiles: LostFiles;
   readonly unsyncedFolders: Set<string>;
   readonly dledger: DledgerFolder | undefined;
   readonly checkpoint: Checkpoint;
@@ -310,6 +312,7 @@ function openFiles(
     lacksCheckpoint,
     removers: [remover, batchRemover, segments.remover],
     truncationArchive: new TruncationArchive(disk, folder),
+    lostFiles: new LostFiles(disk, folder, segments),
     indexGap: new IndexGap(disk, folder, remover),
     deps,
     folders,

@@ -256,6 +256,10 @@ export class RawLog {
     if (last !== undefined) await dledger?.saveCommitted(last.index);
   }
 
+  get lostFiles(): StoreParts['lostFiles'] {
+    return this.#parts.lostFiles;
+  }
+
   /** Copies the log from `offset` on to a durable file and returns its path. Throws `DiskError`. */
   saveTail(offset: number): string {
     const { truncationArchive, log, runtime } = this.#parts;

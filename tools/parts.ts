@@ -1,4 +1,5 @@
 /** Which part of a component may import which. `architecture.ts` has the components. */
+import { storeParts } from './store-parts.ts';
 
 interface Layering {
   readonly mayImport: Readonly<Record<string, readonly string[]>>;
@@ -201,7 +202,20 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
       dledger: ['options', 'config.ts', 'replication', 'failover'],
       failover: ['config.ts', 'replication', 'site'],
-      site: ['role.ts', 'keys', 'users', 'metrics.ts', 'journal', 'replication', 'storing'],
+      site: [
+        'role.ts',
+        'keys',
+        'users',
+        'delays',
+        'static-topics',
+        'timers',
+        'topics',
+        'transactions',
+        'metrics.ts',
+        'journal',
+        'replication',
+        'storing',
+      ],
     },
     layers: [
       ['dledger'],
@@ -312,33 +326,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['admin', 'monitoring', 'metrics.ts'],
     ],
   },
-  store: {
-    mayImport: {
-      files: [],
-      log: ['files'],
-      index: ['files'],
-      queues: ['files', 'log'],
-      'observers.ts': ['log', 'queues'],
-      light: ['files', 'log', 'queues'],
-      dispatch: ['log', 'index', 'queues', 'light'],
-      retention: ['files', 'log', 'index', 'queues'],
-      appending: ['files', 'log', 'queues', 'light', 'dispatch'],
-      reading: ['files', 'log', 'index', 'queues', 'dispatch'],
-      checkpoint: ['files', 'log', 'index', 'queues', 'light', 'dispatch'],
-      repair: ['files', 'log', 'index', 'queues', 'observers.ts', 'dispatch', 'retention'],
-      recovery: ['files', 'log', 'index', 'queues', 'light', 'dispatch', 'checkpoint', 'repair'],
-      compaction: ['files', 'log', 'queues', 'retention', 'reading', 'repair'],
-    },
-    layers: [
-      ['recovery', 'compaction'],
-      ['appending', 'reading', 'checkpoint', 'repair'],
-      ['observers.ts', 'dispatch', 'retention'],
-      ['light'],
-      ['queues'],
-      ['log', 'index'],
-      ['files'],
-    ],
-  },
+  store: storeParts,
   protocol: {
     mayImport: {
       bytes: [],

@@ -104,6 +104,11 @@ export const problemTexts = {
     summary: 'The standby of {brokerName} is not ready to take over: {error}',
     advice: 'A new standby must copy the log first. Otherwise correct this, and run a drill.',
   },
+  lostMessages: {
+    severity: 'warning',
+    summary: 'This site keeps {count} messages that the other site lacked when it was promoted.',
+    advice: 'List them with gantry admin site lost, then resend or discard them.',
+  },
   siteLacksGroups: {
     severity: 'warning',
     summary: 'Only the other site has these broker groups: {names}.',

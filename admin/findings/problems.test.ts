@@ -154,6 +154,7 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [atSites({ lagMs: 10_001 }, {}), 'standbyBehind'],
   [atSites({ lagMs: null }), 'standbyNotReady'],
   [atSites({ problems: ['the standby has a full disk'] }), 'standbyNotReady'],
+  [atSites({ lostMessages: 1 }), 'lostMessages'],
   [atSites({ otherGroups: ['g1'] }), 'siteLacksGroups'],
   [{ topology: { events: events(3, 'elected') } }, 'frequentElections'],
   [{ topology: { events: events(10, 'handedOver') } }, 'frequentElections'],

@@ -24,6 +24,8 @@ export interface SiteGroup {
   /** The standby has all that was acknowledged before this time. */
   readonly completeUntilMs?: number | undefined;
   readonly behindBytes?: number | undefined;
+  /** The most that one broker of this site keeps: see `readLosses`. */
+  readonly lostMessages?: number;
   /** Why the standby could not take over now without loss. */
   readonly obstacles: readonly string[];
   /** What clients may notice after it has. */
@@ -32,6 +34,20 @@ export interface SiteGroup {
 
 /** Includes the groups that only the other site has. */
 export async function readSiteGroups(connection: SiteConnection): Promise<SiteGroup[]> {
+  const groups = await readGroupAddresses(connection);
+  const present = await Promise.all(groups.map((group) => readGroup(connection, ...group)));
+  requireOneSite(present.flatMap(({ elected }) => elected ?? []));
+  const missing = new Set(present.flatMap(({ elected }) => elected?.peerGroups ?? []));
+  for (const { brokerName } of present) missing.delete(brokerName);
+  const obstacles = ['the other site has this group, but no broker of it is registered here'];
+  return [
+    ...present,
+    ...Array.from(missing, (brokerName): SiteGroup => ({ brokerName, role: 'unknown', obstacles })),
+  ].sort((a, b) => a.brokerName.localeCompare(b.brokerName));
+}
+
+/** The brokers that any name server knows, by group. */
+export async function readGroupAddresses(connection: SiteConnection) {
   const { direct, knownBrokers, nameServers } = connection;
   const lists = knownBrokers
     ? [knownBrokers()]
@@ -43,17 +59,9 @@ export async function readSiteGroups(connection: SiteConnection): Promise<SiteGr
   const groups = Array.from(
     Map.groupBy(routes, ({ brokerName }) => brokerName),
     ([name, its]) =>
-      readGroup(connection, name, new Set(its.flatMap(({ addresses }) => [...addresses.values()]))),
+      [name, new Set(its.flatMap(({ addresses }) => [...addresses.values()]))] as const,
   );
-  const present = await Promise.all(groups);
-  requireOneSite(present.flatMap(({ elected }) => elected ?? []));
-  const missing = new Set(present.flatMap(({ elected }) => elected?.peerGroups ?? []));
-  for (const { brokerName } of present) missing.delete(brokerName);
-  const obstacles = ['the other site has this group, but no broker of it is registered here'];
-  return [
-    ...present,
-    ...Array.from(missing, (brokerName): SiteGroup => ({ brokerName, role: 'unknown', obstacles })),
-  ].sort((a, b) => a.brokerName.localeCompare(b.brokerName));
+  return groups.sort(([one], [other]) => one.localeCompare(other));
 }
 
 async function readGroup(
@@ -70,7 +78,8 @@ async function readGroup(
   const all = answers.flatMap((answer) => (answer?.own.isElected === true ? answer : []));
   requireOneSite(answers.filter((answer) => answer !== undefined));
   const [elected] = all.sort((one, other) => other.own.epoch - one.own.epoch);
-  if (elected !== undefined) return { brokerName, elected, ...judgeSite(elected) };
+  const lostMessages = Math.max(0, ...answers.map((answer) => answer?.lostMessages ?? 0));
+  if (elected !== undefined) return { brokerName, elected, lostMessages, ...judgeSite(elected) };
   return answers.length > 0 && answers.every((answer) => answer === undefined)
     ? { brokerName, role: 'single', obstacles: ['the group has no second site'] }
     : { brokerName, role: 'unknown', obstacles: ['no elected broker answers at this site'] };

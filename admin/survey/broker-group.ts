@@ -56,7 +56,7 @@ export function describeGroup(
     lossesTolerated: lossesTolerated(replicas, settings),
     inSyncMin: settings?.inSyncMin ?? null,
     replicas: replicas.toSorted((left, right) => left.id - right.id),
-    ...siteOf(master),
+    ...siteOf(master, brokers),
   };
 }
 
@@ -207,7 +207,7 @@ function isStandingBy(status: SiteStatus | undefined): boolean {
   return status?.own.isElected === true && !status.own.isServing;
 }
 
-function siteOf(master: WatchedBroker | undefined): { site: GroupSite } | undefined {
+function siteOf(master: WatchedBroker | undefined, brokers: readonly WatchedBroker[]): { site: GroupSite } | undefined {
   const status = master?.site;
   if (status?.own.isElected !== true) return undefined;
   const { completeUntilMs = null, differences = [], obstacles } = judgeSite(status);
@@ -218,6 +218,7 @@ function siteOf(master: WatchedBroker | undefined): { site: GroupSite } | undefi
     lagMs: findStandbyLagMs(status) ?? null,
     problems: [...obstacles, ...differences],
     otherGroups: status.peerGroups,
+    lostMessages: Math.max(...brokers.map((broker) => broker.site?.lostMessages ?? 0)),
   };
   return { site };
 }

@@ -55,6 +55,8 @@ export interface GroupSite {
   readonly lagMs: number | null;
   /** Why a drill fails. */
   readonly problems: readonly string[];
+  /** The most that one broker keeps because the other site lacked them. */
+  readonly lostMessages?: number;
   /** The broker groups of the other site. */
   readonly otherGroups: readonly string[];
 }

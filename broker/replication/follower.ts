@@ -2,6 +2,7 @@
  * The side of a slave: it keeps a connection to the master (`master-link.ts`). Before each one it
  * compares the logs, does what `log-fit.ts` decides, and gets what the master's log no longer has.
  */
+import { generationOf } from '../../protocol/bodies/mod.ts';
 import type { LogState } from '../../protocol/mod.ts';
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, RemotingClient, withinGroup } from '../../remoting/mod.ts';
@@ -20,7 +21,14 @@ import type { Master, SitePath } from './core-events.ts';
 import type { LogHistory } from './epochs.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
 import { askForHistory } from './log-comparison.ts';
-import { findGap, fitLog, type MasterLog, type OwnLog, type Prepared } from './log-fit.ts';
+import {
+  type Fit,
+  findGap,
+  fitLog,
+  type MasterLog,
+  type OwnLog,
+  type Prepared,
+} from './log-fit.ts';
 import { MasterLink } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { askForFacts, withoutAnswer } from './members.ts';
@@ -59,6 +67,8 @@ export class Follower {
   refusal: string | undefined;
   /** Gets each answer of a master of this site. */
   onPrepared = (_answer: Prepared): void => undefined;
+  /** Port to the site: keeps the log from this offset on. Until it has, it returns why, and then reconnects. */
+  keepTail = (_from: number): string | undefined => undefined;
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
   readonly #dial: ReturnType<typeof replicaDialer>;
@@ -214,7 +224,8 @@ export class Follower {
     assert(this.#timer !== undefined, 'that only a slave cuts its log');
     assert(from !== undefined, 'a cut between two records');
     if (from < this.#tablesEnd && this.lacksTables) this.noteLostTables();
-    const savedAs = this.#saveTail(saveFrom);
+    // Even an empty file tells a running backup of the cut.
+    const savedAs = store.rawLog.saveTail(Math.min(saveFrom, store.writtenEnd));
     store.truncate(from);
     this.#tablesEnd = Math.min(this.#tablesEnd, from);
     this.confirmedByMaster = Math.min(this.confirmedByMaster, from);
@@ -332,10 +343,10 @@ export class Follower {
     const isLacking = fit.kind === 'refuse' && store.writtenEnd >= (master.minOffset ?? 0);
     this.lackingMaster = isLacking ? this.answer : undefined;
     this.refusal = fit.kind === 'refuse' ? fit.reason : undefined;
-    if (fit.kind === 'cut') this.cutAt(fit.at, fit.saveFrom);
-    if (fit.kind === 'copyAnew') this.#clear(fit.reason, fit.saveFrom);
+    if (fit.kind !== 'follow') this.refusal ??= this.#giveUp(fit, master);
     if (fit.kind === 'refuse') runtime.log.error(fit.reason, facts);
-    else logKind.noteFitted(this.#state, store, master);
+    if (this.refusal !== undefined) return 'refuse';
+    logKind.noteFitted(this.#state, store, master);
     return fit.kind;
   }
 
@@ -346,12 +357,28 @@ export class Follower {
     return { cutOffset, hasSites: true, lossEpoch: Math.max(lossEpoch, ofControllers) };
   }
 
-  /** Returns the path of the file, if there is something to save. */
-  #saveTail(from: number): string | undefined {
-    const { store } = this.#parts;
-    const path = from < store.writtenEnd ? store.rawLog.saveTail(from) : undefined;
+  /** Cuts or clears the log. Returns why that must wait, if it must. */
+  #giveUp(fit: Exclude<Fit, { kind: 'follow' }>, master: MasterLog): string | undefined {
+    const end = this.#parts.store.writtenEnd;
+    const from = fit.saveFrom ?? (fit.kind === 'cut' ? fit.at : end);
+    const isLost = fit.saveFrom !== undefined && from < end && this.#yieldsToSite(master);
+    const obstacle = isLost ? this.keepTail(from) : undefined;
+    if (obstacle !== undefined) return obstacle;
     if (this.#path) this.cutOffset = from;
-    return path;
+    const saveFrom = isLost ? end : from;
+    if (fit.kind === 'cut') this.cutAt(fit.at, saveFrom);
+    else this.#clear(fit.reason, saveFrom);
+    return undefined;
+  }
+
+  /** Whether the logs differ because of the other site, and not because of an election at this one. */
+  #yieldsToSite({ history }: MasterLog): boolean {
+    const { cutOffset, isStandby } = this.answer;
+    const own = generationOf(this.#state.epochs.last?.epoch ?? 0);
+    if (this.#path !== undefined || cutOffset !== undefined) return true;
+    // The elected broker may have cut since its answer. Every second generation is of this site.
+    if (isStandby === true && own % 2 === generationOf(this.#role.epoch) % 2) return true;
+    return generationOf(history?.epochs.at(-1)?.epoch ?? 0) > own;
   }
 
   /** Only the elected broker of a standby knows that its site has had no copy. It tells its replicas. */
@@ -365,9 +392,10 @@ export class Follower {
     this.#state.note({ missed });
   }
 
-  #clear(reason: string, saveFrom: number = this.#parts.store.writtenEnd): void {
+  #clear(reason: string, saveFrom: number): void {
     const { runtime, store } = this.#parts;
-    const facts = { reason, logEnd: store.writtenEnd, savedAs: this.#saveTail(saveFrom) };
+    const savedAs = saveFrom < store.writtenEnd ? store.rawLog.saveTail(saveFrom) : undefined;
+    const facts = { reason, logEnd: store.writtenEnd, savedAs };
     this.#noteMissed();
     runtime.log.warn("Removed this replica's log: copying that of the master", facts);
     this.noteLostTables();

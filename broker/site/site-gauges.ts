@@ -17,6 +17,10 @@ export function observeSite(metrics: BrokerMeter, site: Site | undefined): void 
     const state = status.own.isElected ? siteStateOf(status) : 'replica';
     return [{ labels: { broker_group: status.own.brokerName, state }, value: 1 }];
   });
+  metrics.gantry_site_lost_messages.observe(() => {
+    if (site?.isUsed !== true) return [];
+    return [{ labels: { broker_group: site.report.brokerName }, value: site.lost.messageCount }];
+  });
   metrics.gantry_site_primary.observe(show(({ own }) => Number(own.isPrimary)));
   metrics.gantry_standby_complete_until_seconds.observe(
     show(({ own, peer }) => ((own.isPrimary ? peer : own)?.completeUntilMs ?? 0) / 1000),

@@ -129,7 +129,7 @@ function requireSamePair({ config, state }: Replication, peer: SiteReport): void
 }
 
 /** A broker that only logs refusals also gets requests that no broker has signed. */
-function requireOtherSite(
+export function requireOtherSite(
   { isFromBroker, replication: { config }, site }: SiteParts,
   { command, connection }: { readonly command: Command; readonly connection: ServerConnection },
 ): Site {

@@ -16,6 +16,7 @@ import { formatAddress, SampledWarning } from '../../runtime/mod.ts';
 import { adoptMissed } from '../replication/missed-log.ts';
 import type { Replication } from '../replication/replication.ts';
 import { LogStream, UNLIMITED_MS } from './log-stream.ts';
+import { LostTails } from './lost/lost-tails.ts';
 import { type Contact, OtherSite } from './other-site.ts';
 import { RecoveryPoint } from './recovery-point.ts';
 import { type Decision, decide, type OwnSite, PROBLEMS } from './rules.ts';
@@ -29,6 +30,7 @@ const WARN_AFTER_MS = 3000;
 export class Site {
   readonly other: OtherSite;
   readonly recoveryPoint: RecoveryPoint;
+  readonly lost: LostTails;
   /** A change that a person has asked for, while that request waits for its election. */
   request: { readonly minEpoch: number; readonly isPromotion: boolean } | undefined;
   /** Set before the broker listens. */
@@ -52,6 +54,7 @@ export class Site {
     this.recoveryPoint = new RecoveryPoint(replication);
     this.#stream = new LogStream(replication, (use) => this.#client(use));
     this.#warning = new SampledWarning(runtime, 'The two sites do not work together');
+    this.lost = new LostTails(replication);
     this.other = new OtherSite({
       clock: runtime.clock,
       config,
@@ -86,6 +89,13 @@ export class Site {
   get minEpoch(): number | undefined {
     const saved = firstEpochOf(this.#replication.state.saved.generation ?? 0);
     return Math.max(saved, this.#wantedEpoch, this.request?.minEpoch ?? 0) || undefined;
+  }
+
+  /** How a broker that is not the primary's master reaches it, at either site. */
+  get pathToPrimary() {
+    const { follower, role } = this.#replication;
+    const address = role.isStandby ? this.other.contact?.address : follower.master;
+    return { address, client: this.#client('requests') };
   }
 
   get report(): SiteReport {
@@ -123,6 +133,7 @@ export class Site {
       problem: this.#isElected ? this.#explain(this.#decide(core.epoch)) : undefined,
       missed: state.saved.missed,
       peerGroups: this.surroundings?.otherSite.groups ?? [],
+      lostMessages: this.lost.messageCount,
     };
   }
 

@@ -89,10 +89,12 @@ export function copyOf(
 /**
  * Stores `message`. Unless the result is `stored`, nothing has changed. To learn when the message
  * is safe, call `acknowledge` or `whenStored` of the intake next. The copy must be as safe as the
- * original before anyone relies on it, so the property WAIT is ignored here.
+ * original before anyone relies on it, so the property WAIT is ignored here. `batchCount` is the
+ * number of messages in a batch that is one record.
  */
-export function storeMessage(intake: Intake, message: WholeMessage): AppendStatus {
+export function storeMessage(intake: Intake, message: WholeMessage, batchCount = 0): AppendStatus {
   fillAppend(intake.input, message);
+  intake.input.messages = batchCount;
   intake.input.isCopy = true;
   try {
     const status = intake.append(message.topic);
@@ -101,6 +103,7 @@ export function storeMessage(intake: Intake, message: WholeMessage): AppendStatu
   } finally {
     // The next message may come from a client, whose request sets only some fields.
     intake.input.isCopy = false;
+    intake.input.messages = 0;
   }
 }
 

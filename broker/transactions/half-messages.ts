@@ -327,7 +327,7 @@ function lastOf(offsets: readonly number[]): number {
   return offsets.reduce((last, offset) => Math.max(last, offset), -1);
 }
 
-function endedIn(body: Buffer): number[] {
+export function endedIn(body: Buffer): number[] {
   const offsets = body
     .toString()
     .split(',')

@@ -5,6 +5,7 @@ export * from './group-attributes.ts';
 export * from './groups.ts';
 export * from './journal.ts';
 export * from './lite.ts';
+export * from './lost.ts';
 export * from './offsets.ts';
 export * from './operations.ts';
 export * from './pop.ts';

@@ -57,6 +57,8 @@ export const siteStatus = body({
   missed: maybe(missedLog),
   /** The broker groups that the other site had when it last answered. */
   peerGroups: listOf(text),
+  /** How many messages this broker keeps that the other site lacked when it was promoted. */
+  lostMessages: maybe(whole),
 });
 export type SiteStatus = BodyOf<typeof siteStatus>;
 

@@ -72,6 +72,8 @@ export const PROPERTY = {
   OWNER_TENANT: 'GANTRY_OWNER_TENANT',
   /** Not RocketMQ's: the tenant that has sent a message to a topic that is not its own. */
   SENDER_TENANT: 'GANTRY_SENDER_TENANT',
+  /** Not RocketMQ's: a former primary site has resent the message. It begins with the first store time. */
+  RESENT: 'GANTRY_RESENT',
   CRC32: '__CRC32#',
   /** Not RocketMQ's: with the value `true`, a message that is sent again is stored once. */
   IDEMPOTENT: '__IDEMPOTENT',

@@ -1,5 +1,5 @@
 /** Only in Gantry: requests between two sites, and those that change which one is the primary. */
-import { int } from '../codecs/fields.ts';
+import { flag, int, long, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
 import { nothing } from './shared-fields.ts';
@@ -8,6 +8,10 @@ const bare = { servedBy: ['broker', 'fast'], request: nothing, response: nothing
 const betweenSites = { ...bare, isRoutine: true, onlyFrom: 'broker', actions: ['update'] } as const;
 /** It names the present generation of the site, so a late or repeated request changes nothing. */
 const change = { ...bare, actions: ['update'], request: header({ generation: int }) } as const;
+/** The lists have keys of all topics and names of users, so the right to read the cluster is too little. */
+const lost = { ...bare, actions: ['update'] } as const;
+const tail = { epoch: int, from: long, end: long };
+const paged = { ...lost, response: header({ next: long }) };
 
 export const siteRequests = {
   EXCHANGE_SITE_REPORTS: {
@@ -35,5 +39,34 @@ export const siteRequests = {
     ...change,
     code: 52_104,
     doc: 'This site becomes the primary with the messages that it has, without asking the other site.',
+  },
+  LIST_LOST_TAILS: {
+    ...lost,
+    code: 52_110,
+    doc: 'The ends of its log that this broker has given up for the log of the other site.',
+  },
+  LIST_LOST_MESSAGES: {
+    ...paged,
+    code: 52_111,
+    doc: 'One page of the messages in such an end, without their bodies.',
+    request: header({ ...tail, offset: long }),
+  },
+  RESEND_LOST_MESSAGES: {
+    ...paged,
+    code: 52_112,
+    doc: 'The broker sends the messages of one such page to the primary, or its recalls.',
+    request: header({ ...tail, offset: long, recalls: flag }),
+  },
+  STORE_LOST_MESSAGES: {
+    ...betweenSites,
+    code: 52_113,
+    doc: 'The master of the primary stores those of these records that it lacks.',
+    request: header({ brokerName: text }),
+  },
+  DISCARD_LOST_TAIL: {
+    ...lost,
+    code: 52_114,
+    doc: 'Removes an end of the log that this broker has given up for the other site.',
+    request: header(tail),
   },
 } as const satisfies RequestTable;

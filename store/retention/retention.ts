@@ -87,6 +87,7 @@ export interface RetentionParts {
   readonly guard: DiskGuard;
   readonly compaction: { readonly neededFrom: number };
   readonly truncationArchive: TruncationArchive;
+  readonly lostFiles: { heldFrom(): number };
   /** The log from this offset on must always stay, because dispatch or recovery needs it. */
   readonly keepFrom: () => number;
 }
@@ -256,10 +257,10 @@ export class Retention {
 
   /** The end of the first files that `mayGo`, which gets the end of each. */
   #findEnd(mayGo: (next: number) => boolean): number {
-    const { keepFrom, log } = this.#parts;
+    const { keepFrom, log, lostFiles } = this.#parts;
     let end = log.segments.start;
     for (const next of log.segments.starts.slice(1, 1 + FILES_MAX)) {
-      if (next > Math.min(keepFrom(), log.flushedEnd) || !mayGo(next)) break;
+      if (next > Math.min(keepFrom(), lostFiles.heldFrom(), log.flushedEnd) || !mayGo(next)) break;
       end = next;
     }
     return end;

@@ -46,6 +46,13 @@ export const bodySamples = [
     bodies.backupManifest,
     '{"compacted":[],"formatVersion":1,"mappedFileSizeCommitLog":4096,"role":"master","takenBy":"a","timerPrecisionMs":1000}',
   ],
+  ['lostTails', bodies.lostTails, '{"tails":[{"end":9,"epoch":1,"from":5}]}'],
+  [
+    'lostMessages',
+    bodies.lostMessages,
+    '{"messages":[{"id":"A","keys":"k","kind":"timed","queueId":0,"storedMs":5,"tags":"","topic":"t"}]}',
+  ],
+  ['resendResult', bodies.resendResult, '{"counts":{"sent":1},"problems":{"t":"p"}}'],
   ['siteReport', bodies.siteReport, SITE_REPORT],
   ['siteStatus', bodies.siteStatus, `{"own":${SITE_REPORT},"peerGroups":["a"],"problem":"p"}`],
   [

@@ -56,7 +56,7 @@ function startSite(folder: string, site: string): Running[] {
   ];
 }
 
-test('one producer goes on with the next offset after a switchover, and after a promotion', async () => {
+test('one producer goes on with the next offset after a switchover, and a promotion loses nothing for good', async () => {
   using scratch = new Scratch();
   await using stack = new AsyncDisposableStack();
   writeFileSync(`${scratch.path}/ca.pem`, authority);
@@ -83,7 +83,17 @@ test('one producer goes on with the next offset after a switchover, and after a 
     const [time = ''] = /\S+Z/.exec(await admin(EAST, 'site status')) ?? [];
     return Date.parse(time) > sentMs;
   }, WAIT);
+  await Promise.all(east.map((server) => server.stop('SIGKILL')));
+  const lost = await producer.send({ topic: 'orders', body: 'only in the west' }, { queue });
   await Promise.all(west.map((server) => server.stop('SIGKILL')));
-  expect(await admin(EAST, 'site promote --yes')).toContain('may be lost');
+  east.push(...startSite(scratch.path, EAST).map((server) => stack.use(server)));
+  await Promise.any(east.slice(4, 6).map((broker) => broker.seen(/leads a standby/)));
+  await vi.waitFor(() => admin(EAST, 'site promote --yes'), WAIT);
   expect([first, second, await send('in the east again')]).toEqual([0, 1, 2]);
+
+  west.push(...startSite(scratch.path, WEST).map((server) => stack.use(server)));
+  await Promise.all(west.slice(4, 6).map((broker) => broker.seen(/Saved what the other site/)));
+  expect(await admin(WEST, 'site lost --messages')).toContain(lost.messageId);
+  expect(await admin(WEST, 'site resend --yes')).toContain('broker-a: 1 sent');
+  expect(await send('after the resend')).toBe(4);
 }, 180_000);

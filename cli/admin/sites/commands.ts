@@ -1,5 +1,5 @@
 /** The commands for a cluster with two sites. They mean the site of the given name servers. */
-import { type CommandTable, command } from '../command-table.ts';
+import { type CommandTable, command, flag } from '../command-table.ts';
 
 export const siteCommands: CommandTable = {
   status: command({
@@ -19,5 +19,21 @@ export const siteCommands: CommandTable = {
     doc: 'make this site the primary after the other one is lost; shows first what would be lost',
     asks: true,
     run: async (it, _, consent) => (await import('./sites.ts')).promote(it, consent),
+  }),
+  lost: command({
+    doc: 'show what this site has kept because the other one lacked it when it was promoted',
+    options: { messages: flag('--messages', 'list each message') },
+    run: async (it, { messages }) =>
+      (await import('./lost.ts'))[messages ? 'listLostMessages' : 'showLost'](it),
+  }),
+  resend: command({
+    doc: 'send the lost messages of this site to the primary, each once: after an interruption the same command goes on',
+    asks: true,
+    run: async (it, _, consent) => (await import('./lost.ts')).resendLost(it, consent),
+  }),
+  discard: command({
+    doc: 'remove the lost messages of this site without sending them',
+    asks: true,
+    run: async (it, _, consent) => (await import('./lost.ts')).discardLost(it, consent),
   }),
 };

@@ -55,7 +55,11 @@ function printGroups(invocation: Invocation, groups: readonly admin.SiteGroup[])
       PROBLEMS: (group) => problemsOf(group).join('; ') || '-',
     }),
   );
-  for (const { brokerName, elected } of groups) {
+  for (const { brokerName, elected, lostMessages = 0 } of groups) {
+    if (lostMessages > 0) {
+      const advice = `see \`${invocation.gantry} admin site lost\``;
+      invocation.note(`${brokerName}: this site keeps ${lostMessages} lost messages: ${advice}`);
+    }
     if (elected?.missed === undefined) continue;
     const { bytes, fromMs, untilMs } = elected.missed;
     const times = `from ${timeText(fromMs)} to ${timeText(untilMs)}`;

@@ -72,6 +72,10 @@ export const CHINESE_PROBLEMS = {
     '{brokerName} 的备站点尚不能接管：{error}',
     '新的备站点需要先复制日志。否则请排除该问题并进行演练。',
   ],
+  lostMessages: [
+    '本站点保留了 {count} 条消息，另一站点被提升时缺少这些消息。',
+    '用 gantry admin site lost 列出它们，然后重新发送或丢弃。',
+  ],
   siteLacksGroups: [
     '以下 Broker 组只存在于另一站点：{names}。',
     '请在本站点也启动它们。如果已在本站点移除，请在另一站点也移除。',

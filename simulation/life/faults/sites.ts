@@ -13,6 +13,7 @@ import { Violation } from '../violation.ts';
 import type { World } from '../world.ts';
 import { readAhead } from './consumer-ahead.ts';
 import { type Fault, type Faults, separate, servers, wait } from './fault.ts';
+import { listLostKeys } from './lost-messages.ts';
 import { rebuildStandby } from './rebuilt-standby.ts';
 import { type SwitchStep, strikeSwitchover, switchSteps } from './switch-steps.ts';
 
@@ -210,7 +211,7 @@ async function splitAndPromote(sites: TwoSites, world: World, strike: () => void
   const acknowledged: { body: string; atMs: number }[] = [];
   const send = async (topic: string, properties = ''): Promise<void> => {
     const body = `stray-${generation}-${acknowledged.length}!`;
-    while ((await stray.send(topic, body, properties)) === undefined);
+    while ((await stray.send(topic, body, `KEYS\u0001${body}\u0002${properties}`)) === undefined);
     acknowledged.push({ body, atMs: runtime.clock.wallMs() });
   };
   const sendSome = async (topic: string, properties?: string): Promise<void> => {
@@ -258,7 +259,8 @@ async function rejoin(sites: TwoSites, lost: readonly string[]): Promise<void> {
   const hasStopped = (): boolean => !brokers.some((host) => sites.brokerOn(host)?.role.isMaster);
   await sites.require('the former primary stops', hasStopped, 4000);
   await sites.healBoth();
-  const gone = lost.find((body) => !brokers.some((host) => hasText(host, 'gantry-cut', body)));
+  const kept = await sites.simulation.settle(listLostKeys(sites, brokers));
+  const gone = lost.find((body) => !kept.has(body));
   if (gone !== undefined) throw new Violation(`the former primary has not kept ${gone}`);
 }
 

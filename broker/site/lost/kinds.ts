@@ -1,0 +1,81 @@
+/** The kinds of records in a lost tail, and which of them go to the primary. The first row that fits counts. */
+import {
+  type DecodedRecord,
+  HALF_TOPIC,
+  isDerivedTopic,
+  isOpenToProducers,
+  PROPERTY,
+  type Properties,
+  parseProperties,
+  SCHEDULE_TOPIC,
+  SYS_FLAG,
+  TIMER_TOPIC,
+  TRANSACTION_EXPIRED_TOPIC,
+} from '../../../protocol/mod.ts';
+import { findRealQueue } from '../../storing/real-queue.ts';
+
+/** A message in one of these names its own topic and queue in its properties. */
+export const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC, TRANSACTION_EXPIRED_TOPIC];
+
+interface Facts {
+  readonly record: DecodedRecord;
+  readonly properties: Properties;
+  /** Where its consumers get it. */
+  readonly topic: string;
+  readonly queueId: number;
+}
+
+export interface LostRecord extends Facts {
+  readonly kind: keyof typeof KINDS;
+}
+
+interface Kind {
+  /** The pass of a resend that takes it. A recall comes after its message, and must arrive before it. */
+  readonly pass: 'recalls' | 'messages' | 'none';
+  readonly fits: (facts: Facts) => boolean;
+}
+
+const isIn = (topic: string) => (facts: Facts) => facts.record.topic === topic;
+
+export const KINDS = {
+  internal: { pass: 'none', fits: ({ topic }) => !isOpenToProducers(topic) },
+  // The primary lacks the progress that came after this copy, so the group gets the original again.
+  'retry or dead letter': {
+    pass: 'none',
+    fits: ({ properties, record, topic }) =>
+      isDerivedTopic(topic) &&
+      (record.reconsumeTimes > 0 || properties.has(PROPERTY.FIRST_POP_TIME)),
+  },
+  recall: {
+    pass: 'recalls',
+    fits: (it) => isIn(TIMER_TOPIC)(it) && it.properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY),
+  },
+  timed: { pass: 'messages', fits: isIn(TIMER_TOPIC) },
+  delayed: { pass: 'messages', fits: isIn(SCHEDULE_TOPIC) },
+  // Only if the tail does not end it: see `TailSurvey`.
+  'open transaction': { pass: 'messages', fits: isIn(HALF_TOPIC) },
+  'expired transaction': { pass: 'messages', fits: isIn(TRANSACTION_EXPIRED_TOPIC) },
+  committed: { pass: 'messages', fits: isCommitted },
+  // A client can send such a message too, so only the primary knows whether it has the original.
+  'delivered after a delay': { pass: 'messages', fits: hasCopies },
+  ordinary: { pass: 'messages', fits: () => true },
+} as const satisfies Record<string, Kind>;
+
+const NAMES = Object.keys(KINDS) as LostRecord['kind'][];
+
+export function classify(record: DecodedRecord): LostRecord {
+  const properties = parseProperties(record.properties);
+  const real = WAITING_TOPICS.includes(record.topic) ? findRealQueue(properties) : undefined;
+  const { name: topic = record.topic, queueId = record.queueId } = real ?? {};
+  const facts = { record, properties, topic, queueId };
+  return { ...facts, kind: NAMES.find((name) => KINDS[name].fits(facts)) ?? 'ordinary' };
+}
+
+/** Whether brokers store the message more than once, as it waits and is delivered. */
+export function hasCopies({ properties, topic }: Facts): boolean {
+  return properties.get(PROPERTY.REAL_TOPIC) === topic;
+}
+
+export function isCommitted({ record }: Facts): boolean {
+  return (record.sysFlag & SYS_FLAG.transactionMask) === SYS_FLAG.transactionCommit;
+}

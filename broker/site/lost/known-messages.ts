@@ -1,0 +1,121 @@
+/**
+ * Finds out by the index what the primary's log has of lost messages. So a resend saves no progress, and
+ * neither a crash nor a second copy of a tail repeats a message. An object serves one request.
+ */
+import { PROPERTY, readRecallKey, TIMER_TOPIC } from '../../../protocol/mod.ts';
+import type { MessageStore } from '../../../store/mod.ts';
+import { findMessage } from '../../storing/store-message.ts';
+import { classify, hasCopies, type LostRecord } from './kinds.ts';
+
+/** For one key, which all messages of a batch may have. Beyond it, a message may be sent twice. */
+const SEARCH_MAX = { messages: 16_384, bytes: 32 * 1024 * 1024, words: 8, values: 64 };
+
+export class KnownMessages {
+  readonly #store: MessageStore;
+  /** By topic and id: log offsets by identity. */
+  readonly #found = new Map<string, Map<string, number>>();
+
+  constructor(store: MessageStore) {
+    this.#store = store;
+  }
+
+  /** The log offset of a copy in the topic `storedIn`. */
+  find(lost: LostRecord, storedIn: string): number | undefined {
+    return this.#withIdOf(lost, storedIn).get(identityOf(lost));
+  }
+
+  isRecalled(lost: LostRecord): boolean {
+    return this.#withIdOf(lost, TIMER_TOPIC).has(recallOf(lost));
+  }
+
+  /** Its consumers will get it, so a later copy in this request is not needed. */
+  noteSent(lost: LostRecord): void {
+    this.#withIdOf(lost, lost.topic).set(identityOf(lost), -1);
+  }
+
+  /** For a compacted topic. Undefined if the log cannot tell. */
+  hasNewerValue(lost: LostRecord): boolean | undefined {
+    const { minOffset, rawLog } = this.#store;
+    const keys = lost.properties.get(PROPERTY.KEYS) ?? '';
+    // The index has each word of a key.
+    const [offsets = []] = keys
+      .trim()
+      .split(/ +/, SEARCH_MAX.words)
+      .map((word) => this.#search(lost.topic, word, SEARCH_MAX.values))
+      .sort((one, other) => one.length - other.length);
+    for (const value of this.#read(lost.topic, offsets)) {
+      const isOfKey =
+        value.queueId === lost.queueId && value.properties.get(PROPERTY.KEYS) === keys;
+      if (isOfKey) return isNewer(value, lost);
+    }
+    const startMs = minOffset === 0 ? 0 : (rawLog.findFirstStoreTime() ?? 0);
+    const isSure = offsets.length < SEARCH_MAX.values && startMs <= lost.record.storeTimestamp;
+    return isSure ? false : undefined;
+  }
+
+  #withIdOf(lost: LostRecord, storedIn: string): Map<string, number> {
+    const key = `${storedIn} ${idOf(lost)}`;
+    const found = this.#found.get(key) ?? new Map<string, number>();
+    if (this.#found.has(key)) return found;
+    this.#found.set(key, found);
+    let bytesLeft = SEARCH_MAX.bytes;
+    const offsets = this.#search(storedIn, idOf(lost), SEARCH_MAX.messages);
+    for (const other of this.#read(storedIn, offsets)) {
+      found.set(identityOf(other), other.record.logOffset);
+      bytesLeft -= other.record.size;
+      if (bytesLeft < 0) break;
+    }
+    return found;
+  }
+
+  /** Newest first, with others whose key has the same hash. */
+  #search(topic: string, key: string, hitsMax: number): number[] {
+    const [store, bytes] = [this.#store, Buffer.from(key)];
+    if (!store.topicNames.has(topic)) return [];
+    const hash = store.keys.hashOf(store.topic(topic), bytes, 0, bytes.length);
+    return store.keys.findNewest(hash, 0, hitsMax).toReversed();
+  }
+
+  *#read(topic: string, offsets: readonly number[]): Generator<LostRecord> {
+    for (const offset of offsets) {
+      if (offset >= this.#store.writtenEnd) this.#store.write();
+      const record = findMessage(this.#store, offset);
+      if (record?.topic === topic) yield classify(record);
+    }
+  }
+}
+
+/**
+ * When and where it was first stored, and when it was born. A client that publishes a received message
+ * again keeps the property, but that is a new message.
+ */
+export function originOf({ properties, record }: LostRecord): string {
+  const [named, born] = [properties.get(PROPERTY.RESENT), `-${record.bornTimestamp}`];
+  return named?.endsWith(born) ? named : `${record.storeTimestamp}-${record.logOffset}${born}`;
+}
+
+/** For a recall, that of the recalled message. */
+export function idOf({ kind, properties, topic }: LostRecord): string {
+  if (kind !== 'recall') return properties.get(PROPERTY.UNIQUE_KEY) ?? '';
+  const named = properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY) ?? '';
+  return readRecallKey(topic, named).slice(topic.length + 1);
+}
+
+function isNewer(one: LostRecord, other: LostRecord): boolean {
+  const [oneMs = 0, oneOffset = 0] = originOf(one).split('-').map(Number);
+  const [otherMs = 0, otherOffset = 0] = originOf(other).split('-').map(Number);
+  return (oneMs - otherMs || oneOffset - otherOffset) > 0;
+}
+
+/** Equal for all copies of one send. An id is not enough: a producer may use it again. */
+function identityOf(lost: LostRecord): string {
+  if (lost.kind === 'recall') return recallOf(lost);
+  const { bodyCrc, bornHost, bornTimestamp } = lost.record;
+  const send = hasCopies(lost) ? `${bornTimestamp} ${bornHost.port}` : originOf(lost);
+  return `${lost.topic} ${lost.queueId} ${bodyCrc} ${send} ${idOf(lost)}`;
+}
+
+function recallOf(lost: LostRecord): string {
+  const form = lost.properties.has(PROPERTY.RECALL_REPEATED) ? 'repeated' : 'recall';
+  return `${lost.topic} ${form} ${lost.properties.get(PROPERTY.TIMER_OUT_MS)} ${idOf(lost)}`;
+}

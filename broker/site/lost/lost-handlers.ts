@@ -1,0 +1,104 @@
+/**
+ * An administrator goes through a lost tail page by page. The broker that has it sends each page to the
+ * primary itself, so no body reaches the administrator, and only a broker can have one stored.
+ */
+import {
+  type LostMessage,
+  lostMessages,
+  lostTails,
+  resendResult,
+} from '../../../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  decodeRecord,
+  Failure,
+  messagesIn,
+  PROPERTY,
+  parseProperties,
+} from '../../../protocol/mod.ts';
+import { RemoteRefusal } from '../../../remoting/mod.ts';
+import { NetworkError } from '../../../runtime/mod.ts';
+import type { TailRange } from '../../../store/mod.ts';
+import type { GroupHandlers } from '../../replication/elections.ts';
+import { requireOtherSite, type SiteParts } from '../site-handlers.ts';
+import { classify, type LostRecord } from './kinds.ts';
+import { type ResendParts, storeLost } from './resend.ts';
+
+const STORE_MS = 20_000;
+
+type Parts = ResendParts & SiteParts;
+
+export function lostHandlers(parts: Parts): GroupHandlers {
+  const { site } = parts;
+  return {
+    LIST_LOST_TAILS: () => ({ body: lostTails.encode({ tails: site?.lost.list() ?? [] }) }),
+
+    LIST_LOST_MESSAGES: ({ header }) => {
+      const { chosen, next } = readPage(parts, header, 'messages');
+      return {
+        header: { next },
+        body: lostMessages.encode({ messages: chosen.flatMap(describe) }),
+      };
+    },
+
+    RESEND_LOST_MESSAGES: async ({ header }) => {
+      const { chosen, next } = readPage(parts, header, header.recalls ? 'recalls' : 'messages');
+      const body = await sendToPrimary(parts, Buffer.concat(chosen.map(({ bytes }) => bytes)));
+      return { header: { next }, body };
+    },
+
+    STORE_LOST_MESSAGES: async (request) => {
+      requireOtherSite(parts, request);
+      const { brokerName } = parts.replication.config;
+      if (request.header.brokerName !== brokerName) {
+        const reason = `they are of ${request.header.brokerName}, this is ${brokerName}`;
+        throw new Failure('IllegalOperation', `Cannot store lost messages: ${reason}`);
+      }
+      return { body: resendResult.encode(await storeLost(parts, request.body)) };
+    },
+
+    DISCARD_LOST_TAIL: ({ header }) => {
+      site?.lost.discard(header);
+      return {};
+    },
+  };
+}
+
+function readPage({ site }: Parts, place: TailRange & { readonly offset: number }, pass: string) {
+  if (site === undefined) {
+    throw new Failure('IllegalOperation', 'Cannot read lost messages: this group has no sites');
+  }
+  const { damagedBytes, next, records, survey } = site.lost.read(place, place.offset);
+  const all = records.map((bytes) => ({ ...classify(decodeRecord(bytes)), bytes }));
+  survey.noteDamage(damagedBytes);
+  return { next, chosen: all.filter((lost) => survey.passOf(lost) === pass) };
+}
+
+function describe({ kind, queueId, record, topic }: LostRecord): LostMessage[] {
+  return messagesIn(record).map((message) => {
+    const properties = parseProperties(message.properties);
+    const names = [PROPERTY.UNIQUE_KEY, PROPERTY.KEYS, PROPERTY.TAGS];
+    const [id = '', keys = '', tags = ''] = names.map((name) => properties.get(name));
+    return { storedMs: record.storeTimestamp, kind, topic, queueId, id, keys, tags };
+  });
+}
+
+async function sendToPrimary(parts: Parts, body: Buffer): Promise<Buffer> {
+  const { replication, site } = parts;
+  if (body.length === 0) return resendResult.encode({ counts: new Map(), problems: new Map() });
+  if (replication.role.isMaster) return resendResult.encode(await storeLost(parts, body));
+  const { address, client } = site?.pathToPrimary ?? {};
+  if (address === undefined || client === undefined) refuse('the primary does not answer');
+  try {
+    const header = { brokerName: replication.config.brokerName };
+    const request = { header, body, timeoutMs: STORE_MS, what: 'store them' };
+    return (await client.request(address, brokerRequests.STORE_LOST_MESSAGES, request)).body;
+  } catch (error) {
+    if (error instanceof NetworkError || error instanceof RemoteRefusal) refuse(error.message);
+    throw error;
+  }
+}
+
+function refuse(reason: string): never {
+  throw new Failure('ServiceNotAvailable', `Cannot resend lost messages now: ${reason}`);
+}

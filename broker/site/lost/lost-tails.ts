@@ -1,0 +1,165 @@
+/**
+ * The ends of its log that this broker has given up for the other site, or is about to (ADR 67).
+ *
+ * Invariant: the log keeps such a tail until it has a durable copy, or a person has let it go. Without
+ * room for a copy the broker does not follow, and lists and resends the tail from its log.
+ */
+import type { LostTail } from '../../../protocol/bodies/mod.ts';
+import { Failure } from '../../../protocol/mod.ts';
+import { SampledWarning, sleep } from '../../../runtime/mod.ts';
+import { requireDiskError, type TailPage, type TailRange } from '../../../store/mod.ts';
+import type { Replication } from '../../replication/replication.ts';
+import { TailSurvey } from './tail-survey.ts';
+
+const SAVING = 'This broker saves the messages that the other site lacks';
+const NO_ROOM =
+  'This broker cannot save the messages that the other site lacks, and so does not follow it. Give it more disk space, or see `gantry admin site lost`';
+
+interface Tail {
+  readonly range: TailRange;
+  place: 'copy' | 'log';
+  survey?: TailSurvey;
+}
+
+export class LostTails {
+  readonly #replication: Replication;
+  readonly #warning: SampledWarning;
+  #tails: Tail[];
+  /** The tail that the log still has, and why it cannot be cut yet. */
+  #newest: { readonly tail: Tail; obstacle: string | undefined } | undefined;
+  /** Reading, copying and removing take turns. */
+  #work = Promise.resolve();
+
+  constructor(replication: Replication) {
+    this.#replication = replication;
+    this.#warning = new SampledWarning(replication.runtime, NO_ROOM);
+    this.#tails = this.#files.list().map((range) => ({ range, place: 'copy' }));
+    this.#files.heldFrom = () =>
+      this.#all.find(({ place }) => place === 'log')?.range.from ?? Number.POSITIVE_INFINITY;
+    replication.follower.keepTail = (from) => this.#keep(from);
+    replication.atStop?.push(() => this.#work);
+    this.#enqueue(() => this.#files.removeUnfinished());
+    for (const tail of this.#tails) this.#enqueue(() => this.#survey(tail));
+  }
+
+  get messageCount(): number {
+    return this.list().reduce((sum, { summary }) => sum + (summary?.messages ?? 0), 0);
+  }
+
+  list(): LostTail[] {
+    return this.#all.map(({ range, survey }) => ({ ...range, summary: survey?.summary }));
+  }
+
+  read(range: TailRange, offset: number): TailPage & { readonly survey: TailSurvey } {
+    const tail = this.#find(range);
+    if (tail?.survey === undefined || offset < range.from || offset >= range.end) {
+      const reason = `this broker has none ready at ${offset} of epoch ${range.epoch}`;
+      throw new Failure('IllegalOperation', `Cannot read lost messages: ${reason}`);
+    }
+    return { ...this.#files.read(tail.range, tail.place, offset), survey: tail.survey };
+  }
+
+  /** Throws `DiskError`. */
+  discard(range: TailRange): void {
+    const tail = this.#find(range);
+    if (tail === undefined) return;
+    if (tail.place === 'copy') this.#files.discard(range);
+    this.#tails = this.#tails.filter((other) => other !== tail);
+    this.#allowCut(tail);
+    this.#enqueue(() => this.#files.removeUnfinished());
+  }
+
+  get #files() {
+    return this.#replication.store.rawLog.lostFiles;
+  }
+
+  /** If the log goes on instead, for example after a promotion of this site, it has lost nothing. */
+  get #all(): Tail[] {
+    return this.#tails.filter(
+      ({ place, range }) => place === 'copy' || isSame(range, this.#rangeFrom(range.from)),
+    );
+  }
+
+  #find(range: TailRange): Tail | undefined {
+    return this.#all.find((tail) => isSame(tail.range, range));
+  }
+
+  #rangeFrom(from: number): TailRange {
+    const { epochs, store } = this.#replication;
+    const end = store.writtenEnd;
+    return { epoch: Math.max(0, epochs.at(end - 1)?.epoch ?? 0), from, end };
+  }
+
+  /** See `keepTail` of the follower. */
+  #keep(from: number): string | undefined {
+    const range = this.#rangeFrom(from);
+    const known = this.#newest && isSame(this.#newest.tail.range, range) ? this.#newest : undefined;
+    if (known !== undefined && known.obstacle !== NO_ROOM) return known.obstacle;
+    if (this.#find(range)?.place === 'copy') return undefined;
+    const tail: Tail = known?.tail ?? { range, place: 'log' };
+    const newest = (this.#newest = { tail, obstacle: SAVING as string | undefined });
+    this.#tails = [...this.#tails.filter(({ place }) => place === 'copy'), tail];
+    this.#enqueue(async () => {
+      try {
+        await this.#save(tail);
+      } finally {
+        newest.obstacle &&= NO_ROOM;
+        await this.#files.removeUnfinished();
+      }
+    });
+    return this.#hasRoom(range) ? (known?.obstacle ?? SAVING) : NO_ROOM;
+  }
+
+  #hasRoom(range: TailRange): boolean {
+    return this.#files.hasRoom(range, this.#replication.store.forcedCleaningRatio);
+  }
+
+  async #save(tail: Tail): Promise<void> {
+    const { range } = tail;
+    if (tail.survey === undefined) await this.#survey(tail);
+    if (!this.#isWanted(tail)) return;
+    if (tail.survey?.isEmpty === true) this.discard(range);
+    else if (!this.#hasRoom(range)) this.#warning.raise({ bytes: range.end - range.from });
+    else if (await this.#files.save(range, () => this.#isWanted(tail))) {
+      tail.place = 'copy';
+      this.#replication.runtime.log.warn(
+        'Saved what the other site lacks: see `gantry admin site lost`',
+        { ...range, messages: tail.survey?.summary.messages },
+      );
+      this.#allowCut(tail);
+    }
+  }
+
+  async #survey(tail: Tail): Promise<void> {
+    const survey = new TailSurvey();
+    for (let at = tail.range.from; at < tail.range.end; ) {
+      await sleep(this.#replication.runtime.clock, 1);
+      if (!this.#isWanted(tail)) return;
+      const page = this.#files.read(tail.range, tail.place, at);
+      survey.add(page);
+      at = page.next;
+    }
+    tail.survey = survey;
+  }
+
+  #isWanted(tail: Tail): boolean {
+    return !this.#replication.isStopped() && this.#all.includes(tail);
+  }
+
+  #allowCut(tail: Tail): void {
+    if (this.#newest?.tail !== tail || this.#newest.obstacle === undefined) return;
+    this.#newest.obstacle = undefined;
+    this.#replication.follower.reconnect('its log can be cut now');
+  }
+
+  #enqueue(job: () => Promise<void>): void {
+    this.#work = this.#work.then(job).catch((error: unknown) => {
+      const facts = { error: requireDiskError(error) };
+      this.#replication.runtime.log.warn('Cannot change the folder gantry-lost', facts);
+    });
+  }
+}
+
+function isSame(one: TailRange, other: TailRange): boolean {
+  return one.epoch === other.epoch && one.from === other.from && one.end === other.end;
+}

@@ -207,7 +207,10 @@ function isStandingBy(status: SiteStatus | undefined): boolean {
   return status?.own.isElected === true && !status.own.isServing;
 }
 
-function siteOf(master: WatchedBroker | undefined, brokers: readonly WatchedBroker[]): { site: GroupSite } | undefined {
+function siteOf(
+  master: WatchedBroker | undefined,
+  brokers: readonly WatchedBroker[],
+): { site: GroupSite } | undefined {
   const status = master?.site;
   if (status?.own.isElected !== true) return undefined;
   const { completeUntilMs = null, differences = [], obstacles } = judgeSite(status);

@@ -9,7 +9,7 @@ const all = [
   { epoch: firstEpochOf(1) + 2, start: 200 },
 ];
 const FAILOVER = { epochs: { all }, lastLoss: undefined, switchedGeneration: undefined };
-const PROMOTED = { generation: 1, watch: { logEnd: 100, untilMs: DAY_MS } };
+const PROMOTED = { generation: 1, watch: { isPromotion: true, logEnd: 100, untilMs: DAY_MS } };
 
 test('a promotion counts although its first master has died before it wrote that down', () => {
   expect(lossAfter({ generation: 0 }, FAILOVER, 0, DAY_MS)).toEqual(PROMOTED);
@@ -22,6 +22,6 @@ test('a later loss keeps the earlier log offset, and the later time', () => {
     return lossAfter(PROMOTED, { ...FAILOVER, lastLoss }, wallMs, DAY_MS).watch;
   };
   expect(after(1000)).toEqual(PROMOTED.watch);
-  expect(after(DAY_MS - 1)).toEqual({ logEnd: 100, untilMs: DAY_MS + 599_999 });
-  expect(after(DAY_MS)).toEqual({ logEnd: 200, untilMs: DAY_MS + 600_000 });
+  expect(after(DAY_MS - 1)).toEqual({ isPromotion: true, logEnd: 100, untilMs: DAY_MS + 599_999 });
+  expect(after(DAY_MS)).toEqual({ isPromotion: false, logEnd: 200, untilMs: DAY_MS + 600_000 });
 });

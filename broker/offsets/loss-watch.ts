@@ -35,11 +35,22 @@ export function lossAfter(
   const first = epochs.all.find(({ epoch }) => isPromotion && generationOf(epoch) === generation);
   const watches = [
     before.watch,
-    lastLoss && { logEnd: lastLoss.logEnd, untilMs: Math.min(lastLoss.wallMs, nowMs) + WATCH_MS },
-    first && { logEnd: first.start, untilMs: nowMs + Math.max(WATCH_MS, retentionMs) },
+    lastLoss && {
+      isPromotion: false,
+      logEnd: lastLoss.logEnd,
+      untilMs: lastLoss.wallMs + WATCH_MS,
+    },
+    first && { isPromotion, logEnd: first.start, untilMs: Number.POSITIVE_INFINITY },
   ].flatMap((watch) => (watch !== undefined && watch.untilMs > nowMs ? watch : []));
   if (watches.length === 0) return { generation };
   const logEnd = Math.min(...watches.map((watch) => watch.logEnd));
-  const untilMs = Math.floor(Math.max(...watches.map((watch) => watch.untilMs)));
-  return { generation, watch: { logEnd, untilMs } };
+  // An earlier clock may have been ahead.
+  const endsMs = watches.map((it) =>
+    Math.min(it.untilMs, nowMs + Math.max(WATCH_MS, it.isPromotion ? retentionMs : 0)),
+  );
+  const untilMs = Math.floor(Math.max(...endsMs));
+  return {
+    generation,
+    watch: { isPromotion: watches.some((it) => it.isPromotion), logEnd, untilMs },
+  };
 }

@@ -127,13 +127,25 @@ test('a reader without a commit and a heartbeat is not moved: nothing tells how 
   expect((await ask('PULL_MESSAGE', pull)).code).toBe(SUCCESS);
 });
 
-test('what one member has pulled does not count for another', async () => {
+test('after one good pull, a group may use any connection; a new group may commit anything', async () => {
   const { simulation, pull, committed } = await failOver();
+  const other = clientOf(simulation, 'other', 'slave');
+  expect((await other.commit(8)).remark).toContain('A lower offset was committed');
   await pull(3);
-  const late = clientOf(simulation, 'late', 'slave');
-  expect((await late.commit(8)).remark).toContain('A lower offset was committed');
-  expect(await committed()).toBe(5);
-  expect(await late.pull(8)).toEqual([PULL_OFFSET_MOVED, 5]);
+  await other.commit(8);
+  expect(await committed()).toBe(8);
+  expect(await other.pull(12)).toEqual([SUCCESS, 15]);
+  const fresh = { ...QUEUE, consumerGroup: 'fresh' };
+  await other.ask('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, Buffer.from('{"groupName":"fresh"}'));
+  await other.ask('UPDATE_CONSUMER_OFFSET', { ...fresh, commitOffset: 12 });
+  expect((await other.ask('QUERY_CONSUMER_OFFSET', fresh)).fields['offset']).toBe('12');
+});
+
+test('a clock that is set back does not make the checks last longer', async () => {
+  const { simulation, slave, pull } = await failOver();
+  slave.jumpClock(-8 * 3_600_000);
+  await simulation.run(620_000);
+  expect(await pull(8)).toEqual([SUCCESS, 15]);
 });
 
 test('a slave sends its readers to the master, which trusts only those that it has sent there', async () => {
@@ -188,7 +200,7 @@ test('a consumer that asks for the end to show its lag is still set back', async
   expect(await pull(8)).toEqual([PULL_OFFSET_MOVED, 3]);
 });
 
-test('after a restart of the new master, each group goes on from its commit', async () => {
+test('a restart of the new master changes nothing, for stale groups and for checked ones', async () => {
   const [stale, checked] = [await failOver(), await failOver()];
   await checked.pull(5);
   await checked.commit(12);
@@ -204,8 +216,7 @@ test('after a restart of the new master, each group goes on from its commit', as
   for (const pull of [committing, committing]) {
     expect((await stale.ask('PULL_MESSAGE', pull)).fields['nextBeginOffset']).toBe('5');
   }
-  expect(await checked.pull(14)).toEqual([PULL_OFFSET_MOVED, 12]);
-  expect(await checked.pull(12)).toEqual([SUCCESS, 15]);
+  expect(await checked.pull(14)).toEqual([SUCCESS, 15]);
 });
 
 test('a killed master has lost nothing, so a group may have read on at its slave', async () => {

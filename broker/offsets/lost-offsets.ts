@@ -10,6 +10,9 @@
  * - what this master has told the same connection.
  *
  * Only offsets that count become commits and positions, so no message before those was skipped.
+ *
+ * Within a site, no member of a group stays at the former master. So there, one good pull ends the
+ * checks of that group in the queue.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { LossEntry, PositionEntry } from '../../protocol/bodies/mod.ts';
@@ -106,6 +109,8 @@ export class LostOffsets {
   readonly #told: ByConnection<number>;
   /** While the saved commits are compared with the log: its end, and the commits that are done. */
   #saved: { readonly logEnd: number; readonly done: Set<string> } | undefined;
+  /** After a loss within a site: the queues in which a group is known to read this log. */
+  readonly #trusted = new Set<string>();
   #watch: LossEntry['watch'];
   #timer: Timer | undefined;
 
@@ -133,8 +138,9 @@ export class LostOffsets {
     const { lossTables } = offsets;
     const retentionMs = config.fileReservedTime * HOUR_MS;
     this.#enter(lossAfter(lossTables.last, replication, clock.wallMs(), retentionMs));
-    if (!this.isWatching) return;
-    this.#timer = clock.every(TICK_MS, () => this.#tick());
+    if (this.#watch === undefined) return;
+    const endMs = clock.monotonicMs() + this.#watch.untilMs - clock.wallMs();
+    this.#timer = clock.every(TICK_MS, () => this.#tick(endMs));
     if (replication.lastLoss?.isNew !== true) return;
     const { logEnd } = replication.lastLoss;
     lossTables.forgetPositions(logEnd);
@@ -148,6 +154,7 @@ export class LostOffsets {
     this.#savedCheck.cancel();
     this.#readings.clear();
     this.#told.clear();
+    this.#trusted.clear();
   }
 
   /**
@@ -170,6 +177,7 @@ export class LostOffsets {
     if (!this.#watches(place)) return offset;
     const committed = this.#findCommit(place) ?? 0;
     if (offset <= committed || this.#hasRead(connection, place, offset)) return offset;
+    if (this.#isTrusted(place) && !this.#mayBeStale(connection, place, offset)) return offset;
     if (this.#wasTold(connection, place, offset)) return offset;
     return Math.min(offset, Math.max(committed, this.#endOf(place)));
   }
@@ -191,7 +199,21 @@ export class LostOffsets {
     connection: ServerConnection,
     isLite: boolean,
   ): SetBack | undefined {
-    if (!this.#watches(place)) return undefined;
+    if (!this.#watches(place) || this.#isTrusted(place)) return undefined;
+    // The answer to this pull is a reset, which says nothing about `offset`.
+    const isReset =
+      this.#parts.offsets.findReset(place.topic, place.group, place.queueId) !== undefined;
+    const setBack = this.#checkConnection(place, offset, connection, isLite);
+    if (setBack === undefined && !isReset) this.#trust(place);
+    return setBack;
+  }
+
+  #checkConnection(
+    place: GroupQueue,
+    offset: number,
+    connection: ServerConnection,
+    isLite: boolean,
+  ): SetBack | undefined {
     const key = keyOf(place);
     const progress = this.#findProgress(place, connection);
     const former = this.#readings.find(connection, key);
@@ -248,11 +270,13 @@ export class LostOffsets {
     if (!this.isWatching) lossTables.forgetPositions();
   }
 
-  #tick(): void {
+  #tick(endMs: number): void {
     const { clock, offsets } = this.#parts;
     this.#readings.forgetClosed();
     this.#told.forgetClosed();
-    if (clock.wallMs() < (this.#watch?.untilMs ?? 0)) return;
+    // Messages expire by the wall clock.
+    const { isPromotion = false, untilMs = 0 } = this.#watch ?? {};
+    if (isPromotion ? clock.wallMs() < untilMs : clock.monotonicMs() < endMs) return;
     this.#enter({ generation: offsets.lossTables.last.generation });
     this.stop();
   }
@@ -262,28 +286,49 @@ export class LostOffsets {
     return this.isWatching && group !== TOOLS_GROUP && !isSystemTopic(topic);
   }
 
+  /** Without a commit, nobody knows from where the group could go on. */
+  #isTrusted(place: GroupQueue): boolean {
+    if (this.#watch?.isPromotion === true) return false;
+    if (this.#trusted.has(keyOf(place))) return true;
+    const committed = this.#findCommit(place);
+    // An earlier process may have accepted a commit beyond the end.
+    const isFirst = this.#parts.replication.lastLoss?.isNew === true;
+    if (committed !== undefined && (isFirst || committed <= this.#endOf(place))) return false;
+    this.#trust(place);
+    return true;
+  }
+
+  #trust(place: GroupQueue): void {
+    const hasRoom = this.#trusted.size < this.#parts.memoryBytes / MEMORY_PER_ENTRY;
+    if (hasRoom && this.#watch?.isPromotion === false) this.#trusted.add(keyOf(place));
+  }
+
   #wasTold(connection: ServerConnection, queue: Queue, offset: number): boolean {
     const told = this.#told.find(connection, queueKeyOf(queue));
     return told === ANY_OFFSET || told === offset;
   }
 
   #hasRead(connection: ServerConnection, place: GroupQueue, offset: number): boolean {
-    const { clock, offsets } = this.#parts;
+    const { offsets } = this.#parts;
     // With `vipChannelEnabled`, a client commits at the port that takes no pulls.
     if (connection.listener.codes?.has(brokerRequests.PULL_MESSAGE.code) === false) {
       return offset <= (offsets.pulledQueues(place.topic, place.group).get(place.queueId) ?? 0);
     }
     const reading = this.#readings.find(connection, keyOf(place));
     if (reading === undefined || reading.uncheckedFrom !== undefined) return false;
-    const { setBack, staleUntilMs = Number.NEGATIVE_INFINITY } = reading;
-    const mayBeStale = offset <= (setBack?.from ?? 0) && clock.monotonicMs() < staleUntilMs;
-    return !mayBeStale && continues(reading, offset, true);
+    return !this.#mayBeStale(connection, place, offset) && continues(reading, offset, true);
+  }
+
+  #mayBeStale(connection: ServerConnection, place: GroupQueue, offset: number): boolean {
+    const { setBack, staleUntilMs = -Infinity } =
+      this.#readings.find(connection, keyOf(place)) ?? {};
+    return offset <= (setBack?.from ?? 0) && this.#parts.clock.monotonicMs() < staleUntilMs;
   }
 
   #findProgress(place: GroupQueue, connection: ServerConnection): Progress {
     const group = this.#parts.consumers.find(place.group);
     const member = group?.members.get(connection);
-    if (group?.messageModel === 'BROADCASTING') {
+    if (group?.messageModel === 'BROADCASTING' && this.#watch?.isPromotion === true) {
       return member && `${keyOf(place)}@${member.clientId}`;
     }
     return this.#findCommit(place) ?? (member && `${keyOf(place)}@`);

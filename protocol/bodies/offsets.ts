@@ -59,7 +59,7 @@ export const lossEntry = body({
   /** That of the last master. It rises with each change of sites. */
   generation: whole,
   /** Until that time, offsets of messages from this log offset on are checked. */
-  watch: maybe(body({ logEnd: whole, untilMs: whole })),
+  watch: maybe(body({ isPromotion: bool, logEnd: whole, untilMs: whole })),
 });
 export type LossEntry = BodyOf<typeof lossEntry>;
 

@@ -234,7 +234,11 @@ export const bodySamples = [
     '{"beginsSnapshot":true,"delays":[{"key":"3","value":12}],"deletedTopics":["Old"],"endsSnapshot":true,"groups":[{"key":"cg","value":{"forbidden":{"T":4}}}],"locks":[{"key":"k","value":"client"}],"modes":[{"key":"T@cg"}],"offsets":[{"key":"T@cg","value":{"committed":{0:7},"resets":{0:7}}}],"queueEnds":{"T":{0:20}},"timers":[{"key":"checkpoint","value":"00ff"}],"topics":[{"key":"Old"}]}',
   ],
   ['lockOwners', bodies.lockOwners, '{"groups":{"cg":{"T@b@0":{"owner":"client"}}}}'],
-  ['lossEntry', bodies.lossEntry, '{"generation":1,"watch":{"logEnd":90,"untilMs":5}}'],
+  [
+    'lossEntry',
+    bodies.lossEntry,
+    '{"generation":1,"watch":{"isPromotion":true,"logEnd":90,"untilMs":5}}',
+  ],
   ['positionEntry', bodies.positionEntry, '{"at":90,"next":7,"setBack":{"from":8,"to":5}}'],
   [
     'forcedElection',

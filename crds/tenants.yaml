@@ -327,6 +327,9 @@ spec:
                   description: When all brokers were last seen to have it.
                   format: date-time
                   maxLength: 40
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, it adopts what the brokers have.
                 tenantName:
                   type: string
                   description: Name on the brokers.

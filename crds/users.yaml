@@ -336,6 +336,9 @@ spec:
                   description: When all brokers were last seen to have it.
                   format: date-time
                   maxLength: 40
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, it adopts what the brokers have.
                 userName:
                   type: string
                   description: The access key of its clients.
@@ -370,9 +373,21 @@ spec:
                   required:
                     - step
                     - until
-                wasStandby:
-                  type: boolean
-                  description: When its site takes over, a generated Secret gets the password that the brokers have.
+                passwordRequest:
+                  type: object
+                  description: The request to replace the password that a standby has seen.
+                  properties:
+                    hash:
+                      type: string
+                      description: Of the value of the annotation.
+                      maxLength: 64
+                    pendingSince:
+                      type: string
+                      description: Present until the primary has had time to carry it out.
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - hash
               default:
                 observedGeneration: -1
           x-kubernetes-validations:

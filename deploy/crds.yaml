@@ -4136,6 +4136,19 @@ spec:
                       type: string
                       description: What had expired at the primary before this site copied it.
                       maxLength: 4096
+                    lostMessages:
+                      type: integer
+                      description: Messages that this site keeps, and that the other one lacked when it was promoted.
+                      minimum: 0
+                    twoPrimaries:
+                      type: string
+                      description: The groups that both sites have begun as the primary.
+                      maxLength: 4096
+                    mixedSince:
+                      type: string
+                      description: Since when the role is Mixed.
+                      format: date-time
+                      maxLength: 40
                     obstacles:
                       type: string
                       description: Why the standby could not take over now.
@@ -9243,6 +9256,9 @@ spec:
                   description: When all brokers were last seen to have it.
                   format: date-time
                   maxLength: 40
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, it adopts what the brokers have.
                 topicName:
                   type: string
                   description: Name among clients.
@@ -9651,6 +9667,9 @@ spec:
                   description: When all brokers were last seen to have it.
                   format: date-time
                   maxLength: 40
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, it adopts what the brokers have.
                 groupName:
                   type: string
                   description: Name among clients.
@@ -10005,6 +10024,9 @@ spec:
                   description: When all brokers were last seen to have it.
                   format: date-time
                   maxLength: 40
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, it adopts what the brokers have.
                 userName:
                   type: string
                   description: The access key of its clients.
@@ -10039,9 +10061,21 @@ spec:
                   required:
                     - step
                     - until
-                wasStandby:
-                  type: boolean
-                  description: When its site takes over, a generated Secret gets the password that the brokers have.
+                passwordRequest:
+                  type: object
+                  description: The request to replace the password that a standby has seen.
+                  properties:
+                    hash:
+                      type: string
+                      description: Of the value of the annotation.
+                      maxLength: 64
+                    pendingSince:
+                      type: string
+                      description: Present until the primary has had time to carry it out.
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - hash
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -10383,6 +10417,9 @@ spec:
                   description: When all brokers were last seen to have it.
                   format: date-time
                   maxLength: 40
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, it adopts what the brokers have.
                 tenantName:
                   type: string
                   description: Name on the brokers.

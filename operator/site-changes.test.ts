@@ -137,3 +137,67 @@ test('a standby begins from a backup, and copies the rest', () =>
     await sites.switchTo(west);
     expect(await west.send()).toBe(2);
   }));
+
+test('a former primary creates no group before it knows of the promotion', () =>
+  OperatedSites.paired(allReconcilers, {}, async (sites) => {
+    const { east, west } = sites;
+    east.down = /./;
+    const mend = sites.cutLink();
+    await sites.promote(west);
+    for (const site of [east, west]) site.scale({ groups: 2 }, { name: 'more' });
+    east.down = undefined;
+    await sites.until(() => east.status?.role === 'Waiting');
+    await sites.pass(3);
+    expect(east.groups).toEqual(['it-main-0']);
+    mend();
+    await sites.settle(west);
+    expect(east.groups).toHaveLength(3);
+  }));
+
+test('the advice for two primaries after a promotion leads to one', () =>
+  OperatedSites.paired(allReconcilers, {}, async (sites) => {
+    const { east, west } = sites;
+    await east.send();
+    const mend = sites.cutLink();
+    for (const site of [east, west]) site.scale({ groups: 2 });
+    await sites.promote(west);
+    await sites.until(() =>
+      [east, west].every(({ status }) => status?.groups?.[1]?.role === 'Primary'),
+    );
+    mend();
+    await sites.until(() =>
+      [east, west].every((one) => one.said('NeedsAction').includes('it-main-1: both sites')),
+    );
+    expect(await east.send('it-main-1')).toBe(0);
+    west.scale({ groups: 1 });
+    await sites.until(() => stepIn(west.said('Reconciling')) !== undefined);
+    west.approve(stepIn(west.said('Reconciling')), resources.brokerSets, 'it-main');
+    await sites.until(() => west.groups.length === 1);
+    for (const {
+      metadata: { name },
+    } of west.kube.context.caches.of(resources.claims).all()) {
+      if (name.includes('it-main-1')) west.kube.delete(resources.claims, name);
+    }
+    west.hosts.get('it-main-1-0')?.replaceDisk();
+    await sites.until(() => east.said('NeedsAction').includes('To switch over'));
+    await sites.switchTo(east);
+    expect([await east.send('it-main-1'), await west.send('it-main-1')]).toEqual([1, undefined]);
+  }));
+
+test('followed groups and sets stay when `site` is removed after a promotion', () =>
+  OperatedSites.paired(allReconcilers, {}, async (sites) => {
+    const { east, west } = sites;
+    east.scale({ groups: 2 }, { name: 'more' });
+    await sites.until(() => west.groups.length === 3);
+    await sites.settle(east);
+    east.down = /./;
+    east.hasOperator = false;
+    await sites.promote(west);
+    west.edit({ site: undefined });
+    await sites.pass(3);
+    await sites.until(
+      () => west.said('Reconciling') === '' && west.said('Ready').startsWith('True'),
+    );
+    expect(west.status).toBeUndefined();
+    expect([await west.send('it-main-1'), await west.send('it-more-0')]).toEqual([0, 0]);
+  }));

@@ -1,6 +1,7 @@
 /** Two operators that share nothing but the link between their brokers. */
 import { expect, test } from 'vitest';
-import { connect, switchOver } from '../admin/mod.ts';
+import { connect, readLosses, resendLoss, switchOver } from '../admin/mod.ts';
+import { API_VERSION } from '../manifest/mod.ts';
 import { byForm } from '../test/form.ts';
 import { type OperatedSite, OperatedSites } from '../test/sites/operated-sites.ts';
 import { resources } from './kube/mod.ts';
@@ -72,6 +73,46 @@ test('an approval promotes once, and lets a restarted primary go on once', () =>
     east.down = undefined;
     await sites.settle(west);
     expect([await east.send(), await west.send()]).toEqual([undefined, 0]);
+  }));
+
+test('after a promotion, the edits of the outage apply, and lost messages keep their group', () =>
+  OperatedSites.paired(allReconcilers, { groups: 2 }, async (sites) => {
+    const { east, west } = sites;
+    const edit = (site: OperatedSite, version: number) => {
+      site.putSecret('own', { password: `password-${version}` });
+      site.put('User', 'own', { ...ENTITY, password: { secretName: 'own' } });
+      site.put('Topic', 'wide', { ...ENTITY, queues: { read: version, write: version } });
+      const metadata = {
+        name: 'made',
+        annotations: { 'gantrymq.io/replace-password': `${version}` },
+      };
+      site.kube.put({ apiVersion: API_VERSION, kind: 'User', metadata, spec: ENTITY });
+    };
+    for (const site of [east, west]) edit(site, 1);
+    await east.send('it-main-1');
+    await sites.pass(2);
+    const mend = sites.cutLink();
+    await east.send('it-main-1');
+    edit(west, 2);
+    await sites.promote(west);
+    expect(west.status?.message).toContain('set site.primary to west here');
+    mend();
+    await sites.settle(west);
+    expect(west.said('Ready', resources.users, 'own')).toMatch(/^True Synced/);
+    expect(west.said('Ready', resources.topics, 'wide')).toMatch(/^True Synced/);
+    expect(west.secret('made-credentials')).toMatchObject({
+      password: east.secret('made-credentials')['password'],
+      otherPassword: expect.stringMatching(/./),
+    });
+
+    west.scale({ groups: 1 });
+    await sites.until(() => west.said('NeedsAction').includes('other site keeps 1 lost'));
+    expect(east.said('NeedsAction')).toContain('this site keeps 1 lost');
+    const connection = connect(east.runtime, { nameServers: ['it-nameserver:9876'] });
+    for (const loss of (await readLosses(connection)).losses) {
+      expect((await resendLoss(connection, loss)).problems).toEqual([]);
+    }
+    await sites.until(() => east.groups.length + west.groups.length === 2);
   }));
 
 test('groups follow the primary, also after a switchover, and none goes because it is silent', () =>

@@ -54,6 +54,11 @@ export const siteStatus = block(
     ),
     behindBytes: Type.Optional(whole('What the standby lacked at the last contact.')),
     missed: text('What had expired at the primary before this site copied it.', SITE_TEXT_MAX),
+    lostMessages: Type.Optional(
+      whole('Messages that this site keeps, and that the other one lacked when it was promoted.'),
+    ),
+    twoPrimaries: text('The groups that both sites have begun as the primary.', SITE_TEXT_MAX),
+    mixedSince: Type.Optional(time({ description: 'Since when the role is Mixed.' })),
     obstacles: text('Why the standby could not take over now.', SITE_TEXT_MAX),
     promotion: Type.Optional(
       block(

@@ -11,6 +11,9 @@ const entityFields = {
   conditions: conditionList(),
   brokers: count('Broker groups that have it as the spec says.'),
   syncedAt: Type.Optional(time({ description: 'When all brokers were last seen to have it.' })),
+  wasStandby: Type.Optional(
+    Type.Boolean({ description: 'When its site takes over, it adopts what the brokers have.' }),
+  ),
 };
 
 export const topicStatus = block({
@@ -79,11 +82,16 @@ export const userStatus = block({
   secretName: text('The Secret with its password.'),
   configMapName: text('Without a password: the ConfigMap with all that its clients need.'),
   rotation: rotation('Its password is being replaced.'),
-  wasStandby: Type.Optional(
-    Type.Boolean({
-      description:
-        'When its site takes over, a generated Secret gets the password that the brokers have.',
-    }),
+  passwordRequest: Type.Optional(
+    block(
+      {
+        hash: Type.String({ maxLength: 64, description: 'Of the value of the annotation.' }),
+        pendingSince: Type.Optional(
+          time({ description: 'Present until the primary has had time to carry it out.' }),
+        ),
+      },
+      { description: 'The request to replace the password that a standby has seen.' },
+    ),
   ),
 });
 

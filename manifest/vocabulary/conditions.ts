@@ -232,6 +232,7 @@ export const conditionTypes = {
     isAsked: true,
     reasons: {
       NotEmpty: 'It has messages that consumers may still need.',
+      LostMessages: 'Its brokers at one of two sites keep messages that a promotion has lost.',
       LastGroup: 'It is the last group that takes messages.',
       Forbidden: '`drain.policy` forbids it.',
       AwaitsApproval: 'It is empty, and `drain.policy` is Manual; the message has the command.',

@@ -72,7 +72,7 @@ export interface ClusterAccess extends AsyncDisposable {
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined>;
 
-  /** `'none'`: the broker has no second site, or is not the elected one of its site. */
+  /** `'none'`: the broker has no second site. Only an elected one knows the role of its site. */
   siteOfBroker(address: string, signal?: AbortSignal): Promise<Found<BrokerSite>>;
   siteGroups(brokers: SiteBrokers, signal?: AbortSignal): Promise<readonly SiteGroup[] | undefined>;
   /** The site of these brokers takes over without loss. This and `promote` may take 30 seconds. */
@@ -206,7 +206,7 @@ export type SiteBrokers = ReadonlyMap<string, readonly string[]>;
 export type BrokerSite = Pick<SiteGroup, 'role'> &
   Pick<
     NonNullable<SiteGroup['elected']>,
-    'own' | 'peer' | 'peerAddress' | 'peerGroups' | 'problem'
+    'lostMessages' | 'own' | 'peer' | 'peerAddress' | 'peerGroups' | 'problem'
   >;
 
 export type NamedTenant = TenantChange & { readonly name: string };

@@ -26,7 +26,7 @@ export function siteCalls(parts: Pick<SiteConnection, 'direct' | 'runtime'>, pol
     siteOfBroker: (address, signal) =>
       poll(address, signal, async (limits) => {
         const status = await parts.direct.site.findStatus(address, limits);
-        return status?.own.isElected === true ? { ...status, ...judgeSite(status) } : 'none';
+        return status === undefined ? 'none' : { ...status, ...judgeSite(status) };
       }),
     siteGroups: async (brokers, signal) => {
       const answer = await ask(signal, () => readSiteGroups(to(brokers)).catch(refusalOf));

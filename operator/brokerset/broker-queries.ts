@@ -31,6 +31,7 @@ import {
 } from './observed.ts';
 import { type LiveBrokerSet, otherSetsOf } from './other-sets.ts';
 import { findLeavingGroup } from './scaling/leaving-groups.ts';
+import { lostAt } from './scaling/lost-messages.ts';
 import { findSilent, isReturning, isUnopened, witnessesOf } from './scaling/witnesses.ts';
 
 /** The broker set that queries are about. */
@@ -167,7 +168,8 @@ export async function queryBroker(
     answers: true,
     brokerId: facts.brokerId,
     facts,
-    ...(typeof site === 'object' && { site }),
+    ...(typeof site === 'object' && site.own.isElected && { site }),
+    ...(site && { lostMessages: lostAt(site) }),
   };
 }
 

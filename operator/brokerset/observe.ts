@@ -48,7 +48,7 @@ import { brokerCount, type GroupObjects, groupOf, hasObjects, type Observed } fr
 import type { LiveBrokerSet } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 import { areControllersRolling } from './rolling-controllers.ts';
-import { observeSite, queryPeer } from './site.ts';
+import { inheritedGroups, observeSite, queryPeer } from './site.ts';
 
 export async function observe(
   object: LiveBrokerSet,
@@ -96,6 +96,7 @@ export async function observe(
     nameServers: findNameServers(brokerSet.spec.nameServers, brokerSet.metadata.namespace, context),
     ...findControllers(queried),
     site,
+    inherited: inheritedGroups(queried),
     leader,
     areControllersRolling: areControllersRolling(brokerSet, context.caches),
     isExpandable: await findGrowable(groups, brokerSet.spec.storage, context),

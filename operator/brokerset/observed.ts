@@ -41,6 +41,8 @@ export interface ObservedBroker extends ObservedUnit {
   readonly facts: BrokerFacts | undefined;
   /** Only if it says that it is the elected broker of one of two sites. */
   readonly site?: BrokerSite | undefined;
+  /** How many it keeps that the other site lacked at a promotion; absent if it does not say. */
+  readonly lostMessages?: number;
 }
 
 /**
@@ -78,11 +80,15 @@ export interface ObservedGroup extends ObservedUnit {
   readonly site?: BrokerSite | undefined;
   /** Of its elected broker at the other site; queried only at a standby, or while it leaves. */
   readonly peerSettings?: Settings | undefined;
+  /** Of the same broker; queried only while the group leaves. */
+  readonly peerLostMessages?: number;
 }
 
 export interface ObservedSite {
   /** Whether the other site decides which groups there are. */
   readonly isFollowing: boolean;
+  /** It was the primary, and no broker confirms that it still is. */
+  readonly isInDoubt: boolean;
   readonly followed: BrokerSetStatus['followed'];
   /** The indexes that the spec itself asks for, with commas. */
   readonly written: string;
@@ -124,6 +130,8 @@ export interface Observed {
   readonly leader: string | undefined;
   readonly areControllersRolling?: boolean;
   readonly site?: ObservedSite | undefined;
+  /** The groups that it has taken from a site that is removed since. */
+  readonly inherited?: BrokerSetStatus['followed'];
   /** By index. */
   readonly groups: readonly ObservedGroup[];
   /** Queried only while the set scales. */

@@ -52,6 +52,7 @@ import {
   type ObservedGroup,
   specOf,
 } from './observed.ts';
+import { holdingNewGroups } from './scaling/following.ts';
 import { planScaling, type ScalingPlan } from './scaling/plan.ts';
 import { planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
 import { acceptedBy } from './site.ts';
@@ -80,7 +81,7 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
   const { brokerSet, groups, version } = observed;
   const { spec, metadata } = brokerSet;
   const scaling = planScaling({ ...observed, metadata, spec, clusterName: clusterName(brokerSet) });
-  const replicas = planReplicas(groups, spec);
+  const replicas = holdingNewGroups(planReplicas(groups, spec), observed);
   const brokers = groups.flatMap((group) => group.brokers);
   const units = planBrokers(observed, scaling, replicas);
   const steps = planDisruption(observed, units, scaling.disruptive ?? replicas.disruptive);

@@ -11,9 +11,11 @@ import {
 import { controllerOf, type Follow, type KubeObject, keyOf, resources } from '../kube/mod.ts';
 import { findSiteRole, ROLES, splitGroupName } from '../site/roles.ts';
 import type { QueriedSet } from './broker-queries.ts';
-import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
+import { hasObjects, type Observed, type ObservedBroker, type ObservedGroup } from './observed.ts';
+import { keptAsPrimary } from './scaling/following.ts';
+import { lostAt } from './scaling/lost-messages.ts';
 import type { ScalingPlan } from './scaling/plan.ts';
-import { isUnopened } from './scaling/witnesses.ts';
+import { hasNeverRun, isUnopened } from './scaling/witnesses.ts';
 
 export const FOLLOW_SITE: Follow = {
   resource: resources.rocketMQClusters,
@@ -35,7 +37,11 @@ export async function queryPeer(
   const { site, isWanted } = group;
   if (site?.peerAddress === undefined || (site.role !== 'standby' && isWanted)) return group;
   const settings = await context.access.brokerConfig(site.peerAddress, context.signal);
-  return settings?.['brokerName'] === group.name ? { ...group, peerSettings: settings } : group;
+  if (settings?.['brokerName'] !== group.name) return group;
+  const peer = isWanted
+    ? undefined
+    : await context.access.siteOfBroker(site.peerAddress, context.signal);
+  return { ...group, peerSettings: settings, peerLostMessages: lostAt(peer) };
 }
 
 /** The brokers know best. A set that has none yet asks its cluster, and only then the spec. */
@@ -49,17 +55,25 @@ export function observeSite(
   const cluster = siteOf(context.caches.of(resources.rocketMQClusters).find(key));
   const role =
     findSiteRole(groups.filter((group) => !isUnopened(group)).map(siteRoleOf)) ?? cluster?.role;
-  const { groups: count = 1, retire = [] } = object.spec as Partial<BrokerSetSpec>;
+  const isFollowing =
+    role === undefined ? spec.site.startAsStandby : ['Standby', 'Mixed'].includes(role);
   return {
-    isFollowing:
-      role === undefined ? spec.site.startAsStandby : ['Standby', 'Mixed'].includes(role),
+    isFollowing,
+    isInDoubt: !isFollowing && isInDoubt(groups, cluster),
     followed: object.status?.followed,
-    written: activeGroups({ groups: count, retire }).join(),
+    written: writtenIn(object),
     newIndexes: cluster && indexesIn(cluster, groupPrefix(brokerSet)),
     peerGroups: groups.flatMap(({ site }) =>
       site?.peerAddress === undefined ? [] : site.peerGroups,
     ),
   };
+}
+
+export function inheritedGroups({ object, brokerSet }: QueriedSet): Observed['inherited'] {
+  const { followed } = object.status ?? {};
+  return followed && brokerSet.spec.site === undefined
+    ? keptAsPrimary(followed, writtenIn(object))
+    : undefined;
 }
 
 /** A group begins in the role that its site has then. One that ran before it had a site is a primary. */
@@ -85,6 +99,21 @@ export function acceptedBy(
   if (file === undefined || settings?.['siteName'] !== '') return file;
   const { otherSiteAddr: _address, startAsStandby: _start, ...rest } = file;
   return rest;
+}
+
+/** The last known role does not count: the site may have been down since. */
+function isInDoubt(groups: readonly ObservedGroup[], cluster: SiteStatus | undefined): boolean {
+  const own = groups.filter((one) => hasObjects(one) && !isUnopened(one) && !hasNeverRun(one));
+  const others = (cluster?.groups ?? []).filter(
+    ({ name, generation }) => generation !== undefined && !groups.some((one) => one.name === name),
+  );
+  const roles = own.length > 0 ? own.map(siteRoleOf) : others.map(({ role }) => role);
+  return cluster?.role === 'Waiting' || (roles.length > 0 && findSiteRole(roles) !== 'Primary');
+}
+
+function writtenIn({ spec }: QueriedSet['object']): string {
+  const { groups = 1, retire = [] } = spec as Partial<BrokerSetSpec>;
+  return activeGroups({ groups, retire }).join();
 }
 
 function indexesIn({ newGroups = [] }: SiteStatus, prefix: string): number[] {

@@ -191,7 +191,7 @@ const UNSOLVED: readonly (readonly [type: ConditionType, ...reasons: readonly st
     'NotExpandable',
     'QuotaExceeded',
   ],
-  ['DrainBlocked', 'LastGroup', 'Forbidden', 'AwaitsApproval', 'TimedOut'],
+  ['DrainBlocked', 'LastGroup', 'LostMessages', 'Forbidden', 'AwaitsApproval', 'TimedOut'],
   ['ConfigApplied', 'Refused'],
   ['Paused', 'RollFailed', 'AwaitsApproval'],
   ['BackedUp', 'Failed', 'Overdue'],

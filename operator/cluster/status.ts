@@ -12,6 +12,7 @@ import {
 } from '../../manifest/mod.ts';
 import { clusterBackupConditions, clusterBackupStatus } from '../backup/summary.ts';
 import { stampConditions } from '../kube/mod.ts';
+import { neededActions } from '../site/needed-actions.ts';
 import { siteConditions } from '../site/status.ts';
 import { stalledPhase } from '../workload/status.ts';
 import type { LiveChild, Release, Work } from './components.ts';
@@ -252,7 +253,7 @@ function needsAction({ observed: { children }, site }: StatusFacts): StatedCondi
   const each = children.flatMap((child) =>
     child.problems.map((problem) => `${shownChild(child)}: ${problem}`),
   );
-  if (site?.role === 'Waiting' && site.promotion) each.push(`${site.message}: see status.site`);
+  each.push(...neededActions(site));
   return each.length === 0
     ? { type, status: 'False', reason: 'None', message: 'no component has a problem' }
     : { type, status: 'True', reason: 'ComponentProblem', message: each.join('\n') };

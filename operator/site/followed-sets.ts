@@ -1,6 +1,7 @@
 /**
  * The cluster as its components get it, with a second site. Groups of the primary that fit no broker set
- * get one with the settings of the first. It has `groups: 0`, and stays while it follows any group. Pure.
+ * get one with the settings of the first. It has `groups: 0`, and stays while it follows any group, also
+ * after `site` is removed. Pure.
  */
 import type {
   BrokerSetSpec,
@@ -25,7 +26,6 @@ export function withFollowedSets(
 ): RocketMQCluster {
   const { metadata, spec } = cluster;
   const { site, brokerSets } = spec;
-  if (site === undefined) return cluster;
   const start = `${metadata.name}-`;
   const kept = sets
     .filter((set) => set.spec.groups === 0 && (set.status?.followed?.indexes ?? []).length > 0)
@@ -43,6 +43,7 @@ export function withFollowedSets(
       all.push({ ...brokerSets[0], name, groupPrefix, groups: 0, retire: [] });
     }
   }
+  if (site === undefined) return { ...cluster, spec: { ...spec, brokerSets: all } };
   // An edit of `primary` must change no set: that would also replace pods that wait for an upgrade.
   const began = sets.find((set) => set.spec.site !== undefined)?.spec.site;
   const first = began && (began.startAsStandby ? site.other.name : site.name);

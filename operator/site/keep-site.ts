@@ -129,7 +129,9 @@ async function hasOtherLog(
     )
     .slice(0, PROBES_MAX)
     .map((group) => access.siteOfBroker(otherSiteAddress(other, group), signal));
-  return (await Promise.all(probes)).some((one) => typeof one === 'object' && one.own.logEnd > 0);
+  return (await Promise.all(probes)).some(
+    (one) => typeof one === 'object' && one.own.isElected && one.own.logEnd > 0,
+  );
 }
 
 /** From Kubernetes, because name servers forget a group that is down. */

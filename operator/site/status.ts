@@ -57,6 +57,7 @@ export function siteStatusOf(facts: SiteFacts): SiteStatus {
     ...defined({
       message: explain(spec, standing),
       promotion: promotionOf(facts),
+      mixedSince: standing.role === 'Mixed' ? (before?.mixedSince ?? timeText(nowMs)) : undefined,
       ...figuresOf(groups),
     }),
     checkedAt: timeText(nowMs),
@@ -117,7 +118,7 @@ function explain(spec: SiteSpec, standing: Standing): string | undefined {
   if (role === 'Primary') {
     return primary === name
       ? undefined
-      : `${name} is the primary. A switchover begins at ${other.name}: set site.primary and site.generation there`;
+      : `${name} is the primary. To keep it so, set site.primary to ${name} here. Only if ${other.name} is to take over, set site.primary and site.generation there`;
   }
   if (isRequested(spec, standing)) return `${name} takes over as soon as nothing is in the way`;
   if (role === 'Standby' && primary !== name) return undefined;
@@ -140,10 +141,22 @@ function figuresOf(groups: readonly SiteGroup[]) {
         `${missed.bytes} bytes from ${timeText(missed.fromMs)} to ${timeText(missed.untilMs)}`
       );
     }),
-    obstacles: linesOf(groups, ({ obstacles, differences = [] }) =>
-      [...obstacles, ...differences].join('; '),
+    lostMessages: groups.reduce((sum, { lostMessages = 0 }) => sum + lostMessages, 0) || undefined,
+    twoPrimaries: linesOf(groups, findTwoPrimaries),
+    obstacles: linesOf(
+      groups,
+      (group) =>
+        findTwoPrimaries(group) ?? [...group.obstacles, ...(group.differences ?? [])].join('; '),
     ),
   };
+}
+
+/** In place of the brokers' words, which advise to empty a store. */
+function findTwoPrimaries({ elected }: SiteGroup): string | undefined {
+  if (elected?.peerAddress === undefined || elected.peer?.isPrimary !== true) return undefined;
+  // After a promotion one of them is about to yield, which is no problem.
+  const isSo = elected.own.isPrimary && elected.problem !== undefined;
+  return isSo ? 'both sites began as the primary' : undefined;
 }
 
 function promotionOf({ groups, spec, uid }: SiteFacts): SiteStatus['promotion'] {
@@ -198,7 +211,7 @@ function essenceOf(status: SiteStatus): unknown[] {
     obstacles,
   } = status;
   const words = [message, missed, obstacles].map((text) => text?.replaceAll(/\d+/g, ''));
-  return [role, generation, groups, newGroups, promotion, words];
+  return [role, generation, groups, newGroups, promotion, words, status.lostMessages];
 }
 
 type Defined<T> = { [Key in keyof T]: Exclude<T[Key], undefined> };

@@ -42,6 +42,8 @@ export interface GroupPlace {
 
 export interface ClusterView {
   readonly state: 'missing' | 'notAllowed' | 'deleting' | 'standby' | 'there';
+  /** Only of a standby. */
+  readonly site?: ClusterStatus['site'];
   /** `namespace/name`. */
   readonly shown: string;
   /** Name of the cluster for clients. */
@@ -88,7 +90,7 @@ export function clusterView(
     tenantsWith(tenantsOf(caches, key), namespace).length > 0;
   if (!isAllowed) return { ...view, state: 'notAllowed' };
   const { endpoints, site } = { ...cluster.status };
-  if (site?.role === 'Standby') return { ...view, state: 'standby' };
+  if (site?.role === 'Standby') return { ...view, state: 'standby', site };
   return {
     ...view,
     state: 'there',

@@ -24,9 +24,10 @@ export interface EntityStatus {
   readonly groupName?: string;
   readonly userName?: string;
   readonly tenantName?: string;
+  readonly wasStandby?: boolean;
   /** Of a user. */
   readonly tenant?: string;
-  readonly wasStandby?: boolean;
+  readonly passwordRequest?: { readonly hash: string; readonly pendingSince?: string };
 }
 
 export interface LiveEntity extends EntityObject {

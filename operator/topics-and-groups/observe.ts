@@ -47,7 +47,7 @@ export async function observeEntity<Settings>(
     cluster,
     olderDuplicate: findOlderDuplicate(caches, kind.resource, object),
     isManaged: annotationOf(object, annotations.managed.name) !== 'false',
-    mayAdopt: annotationOf(object, annotations.adopt.name) === 'true',
+    mayAdopt: mayAdopt(object),
     isClaimed: isClaimed(object, kind),
     wasSynced: status?.syncedAt !== undefined && status.observedGeneration === metadata.generation,
     hasFinalizer: hasFinalizer(object, kind.finalizer),
@@ -70,6 +70,13 @@ export async function observeEntity<Settings>(
   const wantsFinalizer = wanted.deletionPolicy === 'Delete';
   const observed = { ...facts, unusable, awaited, wantsFinalizer, missingSets, brokers };
   return { cluster, scope, observed };
+}
+
+/** At a standby, the object of the other site has claimed it in place of this one. */
+function mayAdopt(object: LiveEntity): boolean {
+  return (
+    annotationOf(object, annotations.adopt.name) === 'true' || object.status?.wasStandby === true
+  );
 }
 
 type Usable = Extract<Wanted, { readonly name: string }>;

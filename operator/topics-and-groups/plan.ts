@@ -2,8 +2,9 @@
  * The next steps for a topic or consumer group, from the observed state. Pure.
  *
  * Invariants: a broker that does not answer is neither changed nor counted as synced; a topic or
- * group that existed before with other settings is changed only after an annotation allows it, and
- * is kept as the spec says from then on; only managed ones are deleted from brokers.
+ * group that existed before with other settings is changed only after an annotation allows it or its
+ * site has taken over, and is kept as the spec says from then on; only managed ones are deleted from
+ * brokers.
  */
 import {
   annotations,

@@ -61,11 +61,14 @@ export function entityStatus(
   // The time stays while nothing changes, so that a synced object is not written again.
   const known = status?.observedGeneration === generation ? status.syncedAt : undefined;
   const syncedAt = plan.isSynced ? (known ?? now) : status?.syncedAt;
+  const wasStandby =
+    status?.wasStandby ?? plan.conditions.some(({ reason }) => reason === 'Standby');
   return {
     observedGeneration: generation,
     phase: plan.phase,
     conditions: stampConditions([...plan.conditions, ...extra], { generation, nowMs }),
     ...(syncedAt === undefined ? {} : { syncedAt }),
+    ...(wasStandby && !plan.isSynced && { wasStandby }),
   };
 }
 

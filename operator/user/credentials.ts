@@ -37,6 +37,8 @@ interface Facts {
   readonly known: readonly (Partial<Record<keyof Passwords, string | undefined>> | undefined)[];
   /** After this site has taken over: clients have these, so they replace generated ones. */
   readonly inherited: Facts['known'][number];
+  /** The request for which the inherited password was made. */
+  readonly doneRequest: string | undefined;
 }
 
 export async function credentialsOf(
@@ -86,7 +88,7 @@ async function publish(
 
 async function generate(
   object: KubeObject,
-  { user, cluster, known, inherited }: Facts,
+  { user, cluster, known, inherited, doneRequest }: Facts,
   context: Context,
 ): Promise<UserCredentials> {
   const { metadata, spec } = user;
@@ -100,7 +102,7 @@ async function generate(
   );
   const secret = await updateSecret(context, object, place, (own) => {
     const request = metadata.annotations[annotations.replacePassword.name];
-    const present = withInherited(own, inherited, { request, nowMs: times.nowMs });
+    const present = withInherited(own, inherited, { request: doneRequest, nowMs: times.nowMs });
     const other = passwordsIn(present)?.otherPassword;
     const isAnnounced = known.length > 0 && known.every((one) => one?.otherPassword === other);
     const next = nextPasswords(present, {

@@ -38,6 +38,7 @@ import { membershipOf, usersOn } from './membership.ts';
 import { findReservation } from './reserved-names.ts';
 import { withRevocation } from './revocation.ts';
 import { differences, settingsOf } from './settings.ts';
+import { findDoneRequest, noteStandby } from './standby.ts';
 import { keepingPassword } from './subjects.ts';
 
 const kind: EntityKind<WholeUser> = {
@@ -85,12 +86,17 @@ async function reconcile(live: LiveEntity, context: Context): Promise<Outcome> {
     ? withRevocation({ kind, object, claim, observed: seen.observed }, context, apply)
     : apply());
   if (said.conditions.length > 0) {
-    const { userName: claimed, tenant, wasStandby } = object.status ?? {};
-    const fields = Object.entries({ userName: claimed, tenant, wasStandby, ...status });
-    await writeStatus(context, resources.users, object, {
-      ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
-      ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)),
+    const { userName: claimed, tenant, passwordRequest } = object.status ?? {};
+    const shared = entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() });
+    const fields = Object.entries({
+      ...shared,
+      userName: claimed,
+      tenant,
+      passwordRequest,
+      ...status,
     });
+    const present = fields.filter(([, value]) => value !== undefined);
+    await writeStatus(context, resources.users, object, Object.fromEntries(present));
   }
   return earliestOf(said.requeueAfterMs);
 }
@@ -130,13 +136,17 @@ async function sync(
   });
   const refusals = await act({ kind, object, name, cluster: seen.cluster, context }, plan.actions);
   const said = withProblem(withRefusals(plan, refusals), membership?.problem);
+  const standby = noteStandby(object, seen.cluster, context.clock.wallMs());
   return {
-    said: { ...said, ...earliestOf(said.requeueAfterMs, credentials?.requeueAfterMs) },
+    said: {
+      ...said,
+      ...earliestOf(said.requeueAfterMs, credentials?.requeueAfterMs, standby.requeueAfterMs),
+    },
     status: {
       ...claimOf(name, seen, plan),
       ...credentials?.status,
-      ...(seen.cluster.state === 'standby' && { wasStandby: true }),
-      ...(plan.isSynced && { wasStandby: undefined }),
+      ...standby.status,
+      ...(plan.isSynced && { wasStandby: undefined, passwordRequest: undefined }),
       brokers: syncedBrokers(observed, plan),
     },
   };
@@ -187,7 +197,11 @@ async function findCredentials(
     typeof found === 'object' ? found : undefined,
   );
   const inherited = object.status?.wasStandby === true ? findInherited(seen) : undefined;
-  return await credentialsOf(object, { user, cluster, known, inherited }, context);
+  return await credentialsOf(
+    object,
+    { user, cluster, known, inherited, doneRequest: findDoneRequest(object) },
+    context,
+  );
 }
 
 /** The user as the other site has left it, if this object may have its password. */

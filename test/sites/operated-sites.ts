@@ -277,6 +277,28 @@ export class OperatedSites {
     return this.settle(site);
   }
 
+  /** Returns the function that mends the link. */
+  cutLink(): () => void {
+    const { network } = this.simulation;
+    const find = network.find.bind(network);
+    network.find = (name, from) =>
+      from.name.startsWith(/\.(east|west)\./.exec(name)?.[1] ?? '') ? find(name, from) : undefined;
+    for (const one of this.east.hosts.values()) {
+      for (const other of this.west.hosts.values()) network.partition(one.name, other.name);
+    }
+    return () => {
+      network.find = find;
+      network.heal();
+    };
+  }
+
+  promote(site: OperatedSite): Promise<void> {
+    return this.until(() => {
+      site.approve(site.status?.promotion?.approve);
+      return site.status?.role === 'Primary';
+    });
+  }
+
   async pass(rounds: number): Promise<void> {
     for (let round = 0; round < rounds; round++) {
       await Promise.all([

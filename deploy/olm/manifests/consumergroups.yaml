@@ -300,6 +300,9 @@ spec:
                   description: When all brokers were last seen to have it.
                   format: date-time
                   maxLength: 40
+                wasStandby:
+                  type: boolean
+                  description: When its site takes over, it adopts what the brokers have.
                 groupName:
                   type: string
                   description: Name among clients.

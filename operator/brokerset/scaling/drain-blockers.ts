@@ -14,6 +14,7 @@ import { isServing } from '../../workload/unit.ts';
 import type { CopyMetadata } from '../actions.ts';
 import type { ObservedGroup } from '../observed.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
+import { findLost } from './lost-messages.ts';
 import { isOpen } from './new-groups.ts';
 import { blockersOf, showBlocker } from './unread-messages.ts';
 import { findSilent, type Witness, witnessesOf } from './witnesses.ts';
@@ -43,6 +44,8 @@ export function findBlock(leaving: ObservedGroup, facts: ScalingFacts): Block | 
   };
   if (spec.drain.policy === 'Forbid') return stays('Forbidden', 'drain.policy is Forbid');
   if (spec.suspend) return stays('Unknown', 'the set is suspended: its messages are unknown');
+  const lost = findLost(leaving);
+  if (lost !== undefined) return stays('LostMessages', lost);
   const homes = remainingGroups(facts);
   if (homes.length === 0) {
     return stays('LastGroup', 'no other group of the cluster takes messages');

@@ -4,6 +4,7 @@
  * Invariant: a standby removes a group only if the broker whose log it copies says that the group is
  * drained, or if a person approves it. The sites say that to each other with `siteGroupRemoved`: the
  * primary sets it and waits until the standby has too, and the standby waits until the primary has stopped.
+ * No approval removes a group that is known to keep lost messages.
  */
 import {
   activeGroups,
@@ -16,6 +17,8 @@ import {
 import { type Approver, approvalCommand, isApproved } from '../approvals.ts';
 import { hasObjects, type Observed, type ObservedGroup, takesWrites } from '../observed.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
+import { findLost, findSilentBroker } from './lost-messages.ts';
+import type { ReplicaPlan } from './replicas.ts';
 import { hasNeverRun, isReturning } from './witnesses.ts';
 
 type Followed = BrokerSetStatus['followed'];
@@ -23,7 +26,7 @@ type Followed = BrokerSetStatus['followed'];
 /** The set with the groups that it has taken from the primary. */
 export function withFollowedGroups(brokerSet: BrokerSet, followed: Followed): BrokerSet {
   const { spec } = brokerSet;
-  if (spec.site === undefined || followed === undefined) return brokerSet;
+  if (followed === undefined) return brokerSet;
   if (!followed.isCurrent && followed.insteadOf !== activeGroups(spec).join()) return brokerSet;
   const { indexes = [] } = followed;
   const below = Array.from({ length: Math.max(0, ...indexes) }, (_, index) => index);
@@ -32,8 +35,8 @@ export function withFollowedGroups(brokerSet: BrokerSet, followed: Followed): Br
 }
 
 /** For the status, from which the next reconcile takes its groups. */
-export function nextFollowed({ brokerSet, groups, site }: Observed): Followed {
-  if (site?.newIndexes === undefined) return undefined;
+export function nextFollowed({ brokerSet, groups, inherited, site }: Observed): Followed {
+  if (site?.newIndexes === undefined) return inherited;
   const { followed, newIndexes, written } = site;
   if (!site.isFollowing) return keptAsPrimary(followed, written);
   // Until a broker has started, as during a restore, the spec can still be corrected.
@@ -50,12 +53,13 @@ export function nextFollowed({ brokerSet, groups, site }: Observed): Followed {
 
 /** Whether a standby may remove the group. */
 export function isGone(group: ObservedGroup, metadata: Approver): boolean {
-  const { site, peerSettings, was } = group;
+  const { peerSettings, was } = group;
+  if (findLost(group) !== undefined) return false;
   if (isApproved(aloneStep(group), metadata)) return true;
-  if (peerSettings === undefined) return was?.drain?.step === 'Stopping';
-  const isCopy =
-    site?.role === 'standby' && site.peer?.isServing === true && site.problem === undefined;
-  return isCopy && isMarkedThere(group);
+  const isStopping = was?.drain?.step === 'Stopping';
+  if (peerSettings === undefined) return isStopping;
+  if (!isStopping && findSilentBroker(group) !== undefined) return false;
+  return isCopy(group) && isMarkedThere(group);
 }
 
 /** Why a group that is to be removed keeps running for the other site. */
@@ -63,8 +67,14 @@ export function findSiteWait(
   group: ObservedGroup,
   { metadata, site }: ScalingFacts,
 ): string | undefined {
+  const lost = findLost(group);
+  if (lost !== undefined) return `${group.name} stays: ${lost}`;
   if (site === undefined || hasNeverRun(group) || isApproved(aloneStep(group), metadata)) {
     return undefined;
+  }
+  const silent = findSilentBroker(group);
+  if (silent !== undefined) {
+    return `${group.name} waits for ${silent}, which may keep lost messages. ${aloneAdvice(group, metadata)}`;
   }
   const mayStop =
     site.isFollowing || group.site?.role === 'standby'
@@ -73,6 +83,20 @@ export function findSiteWait(
   return mayStop
     ? undefined
     : `${group.name} waits for the other site to remove it. ${aloneAdvice(group, metadata)}`;
+}
+
+/** A group that began now might become a second primary. One with claims knows its role. */
+export function holdingNewGroups(plan: ReplicaPlan, { groups, site }: Observed): ReplicaPlan {
+  if (site?.isInDoubt !== true) return plan;
+  const held = groups
+    .filter((group) => group.isWanted && !hasObjects(group) && group.claims.length === 0)
+    .map(({ name }) => name);
+  const why = held.map((name) => `${name} starts once this site knows whether it is the primary`);
+  return {
+    ...plan,
+    notYet: new Set([...plan.notYet, ...held]),
+    waiting: [...why, ...plan.waiting],
+  };
 }
 
 /** Groups whose removal this standby has missed, or that the primary never had. */
@@ -101,9 +125,13 @@ export function followedAccess(group: ObservedGroup): WriteAccess {
   return isReturning(group) ? 'Closed' : 'Open';
 }
 
-function keptAsPrimary(followed: Followed, written: string): Followed {
+export function keptAsPrimary(followed: Followed, written: string): Followed {
   const stays = followed?.insteadOf === written && (followed.indexes ?? []).join() !== written;
   return stays ? { ...followed, isCurrent: false } : undefined;
+}
+
+function isCopy({ site }: ObservedGroup): boolean {
+  return site?.role === 'standby' && site.peer?.isServing === true && site.problem === undefined;
 }
 
 function isMarkedThere({ peerSettings }: ObservedGroup): boolean {

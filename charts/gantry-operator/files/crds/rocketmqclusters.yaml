@@ -4135,6 +4135,19 @@ spec:
                       type: string
                       description: What had expired at the primary before this site copied it.
                       maxLength: 4096
+                    lostMessages:
+                      type: integer
+                      description: Messages that this site keeps, and that the other one lacked when it was promoted.
+                      minimum: 0
+                    twoPrimaries:
+                      type: string
+                      description: The groups that both sites have begun as the primary.
+                      maxLength: 4096
+                    mixedSince:
+                      type: string
+                      description: Since when the role is Mixed.
+                      format: date-time
+                      maxLength: 40
                     obstacles:
                       type: string
                       description: Why the standby could not take over now.

@@ -1,0 +1,41 @@
+/**
+ * What a User notes at a standby. Pure.
+ *
+ * The brokers do not say for which request a password was made. So a request counts as carried out if
+ * the primary still served a while after it. Any other is carried out when this site takes over.
+ */
+import { annotations, hashText } from '../../manifest/mod.ts';
+import { timeText } from '../kube/mod.ts';
+import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
+import { annotationOf, type EntityStatus, type LiveEntity } from '../topics-and-groups/kind.ts';
+
+/** Longer than it takes to announce a password, and to notice a dead link. */
+const PENDING_MS = 30_000;
+const POLL_MS = 10_000;
+
+export function noteStandby(
+  object: LiveEntity,
+  { site }: ClusterView,
+  nowMs: number,
+): { readonly status?: EntityStatus; readonly requeueAfterMs?: number } {
+  if (site === undefined) return {};
+  const request = annotationOf(object, annotations.replacePassword.name);
+  if (request === undefined) return { status: { wasStandby: true } };
+  const [hash, noted] = [hashText(request), object.status?.passwordRequest];
+  const pendingSince = noted?.hash === hash ? noted.pendingSince : timeText(nowMs);
+  const isCopying = !site.promotion && site.groups?.some(({ role }) => role === 'Standby') === true;
+  const servedMs = isCopying ? Date.parse(site.checkedAt) : -Infinity;
+  return pendingSince === undefined || servedMs >= Date.parse(pendingSince) + PENDING_MS
+    ? { status: { wasStandby: true, passwordRequest: { hash } } }
+    : {
+        status: { wasStandby: true, passwordRequest: { hash, pendingSince } },
+        requeueAfterMs: POLL_MS,
+      };
+}
+
+/** The present request, if the other site has carried it out. */
+export function findDoneRequest(object: LiveEntity): string | undefined {
+  const request = annotationOf(object, annotations.replacePassword.name);
+  const { hash, pendingSince } = object.status?.passwordRequest ?? {};
+  return pendingSince === undefined && hash === hashText(request ?? '') ? request : undefined;
+}

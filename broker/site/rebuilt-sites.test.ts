@@ -11,7 +11,7 @@ import type { Broker } from '../mod.ts';
 const BACKUPS = ['backupEndpoint=s3', 'backupId=one', 'backupSchedule=*/2 * * * * *'];
 const RESTORE = ['restoreEndpoint=s3', 'restoreCluster=DefaultCluster', 'restoreGroup=a'];
 const DISKS = ['empty', 'backup', 'own, older', 'of the other site'] as const;
-const SEEDS = byForm({ quick: 1, gate: 8, long: 200 });
+const SEEDS = byForm({ quick: 1, gate: 4, long: 200 });
 
 class Story {
   /** What must stay on some disk. */

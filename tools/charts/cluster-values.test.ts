@@ -70,6 +70,13 @@ describe('with any one value set,', () => {
       '/external/type',
       '/restore/cluster',
       ...bucketOf('restore'),
+      '/site/name',
+      '/site/other',
+      '/site/other/name',
+      '/site/other/ports/0/name',
+      '/site/other/ports/0/port',
+      '/site/primary',
+      '/site/secretName',
     ]);
   });
 

@@ -42,8 +42,9 @@ export class LostTails {
     for (const tail of this.#tails) this.#enqueue(() => this.#survey(tail));
   }
 
+  /** A tail that is not read yet counts as one, because the operator removes a group that has none. */
   get messageCount(): number {
-    return this.list().reduce((sum, { summary }) => sum + (summary?.messages ?? 0), 0);
+    return this.list().reduce((sum, { summary }) => sum + (summary?.messages ?? 1), 0);
   }
 
   list(): LostTail[] {

@@ -8,7 +8,12 @@ const all = [
   { epoch: firstEpochOf(1) + 1, start: 100 },
   { epoch: firstEpochOf(1) + 2, start: 200 },
 ];
-const FAILOVER = { epochs: { all }, lastLoss: undefined, switchedGeneration: undefined };
+const FAILOVER = {
+  epochs: { all },
+  state: { saved: { generation: 1, siteName: 'west' } },
+  lastLoss: undefined,
+  switchedGeneration: undefined,
+};
 const PROMOTED = { generation: 1, watch: { isPromotion: true, logEnd: 100, untilMs: DAY_MS } };
 
 test('a promotion counts although its first master has died before it wrote that down', () => {
@@ -24,4 +29,11 @@ test('a later loss keeps the earlier log offset, and the later time', () => {
   expect(after(1000)).toEqual(PROMOTED.watch);
   expect(after(DAY_MS - 1)).toEqual({ isPromotion: true, logEnd: 100, untilMs: DAY_MS + 599_999 });
   expect(after(DAY_MS)).toEqual({ isPromotion: false, logEnd: 200, untilMs: DAY_MS + 600_000 });
+});
+
+test('large epochs are no promotion in a group that has met no other site', () => {
+  const after = (saved: object) =>
+    lossAfter({ generation: 0 }, { ...FAILOVER, state: { saved } }, 0, DAY_MS);
+  expect(after({})).toEqual({ generation: 0 });
+  expect(after({ siteName: 'east' })).toEqual({ generation: 1 });
 });

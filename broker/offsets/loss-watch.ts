@@ -16,6 +16,12 @@ export interface Takeover {
   readonly lastLoss: LogLoss | undefined;
   /** The generation that this process has begun with the whole log of the other site. */
   readonly switchedGeneration: number | undefined;
+  readonly state: {
+    readonly saved: {
+      readonly generation?: number | undefined;
+      readonly siteName?: string | undefined;
+    };
+  };
   readonly epochs: { readonly all: readonly { readonly epoch: number; readonly start: number }[] };
 }
 
@@ -26,15 +32,15 @@ export interface Takeover {
  */
 export function lossAfter(
   before: LossEntry,
-  { epochs, lastLoss, switchedGeneration }: Takeover,
+  takeover: Takeover,
   nowMs: number,
   retentionMs: number,
 ): LossEntry {
-  const generation = Math.max(0, generationOf(epochs.all.at(-1)?.epoch ?? 0));
-  const isPromotion = ![0, before.generation, switchedGeneration].includes(generation);
+  const { epochs, lastLoss } = takeover;
+  const { generation, isPromotion } = findGeneration(before, takeover);
   const first = epochs.all.find(({ epoch }) => isPromotion && generationOf(epoch) === generation);
   const watches = [
-    before.watch,
+    before.watch?.isPromotion === true ? before.watch : undefined,
     lastLoss && {
       isPromotion: false,
       logEnd: lastLoss.logEnd,
@@ -53,4 +59,12 @@ export function lossAfter(
     generation,
     watch: { isPromotion: watches.some((it) => it.isPromotion), logEnd, untilMs },
   };
+}
+
+/** Epochs are also large without sites: the terms of DLedger come from the clock. */
+function findGeneration(before: LossEntry, { epochs, state, switchedGeneration }: Takeover) {
+  if (state.saved.siteName === undefined) return { generation: 0, isPromotion: false };
+  const generation = Math.max(0, generationOf(epochs.all.at(-1)?.epoch ?? 0));
+  const isNew = ![0, before.generation, switchedGeneration].includes(generation);
+  return { generation, isPromotion: isNew && state.saved.generation !== undefined };
 }

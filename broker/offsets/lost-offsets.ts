@@ -200,11 +200,11 @@ export class LostOffsets {
     isLite: boolean,
   ): SetBack | undefined {
     if (!this.#watches(place) || this.#isTrusted(place)) return undefined;
-    // The answer to this pull is a reset, which says nothing about `offset`.
-    const isReset =
-      this.#parts.offsets.findReset(place.topic, place.group, place.queueId) !== undefined;
+    const reset = this.#parts.offsets.findReset(place.topic, place.group, place.queueId);
     const setBack = this.#checkConnection(place, offset, connection, isLite);
-    if (setBack === undefined && !isReset) this.#trust(place);
+    // After a reset into the common log, the next pull must show that the consumer has moved.
+    const hasMoved = reset === undefined || reset > this.#endOf(place);
+    if (setBack === undefined && hasMoved) this.#trust(place);
     return setBack;
   }
 

@@ -188,6 +188,9 @@ const byRequest: Readonly<Record<string, Readonly<Record<string, Values>>>> = {
   VIEW_MESSAGE_BY_ID: { offset: { usual: [LAST_MESSAGE_OFFSET], odd: oddLongs } },
 };
 
+/** Only Gantry's brokers send these, and RocketMQ ignores them. */
+const OF_SITES = new Set(['primaryAddr', 'siteName', 'otherSiteAddr', 'otherSiteGroups']);
+
 function valuesOf(request: string, { name, field }: HeaderRow): Values {
   const named = { topic: topics, group: groups };
   const values =
@@ -203,7 +206,8 @@ export function fieldsOf(
   rows: readonly HeaderRow[],
   isUsual = false,
 ): fc.Arbitrary<Record<string, string>> {
-  const members = rows.map((row) => {
+  const shared = rows.filter(({ name }) => !OF_SITES.has(name));
+  const members = shared.map((row) => {
     const all = valuesOf(request, row);
     const values = isUsual ? { usual: all.usual, odd: [] } : all;
     if (!row.field.required) return [row.key, seldom(values)] as const;

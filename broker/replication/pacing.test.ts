@@ -4,10 +4,11 @@ import { ASYNC } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { DledgerWorld } from '../../test/fakes/dledger-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
-import { CHECK_MS, SPARE_PERIOD_MS, STEADY_MS } from './pacing.ts';
+import { REPLICA_PACE, STEADY_MS } from './pacing.ts';
 
 type World = DledgerWorld | Group;
 const SENDS = STEADY_MS;
+const { checkMs: CHECK_MS, periodMs: SPARE_PERIOD_MS } = REPLICA_PACE;
 
 const endOf = (world: World, host: Host) => world.brokerOn(host)?.store.writtenEnd;
 

@@ -7,14 +7,21 @@
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 
-/** The time between two batches of a spare replica. */
-export const SPARE_PERIOD_MS = 10;
-/** How often the others are checked meanwhile. If they stop, a sender loses at most twice this time. */
-export const CHECK_MS = 2;
+export interface Pace {
+  /** The time between two batches of a spare replica. */
+  readonly periodMs: number;
+  /** How often the others are checked meanwhile. If they stop, a sender loses at most twice this time. */
+  readonly checkMs: number;
+}
+
+export const REPLICA_PACE: Pace = { periodMs: 10, checkMs: 2 };
+/** No sender ever needs a standby, so nothing is checked between its batches. */
+export const STANDBY_PACE: Pace = { periodMs: 25, checkMs: 25 };
 /** Nothing is held back before the log has grown for this long without a pause: it would save little. */
 export const STEADY_MS = 50;
 
 export interface LogProgress {
+  readonly pace: Pace;
   /** How much of the log replicas may get. */
   sendableEnd(): number;
   /** How much of it needs no further copy; 0 if every replica must get it at once. */
@@ -47,17 +54,19 @@ export class Pacing {
 
   noteSent(): void {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#sentMs > 2 * SPARE_PERIOD_MS) this.#steadyFromMs = nowMs + STEADY_MS;
+    const { periodMs } = this.#progress.pace;
+    if (nowMs - this.#sentMs > 2 * periodMs) this.#steadyFromMs = nowMs + STEADY_MS;
     this.#sentMs = nowMs;
   }
 
   /** Whether new bytes should wait for more. */
   holdsBack(): boolean {
     if (!this.#isSpare || this.#sentMs < this.#steadyFromMs) return false;
-    if (this.#clock.monotonicMs() - this.#sentMs >= SPARE_PERIOD_MS) return false;
+    const { checkMs, periodMs } = this.#progress.pace;
+    if (this.#clock.monotonicMs() - this.#sentMs >= periodMs) return false;
     if (this.#timer === undefined) {
       this.#awaitedEnd = this.#progress.sendableEnd();
-      this.#timer = this.#clock.after(CHECK_MS, this.#checkAfterInput);
+      this.#timer = this.#clock.after(checkMs, this.#checkAfterInput);
     }
     return true;
   }

@@ -3,6 +3,7 @@ import type { Connection, ConnectionEvents, Listener, Timer } from '../../runtim
 import { formatAddress, NetworkError, SampledWarning } from '../../runtime/mod.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
 import { LogSender, type SenderOwner } from './log-sender.ts';
+import { REPLICA_PACE, STANDBY_PACE } from './pacing.ts';
 import { reachedBy } from './quorum.ts';
 import { NO_TICKET, ReplicaGate } from './replica-gate.ts';
 
@@ -31,7 +32,7 @@ export class Replicas {
   #isPortTaken = false;
   #timer: Timer | undefined;
 
-  constructor(parts: LinkParts, owner: Omit<SenderOwner, 'onEnd'>) {
+  constructor(parts: LinkParts, owner: Omit<SenderOwner, 'onEnd' | 'pace'>) {
     this.#parts = parts;
     this.#gate = new ReplicaGate(parts);
     this.#noPort = new SampledWarning(parts.runtime, NO_PORT);
@@ -45,7 +46,7 @@ export class Replicas {
       if (isNewcomer(sender)) strangers.raise({ replica: sender.address, reason });
       else parts.runtime.log.warn(CLOSED, { replica: sender.address, reason });
     };
-    this.#owner = { ...owner, onEnd };
+    this.#owner = { ...owner, onEnd, pace: REPLICA_PACE };
     parts.store.observe({ onWatermark: () => this.send() });
   }
 
@@ -58,6 +59,7 @@ export class Replicas {
   addOtherSite(connection: Connection): LogSender {
     const sender = new LogSender(connection, this.#parts, {
       ...this.#owner,
+      pace: STANDBY_PACE,
       sendableEnd: () => this.#parts.store.confirmOffset,
       quorumEnd: () => Number.POSITIVE_INFINITY,
       admit: () => true,

@@ -1,3 +1,12 @@
+/** Where the other site serves a group. */
+export interface Primary {
+  readonly address: string;
+  /** Of the broker that has said so. */
+  readonly epoch: number;
+  /** No broker of this site would learn of a new master or a new topic there. */
+  readonly isGuessed: boolean;
+}
+
 /** All brokers with one name: a master and its slaves. */
 export interface BrokerGroup {
   readonly brokerName: string;
@@ -5,8 +14,8 @@ export interface BrokerGroup {
   readonly addresses: Map<number, string>;
   enableActingMaster: boolean;
   zoneName: string | undefined;
-  /** At a standby: routes lead there instead. `epoch` is of the broker that has said so. */
-  primary?: { readonly address: string; readonly epoch: number } | undefined;
+  /** At a standby: routes lead there instead. */
+  primary?: Primary | undefined;
   siteName?: string | undefined;
   otherSiteAddr?: string | undefined;
   /** The groups that the other site serves. */

@@ -83,6 +83,7 @@ function register(parts: NameServerParts, request: Request<Table, 'REGISTER_BROK
       deletedTopics: header.deletedTopics,
       siteName: header.siteName,
       primaryAddr: header.primaryAddr,
+      isPrimaryGuessed: header.isPrimaryGuessed,
       otherSiteAddr: header.otherSiteAddr,
       otherSiteGroups: header.otherSiteGroups,
       channel: connection,

@@ -50,7 +50,7 @@ export class DepartedGroups {
       if (queues !== undefined) topics.set(topic, { queues, mapping });
     }
     this.#all.set(brokerName, {
-      group: { ...group, primary: primary ?? { address, epoch: 0 } },
+      group: { ...group, primary: { address, epoch: 0, ...primary, isGuessed: true } },
       topics,
       mayRestart: primary === undefined,
     });

@@ -1,9 +1,10 @@
 /** Handles requests for routes, and requests of tools that change routes. */
 
 import { STANDARD_JSON_VERSION, topicList, topicRouteData } from '../protocol/bodies/mod.ts';
-import { Failure, type nameServerRequests } from '../protocol/mod.ts';
+import { Failure, nameServerRequests } from '../protocol/mod.ts';
 import { type Handlers, type Request, type ServerConnection, TurnQueue } from '../remoting/mod.ts';
 import { take } from '../runtime/mod.ts';
+import { GuessedRoutes } from './guessed-routes.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
 import { findOuterAddresses, type Members, outerMembers } from './outer-port.ts';
 import type { NameServerParts } from './parts.ts';
@@ -24,6 +25,7 @@ import {
 } from './route-lists.ts';
 
 type Table = typeof nameServerRequests;
+type RouteRequest = Request<Table, 'GET_ROUTEINFO_BY_TOPIC'>;
 
 const LIST_BYTES_A_TURN = 1024 * 1024;
 const KEPT_LISTS_MAX = 8;
@@ -47,12 +49,13 @@ export function routeHandlers(
 > {
   const { routes, config } = parts;
   const shared = sharedLists(parts);
+  const guessed = new GuessedRoutes(parts);
   const units = (kind: UnitKind) => () => {
     requireEnabled(config.enableTopicList);
     return shared(kind, () => unitTopics(routes, kind));
   };
   return {
-    GET_ROUTEINFO_BY_TOPIC: (request) => route(parts, request),
+    GET_ROUTEINFO_BY_TOPIC: (request) => route(parts, request, guessed),
 
     GET_BROKER_CLUSTER_INFO: ({ connection }) => ({
       body: clusters(membersFor(parts, connection)),
@@ -111,36 +114,43 @@ function sharedLists({ clock, routes }: NameServerParts) {
     });
 }
 
-function route(parts: NameServerParts, request: Request<Table, 'GET_ROUTEINFO_BY_TOPIC'>) {
-  const { routes, config, kv } = parts;
-  const { topic, acceptStandardJsonOnly, __ZONE_MODE, __ZONE_NAME = '' } = request.header;
+function route(parts: NameServerParts, request: RouteRequest, guessed: GuessedRoutes) {
+  const { connection, header } = request;
   if (!isReady(parts)) throw new Failure('InternalError', 'name server not ready');
-  const shown = requireRoute(parts, topic, request.connection);
+  const found = findRoute(parts.routes, header.topic);
+  const isGuessed = guessed.checkAnswer(found, connection) || undefined;
+  const remark = `No topic route info in name server for the topic: ${header.topic}`;
+  if (found === undefined) {
+    const fields =
+      isGuessed && nameServerRequests.GET_ROUTEINFO_BY_TOPIC.response.encode({ isGuessed });
+    throw new Failure('TopicNotFound', `${remark}${FAQ}`, fields && { fields });
+  }
+  const inner = parts.config.supportActingMaster ? withActingMasters(header.topic, found) : found;
+  const outer = findOuterAddresses(parts, connection);
+  const shown = outer === undefined ? inner : fromOutside(inner, outer);
+  if (shown === undefined) {
+    const reason = 'None of its broker groups has an outer address.';
+    throw new Failure('TopicNotFound', `${remark}\n${reason}`);
+  }
+  return { header: { isGuessed }, body: encodeRoute(parts, request, shown) };
+}
+
+function encodeRoute(
+  { routes, config, kv }: NameServerParts,
+  request: RouteRequest,
+  shown: RouteAnswer,
+): Buffer {
+  const { topic, acceptStandardJsonOnly, __ZONE_MODE, __ZONE_NAME = '' } = request.header;
   const order = config.orderMessageEnable ? kv.find(ORDER_TOPIC_CONFIG, topic) : undefined;
   // RocketMQ filters by zone after encoding, and then encodes again in the old format.
   if (__ZONE_MODE === true && __ZONE_NAME.trim() !== '') {
     const inZone = withinZone(__ZONE_NAME, shown);
-    return { body: topicRouteData.encode(routeData(routes, topic, inZone, order), 'legacy') };
+    return topicRouteData.encode(routeData(routes, topic, inZone, order), 'legacy');
   }
   const { version } = request.command;
   const isStrict = version >= STANDARD_JSON_VERSION || acceptStandardJsonOnly === true;
   const data = routeData(routes, topic, shown, order);
-  return { body: topicRouteData.encode(data, isStrict ? 'strict' : 'legacy') };
-}
-
-function requireRoute(
-  parts: NameServerParts,
-  topic: string,
-  connection: ServerConnection,
-): RouteAnswer {
-  const found = findRoute(parts.routes, topic);
-  const remark = `No topic route info in name server for the topic: ${topic}`;
-  if (found === undefined) throw new Failure('TopicNotFound', `${remark}${FAQ}`);
-  const inner = parts.config.supportActingMaster ? withActingMasters(topic, found) : found;
-  const outer = findOuterAddresses(parts, connection);
-  const shown = outer === undefined ? inner : fromOutside(inner, outer);
-  if (shown !== undefined) return shown;
-  throw new Failure('TopicNotFound', `${remark}\nNone of its broker groups has an outer address.`);
+  return topicRouteData.encode(data, isStrict ? 'strict' : 'legacy');
 }
 
 function membersFor(parts: NameServerParts, connection: ServerConnection): Members {

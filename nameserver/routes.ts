@@ -50,9 +50,10 @@ export interface BrokerRegistration extends BrokerIdentity {
   readonly isPart: boolean | undefined;
   /** With commas. */
   readonly deletedTopics?: string | undefined;
-  /** These four are as in `REGISTER_BROKER`. */
+  /** These five are as in `REGISTER_BROKER`. */
   readonly siteName?: string | undefined;
   readonly primaryAddr?: string | undefined;
+  readonly isPrimaryGuessed?: boolean | undefined;
   readonly otherSiteAddr?: string | undefined;
   readonly otherSiteGroups?: string | undefined;
   readonly topics: ReadonlyMap<string, TopicQueues>;
@@ -262,7 +263,7 @@ export class Routes {
     if (epoch < (group.primary?.epoch ?? 0)) return;
     if (brokerId === MASTER_ID) delete group.primary;
     else if (address && !this.#isStale(group, { ...registration, brokerId: MASTER_ID })) {
-      group.primary = { address, epoch };
+      group.primary = { address, epoch, isGuessed: registration.isPrimaryGuessed === true };
       // A former master leaves the address of the group to its successor, but there is none here.
       this.live.remove(cluster, group.addresses.get(MASTER_ID) ?? '');
       group.addresses.delete(MASTER_ID);

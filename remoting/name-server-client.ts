@@ -5,7 +5,6 @@
 import { type TopicRouteData, topicRouteData } from '../protocol/bodies/mod.ts';
 import { nameServerRequests, responseCodes } from '../protocol/mod.ts';
 import { NetworkError, type Random } from '../runtime/mod.ts';
-import { RemoteRefusal } from './remote-refusal.ts';
 import type { RemotingClient, Reply, TypedRequest, TypedRow } from './remoting-client.ts';
 
 const { TOPIC_NOT_EXIST } = responseCodes;
@@ -35,6 +34,10 @@ export class NameServerClient {
 
   /** Asks one name server. If none can be reached, rejects with the error of the last one. */
   async request<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>> {
+    return (await this.#ask(row, request)).reply;
+  }
+
+  async #ask<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>) {
     const [addresses, first] = [this.#addresses, this.#current];
     if (addresses.length === 0) {
       throw new NetworkError('UnknownHost', 'Cannot ask a name server: none has been found yet');
@@ -43,14 +46,18 @@ export class NameServerClient {
       const index = (first + tries - 1) % addresses.length;
       const address = addresses[index] ?? '';
       try {
-        return await this.#remoting.request(address, row, request);
+        return { index, reply: await this.#remoting.request(address, row, request) };
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error;
-        // Several calls may fail at once, and must not move on to the same server again.
-        if (this.#current === index) this.#current = (index + 1) % addresses.length;
+        this.#leave(index);
         if (tries === addresses.length) throw error;
       }
     }
+  }
+
+  /** Several calls may leave at once, and must not move on to the same server again. */
+  #leave(index: number): void {
+    if (this.#current === index) this.#current = (index + 1) % Math.max(1, this.#addresses.length);
   }
 
   /** Sends the request to every name server, because they share no data. Rejects if one fails. */
@@ -59,20 +66,19 @@ export class NameServerClient {
     return Promise.all(calls);
   }
 
-  /** Undefined if no broker has the topic. */
+  /** Undefined if no broker has the topic. After a guessed answer, it goes on to the next name server. */
   async findRouteData(topic: string, signal?: AbortSignal): Promise<TopicRouteData | undefined> {
-    const { GET_ROUTEINFO_BY_TOPIC } = nameServerRequests;
-    try {
-      const { body } = await this.request(GET_ROUTEINFO_BY_TOPIC, {
+    for (let tries = 1; ; tries++) {
+      const { index, reply } = await this.#ask(nameServerRequests.GET_ROUTEINFO_BY_TOPIC, {
         header: { topic, acceptStandardJsonOnly: true },
+        outcomes: [TOPIC_NOT_EXIST],
         what: `look up topic "${topic}"`,
         signal,
       });
-      return topicRouteData.decode(body);
-    } catch (error) {
-      const isMissing = error instanceof RemoteRefusal && error.code === TOPIC_NOT_EXIST;
-      if (isMissing) return undefined;
-      throw error;
+      const { body, code, header } = reply;
+      if (header.isGuessed === true) this.#leave(index);
+      if (code !== TOPIC_NOT_EXIST) return topicRouteData.decode(body);
+      if (header.isGuessed !== true || tries >= this.#addresses.length) return undefined;
     }
   }
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { applyPromotion, previewPromotion } from '../admin/mod.ts';
 import { brokerRequests, JAVA, versionNumber } from '../protocol/mod.ts';
-import { RemotingClient } from '../remoting/mod.ts';
+import { NameServerClient, RemotingClient } from '../remoting/mod.ts';
+import type { Random } from '../runtime/mod.ts';
 import { type SiteName, SitePair } from './fakes/site-pair.ts';
 import { StaticTopic } from './fakes/static-topic.ts';
 
@@ -51,6 +52,46 @@ test('a name server that has lost a group leads to the other site, if that may s
   expect(await routeAt(pair, 'east', 500)).toBeUndefined();
   expect(await routeAt(pair, 'east', 16_000)).toEqual(['west-a', 'west-b']);
 });
+
+const BLIND_SITES: Record<string, (pair: SitePair) => void> = {
+  'its link': ({ simulation }) => simulation.network.partition('east-a', 'west-a'),
+  'its brokers': ({ hosts }) => hosts.get('west-a')?.kill(),
+};
+
+test.each(Object.entries(BLIND_SITES))(
+  'clients leave the name server of a standby that has lost %s, and only then',
+  async (_, lose) => {
+    const pair = await SitePair.start({ west: ['otherSiteAddr=east0:10911;east-a:10911'] });
+    const { runtime, simulation } = pair;
+    await pair.send('east-a');
+    const remoting = new RemotingClient(runtime);
+    const first = Object.assign(Object.create(runtime.random) as Random, { below: () => 0 });
+    const ours = new NameServerClient(remoting, first, ['west-names:9876', 'east-names:9876']);
+    /** The standby's routes have the name from `otherSiteAddr`, and the primary's an IP address. */
+    const lookUp = async (): Promise<boolean> => {
+      const route = await simulation.settle(ours.findRouteData('orders'));
+      return route?.brokerDatas[0]?.brokerAddrs.get(0) === 'east-a:10911';
+    };
+    /** A client of RocketMQ stays with a name server as long as its connection does. */
+    const staysConnected = async (): Promise<boolean> => {
+      await simulation.run(2000);
+      return remoting.connected.includes('west-names:9876');
+    };
+    await simulation.run(1000);
+    expect([await lookUp(), await lookUp()]).toEqual([true, true]);
+    expect(await staysConnected()).toBe(true);
+    lose(pair);
+    await simulation.run(4000);
+    expect([await lookUp(), await lookUp(), await lookUp()]).toEqual([true, false, false]);
+    expect(await staysConnected()).toBe(false);
+
+    await simulation.settle(pair.clientOf('east-a').createTopic('later'));
+    await simulation.run(1000);
+    ours.follow(ours.addresses);
+    expect(await simulation.settle(ours.findRouteData('later'))).toBeDefined();
+    expect(await staysConnected()).toBe(false);
+  },
+);
 
 test('a standby that registers at both sites does not replace the master', async () => {
   const pair = await SitePair.start({ west: ['namesrvAddr=east-names:9876;west-names:9876'] });

@@ -20,7 +20,7 @@ export type KnownSite = BodyOf<typeof knownSite>;
 /** As in `REGISTER_BROKER`. A broker with `primaryAddr` registers the topics, as a master does. */
 export type SiteFields = Partial<
   Record<'otherSiteAddr' | 'otherSiteGroups' | 'primaryAddr', string | undefined>
->;
+> & { readonly isPrimaryGuessed?: true | undefined };
 
 interface Described {
   readonly setup?: SiteSetup | undefined;

@@ -53,6 +53,8 @@ export const nameServerRequests = {
       deletedTopics: optional(text),
       /** Only in Gantry, from a standby: where the other site serves this group. */
       primaryAddr: optional(text),
+      /** The other site does not answer, so its master and its topics may have changed. */
+      isPrimaryGuessed: optional(flag),
       /** Only in Gantry, with two sites. The groups are those that the other site serves, with commas. */
       siteName: optional(text),
       otherSiteAddr: optional(text),
@@ -81,7 +83,8 @@ export const nameServerRequests = {
       __ZONE_NAME: optional(text),
       __ZONE_MODE: optional(flag),
     }),
-    response: nothing,
+    /** Only in Gantry: a name server of the other site may know better, also that there is a route. */
+    response: header({ isGuessed: optional(flag) }),
   },
   GET_BROKER_CLUSTER_INFO: {
     code: 106,

@@ -189,7 +189,13 @@ const byRequest: Readonly<Record<string, Readonly<Record<string, Values>>>> = {
 };
 
 /** Only Gantry's brokers send these, and RocketMQ ignores them. */
-const OF_SITES = new Set(['primaryAddr', 'siteName', 'otherSiteAddr', 'otherSiteGroups']);
+const OF_SITES = new Set([
+  'primaryAddr',
+  'isPrimaryGuessed',
+  'siteName',
+  'otherSiteAddr',
+  'otherSiteGroups',
+]);
 
 function valuesOf(request: string, { name, field }: HeaderRow): Values {
   const named = { topic: topics, group: groups };

@@ -9,7 +9,7 @@ import { type Fields, type GroupClient, requestOf } from '../../simulation/life/
 import { Prng } from '../../simulation/mod.ts';
 import { seeds } from '../../simulation/seeds.ts';
 import { type SiteName, SitePair } from '../../test/fakes/site-pair.ts';
-import { readLosses, resendLoss } from './lost-messages.ts';
+import { readLosses, readLostMessages, resendLoss } from './lost-messages.ts';
 
 const TOPICS = {
   orders: '',
@@ -145,6 +145,18 @@ const SENDS: Record<string, (it: Sender) => Promise<unknown>> = {
     const delayLevel = it.prng.pick([-1, 1]);
     await it.ask('CONSUMER_SEND_MSG_BACK', { offset, group: 'readers', delayLevel });
   },
+  popped: async (it) => {
+    await it.send('orders', it.next(['orders']));
+    const pop = { consumerGroup: 'poppers', topic: 'orders', queueId: -1, maxMsgNums: 1 };
+    const bornTime = it.client.runtime.clock.wallMs();
+    await it.ask('POP_MESSAGE', {
+      ...pop,
+      invisibleTime: 600_000,
+      pollTime: 0,
+      bornTime,
+      initMode: 0,
+    });
+  },
   compacted: (it) => {
     const [key, body] = [`user ${it.prng.below(3)}`, it.next([])];
     it.values.set(key, body);
@@ -155,6 +167,8 @@ const SENDS: Record<string, (it: Sender) => Promise<unknown>> = {
 /** The east has a replica, whose copy of a tail may be shorter. */
 class Disasters {
   readonly senders: Sender[] = [];
+  /** The topics of the lost messages. */
+  readonly listed = new Set<string>();
   readonly pair: SitePair;
   readonly #prng: Prng;
 
@@ -196,7 +210,10 @@ class Disasters {
     const { hosts, simulation } = this.pair;
     const connection = this.pair.connect(site);
     const resendAll = async (): Promise<void> => {
-      for (const loss of (await readLosses(connection)).losses) await resendLoss(connection, loss);
+      for (const loss of (await readLosses(connection)).losses) {
+        for await (const { topic } of readLostMessages(connection, loss)) this.listed.add(topic);
+        await resendLoss(connection, loss);
+      }
     };
     if (this.#prng.chance(1, 3)) {
       const first = resendAll().catch(() => undefined);
@@ -295,6 +312,7 @@ test.each(seeds({ quick: 1, gate: 2, long: 150 }))(
     await simulation.run(500);
     await disasters.resend('west', primary);
     await disasters.resend('east', primary);
+    expect([...disasters.listed].filter((topic) => !(topic in TOPICS))).toEqual([]);
     if (hosts.get('east-b')?.isRunning === false) {
       hosts.get('east-b')?.restart();
       await simulation.run(3000);

@@ -1,21 +1,26 @@
 /** The kinds of records in a lost tail, and which of them go to the primary. The first row that fits counts. */
 import {
+  BENCHMARK_TOPIC,
   type DecodedRecord,
   HALF_TOPIC,
   isDerivedTopic,
-  isOpenToProducers,
+  isSystemTopic,
   PROPERTY,
   type Properties,
   parseProperties,
   SCHEDULE_TOPIC,
   SYS_FLAG,
   TIMER_TOPIC,
+  TRACE_TOPIC,
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../../protocol/mod.ts';
 import { findRealQueue } from '../../storing/real-queue.ts';
 
 /** A message in one of these names its own topic and queue in its properties. */
 export const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC, TRANSACTION_EXPIRED_TOPIC];
+
+/** The other system topics have the state of brokers, such as the checkpoints of POP. */
+const OF_CLIENTS = [BENCHMARK_TOPIC, TRACE_TOPIC];
 
 interface Facts {
   readonly record: DecodedRecord;
@@ -38,7 +43,10 @@ interface Kind {
 const isIn = (topic: string) => (facts: Facts) => facts.record.topic === topic;
 
 export const KINDS = {
-  internal: { pass: 'none', fits: ({ topic }) => !isOpenToProducers(topic) },
+  internal: {
+    pass: 'none',
+    fits: ({ topic }) => isSystemTopic(topic) && !OF_CLIENTS.includes(topic),
+  },
   // The primary lacks the progress that came after this copy, so the group gets the original again.
   'retry or dead letter': {
     pass: 'none',

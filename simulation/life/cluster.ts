@@ -356,11 +356,15 @@ export class Cluster {
   /** Mends the network, and starts the servers that are down. */
   endFaults(): void {
     this.simulation.network.heal();
+    this.startServers();
+  }
+
+  startServers(): void {
     for (const host of this.controllers) if (!host.isRunning) host.restart();
     for (const host of this.brokers) if (!host.isRunning) this.start(host);
   }
 
-  /** The same, and waits until all brokers are in sync. */
+  /** Ends the faults, and waits until all brokers are in sync. */
   async heal(limitMs = HEAL_MS): Promise<void> {
     this.endFaults();
     let end = Number.POSITIVE_INFINITY;

@@ -14,6 +14,7 @@ import type { World } from '../world.ts';
 import { readAhead } from './consumer-ahead.ts';
 import { type Fault, type Faults, separate, servers, wait } from './fault.ts';
 import { listLostKeys } from './lost-messages.ts';
+import { strikePromotion } from './promotion-steps.ts';
 import { rebuildStandby } from './rebuilt-standby.ts';
 import { type SwitchStep, strikeSwitchover, switchSteps } from './switch-steps.ts';
 
@@ -52,6 +53,11 @@ export const siteFaults = {
   'two primaries meet': withSites(4, async (sites, world) => {
     const lost = await splitAndPromote(sites, world, () => undefined);
     await failBack(sites, lost);
+  }),
+
+  'servers fail during a promotion': withSites(6, async (sites, world) => {
+    const next = sites.generation + 1;
+    await failBack(sites, await splitAndPromote(sites, world, () => strikePromotion(sites, next)));
   }),
 
   'brokers fail while two primaries meet': withSites(6, async (sites, world) => {
@@ -203,7 +209,7 @@ function promote(sites: TwoSites, hosts: readonly Host[], generation: number): P
  * The models allow no loss, so their clients leave first. Another client stays, and changes their topics
  * at the former primary. Resolves with the messages that only that site has.
  */
-async function splitAndPromote(sites: TwoSites, world: World, strike: () => void) {
+async function splitAndPromote(sites: TwoSites, world: World, strike: () => unknown) {
   const { brokers, generation, simulation, standby } = sites;
   const { stage } = world;
   const runtime = signing(sites.addHost(`stray${generation}`).boot(), sites.admin);
@@ -231,10 +237,10 @@ async function splitAndPromote(sites: TwoSites, world: World, strike: () => void
     const deletion = stray.change('DELETE_TOPIC_IN_BROKER', { topic: streams.plain.topic });
     await stage.complete('the former primary deletes a topic', deletion);
   }
-  strike();
   const backups = world.models.get('backups');
   if (backups instanceof BackupModel) backups.namesTime = true;
   const completeUntilMs = sites.findReport(standby.brokers)?.completeUntilMs ?? Infinity;
+  await strike();
   await promote(sites, standby.brokers, generation + 1);
   sites.swap();
   const lost = acknowledged.filter(({ body }) => !hasText(sites.master, 'commitlog', body));

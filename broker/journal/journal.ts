@@ -94,10 +94,7 @@ export class MetadataJournal implements LogTable {
     const isDamaged = metadata.lacksJournalled && store.topicNames.has(METADATA_JOURNAL_TOPIC);
     if (isDamaged && this.hasRecords) {
       log.warn('A metadata file is damaged: applying the whole metadata journal');
-      this.#moveBackTo(journalQueue(store).minOffset);
-      this.#replay.includeSpare();
-      this.#applyConfirmed();
-      return this.#replay.hasReadSnapshot;
+      return this.applyFromStart();
     }
     if (metadata.journalOffset === undefined) return true;
     const { wasCrash, wasOurs, wasOwnCrash } = store.facts();
@@ -106,6 +103,15 @@ export class MetadataJournal implements LogTable {
     this.#moveBackTo(Math.min(metadata.journalOffset, this.#end));
     this.#applyConfirmed();
     return true;
+  }
+
+  /** For tables that may lack entries. Returns whether the log has had a snapshot. */
+  applyFromStart(): boolean {
+    this.forgetSnapshot();
+    this.#moveBackTo(journalQueue(this.#parts.store).minOffset);
+    this.#replay.includeSpare();
+    this.#applyConfirmed();
+    return this.#replay.hasReadSnapshot;
   }
 
   start(): void {

@@ -291,11 +291,12 @@ export class Replication<Source extends Elections = Elections> {
     saveEpoch: ({ epoch, mayUseSpare }) => this.step(this.#saveEpoch(epoch, mayUseSpare)),
     becomeMaster: (_, { admission, journal, role, runtime, store, topics }) => {
       assert(this.follower.master === undefined, 'a master that follows no other');
+      const hasLostTables = this.state.saved.lack === 'tables' && this.lastLoss !== undefined;
       this.state.noteComplete();
       this.follower.metadataCopy.onOtherMaster();
       admission.onElected();
       // The last copy of the old master's table may be older than its messages.
-      if (!journal().isOn) restoreTopics(topics, store, runtime.log);
+      if (!journal().isOn || hasLostTables) restoreTopics(topics, store, runtime.log);
       topics.beginEpoch(this.core.epoch);
       role.become(0);
       store.confirm();
@@ -379,6 +380,9 @@ export class Replication<Source extends Elections = Elections> {
     const acceptsLoss = (follower.lossEpoch ?? epoch) >= epoch;
     const isLossAccepted = epochs.last !== undefined && acceptsLoss;
     const error = findDiskError(() => {
+      // The snapshot that a first copy waits for is at the end that this log has lost.
+      const hasEarlierTables = state.saved.lack === 'tables' && this.journal().hasRecords;
+      if (this.mayLackTail && hasEarlierTables) this.journal().applyFromStart();
       this.journal().prepareToLead(isLossAccepted);
       const start = logKind.beginEpoch(state, store, epoch, this.requiredCopies);
       epochs.begin(epoch, start, mayUseSpare);

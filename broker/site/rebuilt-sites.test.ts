@@ -171,3 +171,33 @@ test('a standby that starts from a backup copies only what came later, and can t
   expect(await story.pair.send('west-a')).toBe(35);
   expect(story.hasOneLog()).toBe(true);
 });
+
+test.each([
+  { hasJournal: true, restarts: false },
+  { hasJournal: true, restarts: true },
+  { hasJournal: false, restarts: false },
+])('a standby that is promoted in its first copy serves what it has: %j', async (plan) => {
+  const story = new Story(await SitePair.start());
+  const { pair } = story;
+  if (!plan.hasJournal) {
+    for (const host of story.hosts('west')) host.kill();
+    story.rebuild('east', []);
+    await story.run(5000);
+  }
+  const client = pair.clientOf('east-a');
+  const group = Buffer.from(JSON.stringify({ groupName: 'billing', retryMaxTimes: 3 }));
+  await pair.simulation.settle(client.ask('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group));
+  await story.send('east', 40, 30_000);
+  story.rebuild('west', ['otherSiteBytesPerSecond=50000']);
+  await story.run(8000);
+  for (const host of story.hosts('east')) host.kill();
+  if (plan.restarts) pair.startBroker('west', 'a');
+  await story.run(6000);
+  expect(story.broker('west').site?.report.completeUntilMs).toBeUndefined();
+  await story.promote('west');
+  const west = pair.clientOf('west-a');
+  const groups = await pair.simulation.settle(west.ask('GET_ALL_SUBSCRIPTIONGROUP_CONFIG', {}));
+  expect(String(groups?.body).includes('"billing"')).toBe(plan.hasJournal);
+  const pulled = await pair.simulation.settle(west.pull('orders', 0));
+  expect(String(pulled?.body)).toContain('message-0!');
+});

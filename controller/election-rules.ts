@@ -216,6 +216,9 @@ function withoutHistory(situation: Situation): Heartbeat | string {
   const logs = earlierLogsOf(group, alive);
   const best = chooseBest(hasUnknownPast(group) ? logs : alive);
   if (best === undefined) return NONE_ALIVE;
+  // While all logs are empty, a new epoch goes to the master that has asked for it.
+  const master = alive.find(({ brokerId }) => brokerId === group.masterId);
+  if (master?.minEpoch !== undefined && alive.every((it) => it.maxOffset === 0)) return master;
   // A log without epochs has never been in a group with elections.
   if (logs.length > 0 && best.epoch >= 0 && waitedMs < listenMsOf(situation, best)) {
     return 'The controllers have no history of this group: waiting for more brokers with a log';

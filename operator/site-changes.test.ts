@@ -154,7 +154,7 @@ test('a former primary creates no group before it knows of the promotion', () =>
     expect(east.groups).toHaveLength(3);
   }));
 
-test('the advice for two primaries after a promotion leads to one', () =>
+test('a group that both sites have added without their link ends at the promoted site', () =>
   OperatedSites.paired(allReconcilers, {}, async (sites) => {
     const { east, west } = sites;
     await east.send();
@@ -164,24 +164,10 @@ test('the advice for two primaries after a promotion leads to one', () =>
     await sites.until(() =>
       [east, west].every(({ status }) => status?.groups?.[1]?.role === 'Primary'),
     );
-    mend();
-    await sites.until(() =>
-      [east, west].every((one) => one.said('NeedsAction').includes('it-main-1: both sites')),
-    );
     expect(await east.send('it-main-1')).toBe(0);
-    west.scale({ groups: 1 });
-    await sites.until(() => stepIn(west.said('Reconciling')) !== undefined);
-    west.approve(stepIn(west.said('Reconciling')), resources.brokerSets, 'it-main');
-    await sites.until(() => west.groups.length === 1);
-    for (const {
-      metadata: { name },
-    } of west.kube.context.caches.of(resources.claims).all()) {
-      if (name.includes('it-main-1')) west.kube.delete(resources.claims, name);
-    }
-    west.hosts.get('it-main-1-0')?.replaceDisk();
-    await sites.until(() => east.said('NeedsAction').includes('To switch over'));
-    await sites.switchTo(east);
-    expect([await east.send('it-main-1'), await west.send('it-main-1')]).toEqual([1, undefined]);
+    mend();
+    await sites.until(() => east.status?.role === 'Standby' && east.status.lostMessages === 1);
+    expect([await east.send('it-main-1'), await west.send('it-main-1')]).toEqual([undefined, 0]);
   }));
 
 test('followed groups and sets stay when `site` is removed after a promotion', () =>

@@ -80,10 +80,20 @@ const UNUSED: Fit = {
   reason: 'it has no message to keep, and no record of the master',
 };
 
+const BEGUN_APART: Fit = {
+  kind: 'copyAnew',
+  reason: 'the other site has been promoted without any record of this log',
+  saveFrom: 0,
+};
+
 export function fitLog(own: OwnLog, master: MasterLog): Fit {
   // An empty log fits any other, even if it has been the master's.
   if (own.end === 0) return { kind: 'follow' };
-  if (master.isOtherLog === true) return replaceIfUnused(own, OTHER_LOG);
+  if (hasBegunApart(own, master)) return BEGUN_APART;
+  return master.isOtherLog === true ? replaceIfUnused(own, OTHER_LOG) : fitRelated(own, master);
+}
+
+function fitRelated(own: OwnLog, master: MasterLog): Fit {
   const shared = findSharedEnd(own, master);
   const gap = findGap(own, master);
   const refusal = (gap === undefined ? refuseCut : refuseCopy)(own, master, shared);
@@ -93,6 +103,14 @@ export function fitLog(own: OwnLog, master: MasterLog): Fit {
   if (gap !== undefined) return { kind: 'copyAnew', reason: gap };
   if (shared === own.end) return { kind: 'follow' };
   return cutBack(own, shared ?? (master.history ? 0 : -1));
+}
+
+/** All of this log is then a lost tail. If its first files are gone, a person decides. */
+function hasBegunApart(own: OwnLog, master: MasterLog): boolean {
+  const [ours, theirs] = [own.epochs.at(-1), master.history?.epochs[0]];
+  if (master.hasSites !== true || own.start > 0 || ours === undefined) return false;
+  const isLater = theirs?.start === 0 && generationOf(theirs.epoch) > generationOf(ours.epoch);
+  return isLater && isGivenUp(0, own, master);
 }
 
 /** For a log that has gone on by itself while the other site was promoted. */

@@ -12,7 +12,7 @@
  *
  * Generations only rise, so an old report of the other site never lets both write.
  */
-import { generationOf, type SiteReport } from '../../protocol/bodies/mod.ts';
+import { generationOf, type SiteReport, type SiteStatus } from '../../protocol/bodies/mod.ts';
 
 type Log = Pick<SiteReport, 'epoch' | 'isPrimary' | 'logEnd' | 'logEpoch'>;
 export type PeerSite = Log & Pick<SiteReport, 'isConfirmed' | 'isServing'>;
@@ -25,14 +25,16 @@ export interface OwnSite extends Log {
 }
 
 export interface Decision {
-  /** `yield`: move to the generation above the other site's. */
-  readonly action: 'serve' | 'copy' | 'yield' | 'wait';
+  /** `yield`: move to the generation above the other site's. `promote`: see `decideStart`. */
+  readonly action: 'serve' | 'copy' | 'yield' | 'promote' | 'wait';
   readonly problem?: string;
 }
 
 const PROMOTE = 'see `gantry admin site promote`';
 export const PROBLEMS = {
   restarted: `The other site does not answer, and may have been promoted. If it was not, ${PROMOTE}`,
+  notPrimary: `The other site does not answer, and no other group takes messages at this site. If this site is to take over, ${PROMOTE}`,
+  existsThere: `The other site does not answer, and it has this group. To begin without its messages, ${PROMOTE}`,
   unreached: 'The other site does not answer',
   twoPrimaries:
     'Both sites began as the primary of this group. Give one of them empty stores and startAsStandby=true',
@@ -58,6 +60,44 @@ export function decide(own: OwnSite, peer: PeerSite | undefined): Decision {
   if (generationOf(peer.logEpoch) > generationOf(own.epoch)) return wait('lostLog');
   if (lead > 0) return takeTurn(own, peer);
   return lead < 0 ? decideAbove(own, peer) : decideAlone(own, 'idle');
+}
+
+/** Whether the group has no log yet, has not met the other site, and is not meant to be a standby. */
+export function isNewGroup({ isPrimary, logEnd, pairing }: OwnSite): boolean {
+  return pairing === 'none' && logEnd === 0 && !isPrimary;
+}
+
+/**
+ * For a new group, if the other site does not answer. While the sites are cut off from each other, both
+ * may create it. So it begins in the generation of its site, and the promoted site wins when they meet.
+ */
+export function decideStart(
+  own: Pick<SiteReport, 'brokerName' | 'epoch'>,
+  neighbours: readonly SiteStatus[] | undefined,
+): Decision {
+  if (neighbours === undefined) return { action: 'wait' };
+  if (neighbours.length === 0) return { action: 'serve' };
+  const serving = neighbours.filter((other) => other.own.isServing);
+  if (serving.length === 0) return wait('notPrimary');
+  if (serving.some(({ peerAddress }) => peerAddress !== undefined)) return { action: 'serve' };
+  if (serving.some(({ peerGroups }) => peerGroups.includes(own.brokerName))) {
+    return wait('existsThere');
+  }
+  return { action: highestGeneration(neighbours) > generationOf(own.epoch) ? 'promote' : 'serve' };
+}
+
+/**
+ * The generation in which a promoted group writes. One that has never met the other site still has the
+ * generation of its log, or the first one, and the other site may write in that too.
+ */
+export function promotedGeneration(own: OwnSite, neighbours: readonly SiteStatus[]): number {
+  const present = generationOf(own.epoch);
+  if (own.pairing === 'paired') return present;
+  return Math.max(present, generationOf(own.logEpoch) + 1, highestGeneration(neighbours));
+}
+
+function highestGeneration(statuses: readonly SiteStatus[]): number {
+  return statuses.reduce((highest, { own }) => Math.max(highest, generationOf(own.epoch)), 0);
 }
 
 /** Senders never wait for the standby. But after all brokers were down, it may be the primary. */

@@ -9,15 +9,12 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { type Command, Failure } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
 import type { GroupHandlers } from '../replication/elections.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Site } from './site.ts';
 
 const ANSWERS_MS = 500;
-const ELECTION_MS = 2000;
-const CHECK_MS = 2;
 
 export interface SiteParts {
   readonly replication: Replication;
@@ -76,9 +73,8 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
     // The election ends the link, and a new one for the rest would take eight round trips.
     const heldEnd = store.appendedEnd;
     const isCopied = () => isAnswered() && replication.replicas.isAtOtherSite(heldEnd);
-    await waitUntil(replication, ANSWERS_MS, isCopied);
-    site.request = { minEpoch, isPromotion: false };
-    await waitUntil(replication, ELECTION_MS, () => core.epoch >= minEpoch);
+    await site.waitUntil(ANSWERS_MS, isCopied);
+    await site.elect(minEpoch, false);
   } finally {
     site.request = undefined;
     admission.endHandOver(role.isMaster);
@@ -91,16 +87,9 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
 /** Resolves when enough brokers have a record of this site, so that no election undoes it. */
 async function promote(parts: SiteParts, generation: number): Promise<void> {
   const { replication } = parts;
-  const { core, journal, role, runtime, store } = replication;
+  const { core, journal, role } = replication;
   const site = requireElected(parts, 'promote this site', generation);
-  if (!role.isMaster) {
-    const minEpoch = core.epoch + 1;
-    const { completeUntilMs } = site.report;
-    runtime.log.warn('Promoting this site', { completeUntilMs, logEnd: store.writtenEnd });
-    site.request = { minEpoch, isPromotion: true };
-    await waitUntil(replication, ELECTION_MS, () => core.epoch >= minEpoch);
-    site.request = undefined;
-  }
+  if (!role.isMaster) await site.promote();
   // With an incomplete copy, it first looks for a replica that has more.
   if (core.isFeeding && !core.isAtStandby) return;
   if (!role.isMaster) refuse('promote this site', 'its controllers have not elected this broker');
@@ -140,12 +129,6 @@ export function requireOtherSite(
   const isSecure = connection.tls !== undefined && isFromBroker(command);
   if (isSecure || config.otherSiteInsecure) return site;
   return refuse(what, 'expected TLS and the signature of a broker');
-}
-
-async function waitUntil({ runtime: { clock } }: Replication, ms: number, isMet: () => boolean) {
-  const untilMs = clock.monotonicMs() + ms;
-  do await sleep(clock, CHECK_MS);
-  while (!isMet() && clock.monotonicMs() < untilMs);
 }
 
 function refuse(what: string, reason: string): never {

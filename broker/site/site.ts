@@ -12,26 +12,36 @@ import {
   type SiteStatus,
 } from '../../protocol/bodies/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
-import { formatAddress, SampledWarning } from '../../runtime/mod.ts';
+import { formatAddress, SampledWarning, sleep } from '../../runtime/mod.ts';
 import { adoptMissed } from '../replication/missed-log.ts';
 import type { Replication } from '../replication/replication.ts';
 import { LogStream, UNLIMITED_MS } from './log-stream.ts';
 import { LostTails } from './lost/lost-tails.ts';
 import { type Contact, OtherSite } from './other-site.ts';
 import { RecoveryPoint } from './recovery-point.ts';
-import { type Decision, decide, type OwnSite, PROBLEMS } from './rules.ts';
+import {
+  type Decision,
+  decide,
+  decideStart,
+  isNewGroup,
+  type OwnSite,
+  PROBLEMS,
+  promotedGeneration,
+} from './rules.ts';
 import type { Surroundings } from './surroundings.ts';
 
 /** Replicas ask too: the next master must know that there is a standby, or a later primary. */
 const ASK_MS = { elected: 200, replica: 2000 };
 /** The steps of a switchover are no reason for a warning. */
 const WARN_AFTER_MS = 3000;
+const ELECTION_MS = 2000;
+const CHECK_MS = 2;
 
 export class Site {
   readonly other: OtherSite;
   readonly recoveryPoint: RecoveryPoint;
   readonly lost: LostTails;
-  /** A change that a person has asked for, while that request waits for its election. */
+  /** A switchover or a promotion, while it waits for its election. */
   request: { readonly minEpoch: number; readonly isPromotion: boolean } | undefined;
   /** Set before the broker listens. */
   surroundings: Surroundings | undefined;
@@ -151,6 +161,31 @@ export class Site {
     return true;
   }
 
+  /** Resolves after the election in which this broker is to take over, or after `ELECTION_MS`. */
+  async promote(): Promise<void> {
+    const { core, runtime, store } = this.#replication;
+    const neighbours = this.#neighbours?.statuses ?? [];
+    const generation = promotedGeneration(this.#ownIn(core.epoch), neighbours);
+    const { completeUntilMs } = this.report;
+    const logEnd = store.writtenEnd;
+    runtime.log.warn('Promoting this site', { generation, completeUntilMs, logEnd });
+    await this.elect(Math.max(core.epoch + 1, firstEpochOf(generation)), true);
+  }
+
+  /** Resolves when the controllers have elected in `minEpoch` or later, or after `ELECTION_MS`. */
+  async elect(minEpoch: number, isPromotion: boolean): Promise<void> {
+    this.request = { minEpoch, isPromotion };
+    await this.waitUntil(ELECTION_MS, () => this.#replication.core.epoch >= minEpoch);
+    this.request = undefined;
+  }
+
+  async waitUntil(limitMs: number, isMet: () => boolean): Promise<void> {
+    const { clock } = this.#replication.runtime;
+    const untilMs = clock.monotonicMs() + limitMs;
+    do await sleep(clock, CHECK_MS);
+    while (!isMet() && clock.monotonicMs() < untilMs);
+  }
+
   /** The other site has called. That is enough to learn of a promotion, even if it cannot be called. */
   onCalled(peer: SiteReport): void {
     if (!peer.isElected) return;
@@ -243,7 +278,14 @@ export class Site {
     }
     const [own, peer] = [this.#ownIn(epoch), this.other.contact?.report];
     const isInformed = own.isActive || peer !== undefined || this.other.wasAsked;
-    return isInformed ? decide(own, peer) : { action: 'wait' };
+    if (!isInformed) return { action: 'wait' };
+    if (peer !== undefined || !isNewGroup(own)) return decide(own, peer);
+    const { brokerName } = this.#replication.config;
+    return decideStart({ brokerName, epoch }, this.#neighbours?.statuses);
+  }
+
+  get #neighbours() {
+    return this.surroundings?.neighbours;
   }
 
   /** What holds whatever this broker's own log has. */
@@ -264,10 +306,12 @@ export class Site {
   }
 
   #carryOut(decision: Decision, contact: Contact | undefined): void {
-    const { core, role, runtime } = this.#replication;
+    const { core, role, runtime, state } = this.#replication;
     const { action } = decision;
     this.#warn(this.#explain(decision));
+    if (!role.isMaster && state.saved.generation === undefined) this.#neighbours?.keepCurrent();
     if (action === 'yield' && contact) this.#remember(generationOf(contact.report.epoch) + 1);
+    if (action === 'promote' && this.request === undefined) void this.promote();
     if ((action === 'serve') !== role.isMaster) this.#wantedEpoch = core.epoch + 1;
     // A full link delays reports, which is no reason to end the copy.
     if (contact === undefined && this.#stream.isCopying) return;

@@ -18,8 +18,9 @@ import { NO_KEY } from '../keys/key.ts';
 import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
 import { findDiskError } from '../replication/state/spare-file.ts';
-import { type ClusterGroupParts, visitClusterGroups } from '../users/cluster-groups.ts';
+import { visitClusterGroups } from '../users/cluster-groups.ts';
 import type { Users } from '../users/users.ts';
+import { type NeighbourParts, Neighbours } from './neighbours.ts';
 import type { Contact, OtherSite } from './other-site.ts';
 
 const LIST_MS = 2000;
@@ -47,10 +48,8 @@ const COMPARED = [
   'timerWheelEnable',
 ] as const satisfies readonly (keyof Replication['config'])[];
 
-interface SurroundingParts extends ClusterGroupParts {
+interface SurroundingParts extends NeighbourParts {
   readonly config: Replication['config'];
-  readonly nameServers: ClusterGroupParts['nameServers'] & { readonly isConfigured: boolean };
-  readonly replication: Replication;
   readonly site: { readonly other: OtherSite };
   readonly users: Users;
   readonly version: string | undefined;
@@ -63,6 +62,7 @@ interface SurroundingParts extends ClusterGroupParts {
 export class Surroundings {
   /** For the registration with name servers. */
   fields: SiteFields = {};
+  readonly neighbours: Neighbours;
   readonly #parts: SurroundingParts;
   readonly #path: string;
   /** When a name server of this site last listed each group, and last with a master. */
@@ -75,6 +75,7 @@ export class Surroundings {
 
   constructor(parts: SurroundingParts) {
     this.#parts = parts;
+    this.neighbours = new Neighbours(parts);
     this.#path = `${parts.config.storePathRootDir}/gantry-other-site`;
   }
 
@@ -134,10 +135,13 @@ export class Surroundings {
     const addresses = config.otherSiteAddr.map((one) => formatAddress(one));
     const otherSiteAddr = addresses.includes(address) ? address : addresses[0];
     const isAlone = replication.role.isMaster && site.other.contact === undefined;
+    const primaryAddr = this.#isServedThere ? otherSiteAddr : undefined;
+    const isGuessed = primaryAddr !== undefined && site.other.contact === undefined;
     return {
       otherSiteAddr,
       otherSiteGroups: isAlone ? '' : servedGroups.join(),
-      primaryAddr: this.#isServedThere ? otherSiteAddr : undefined,
+      primaryAddr,
+      isPrimaryGuessed: isGuessed || undefined,
     };
   }
 

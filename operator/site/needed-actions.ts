@@ -8,7 +8,7 @@ export const LOST_ADVICE =
   'Run `gantry admin site resend` or `discard` with the name servers of the site that keeps them';
 
 const TWO_PRIMARIES_ADVICE =
-  'Each has messages that the other lacks. At the site that is the primary of the other groups, remove the group with `groups` and `retire`, and approve that when it is drained. Delete its claims there, and then switch over to the other site';
+  'Each has messages that the other lacks. Keep producers away from one site, and let consumers read what it has. Then delete its cluster and claims, and create it again with `site.primary` naming the other site';
 
 export function neededActions(status: SiteStatus | undefined): string[] {
   if (status === undefined) return [];

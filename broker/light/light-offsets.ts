@@ -8,7 +8,7 @@
 import type { SlaveCommit } from '../../protocol/bodies/mod.ts';
 import { halvesOf, isLightName } from '../../protocol/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
-import type { GroupQueue } from '../offsets/lost-offsets.ts';
+import type { GroupQueue } from '../offsets/group-queue.ts';
 import type { LightJournal } from './light-journal.ts';
 import type { LightParts } from './parts.ts';
 

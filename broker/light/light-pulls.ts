@@ -18,7 +18,7 @@ import type { Consumers } from '../clients/consumers.ts';
 import type { Share } from '../clients/held-memory.ts';
 import { filterOf } from '../clients/subscription.ts';
 import { recordFilter } from '../filters/record-filter.ts';
-import type { SetBack } from '../offsets/lost-offsets.ts';
+import type { SetBack } from '../offsets/reader-checks.ts';
 import { HeldPull, type LongPolling, type PolledQueue } from '../pulling/long-polling.ts';
 import { codeOf, type PullStatus } from '../pulling/pull-answer.ts';
 import { type PermitLookups, type PullPermit, permitPull } from '../pulling/pull-permit.ts';

@@ -29,11 +29,6 @@ export class ByConnection<V> {
     for (const connection of this.#tables.keys()) if (connection.closed) this.#forget(connection);
   }
 
-  clear(): void {
-    this.#tables.clear();
-    this.#size = 0;
-  }
-
   #makeRoom(): void {
     this.forgetClosed();
     if (this.#size < this.#sizeMax) return;

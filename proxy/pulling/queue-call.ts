@@ -2,7 +2,7 @@
  * A call about one queue, which the proxy passes on to the broker of that queue.
  *
  * It goes over the client's own connection: after a failover that has lost messages, a broker trusts
- * only the offsets that it has told the same connection (`broker/offsets/lost-offsets.ts`).
+ * only the offsets that it has told the same connection (`broker/offsets/reader-checks.ts`).
  */
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, type Reply, type TypedRequest, type TypedRow } from '../../remoting/mod.ts';

@@ -1,0 +1,39 @@
+/** Where each queue ended at a loss. Below that, an offset means the same message in both logs. */
+import { firstFrom, type MessageStore, searchQueue } from '../../store/mod.ts';
+import type { Topics } from '../topics/topics.ts';
+import type { Queue } from './group-queue.ts';
+
+interface QueueEndsParts {
+  readonly store: Pick<MessageStore, 'light'>;
+  readonly topics: Pick<Topics, 'find'>;
+}
+
+export class QueueEnds {
+  readonly #parts: QueueEndsParts;
+  readonly #logEnd: number;
+
+  constructor(parts: QueueEndsParts, logEnd: number) {
+    this.#parts = parts;
+    this.#logEnd = logEnd;
+  }
+
+  /**
+   * The next offset of the queue at the loss. It is too low until that much of the log is confirmed,
+   * which causes only repeats. Throws `DiskError`.
+   */
+  atLoss({ topic, queueId }: Queue): number {
+    const { store, topics } = this.#parts;
+    const logEnd = this.#logEnd;
+    const queue = topics.find(topic)?.stored.queue(queueId);
+    if (queue !== undefined) return firstFrom(queue, queue.minOffset, logEnd);
+    const light = store.light.find(topic);
+    if (light === undefined) return 0;
+    const isBefore = (at: number): boolean => (light.read(at, 1)[0]?.logOffset ?? logEnd) < logEnd;
+    return searchQueue(light.minOffset, light.maxOffset, isBefore);
+  }
+
+  now({ topic, queueId }: Queue): number {
+    const { store, topics } = this.#parts;
+    return topics.find(topic)?.stored.queue(queueId).nextOffset ?? store.light.nextOffset(topic);
+  }
+}

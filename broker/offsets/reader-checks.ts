@@ -1,0 +1,223 @@
+/**
+ * The rule for a promotion. One member of a group may stay at the former primary while others work
+ * here, so each connection is checked by itself. An offset does not tell from which log it is. So a
+ * pull or a commit counts only up to the highest of:
+ *
+ * - the end that the queue had at the loss;
+ * - the group's commit or, for a consumer that keeps its own offsets, its position (`positions.ts`);
+ * - what this master has told the same connection.
+ *
+ * Only offsets that count become commits and positions, so no message before those was skipped.
+ */
+import { brokerRequests } from '../../protocol/mod.ts';
+import type { ServerConnection } from '../../remoting/mod.ts';
+import type { Clock, SampledWarning } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { Consumers } from '../clients/consumers.ts';
+import { ByConnection } from './by-connection.ts';
+import type { ConsumerOffsets } from './consumer-offsets.ts';
+import { type GroupQueue, keyOf, type Queue, queueKeyOf } from './group-queue.ts';
+import { positionAfter, safeStartOf } from './positions.ts';
+import type { QueueEnds } from './queue-ends.ts';
+import type { SavedCommits } from './saved-commits.ts';
+
+/** A client that keeps its pulled messages when it is set back commits their offsets for a while. */
+const STALE_COMMITS_MS = 30_000;
+/** In place of an offset: the connection may seek to any offset of the queue. */
+const ANY_OFFSET = -1;
+
+interface ReaderChecksParts {
+  readonly clock: Clock;
+  readonly store: Pick<MessageStore, 'writtenEnd'>;
+  readonly consumers: Pick<Consumers, 'find'>;
+  readonly offsets: ConsumerOffsets;
+  readonly commits: SavedCommits;
+  readonly ends: QueueEnds;
+  readonly warning: SampledWarning;
+  readonly entriesMax: number;
+  readonly isPromotion: boolean;
+}
+
+/** The answer to a pull whose offset does not count. */
+export interface SetBack {
+  readonly status: 'OFFSET_RESET' | 'NO_MATCHED_MESSAGE';
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The pull from `offset` is answered with `nextOffset`. */
+export interface PullAnswer {
+  readonly offset: number;
+  readonly nextOffset: number;
+  readonly isToSlave: boolean;
+}
+
+/** The pulls of a group in a queue over one connection, as long as they leave no gap. */
+interface Reading {
+  /** The offset of the last pull, and the highest one for the next. */
+  last: number;
+  next: number;
+  /** It was sent to a slave, and comes back with a higher offset. */
+  isAtSlave?: boolean;
+  /** Where it began, while the consumer is unknown. */
+  readonly uncheckedFrom?: number;
+  readonly setBack?: SetBack;
+  readonly staleUntilMs?: number;
+}
+
+/** What tells the progress of a consumer: its group's commit, the key of its position, or nothing. */
+type Progress = number | string | undefined;
+
+interface Beginning {
+  readonly connection: ServerConnection;
+  /** The offset to check. The connection has read from there to `offset`. */
+  readonly first: number;
+  readonly offset: number;
+  readonly progress: Progress;
+  readonly isLite: boolean;
+}
+
+export class ReaderChecks {
+  readonly #parts: ReaderChecksParts;
+  readonly #readings: ByConnection<Reading>;
+  /** The offset that a connection has last looked up, by queue. */
+  readonly #told: ByConnection<number>;
+
+  constructor(parts: ReaderChecksParts) {
+    this.#parts = parts;
+    this.#readings = new ByConnection(parts.entriesMax);
+    this.#told = new ByConnection(parts.entriesMax);
+  }
+
+  forgetClosed(): void {
+    this.#readings.forgetClosed();
+    this.#told.forgetClosed();
+  }
+
+  noteLookup(connection: ServerConnection, queue: Queue, offset = ANY_OFFSET): void {
+    if (this.#wasTold(connection, queue, offset)) return;
+    this.#told.set(connection, queueKeyOf(queue), offset);
+  }
+
+  /** How much of a commit counts. */
+  limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
+    const { commits, ends } = this.#parts;
+    const committed = commits.find(place) ?? 0;
+    if (offset <= committed || this.#hasRead(connection, place, offset)) return offset;
+    if (this.#wasTold(connection, place, offset)) return offset;
+    return Math.min(offset, Math.max(committed, ends.atLoss(place)));
+  }
+
+  /** Whether the connection was set back a moment ago, and may still commit its former offset. */
+  mayBeStale(connection: ServerConnection, place: GroupQueue, offset: number): boolean {
+    const { setBack, staleUntilMs = -Infinity } =
+      this.#readings.find(connection, keyOf(place)) ?? {};
+    return offset <= (setBack?.from ?? 0) && this.#parts.clock.monotonicMs() < staleUntilMs;
+  }
+
+  /** Undefined if the pull may be served. */
+  checkPull(
+    place: GroupQueue,
+    offset: number,
+    connection: ServerConnection,
+    isLite: boolean,
+  ): SetBack | undefined {
+    const key = keyOf(place);
+    const progress = this.#findProgress(place, connection);
+    const former = this.#readings.find(connection, key);
+    const goesOn = former !== undefined && continues(former, offset, typeof progress === 'number');
+    if (goesOn && former.uncheckedFrom === undefined) {
+      moveTo(former, offset);
+      this.#notePosition(progress, former);
+      return undefined;
+    }
+    const first = (goesOn ? former.uncheckedFrom : undefined) ?? offset;
+    const begun = this.#begin(place, { connection, first, offset, progress, isLite });
+    this.#readings.set(connection, key, begun);
+    this.#notePosition(progress, begun);
+    return begun.setBack;
+  }
+
+  noteAnswer(place: GroupQueue, connection: ServerConnection, answer: PullAnswer): void {
+    const reading = this.#readings.find(connection, keyOf(place));
+    if (reading === undefined || answer.offset > reading.next) return;
+    reading.next = Math.max(reading.next, answer.nextOffset);
+    reading.isAtSlave = answer.isToSlave;
+  }
+
+  #wasTold(connection: ServerConnection, queue: Queue, offset: number): boolean {
+    const told = this.#told.find(connection, queueKeyOf(queue));
+    return told === ANY_OFFSET || told === offset;
+  }
+
+  #hasRead(connection: ServerConnection, place: GroupQueue, offset: number): boolean {
+    const { offsets } = this.#parts;
+    // With `vipChannelEnabled`, a client commits at the port that takes no pulls.
+    if (connection.listener.codes?.has(brokerRequests.PULL_MESSAGE.code) === false) {
+      return offset <= (offsets.pulledQueues(place.topic, place.group).get(place.queueId) ?? 0);
+    }
+    const reading = this.#readings.find(connection, keyOf(place));
+    if (reading === undefined || reading.uncheckedFrom !== undefined) return false;
+    return !this.mayBeStale(connection, place, offset) && continues(reading, offset, true);
+  }
+
+  #findProgress(place: GroupQueue, connection: ServerConnection): Progress {
+    const { commits, consumers, isPromotion } = this.#parts;
+    const group = consumers.find(place.group);
+    const member = group?.members.get(connection);
+    if (group?.messageModel === 'BROADCASTING' && isPromotion) {
+      return member && `${keyOf(place)}@${member.clientId}`;
+    }
+    return commits.find(place) ?? (member && `${keyOf(place)}@`);
+  }
+
+  #begin(place: GroupQueue, pull: Beginning): Reading {
+    const { clock, ends, offsets, warning } = this.#parts;
+    const { topic, group, queueId } = place;
+    const { connection, first, isLite, offset, progress } = pull;
+    const reset = offsets.findReset(topic, group, queueId);
+    if (reset !== undefined) return { last: reset, next: reset };
+    const to = this.#wasTold(connection, place, first)
+      ? first
+      : this.#startOf(place, first, progress);
+    if (to === first) return { last: offset, next: offset };
+    // A heartbeat or a commit will tell who it is. Until then, each new connection would repeat all.
+    if (progress === undefined && offset <= ends.now(place)) {
+      return { last: offset, next: offset, uncheckedFrom: first };
+    }
+    warning.raise({ topic, group, queueId, from: offset, to });
+    // After a reset, a client drops what it has pulled. Only a commit tells where that begins.
+    const status = typeof progress === 'number' ? 'OFFSET_RESET' : 'NO_MATCHED_MESSAGE';
+    const staleMs = isLite || status !== 'OFFSET_RESET' ? STALE_COMMITS_MS : 0;
+    const setBack = { status, from: offset, to } as const;
+    return { last: to, next: to, setBack, staleUntilMs: clock.monotonicMs() + staleMs };
+  }
+
+  /** From where a consumer that asks for `offset` skips nothing. */
+  #startOf(place: GroupQueue, offset: number, progress: Progress): number {
+    const { ends, offsets } = this.#parts;
+    if (typeof progress === 'number') {
+      return offset <= progress || offset <= ends.atLoss(place) ? offset : progress;
+    }
+    const position = offsets.lossTables.positions.entryOf(progress ?? '');
+    return safeStartOf(position, offset, ends.atLoss(place));
+  }
+
+  #notePosition(progress: Progress, reading: Reading): void {
+    if (typeof progress !== 'string') return;
+    const { offsets, store } = this.#parts;
+    const former = offsets.lossTables.positions.entryOf(progress);
+    const position = positionAfter(former, reading, store.writtenEnd);
+    if (position !== undefined) offsets.lossTables.notePosition(progress, position);
+  }
+}
+
+function continues({ isAtSlave, last, next }: Reading, offset: number, mayGoBack: boolean) {
+  return (mayGoBack || offset >= last) && (isAtSlave === true || offset <= next);
+}
+
+function moveTo(reading: Reading, offset: number): void {
+  reading.last = offset;
+  reading.next = Math.max(reading.next, offset);
+  reading.isAtSlave = false;
+}

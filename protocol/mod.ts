@@ -66,6 +66,7 @@ export {
   ACCESS_FIELDS,
   ACCESS_KEY,
   CLIENT_ADDRESS,
+  CLIENT_ID,
   CLIENT_USER,
   type Credentials,
   ENFORCES_RULES,

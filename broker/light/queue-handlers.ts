@@ -122,22 +122,24 @@ function lookupHandlers({ lostOffsets, store }: LightParts) {
   return {
     GET_MAX_OFFSET: ({ connection, header }, topic) => {
       const offset = queueOf(header, topic)?.maxOffset ?? 0;
-      if (offset > 0) lostOffsets.noteLookup(connection, { topic, queueId: 0 }, offset);
+      if (offset > 0) lostOffsets.noteLookup(connection, { topic, queueId: 0 }, { end: offset });
       return { header: { offset } };
     },
 
     GET_MIN_OFFSET: ({ connection, header }, topic) => {
       const queue = queueOf(header, topic);
-      if (queue !== undefined) lostOffsets.noteLookup(connection, { topic, queueId: 0 });
-      return { header: { offset: queue?.minOffset ?? 0 } };
+      if (queue === undefined) return { header: { offset: 0 } };
+      lostOffsets.noteLookup(connection, { topic, queueId: 0 }, { maySeek: true });
+      return { header: { offset: queue.minOffset } };
     },
 
     SEARCH_OFFSET_BY_TIMESTAMP: ({ connection, header }, topic) => {
       const { boundaryType = 'LOWER', timestamp } = header;
       const queue = queueOf(header, topic);
       if (queue === undefined) return { header: { offset: 0 } };
-      lostOffsets.noteLookup(connection, { topic, queueId: 0 });
-      return { header: { offset: store.lightOffsetByTime(queue, timestamp, boundaryType) } };
+      const offset = store.lightOffsetByTime(queue, timestamp, boundaryType);
+      lostOffsets.noteLookup(connection, { topic, queueId: 0 }, { byTime: offset });
+      return { header: { offset } };
     },
 
     GET_EARLIEST_MSG_STORETIME: ({ header }, name) => {

@@ -12,12 +12,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LossEntry } from '../../protocol/bodies/mod.ts';
 import {
+  CLIENT_ID,
   type DecodedRecord,
   isSystemTopic,
   offsetMessageId,
   PROPERTY,
   parseProperties,
   TOOLS_GROUP,
+  type WireFields,
 } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { type Clock, type Log, SampledWarning, type Timer } from '../../runtime/mod.ts';
@@ -28,7 +30,7 @@ import type { ConsumerOffsets } from './consumer-offsets.ts';
 import type { GroupQueue, Queue } from './group-queue.ts';
 import { lossAfter, type Takeover } from './loss-watch.ts';
 import { QueueEnds } from './queue-ends.ts';
-import { type PullAnswer, ReaderChecks, type SetBack } from './reader-checks.ts';
+import { type Lookups, type PullAnswer, ReaderChecks, type SetBack } from './reader-checks.ts';
 import { SavedCommits } from './saved-commits.ts';
 import { TrustedGroups } from './trusted-groups.ts';
 
@@ -108,12 +110,15 @@ export class LostOffsets {
     this.#checks = undefined;
   }
 
-  /**
-   * Without `offset`, the connection may go to any offset of the queue. The end of a queue permits
-   * only itself, because programs also ask for it to show their lag.
-   */
-  noteLookup(connection: ServerConnection, queue: Queue, offset?: number): void {
-    this.#checks?.readers.noteLookup(connection, queue, offset);
+  /** Call it first for each request that a proxy may send for a gRPC client's pulls and offsets. */
+  noteClient(connection: ServerConnection, fields: WireFields): void {
+    if (this.#checks === undefined) return;
+    const clientId = fields[CLIENT_ID];
+    if (clientId !== undefined) this.#checks.readers.noteClient(connection, clientId);
+  }
+
+  noteLookup(connection: ServerConnection, queue: Queue, lookup: Lookups): void {
+    this.#checks?.readers.noteLookup(connection, queue, lookup);
   }
 
   /** Like `commitUnlessReset`, with `limitCommit`. */

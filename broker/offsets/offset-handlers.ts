@@ -67,7 +67,8 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
     },
 
-    UPDATE_CONSUMER_OFFSET: ({ header, connection }) => {
+    UPDATE_CONSUMER_OFFSET: ({ command, header, connection }) => {
+      lostOffsets.noteClient(connection, command.fields);
       const { consumerGroup, topic, queueId, commitOffset } = header;
       requireValidCommit(parts, header);
       parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
@@ -77,24 +78,26 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       return answerToCommit(isTaken, offset < commitOffset);
     },
 
-    SEARCH_OFFSET_BY_TIMESTAMP: ({ header, connection }) => {
+    SEARCH_OFFSET_BY_TIMESTAMP: ({ command, header, connection }) => {
+      lostOffsets.noteClient(connection, command.fields);
       const queue = queueOf(header);
       if (queue === undefined) return { header: { offset: 0 } };
-      lostOffsets.noteLookup(connection, header);
-      const boundary = header.boundaryType ?? 'LOWER';
-      return { header: { offset: store.offsetByTime(queue, header.timestamp, boundary) } };
-    },
-
-    GET_MAX_OFFSET: ({ header, connection }) => {
-      const offset = queueOf(header)?.maxOffset ?? 0;
-      if (offset > 0) lostOffsets.noteLookup(connection, header, offset);
+      const offset = store.offsetByTime(queue, header.timestamp, header.boundaryType ?? 'LOWER');
+      lostOffsets.noteLookup(connection, header, { byTime: offset });
       return { header: { offset } };
     },
 
-    GET_MIN_OFFSET: ({ header, connection }) => {
+    GET_MAX_OFFSET: ({ command, header, connection }) => {
+      lostOffsets.noteClient(connection, command.fields);
+      const offset = queueOf(header)?.maxOffset ?? 0;
+      if (offset > 0) lostOffsets.noteLookup(connection, header, { end: offset });
+      return { header: { offset } };
+    },
+
+    GET_MIN_OFFSET: ({ command, header, connection }) => {
+      lostOffsets.noteClient(connection, command.fields);
       const queue = queueOf(header);
-      // RocketMQ's client asks for it before each `seek`.
-      if (queue !== undefined) lostOffsets.noteLookup(connection, header);
+      if (queue !== undefined) lostOffsets.noteLookup(connection, header, { maySeek: true });
       // As in RocketMQ, a queue for batches has no beginning before its first message.
       const isNew = queue?.topic.hasBatches === true && queue.maxOffset === 0;
       return { header: { offset: isNew ? -1 : (queue?.servedFrom ?? 0) } };

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import { type Command, decodeRecords, responseCodes, SYS_FLAG } from '../../protocol/mod.ts';
 import { assert } from '../../runtime/mod.ts';
+import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
 import { LiteClient, type LiteMessage } from '../../simulation/clients/lite-client.ts';
+import { codeOf, pull as pullAt } from '../../simulation/clusters/proxied-cluster.ts';
 import { Prng } from '../../simulation/core/prng.ts';
 import { type Fields, pullOf, requestOf } from '../../simulation/life/group-client.ts';
 import { MESSAGE_MODELS, RunningConsumer } from '../../simulation/life/running-consumer.ts';
@@ -177,6 +179,33 @@ test('offsets are checked for the retention time after a promotion, and not afte
   expect(await pull(5)).toBe(PULL_OFFSET_MOVED);
   await sites.pass(1);
   expect(await pull(5)).toBe(SUCCESS);
+});
+
+test('a gRPC client goes on if its calls take turns at two proxies, and another one is set back', async () => {
+  const sites = await Sites.start();
+  const { pair, settle } = sites;
+  await sites.send(2);
+  await sites.splitAndPromote();
+  await sites.rejoin();
+  await sites.send(8);
+  for (const site of ['east', 'west'] as const) pair.startProxy(site);
+  await pair.simulation.run(3000);
+  const connect = (host: string, id: string) =>
+    settle(GrpcClient.connect(pair.runtime, { host, port: 8081 }, id));
+  const proxies = [await connect('east-proxy', 'one'), await connect('west-proxy', 'one')];
+  const messageQueue = { topic: { name: 'orders' }, id: 0, broker: { name: 'a' } };
+  const own = { group: { name: 'pullers' }, messageQueue };
+  const commit = async (client: GrpcClient, offset: number) =>
+    codeOf(await settle(client.call('UpdateOffset', { ...own, offset })));
+  await commit(proxies[0] as GrpcClient, 0);
+  for (let offset = 0; offset < 8; offset += 2) {
+    const [first, second] = proxies.reverse() as [GrpcClient, GrpcClient];
+    const { nextOffset } = await settle(pullAt(first, { ...own, offset, batchSize: 2 }));
+    expect([nextOffset, await commit(second, offset + 1)]).toEqual([offset + 2, 'OK']);
+  }
+  const stale = await connect('west-proxy', 'two');
+  expect(await commit(stale, 8)).toBe('ILLEGAL_OFFSET');
+  expect(await settle(pullAt(stale, { ...own, offset: 8 }))).toMatchObject({ nextOffset: 7 });
 });
 
 test('a request about a lost message does nothing to the one that has its offset now', async () => {

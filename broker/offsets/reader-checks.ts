@@ -1,13 +1,14 @@
 /**
  * The rule for a promotion. One member of a group may stay at the former primary while others work
- * here, so each connection is checked by itself. An offset does not tell from which log it is. So a
- * pull or a commit counts only up to the highest of:
+ * here, so each reader (`readers.ts`) is checked by itself. An offset does not tell from which log it
+ * is. So a pull or a commit counts only up to the highest of:
  *
  * - the end that the queue had at the loss;
  * - the group's commit or, for a consumer that keeps its own offsets, its position (`positions.ts`);
- * - what this master has told the same connection.
+ * - what this master has told the same reader.
  *
  * Only offsets that count become commits and positions, so no message before those was skipped.
+ * What another member has pulled does not count: that member may end before it consumes the messages.
  */
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -19,12 +20,11 @@ import type { ConsumerOffsets } from './consumer-offsets.ts';
 import { type GroupQueue, keyOf, type Queue, queueKeyOf } from './group-queue.ts';
 import { positionAfter, safeStartOf } from './positions.ts';
 import type { QueueEnds } from './queue-ends.ts';
+import { Readers } from './readers.ts';
 import type { SavedCommits } from './saved-commits.ts';
 
 /** A client that keeps its pulled messages when it is set back commits their offsets for a while. */
 const STALE_COMMITS_MS = 30_000;
-/** In place of an offset: the connection may seek to any offset of the queue. */
-const ANY_OFFSET = -1;
 
 interface ReaderChecksParts {
   readonly clock: Clock;
@@ -52,7 +52,16 @@ export interface PullAnswer {
   readonly isToSlave: boolean;
 }
 
-/** The pulls of a group in a queue over one connection, as long as they leave no gap. */
+/** What a reader has last looked up in a queue. Programs also ask only to show their lag. */
+export interface Lookups {
+  /** It may go to exactly these offsets. */
+  readonly end?: number;
+  readonly byTime?: number;
+  /** It has asked for the start, as RocketMQ's client does before each `seek`. It may go anywhere. */
+  readonly maySeek?: true;
+}
+
+/** The pulls of one reader for a group in a queue, as long as they leave no gap. */
 interface Reading {
   /** The offset of the last pull, and the highest one for the next. */
   last: number;
@@ -70,7 +79,7 @@ type Progress = number | string | undefined;
 
 interface Beginning {
   readonly connection: ServerConnection;
-  /** The offset to check. The connection has read from there to `offset`. */
+  /** The offset to check. The reader has read from there to `offset`. */
   readonly first: number;
   readonly offset: number;
   readonly progress: Progress;
@@ -80,23 +89,28 @@ interface Beginning {
 export class ReaderChecks {
   readonly #parts: ReaderChecksParts;
   readonly #readings: ByConnection<Reading>;
-  /** The offset that a connection has last looked up, by queue. */
-  readonly #told: ByConnection<number>;
+  readonly #lookups: ByConnection<Lookups>;
+  readonly #readers = new Readers();
 
   constructor(parts: ReaderChecksParts) {
     this.#parts = parts;
     this.#readings = new ByConnection(parts.entriesMax);
-    this.#told = new ByConnection(parts.entriesMax);
+    this.#lookups = new ByConnection(parts.entriesMax);
   }
 
   forgetClosed(): void {
     this.#readings.forgetClosed();
-    this.#told.forgetClosed();
+    this.#lookups.forgetClosed();
+    this.#readers.forgetClosed();
   }
 
-  noteLookup(connection: ServerConnection, queue: Queue, offset = ANY_OFFSET): void {
-    if (this.#wasTold(connection, queue, offset)) return;
-    this.#told.set(connection, queueKeyOf(queue), offset);
+  noteClient(connection: ServerConnection, clientId: string): void {
+    this.#readers.noteClient(connection, clientId);
+  }
+
+  noteLookup(connection: ServerConnection, queue: Queue, lookup: Lookups): void {
+    const [reader, key] = [this.#readers.of(connection), queueKeyOf(queue)];
+    this.#lookups.set(reader, key, { ...this.#lookups.find(reader, key), ...lookup });
   }
 
   /** How much of a commit counts. */
@@ -108,10 +122,9 @@ export class ReaderChecks {
     return Math.min(offset, Math.max(committed, ends.atLoss(place)));
   }
 
-  /** Whether the connection was set back a moment ago, and may still commit its former offset. */
+  /** Whether the reader was set back a moment ago, and may still commit its former offset. */
   mayBeStale(connection: ServerConnection, place: GroupQueue, offset: number): boolean {
-    const { setBack, staleUntilMs = -Infinity } =
-      this.#readings.find(connection, keyOf(place)) ?? {};
+    const { setBack, staleUntilMs = -Infinity } = this.#findReading(connection, place) ?? {};
     return offset <= (setBack?.from ?? 0) && this.#parts.clock.monotonicMs() < staleUntilMs;
   }
 
@@ -122,9 +135,8 @@ export class ReaderChecks {
     connection: ServerConnection,
     isLite: boolean,
   ): SetBack | undefined {
-    const key = keyOf(place);
     const progress = this.#findProgress(place, connection);
-    const former = this.#readings.find(connection, key);
+    const former = this.#findReading(connection, place);
     const goesOn = former !== undefined && continues(former, offset, typeof progress === 'number');
     if (goesOn && former.uncheckedFrom === undefined) {
       moveTo(former, offset);
@@ -133,21 +145,25 @@ export class ReaderChecks {
     }
     const first = (goesOn ? former.uncheckedFrom : undefined) ?? offset;
     const begun = this.#begin(place, { connection, first, offset, progress, isLite });
-    this.#readings.set(connection, key, begun);
+    this.#readings.set(this.#readers.of(connection), keyOf(place), begun);
     this.#notePosition(progress, begun);
     return begun.setBack;
   }
 
   noteAnswer(place: GroupQueue, connection: ServerConnection, answer: PullAnswer): void {
-    const reading = this.#readings.find(connection, keyOf(place));
+    const reading = this.#findReading(connection, place);
     if (reading === undefined || answer.offset > reading.next) return;
     reading.next = Math.max(reading.next, answer.nextOffset);
     reading.isAtSlave = answer.isToSlave;
   }
 
+  #findReading(connection: ServerConnection, place: GroupQueue): Reading | undefined {
+    return this.#readings.find(this.#readers.of(connection), keyOf(place));
+  }
+
   #wasTold(connection: ServerConnection, queue: Queue, offset: number): boolean {
-    const told = this.#told.find(connection, queueKeyOf(queue));
-    return told === ANY_OFFSET || told === offset;
+    const lookups = this.#lookups.find(this.#readers.of(connection), queueKeyOf(queue));
+    return lookups?.maySeek === true || lookups?.end === offset || lookups?.byTime === offset;
   }
 
   #hasRead(connection: ServerConnection, place: GroupQueue, offset: number): boolean {
@@ -156,7 +172,7 @@ export class ReaderChecks {
     if (connection.listener.codes?.has(brokerRequests.PULL_MESSAGE.code) === false) {
       return offset <= (offsets.pulledQueues(place.topic, place.group).get(place.queueId) ?? 0);
     }
-    const reading = this.#readings.find(connection, keyOf(place));
+    const reading = this.#findReading(connection, place);
     if (reading === undefined || reading.uncheckedFrom !== undefined) return false;
     return !this.mayBeStale(connection, place, offset) && continues(reading, offset, true);
   }

@@ -5,12 +5,13 @@
  * It either does exactly the same as `pull.ts`, or does nothing and returns false. Pulls to be
  * refused are left to `pull.ts`, which gives the reason.
  */
-import { ONEWAY_FLAG, PULL_FLAG } from '../../protocol/mod.ts';
+import { type HeaderScan, ONEWAY_FLAG, PULL_FLAG } from '../../protocol/mod.ts';
 import { type FastHandler, refusalOf, type ServerConnection } from '../../remoting/mod.ts';
 import { ActivePull } from './active-pull.ts';
 import { isOfPushConsumer } from './missing-heartbeats.ts';
 import type { Terms } from './pull-permit.ts';
 import { deadlineOf, type PullHandlerParts, type PullName } from './pull-request.ts';
+import type { PullTerms } from './pull-terms.ts';
 
 const INT32_MAX = 0x7fff_ffff;
 
@@ -27,9 +28,14 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
     if (!lostOffsets.isWatching) offsets.commitUnlessReset(topic, group, queueId, offset);
     else lostOffsets.commit({ topic, group, queueId }, offset, connection);
   };
+  /** The checks after a loss need the id of a proxy's client, which only `pull.ts` reads. */
+  const findTerms = (scan: HeaderScan, buffer: Buffer): PullTerms | undefined => {
+    const terms = knownTerms.find(scan, buffer, isLite);
+    return lostOffsets.isWatching && knownTerms.namesClient ? undefined : terms;
+  };
   return (scan, buffer, connection) => {
     if ((scan.flag & ONEWAY_FLAG) !== 0) return false;
-    const terms = knownTerms.find(scan, buffer, isLite);
+    const terms = findTerms(scan, buffer);
     if (terms === undefined) return false;
     const startMs = clock.monotonicMs();
     const sysFlag = knownTerms.number(scan, buffer, 'sysFlag');

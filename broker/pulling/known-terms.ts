@@ -4,6 +4,7 @@
  */
 import {
   ACCESS_FIELDS,
+  CLIENT_ID,
   type HeaderScan,
   NamedFields,
   PULL_FLAG,
@@ -35,6 +36,8 @@ const NUMBERS = {
   suspendTimeoutMillis: 13,
   maxMsgBytes: 14,
 } as const;
+const FIELDS = [...STATING, ...Object.keys(NUMBERS), CLIENT_ID, ...ACCESS_FIELDS];
+const CLIENT_ID_PLACE = FIELDS.indexOf(CLIENT_ID);
 
 /**
  * New clients bring new terms. When there are more than this, all are forgotten and parsed again.
@@ -51,7 +54,7 @@ interface Known {
 }
 
 export class KnownTerms {
-  readonly #fields = new NamedFields([...STATING, ...Object.keys(NUMBERS), ...ACCESS_FIELDS]);
+  readonly #fields = new NamedFields(FIELDS);
   readonly #known = new Map<number, Known>();
   #count = 0;
   #bytes = 0;
@@ -114,6 +117,11 @@ export class KnownTerms {
     missing = Number.NaN,
   ): number {
     return this.#fields.number(scan, buffer, NUMBERS[name], missing);
+  }
+
+  /** Whether a proxy has named its client in the last request given to `find`. */
+  get namesClient(): boolean {
+    return (this.#fields.indexes[CLIENT_ID_PLACE] as number) >= 0;
   }
 
   #states(scan: HeaderScan, buffer: Buffer, texts: readonly string[]): boolean {

@@ -14,6 +14,7 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
     const { header, command, connection, name } = request;
     const { consumerGroup, topic, subVersion, subscription, expressionType } = header;
     const { queueId, sysFlag, commitOffset, lo } = header;
+    parts.lostOffsets.noteClient(connection, command.fields);
     parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
     const mapping = parts.topics.find(topic)?.mapping;
     const isStated = (sysFlag & PULL_FLAG.subscription) !== 0;

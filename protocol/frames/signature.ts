@@ -22,6 +22,8 @@ export const SECURITY_TOKEN = 'SecurityToken';
 /** A proxy names its client in these fields, so that the rules and quotas of that client apply. */
 export const CLIENT_USER = 'gantryClientUser';
 export const CLIENT_ADDRESS = 'gantryClientAddress';
+/** The id of a gRPC client that pulls. It is the same through all proxies. */
+export const CLIENT_ID = 'gantryClientId';
 /** A proxy that enforces rules sets it where only the broker can see the topic. */
 export const ENFORCES_RULES = 'gantryEnforcesRules';
 /** Holds `person` of the credentials. */

@@ -1,10 +1,10 @@
 /**
  * A call about one queue, which the proxy passes on to the broker of that queue.
  *
- * It goes over the client's own connection: after a failover that has lost messages, a broker trusts
- * only the offsets that it has told the same connection (`broker/offsets/reader-checks.ts`).
+ * It goes over the client's own connection and names the client. After the end of the log was lost, a
+ * broker trusts only the offsets that it has told the same client (`broker/offsets/readers.ts`).
  */
-import { Failure, responseCodes } from '../../protocol/mod.ts';
+import { CLIENT_ID, Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, type Reply, type TypedRequest, type TypedRow } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { CallLimit } from '../api/call-limit.ts';
@@ -69,7 +69,7 @@ export class QueueCall {
       if (!context.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
       return this.#client.remoting.request(address, row, {
         ...requestOf(),
-        fields: context.clientFields,
+        fields: { ...context.clientFields, [CLIENT_ID]: context.clientId },
       });
     };
     for (let movedMs: number | undefined; ; ) {

@@ -1,0 +1,50 @@
+/**
+ * Who reads over a connection. Usually the connection itself is the reader. But a load balancer may
+ * spread the calls of a gRPC client over several proxies, which each name the client. Their connections
+ * are one reader. It ends when all of them are closed, because the client may then be at another master.
+ *
+ * There is at most one entry for each connection.
+ */
+import type { ServerConnection } from '../../remoting/mod.ts';
+
+/** A longer id is ignored. Proxies admit only shorter ones. */
+const ID_LENGTH_MAX = 1024;
+
+type Connection = Pick<ServerConnection, 'closed' | 'userName'>;
+
+export class Readers {
+  readonly #byConnection = new Map<Connection, NamedClient>();
+  readonly #byName = new Map<string, NamedClient>();
+
+  of(connection: Connection): { readonly closed: boolean } {
+    return this.#byConnection.get(connection) ?? connection;
+  }
+
+  /** The name includes the user, so that nobody can act as the client of another one. */
+  noteClient(connection: Connection, clientId: string): void {
+    if (this.#byConnection.has(connection) || clientId.length > ID_LENGTH_MAX) return;
+    const name = JSON.stringify([connection.userName, clientId]);
+    const known = this.#byName.get(name);
+    const client = known === undefined || known.closed ? new NamedClient() : known;
+    client.connections.add(connection);
+    this.#byName.set(name, client);
+    this.#byConnection.set(connection, client);
+  }
+
+  forgetClosed(): void {
+    for (const [connection, client] of this.#byConnection) {
+      if (!connection.closed) continue;
+      client.connections.delete(connection);
+      this.#byConnection.delete(connection);
+    }
+    for (const [name, client] of this.#byName) if (client.closed) this.#byName.delete(name);
+  }
+}
+
+class NamedClient {
+  readonly connections = new Set<Connection>();
+
+  get closed(): boolean {
+    return [...this.connections].every(({ closed }) => closed);
+  }
+}

@@ -208,6 +208,26 @@ test('a gRPC client goes on if its calls take turns at two proxies, and another 
   expect(await settle(pullAt(stale, { ...own, offset: 8 }))).toMatchObject({ nextOffset: 7 });
 });
 
+test('the offset that an administrator gives a group is taken, or the call fails', async () => {
+  const [sites, prng] = [await Sites.start(), new Prng(firstSeed)];
+  await sites.send(2);
+  await sites.splitAndPromote();
+  await sites.send(8);
+  for (let left = 24; left > 0; left--) {
+    const admin = sites.pair.connect('west').direct;
+    const place = { group: `group-${prng.below(8)}`, topic: prng.pick(TOPICS), queueId: 0 };
+    const offset = prng.between(0, 10);
+    await sites.settle(admin.beginAt('west-a:10911', place, { offset }));
+    expect(await sites.settle(admin.findOffset('west-a:10911', place, {}))).toBe(offset);
+  }
+  const admin = sites.pair.connect('west').direct;
+  const place = { group: 'reset', topic: 'orders', queueId: 0 };
+  await sites.settle(admin.beginAt('west-a:10911', place, { offset: 3 }));
+  await sites.settle(admin.resetOffset('west-a:10911', place, { offset: 4 }));
+  const refused = admin.beginAt('west-a:10911', place, { offset: 5 }).catch(String);
+  expect(await sites.settle(refused)).toMatch(/Cannot set the offset.*previously reset/);
+});
+
 test('a request about a lost message does nothing to the one that has its offset now', async () => {
   const sites = await Sites.start();
   await sites.splitAndPromote();

@@ -77,8 +77,8 @@ export function logicalOffsetHandlers(parts: LogicalOffsetParts): OffsetHandlers
       const { consumerGroup, commitOffset } = header;
       const part = partAt(queue, commitOffset);
       const fields = { consumerGroup, commitOffset: physicalOffset(part, commitOffset) };
-      await asked.ask(part, 'UPDATE_CONSUMER_OFFSET', fields);
-      return {};
+      const { remark = '' } = await asked.askForAnswer(part, 'UPDATE_CONSUMER_OFFSET', fields);
+      return remark === '' ? {} : { remark };
     }),
 
     SEARCH_OFFSET_BY_TIMESTAMP: wrap(

@@ -79,10 +79,19 @@ export class QueueRequests implements PhysicalQueues {
 
   /** Sends a request about the physical queue of a part. Throws the `Failure` that it is answered with. */
   async ask<N extends OffsetName>(
-    { bname, queueId }: QueuePart,
+    part: QueuePart,
     name: N,
     fields: Omit<RequestHeader<Table, N>, 'topic' | 'queueId'>,
   ): Promise<ResponseHeader<Table, N>> {
+    return (await this.askForAnswer(part, name, fields)).header as ResponseHeader<Table, N>;
+  }
+
+  /** The same with the remark, which says that a commit was not taken. */
+  async askForAnswer<N extends OffsetName>(
+    { bname, queueId }: QueuePart,
+    name: N,
+    fields: Omit<RequestHeader<Table, N>, 'topic' | 'queueId'>,
+  ): Promise<{ readonly header?: unknown; readonly remark?: string | undefined }> {
     const { config, otherBrokers, ordinary } = this.#parts;
     const { topic } = this.#request.header;
     // The compiler does not see that these are all fields of the request.
@@ -92,13 +101,10 @@ export class QueueRequests implements PhysicalQueues {
     >;
     if (bname !== config.brokerName) {
       const row = brokerRequests[name];
-      const reply = await otherBrokers.ask({ brokerName: bname, topic }, row, {
-        header: header as never,
-      });
-      return reply.header as ResponseHeader<Table, N>;
+      return otherBrokers.ask({ brokerName: bname, topic }, row, { header: header as never });
     }
     const answer = await handlerOf(ordinary, name)({ ...this.#request, name, header });
     assert(answer !== NO_ANSWER, 'an answer to a question about offsets');
-    return answer.header as ResponseHeader<Table, N>;
+    return answer;
   }
 }

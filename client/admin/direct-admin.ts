@@ -45,6 +45,7 @@ import {
 } from './admin-answers.ts';
 import { type CommittedOffset, committedOffsets } from './direct-answers.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
+import { commitFirstOffset } from './first-offset.ts';
 import { type GroupMembers, groupMembers, groupRequest } from './group-answers.ts';
 import { readPages } from './pages.ts';
 import { parseSettings, printSettings } from './settings.ts';
@@ -363,22 +364,14 @@ export class DirectAdmin implements AsyncDisposable {
 
   /**
    * Sets where a group begins in a queue that it has not consumed yet. Creates the group if
-   * necessary, on brokers that create groups on first use.
+   * necessary, on brokers that create groups on first use. Rejects if the offset is not taken.
    */
   async beginAt(
     broker: string,
     { group, topic, queueId }: GroupQueue,
     { offset, ...limits }: CallOptions & { readonly offset: number },
   ): Promise<void> {
-    const what = `set the offset of group "${group}"`;
-    const { GET_SUBSCRIPTIONGROUP_CONFIG, UPDATE_CONSUMER_OFFSET } = brokerRequests;
-    await this.#calls.ask(broker, GET_SUBSCRIPTIONGROUP_CONFIG, {
-      header: { group },
-      what,
-      ...limits,
-    });
-    const header = { consumerGroup: group, topic, queueId, commitOffset: offset };
-    await this.#calls.ask(broker, UPDATE_CONSUMER_OFFSET, { header, what, ...limits });
+    await commitFirstOffset(this.#calls, broker, { group, topic, queueId, offset }, limits);
   }
 
   /** The offset of the first message in a queue that was stored at `timestamp` or later. */

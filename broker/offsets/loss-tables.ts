@@ -1,13 +1,16 @@
 /**
  * What `lost-offsets.ts` must remember across restarts and masters: two tables of the metadata journal,
  * saved in `consumerOffset.json`. A group that has never lost its end or changed sites has no entry.
+ *
+ * The limit of positions is one for all tenants. At the limit, the existing positions stay and no new
+ * one is noted. Each connection of a consumer without a position begins at the loss. So one tenant can
+ * cause repeats for another, but no skips.
  */
 import type { ConsumerOffsetTable, LossEntry, PositionEntry } from '../../protocol/bodies/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';
 
 const LOSS_KEY = 'last';
 const NO_LOSS: LossEntry = { generation: 0 };
-/** A consumer beyond these limits has no position, so each of its connections begins at the loss. */
 const POSITIONS_MAX = 100_000;
 const KEY_LENGTH_MAX = 768;
 

@@ -165,3 +165,22 @@ test('a reader may go to the offset that it has found by time, also after asking
   expect(checks.checkPull(PLACE, 19, connection, false)).toMatchObject({ to: 0 });
   expect(checks.checkPull(PLACE, 20, connection, false)).toBeUndefined();
 });
+
+test('broadcasting consumers beyond the limit of positions repeat messages, and skip none', () => {
+  const [master, prng] = [promote('BROADCASTING'), new Prng(firstSeed)];
+  const { entries } = master.tables.positions;
+  for (let at = 0; at === entries.size; at++) {
+    master.tables.notePosition(`of another tenant ${at}`, { at: 0, next: END });
+  }
+  for (const seed of seeds) {
+    const member = new Member(master, prng, `client ${seed}`, 0);
+    member.visitFormerPrimary();
+    for (let left = 40; left > 0; left--) {
+      member[prng.pick(['pull', 'consume', 'loseConnection'] as const)]();
+    }
+    for (let left = END; left >= 0; left--) member.pull();
+    member.consume();
+    expect(KEPT.filter((offset) => !member.consumed.has(offset))).toEqual([]);
+  }
+  expect([...entries.keys()].every((key) => key.startsWith('of another tenant'))).toBe(true);
+});

@@ -27,6 +27,7 @@ import {
   fitLog,
   type MasterLog,
   type OwnLog,
+  offersLostTail,
   type Prepared,
 } from './log-fit.ts';
 import { MasterLink } from './master-link.ts';
@@ -295,6 +296,9 @@ export class Follower {
     this.metadataCopy.follow(prepared === undefined ? master : undefined);
     const found = await this.#verify(master, { ...prepared, ...(await this.#compare(master)) });
     if (!isWanted() || this.#isOtherTerm(found)) return false;
+    if (offersLostTail(this.#ownLog, found)) {
+      throw new NetworkError('Refused', 'The master has not cut its lost messages yet');
+    }
     // A cut or a new copy may make a snapshot necessary, so they come first.
     if (this.#fit(found) === 'refuse') return false;
     if (prepared !== undefined) await this.#catchUp(master, prepared, isWanted);

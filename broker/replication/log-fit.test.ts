@@ -44,6 +44,7 @@ const pairs = fc
       isBoundary: (offset) => offset % RECORD === 0,
       hasJournal: () => false,
       hasExpired: () => false,
+      lostTails: () => [],
     };
     const master: MasterLog = {
       minOffset: Math.min(masterStart, masters.end),

@@ -8,6 +8,7 @@
 
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import type { brokerRequests, ResponseHeader } from '../../protocol/mod.ts';
+import type { TailRange } from '../../store/mod.ts';
 import { commonEnd, type LogHistory } from './epochs.ts';
 import type { Protocol } from './protocols.ts';
 import type { Saved } from './state/state-file.ts';
@@ -38,6 +39,8 @@ export interface OwnLog extends LogHistory {
   readonly hasJournal: () => boolean;
   /** Whether its own retention would remove all its messages. */
   readonly hasExpired: () => boolean;
+  /** What it has saved in `gantry-lost/`. */
+  readonly lostTails: () => readonly TailRange[];
 }
 
 /** The master's answer before a connection; empty for one that keeps no journal. */
@@ -103,6 +106,18 @@ function fitRelated(own: OwnLog, master: MasterLog): Fit {
   if (gap !== undefined) return { kind: 'copyAnew', reason: gap };
   if (shared === own.end) return { kind: 'follow' };
   return cutBack(own, shared ?? (master.history ? 0 : -1));
+}
+
+/**
+ * Whether the elected broker of a standby still has a tail that this log has given up. The brokers of a
+ * former primary cut one after another, and an election may come in between. If one that has cut copied
+ * the tail again, they might never finish.
+ */
+export function offersLostTail(own: OwnLog, { history, isCopying, isStandby }: MasterLog): boolean {
+  if (isStandby !== true || isCopying === true || history === undefined) return false;
+  const hasTail = ({ end, epochs }: LogHistory, tail: TailRange): boolean =>
+    end > tail.from && generationOf(epochs.at(-1)?.epoch ?? -1) === generationOf(tail.epoch);
+  return own.lostTails().some((tail) => hasTail(history, tail) && !hasTail(own, tail));
 }
 
 /** All of this log is then a lost tail. If its first files are gone, a person decides. */

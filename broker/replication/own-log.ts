@@ -26,6 +26,7 @@ export function describeLog(parts: LinkParts, state: ReplicaState): OwnLog {
       (alsoUnconfirmed && hasUnconfirmedDeletion(store, offset)),
     isBoundary: (offset) => store.rawLog.boundaryAt(offset) !== undefined,
     hasJournal: () => journal().hasRecords,
+    lostTails: () => store.rawLog.lostFiles.list(),
     hasExpired: () => {
       const newestMs = findTimeAt(store, store.rawLog.lastRecord()) ?? 0;
       return newestMs + config.fileReservedTime * HOUR_MS <= runtime.clock.wallMs();

@@ -113,6 +113,7 @@ async function prepareAtStandby(
   requireLog();
   return {
     isStandby: true,
+    isCopying: follower.link !== undefined,
     snapshotOffset: answer?.snapshotOffset,
     snapshotEnd: answer?.snapshotEnd,
   };

@@ -164,6 +164,8 @@ export class Replication<Source extends Elections = Elections> {
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     follower.cutOffset = undefined;
+    // It may cut this log and copy other records, which its former master has not confirmed.
+    follower.confirmedByMaster = 0;
     runtime.log.info('This broker leads a standby', {
       masterEpoch: epoch,
       logEnd: store.writtenEnd,

@@ -311,6 +311,7 @@ export class Site {
     this.#warn(this.#explain(decision));
     if (!role.isMaster && state.saved.generation === undefined) this.#neighbours?.keepCurrent();
     if (action === 'yield' && contact) this.#remember(generationOf(contact.report.epoch) + 1);
+    if (action === 'copy') this.#remember(generationOf(core.epoch));
     if (action === 'promote' && this.request === undefined) void this.promote();
     if ((action === 'serve') !== role.isMaster) this.#wantedEpoch = core.epoch + 1;
     // A full link delays reports, which is no reason to end the copy.

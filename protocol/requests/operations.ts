@@ -258,6 +258,8 @@ export const operationRequests = {
       startMs: optional(long),
       /** The rest is for a group with two sites. It does not write, but passes a log on. */
       isStandby: optional(flag),
+      /** From a standby: it gets the log of the primary now. */
+      isCopying: optional(flag),
       generation: optional(int),
       /** Of the last epoch in its log, unless that is the first generation. */
       logGeneration: optional(int),

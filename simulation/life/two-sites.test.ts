@@ -7,8 +7,8 @@ import { switchUntil } from './faults/switch-steps.ts';
 import { GroupClient } from './group-client.ts';
 import { TwoSites } from './two-sites.ts';
 
-async function startSites(eastBrokers: number, westBrokers = 1): Promise<TwoSites> {
-  const sites = new TwoSites(1, {
+async function startSites(eastBrokers: number, westBrokers = 1, seed = 1): Promise<TwoSites> {
+  const sites = new TwoSites(seed, {
     east: { brokers: eastBrokers, controllers: 1 },
     west: { brokers: westBrokers, controllers: 1 },
     roundTripMs: 0,
@@ -65,6 +65,39 @@ test('a topic that only the former primary has deleted comes back, also after a 
   const queues = brokers.map((host) => sites.brokerOn(host)?.store.topic('orders').queue(0));
   expect(queues.map((queue) => queue?.maxOffset)).toEqual([1, 1]);
 });
+
+test.each([1, 2, 3])(
+  'a former primary gives its tail up once, whoever is elected meanwhile: seed %i',
+  async (seed) => {
+    const sites = await startSites(3, 1, seed);
+    const { brokers, simulation, standby } = sites;
+    const addresses = brokers.map(({ name }) => `${name}:10911`);
+    const client = new GroupClient(sites.addHost('client').boot(), () => addresses);
+    await simulation.settle(client.createTopic('orders'));
+    await sites.healBoth();
+    separate(sites, brokers, standby.brokers);
+    const from = sites.endOf(sites.master);
+    for (let count = 0; count < 20; count++) {
+      await simulation.settle(client.send('orders', '.'.repeat(30_000)));
+    }
+    await simulation.run(100);
+    await simulation.settle(sites.change('PROMOTE_SITE', standby.brokers, 1));
+    sites.swap();
+    const hasTail = (host: Host) => sites.endOf(host) > from + 30_000 && sites.termOf(host) < 1e6;
+    const [cut, regrown] = [new Set<Host>(), new Set<string>()];
+    simulation.watch(() => {
+      for (const host of brokers) {
+        if (hasTail(host) && cut.has(host)) regrown.add(host.name);
+        if (hasTail(host) || cut.has(host)) continue;
+        cut.add(host);
+        // The cut of a long tail takes more time than the controllers allow.
+        host.pause(simulation.prng.between(1000, 2000));
+      }
+    });
+    await sites.healBoth(20_000);
+    expect([cut.size, [...regrown]]).toEqual([3, []]);
+  },
+);
 
 test('a standby may begin with the copied store of a larger site', async () => {
   const sites = await startSites(3, 2);

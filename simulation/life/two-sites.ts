@@ -158,6 +158,7 @@ export class TwoSites extends Site {
     const findLack = (host: Host): string | undefined => {
       const { replication, site } = this.brokerOn(host) ?? {};
       if (this.endOf(host) < end || replication?.follower.link === undefined) return 'is behind';
+      if (replication.state.saved.generation === undefined) return 'has saved no generation';
       const { completeUntilMs, isElected, obstacles } = site?.report ?? {};
       if (host === standby.master && isElected !== true) return 'does not lead';
       return completeUntilMs === undefined ? 'has no recovery point' : obstacles?.[0];

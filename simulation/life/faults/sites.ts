@@ -70,9 +70,15 @@ export const siteFaults = {
     await simulation.run(4000, simulation.prng.pick(moments));
     await wait(sites, 0, simulation.prng.pick([0, 10, 300]));
     const victims = simulation.prng.pick([[master], sites.standby.brokers, [sites.master]]);
-    for (const host of victims) host.kill();
-    if (simulation.prng.chance(1, 2)) victims[0]?.crash();
+    // The cut of a long tail freezes a broker.
+    const isFrozen = simulation.prng.chance(1, 3);
+    for (const host of victims) {
+      if (isFrozen) host.pause(simulation.prng.between(500, 3000));
+      else host.kill();
+    }
+    if (!isFrozen && simulation.prng.chance(1, 2)) victims[0]?.crash();
     await wait(sites, 1, 1000);
+    await sites.thaw();
     await failBack(sites, lost);
   }),
 

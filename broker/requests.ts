@@ -42,7 +42,7 @@ import { sendBackHandlers } from './retries/send-back.ts';
 import { recallHandlers } from './sending/recall.ts';
 import { replyHandlers } from './sending/reply.ts';
 import { sendHandlers } from './sending/send.ts';
-import { lostHandlers } from './site/lost/lost-handlers.ts';
+import { lostHandlers, lostInfo } from './site/lost/lost-handlers.ts';
 import { siteHandlers } from './site/site-handlers.ts';
 import { withStandbyRefusals } from './site/standby-refusals.ts';
 import { logicalOffsetHandlers } from './static-topics/offset-handlers.ts';
@@ -345,7 +345,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     transactions,
     pop,
     backups: { ...(parts.backups && backupInfo(parts.backups)), ...parts.keyRotation.runtimeInfo },
-    group: parts.group.replication.runtimeInfo,
+    group: { ...parts.group.replication.runtimeInfo, ...lostInfo(parts.group.site) },
   });
 }
 

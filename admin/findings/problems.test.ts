@@ -155,6 +155,10 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [atSites({ lagMs: null }), 'standbyNotReady'],
   [atSites({ problems: ['the standby has a full disk'] }), 'standbyNotReady'],
   [atSites({ lostMessages: 1 }), 'lostMessages'],
+  [
+    { topology: { brokerGroups: [{ replicas: [replica(1)], lostMessages: 1 } as never] } },
+    'lostMessages',
+  ],
   [atSites({ otherGroups: ['g1'] }), 'siteLacksGroups'],
   [{ topology: { events: events(3, 'elected') } }, 'frequentElections'],
   [{ topology: { events: events(10, 'handedOver') } }, 'frequentElections'],

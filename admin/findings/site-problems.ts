@@ -22,7 +22,10 @@ export function findSiteProblems(topology: Topology): Finding<ProblemKind>[] {
     const names = [...missing].join(', ');
     findings.push(findingOf(problemTexts, 'siteLacksGroups', CLUSTER, { names }));
   }
-  const count = sites.reduce((sum, { lostMessages = 0 }) => sum + lostMessages, 0);
+  const count = brokerGroups.reduce(
+    (sum, { lostMessages, site }) => sum + (lostMessages ?? site?.lostMessages ?? 0),
+    0,
+  );
   if (count > 0) findings.push(findingOf(problemTexts, 'lostMessages', CLUSTER, { count }));
   const [oldest] = sites.toSorted((one, other) => (other.lagMs ?? 0) - (one.lagMs ?? 0));
   if (!oldest || findings.length > 0 || sites.length < brokerGroups.length) return findings;

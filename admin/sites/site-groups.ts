@@ -80,9 +80,18 @@ async function readGroup(
   const [elected] = all.sort((one, other) => other.own.epoch - one.own.epoch);
   const lostMessages = Math.max(0, ...answers.map((answer) => answer?.lostMessages ?? 0));
   if (elected !== undefined) return { brokerName, elected, lostMessages, ...judgeSite(elected) };
-  return answers.length > 0 && answers.every((answer) => answer === undefined)
-    ? { brokerName, role: 'single', obstacles: ['the group has no second site'] }
-    : { brokerName, role: 'unknown', obstacles: ['no elected broker answers at this site'] };
+  if (answers.length === 0 || answers.some((answer) => answer !== undefined)) {
+    return { brokerName, role: 'unknown', obstacles: ['no elected broker answers at this site'] };
+  }
+  const obstacles = ['the group has no second site'];
+  return { brokerName, role: 'single', obstacles, ...(await readFormerLosses(direct, addresses)) };
+}
+
+/** Brokers keep their lost messages when the second site is removed. */
+async function readFormerLosses(direct: SiteConnection['direct'], addresses: ReadonlySet<string>) {
+  const infos = await answersOf(Array.from(addresses, (one) => direct.runtimeInfo(one, LIMITS)));
+  const lostMessages = Math.max(0, ...infos.map((info) => Number(info.get('lostMessages') ?? 0)));
+  return lostMessages > 0 ? { lostMessages } : {};
 }
 
 function requireOneSite(answers: readonly SiteStatus[]): void {

@@ -57,6 +57,7 @@ export function describeGroup(
     inSyncMin: settings?.inSyncMin ?? null,
     replicas: replicas.toSorted((left, right) => left.id - right.id),
     ...siteOf(master, brokers),
+    ...lostMessagesOf(brokers),
   };
 }
 
@@ -205,6 +206,11 @@ function findKeyProblem(info: WatchedBroker['figures']): Replica['keyProblem'] {
 
 function isStandingBy(status: SiteStatus | undefined): boolean {
   return status?.own.isElected === true && !status.own.isServing;
+}
+
+function lostMessagesOf(brokers: readonly WatchedBroker[]): Pick<BrokerGroup, 'lostMessages'> {
+  const counts = brokers.map(({ figures }) => Number(figures?.get('lostMessages') ?? 0));
+  return counts.some((count) => count > 0) ? { lostMessages: Math.max(...counts) } : {};
 }
 
 function siteOf(

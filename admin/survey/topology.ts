@@ -45,6 +45,8 @@ export interface BrokerGroup {
   readonly replicas: readonly Replica[];
   /** With two sites, while the elected broker answers. */
   readonly site?: GroupSite;
+  /** As in `site`, but also after the second site is removed; absent if there are none. */
+  readonly lostMessages?: number;
 }
 
 export interface GroupSite {

@@ -1,8 +1,10 @@
 /**
  * An administrator goes through a lost tail page by page. The broker that has it sends each page to the
- * primary itself, so no body reaches the administrator, and only a broker can have one stored.
+ * primary itself, so no body reaches the administrator, and only a broker can have one stored. All this
+ * also works after the second site is removed.
  */
 import {
+  generationOf,
   type LostMessage,
   lostMessages,
   lostTails,
@@ -10,6 +12,7 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
+  type Command,
   decodeRecord,
   Failure,
   messagesIn,
@@ -48,7 +51,7 @@ export function lostHandlers(parts: Parts): GroupHandlers {
     },
 
     STORE_LOST_MESSAGES: async (request) => {
-      requireOtherSite(parts, request);
+      if (!isOfFormerPair(parts, request.command)) requireOtherSite(parts, request);
       const { brokerName } = parts.replication.config;
       if (request.header.brokerName !== brokerName) {
         const reason = `they are of ${request.header.brokerName}, this is ${brokerName}`;
@@ -62,6 +65,19 @@ export function lostHandlers(parts: Parts): GroupHandlers {
       return {};
     },
   };
+}
+
+/** For the runtime information, which a broker also gives without a second site. */
+export function lostInfo(site: Parts['site']): Record<string, string> {
+  const count = site?.lost.messageCount ?? 0;
+  return count === 0 ? {} : { lostMessages: String(count) };
+}
+
+/** Whether a replica calls, in a group that has changed sites and has only one now. */
+function isOfFormerPair({ isFromBroker, replication, site }: Parts, command: Command): boolean {
+  const { config, core } = replication;
+  if (site === undefined || config.otherSiteAddr.length > 0) return false;
+  return generationOf(core.epoch) > 0 && (isFromBroker(command) || !config.authenticationEnabled);
 }
 
 function readPage({ site }: Parts, place: TailRange & { readonly offset: number }, pass: string) {

@@ -51,6 +51,19 @@ test('messages for a topic that the primary lacks stay, and a second resend send
   expect([await pair.send('west-a'), east.filesIn(FOLDER)]).toEqual([1 + COUNT, []]);
 });
 
+test('a broker counts, lists and resends its lost messages after the other site is removed', async () => {
+  const { meet, pair, run, simulation } = await split();
+  await meet();
+  await pair.switchTo('east');
+  pair.hosts.get('west-a')?.kill();
+  pair.startBroker('east', 'a', ['siteName=', 'otherSiteAddr=']);
+  await simulation.run(5000);
+  expect(await run(showSite)).toMatch(/no second site[^]*keeps 20 lost messages/);
+  expect(await run(showLost)).toContain('to resend: 20 ordinary');
+  expect(await run(resendLost)).toMatch(/a: 20 sent$/);
+  expect(await run(showSite)).not.toContain('keeps');
+});
+
 test('power cuts at each step of the copy lose nothing', async () => {
   const { east, meet, run, simulation } = await split({ east: ['flushDiskType=SYNC_FLUSH'] });
   const steps = [1, 2, 3].map((count) => () => east.filesIn(FOLDER).length === count);

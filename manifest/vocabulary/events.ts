@@ -37,7 +37,7 @@ export const eventReasons = {
   },
   UncleanElection: {
     type: 'Warning',
-    doc: 'A person approved a master that may lack acknowledged messages.',
+    doc: 'A person approved a master that may lack acknowledged messages. Or a standby with empty stores got one, to copy the log of its primary again.',
   },
   VolumeReplaced: {
     type: 'Normal',

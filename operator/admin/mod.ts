@@ -1,4 +1,4 @@
-export type { SiteGroup } from '../../admin/mod.ts';
+export { generationOf, type SiteGroup } from '../../admin/mod.ts';
 export type {
   BrokerFacts,
   BrokerSite,

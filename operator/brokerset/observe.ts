@@ -48,7 +48,7 @@ import { brokerCount, type GroupObjects, groupOf, hasObjects, type Observed } fr
 import type { LiveBrokerSet } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 import { areControllersRolling } from './rolling-controllers.ts';
-import { inheritedGroups, observeSite, queryPeer } from './site.ts';
+import { inheritedGroups, observeSite, queryPeer, queryPeerSite } from './site.ts';
 
 export async function observe(
   object: LiveBrokerSet,
@@ -80,7 +80,8 @@ export async function observe(
       : replicas.get(group.name);
     const routes = routesTo(group.name, cluster, answers);
     const whole = groupOf({ ...group, routes }, withReplicas(own, known), known);
-    return queryElection(await queryPeer(whole, queried), leader, queried);
+    const withElection = await queryElection(await queryPeer(whole, queried), leader, queried);
+    return queryPeerSite(withElection, queried);
   });
   const withOptions = withBuckets(await Promise.all(running), object, brokerSet.spec);
   const site = observeSite(withOptions, queried);

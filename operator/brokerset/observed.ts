@@ -82,6 +82,8 @@ export interface ObservedGroup extends ObservedUnit {
   readonly peerSettings?: Settings | undefined;
   /** Of the same broker; queried only while the group leaves. */
   readonly peerLostMessages?: number;
+  /** What a broker of the group at the other site says; queried only while it has no master here. */
+  readonly peerSite?: BrokerSite;
 }
 
 export interface ObservedSite {

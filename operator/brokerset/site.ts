@@ -5,6 +5,7 @@ import {
   type ClusterStatus,
   type GroupSiteRole,
   groupPrefix,
+  otherSiteAddress,
   type Properties,
   type SiteStatus,
 } from '../../manifest/mod.ts';
@@ -42,6 +43,19 @@ export async function queryPeer(
     ? undefined
     : await context.access.siteOfBroker(site.peerAddress, context.signal);
   return { ...group, peerSettings: settings, peerLostMessages: lostAt(peer) };
+}
+
+/** Without an elected broker, nobody here asks the other site. */
+export async function queryPeerSite(
+  group: ObservedGroup,
+  { brokerSet, context: { access, signal } }: QueriedSet,
+): Promise<ObservedGroup> {
+  const { other } = brokerSet.spec.site ?? {};
+  if (other === undefined || group.preview === undefined) return group;
+  const peerSite = await access.siteOfBroker(otherSiteAddress(other, group.name), signal);
+  if (typeof peerSite !== 'object') return group;
+  const { brokerName, siteName } = peerSite.own;
+  return brokerName === group.name && siteName === other.name ? { ...group, peerSite } : group;
 }
 
 /** The brokers know best. A set that has none yet asks its cluster, and only then the spec. */

@@ -1,8 +1,9 @@
 /**
  * A group whose controllers elect nobody, because no running broker surely has every acknowledged
- * message. The status says what is at stake; only a person may accept a loss. Pure.
+ * message. The status says what is at stake; only a person may accept a loss. A standby with empty
+ * disks loses nothing while its primary has the log, and so needs no person. Pure.
  */
-import type { ElectionPreview } from '../admin/mod.ts';
+import { type ElectionPreview, generationOf } from '../admin/mod.ts';
 import { type Stall, timeText } from '../kube/mod.ts';
 import { isNew } from '../workload/unit.ts';
 import { approvalCommand, isApproved } from './approvals.ts';
@@ -47,23 +48,47 @@ export function planElections(observed: Observed): ElectionPlan {
     const step = `elect-${name}-epoch-${preview.masterEpoch}-broker-${preview.brokerId}`;
     return [{ group, preview, since, step }];
   });
-  const approved = waiting.find(({ step }) => isAllowed && isApproved(step, metadata));
-  const messages = waiting.map(({ group, preview, since, step }) => {
+  const harmless = waiting.filter(({ group, preview }) => canCopyAgain(group, preview, observed));
+  const risky = waiting.filter((one) => !harmless.includes(one));
+  const approved = risky.find(({ step }) => isAllowed && isApproved(step, metadata));
+  const messages = risky.map(({ group, preview, since, step }) => {
     const allow = isAllowed ? '' : 'set uncleanElection to Manual and ';
     const accept = `To accept that, ${allow}run ${approvalCommand(step, metadata)}`;
     const situation = `${group.name} has had no master since ${since}. ${wayOut(group, preview)}`;
     return `${situation}. Otherwise ${stakes(group, preview)}. ${accept}`;
   });
+  const next = approved ?? harmless[0];
+  const message = approved && `as approved, ${stakes(approved.group, approved.preview)}`;
   return {
-    action: approved && forceElection(approved.group, approved.preview),
-    stall: waiting[0] && { reason: 'UncleanElectionNeeded', message: messages.join('\n') },
+    action: next && forceElection(next.group, next.preview, message),
+    stall: risky[0] && { reason: 'UncleanElectionNeeded', message: messages.join('\n') },
   };
 }
 
-function forceElection(group: ObservedGroup, preview: ElectionPreview): ForceElection {
-  const { brokerId, masterEpoch } = preview;
-  const message = `as approved, ${stakes(group, preview)}`;
-  return { kind: 'ForceElection', group: group.name, brokerId, masterEpoch, message };
+/**
+ * Whether all brokers of a standby run with empty stores, and the primary serves at least what they
+ * had. The controllers' generation must be above the primary's: only then the elected broker cannot
+ * take messages, even if the link fails now (ADR 65).
+ */
+function canCopyAgain(group: ObservedGroup, preview: ElectionPreview, observed: Observed): boolean {
+  const { own: primary } = group.peerSite ?? {};
+  const isStandby =
+    observed.site?.isFollowing === true &&
+    !observed.groups.some(({ site }) => site?.own.isPrimary === true);
+  if (!isStandby || primary?.isServing !== true || downOf(group).length > 0) return false;
+  return (
+    group.brokers.every(({ facts }) => facts?.offsetMax === 0) &&
+    generationOf(preview.masterEpoch) > generationOf(primary.epoch) &&
+    primary.logEnd >= preview.lostBytes
+  );
+}
+
+function forceElection(
+  { name }: ObservedGroup,
+  { brokerId, masterEpoch }: ElectionPreview,
+  message = `all brokers of ${name} have empty stores, and copy the log of the primary again`,
+): ForceElection {
+  return { kind: 'ForceElection', group: name, brokerId, masterEpoch, message };
 }
 
 function downOf({ brokers }: ObservedGroup): string[] {

@@ -1,4 +1,5 @@
 /** Two operators that share nothing but the link between their brokers. */
+import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { connect, readLosses, resendLoss, switchOver } from '../admin/mod.ts';
 import { API_VERSION } from '../manifest/mod.ts';
@@ -113,6 +114,51 @@ test('after a promotion, the edits of the outage apply, and lost messages keep t
       expect((await resendLoss(connection, loss)).problems).toEqual([]);
     }
     await sites.until(() => east.groups.length + west.groups.length === 2);
+  }));
+
+test('lost messages keep their broker, and a replica resends them after `site` is removed', () =>
+  OperatedSites.paired(allReconcilers, { replicas: 2 }, async (sites) => {
+    const { east, west } = sites;
+    await east.send();
+    await sites.pass(1);
+    const mend = sites.cutLink();
+    await east.send();
+    await sites.promote(west);
+    mend();
+    await sites.settle(west);
+    await sites.switchTo(east);
+    [west.down, west.hasOperator] = [/./, false];
+    east.edit({ site: undefined });
+    await sites.pass(3);
+    await sites.until(
+      () => east.said('Reconciling') === '' && east.said('Ready').startsWith('True'),
+    );
+    east.scale({ replicas: 1 });
+    await sites.until(() => east.said('NeedsAction').includes('it-main-0-1 keeps 1 lost'));
+
+    const connection = connect(east.runtime, { nameServers: ['it-nameserver:9876'] });
+    const [loss = assert.fail()] = (await readLosses(connection)).losses;
+    const reports = [];
+    for (const copy of [loss, ...loss.others]) {
+      reports.push(await resendLoss(connection, { ...loss, ...copy, others: [] }));
+    }
+    expect(reports.map(({ counts }) => counts)).toEqual([{ sent: 1 }, { present: 1 }]);
+    await sites.until(() => east.kube.find(resources.pods, 'it-main-0-1') === undefined);
+  }));
+
+test('a standby that loses all its disks copies the log again, also a former primary', () =>
+  OperatedSites.paired(allReconcilers, {}, async (sites) => {
+    const { east, west } = sites;
+    await east.send();
+    await sites.switchTo(west);
+    east.down = /main/;
+    await sites.pass(1);
+    east.hosts.get('it-main-0-0')?.replaceDisk();
+    east.down = undefined;
+    await sites.settle(west);
+    expect(east.kube.events).toContainEqual(expect.stringContaining('have empty stores'));
+    await sites.switchTo(east);
+    expect(await east.send()).toBe(1);
   }));
 
 test('groups follow the primary, also after a switchover, and none goes because it is silent', () =>

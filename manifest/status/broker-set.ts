@@ -134,6 +134,13 @@ const group = block({
   drain: Type.Optional(drain),
   ...groupBackupFields,
   siteRole: groupSiteRole(),
+  mayKeepLostMessages: Type.Optional(
+    Type.Array(Type.String({ maxLength: 63 }), {
+      maxItems: MEMBERS_MAX,
+      description:
+        'Brokers that keep messages that a promotion has lost, or may and do not answer.',
+    }),
+  ),
   members: listMap(member, ['pod'], {
     default: [],
     maxItems: MEMBERS_MAX,

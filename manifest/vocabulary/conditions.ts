@@ -196,6 +196,7 @@ export const conditionTypes = {
       Lost: 'The volume of a claim is gone.',
       Replacing: 'A claim is lost or has another storage class, and is going to be replaced.',
       NoCopy: 'A claim cannot move to another storage class: no other pod has its data.',
+      LostMessages: 'A claim cannot move: its broker keeps messages that a promotion has lost.',
       BeingDeleted: 'A claim is being deleted; the message says whether its data would be lost.',
     },
   },
@@ -228,11 +229,12 @@ export const conditionTypes = {
     },
   },
   DrainBlocked: {
-    doc: 'Whether a group that should be removed cannot be.',
+    doc: 'Whether a group or a broker that should be removed cannot be.',
     isAsked: true,
     reasons: {
       NotEmpty: 'It has messages that consumers may still need.',
-      LostMessages: 'Its brokers at one of two sites keep messages that a promotion has lost.',
+      LostMessages:
+        'A broker that would go, at either site, keeps messages that a promotion has lost.',
       LastGroup: 'It is the last group that takes messages.',
       Forbidden: '`drain.policy` forbids it.',
       AwaitsApproval: 'It is empty, and `drain.policy` is Manual; the message has the command.',

@@ -19,7 +19,7 @@ export const gates = {
   NodeReachable: { doc: 'The node of the next pod is not cut off from Kubernetes.' },
   PodExpectationsMet: { doc: 'Kubernetes has processed the newest pod templates.' },
   VolumeKept: {
-    doc: 'The claim of the pod is not being deleted, or other brokers of the group have its data.',
+    doc: 'The data of the pod is not deleted with it, or other brokers of the group have that data. They never have its lost messages.',
   },
   BrokersReachable: { doc: 'The brokers that the step concerns answer.' },
 } as const satisfies Readonly<Record<string, { readonly doc: string }>>;

@@ -35,6 +35,7 @@ export function brokerFactsOf(
   }
   if (offsetMin === undefined || offsetMax === undefined) return undefined;
   const diskUsed = numberOf(state.get('commitLogDiskRatio'));
+  const lostMessages = numberOf(state.get('lostMessages'));
   return {
     brokerName,
     clusterName,
@@ -49,6 +50,7 @@ export function brokerFactsOf(
     bootTimestamp: numberOf(state.get('bootTimestamp')) ?? 0,
     pending: pendingOf(config, state),
     ...backupFactsOf(state),
+    ...(lostMessages !== undefined && { lostMessages }),
   };
 }
 

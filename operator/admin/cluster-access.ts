@@ -247,6 +247,8 @@ export interface BrokerFacts {
   readonly bootTimestamp: number;
   readonly pending: PendingMessages;
   readonly backup?: BackupFacts;
+  /** How many it keeps that the other site lacked at a promotion; absent if there are none. */
+  readonly lostMessages?: number;
 }
 
 /** Messages that a broker keeps for itself, until it delivers them to their topics. */

@@ -161,7 +161,10 @@ export async function queryBroker(
   const isIt = facts?.brokerName === broker.group && facts.clusterName === clusterName(brokerSet);
   if (facts === undefined || !isIt) return broker;
   const settings = await access.brokerConfig(address, signal);
-  const site = brokerSet.spec.site && (await access.siteOfBroker(address, signal));
+  const site =
+    brokerSet.spec.site === undefined ? 'none' : await access.siteOfBroker(address, signal);
+  // Brokers of an earlier version have the number only in the status of their site.
+  const lostMessages = facts.lostMessages ?? (site && lostAt(site));
   return {
     ...broker,
     settings,
@@ -169,7 +172,7 @@ export async function queryBroker(
     brokerId: facts.brokerId,
     facts,
     ...(typeof site === 'object' && site.own.isElected && { site }),
-    ...(site && { lostMessages: lostAt(site) }),
+    ...(lostMessages !== undefined && { lostMessages }),
   };
 }
 

@@ -198,11 +198,15 @@ function budgetCondition({ observed, plan }: StatusFacts): StatedCondition {
   );
 }
 
-function drainCondition({ observed, plan: { scaling } }: StatusFacts): StatedCondition {
+function drainCondition({ observed, plan: { replicas, scaling } }: StatusFacts): StatedCondition {
   const type = 'DrainBlocked';
   const { blocked } = scaling;
   const left = findLeftBehind(observed).join('\n');
   if (left !== '') return { type, status: 'True', reason: 'AwaitsApproval', message: left };
+  if (replicas.blocked.length > 0) {
+    const message = [...replicas.blocked, blocked?.message ?? []].flat().join('\n');
+    return { type, status: 'True', reason: 'LostMessages', message };
+  }
   return blocked === undefined
     ? {
         type,

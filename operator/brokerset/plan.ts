@@ -53,6 +53,7 @@ import {
   specOf,
 } from './observed.ts';
 import { holdingNewGroups } from './scaling/following.ts';
+import { keptBrokers } from './scaling/lost-messages.ts';
 import { planScaling, type ScalingPlan } from './scaling/plan.ts';
 import { planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
 import { acceptedBy } from './site.ts';
@@ -81,7 +82,7 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
   const { brokerSet, groups, version } = observed;
   const { spec, metadata } = brokerSet;
   const scaling = planScaling({ ...observed, metadata, spec, clusterName: clusterName(brokerSet) });
-  const replicas = holdingNewGroups(planReplicas(groups, spec), observed);
+  const replicas = holdingNewGroups(planReplicas(groups, spec, keptBrokers(observed)), observed);
   const brokers = groups.flatMap((group) => group.brokers);
   const units = planBrokers(observed, scaling, replicas);
   const steps = planDisruption(observed, units, scaling.disruptive ?? replicas.disruptive);
@@ -144,7 +145,7 @@ function planBrokers(observed: Observed, scaling: ScalingPlan, replicas: Replica
     }),
   );
   return planUnits(
-    { ...workloadOf(observed), units: expected },
+    { ...workloadOf(observed), units: expected, keptData: keptBrokers(observed) },
     {
       unavailableMax: update.maxUnavailableGroups,
       settleMs: parseDurationMs(update.settle),

@@ -17,6 +17,7 @@ import { brokerCount, type Observed, type ObservedBroker, type ObservedGroup } f
 import { type Plan, workloadOf } from './plan.ts';
 import { inSyncOf } from './replication.ts';
 import { nextFollowed } from './scaling/following.ts';
+import { keepersOf } from './scaling/lost-messages.ts';
 import { siteRoleOf } from './site.ts';
 import { noMasterSince } from './unclean-election.ts';
 
@@ -50,6 +51,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     .flatMap((broker) => operationNote(broker, plan, observed.nowMs) ?? [])
     .toSorted((one, other) => other.startedAt.localeCompare(one.startedAt));
   const master = group.brokers.find(({ membership }) => membership?.isLeader === true);
+  const keepers = keepersOf(group, observed).map((keeper) => keeper.name);
   return {
     index,
     name,
@@ -65,6 +67,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     ...notesOf(group, plan),
     ...masterNotes(group, observed, plan),
     ...groupBackupStatus(group, observed),
+    ...(keepers.length > 0 && { mayKeepLostMessages: keepers }),
     members: group.brokers.flatMap((broker) => memberOf(broker) ?? []),
   };
 }

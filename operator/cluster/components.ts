@@ -186,6 +186,7 @@ const UNSOLVED: readonly (readonly [type: ConditionType, ...reasons: readonly st
     'ExpansionFailed',
     'ForeignClaim',
     'Lost',
+    'LostMessages',
     'NoCopy',
     'NoStorageClass',
     'NotExpandable',

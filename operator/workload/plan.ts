@@ -21,7 +21,7 @@ import { planRoll, type RollOptions, type RollPlan, type RollUnit } from './roll
 import { planUnitSettings, type SettingsPlan } from './settings/live-settings.ts';
 import { isRunning, type ObservedUnit } from './unit.ts';
 import type { DisruptiveUnitAction, QuietUnitAction } from './unit-actions.ts';
-import { lastCopies } from './volumes/last-copies.ts';
+import { type KeptData, keptWithPods, lastCopies } from './volumes/last-copies.ts';
 import { planVolumes, type VolumeOwner, type VolumePlan } from './volumes/plan.ts';
 import { planReplacements, type ReplacementPlan } from './volumes/replacement.ts';
 
@@ -36,6 +36,8 @@ export interface Workload {
   readonly storage: StorageSpec;
   readonly recovery: RecoverySpec;
   readonly units: readonly ObservedUnit[];
+  /** By the name of the unit. */
+  readonly keptData?: ReadonlyMap<string, KeptData>;
   /** Whether it should have no pods for now. */
   readonly isSuspended: boolean;
   /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
@@ -91,7 +93,7 @@ export function planUnits(workload: Workload, rules: PlanRules): UnitPlan {
   const { storage, nowMs, isExpandable } = workload;
   const isPaused = workload.annotations[annotations.paused.name] === 'true';
   const volumes = planVolumes(volumeOwners(workload, rules), { storage, nowMs, isExpandable });
-  const copies = lastCopies(workload.units);
+  const copies = new Map([...lastCopies(workload.units), ...keptWithPods(workload)]);
   const parts = { volumes, replacements: planReplacements(workload), lastCopies: copies, isPaused };
   const roll = rollOf(workload, parts, rules);
   const isUpToDate = !isPaused && roll.busy.size === 0 && workload.units.every(needsNoNewPod);

@@ -1859,6 +1859,14 @@ spec:
                           - Primary
                           - Standby
                           - Waiting
+                      mayKeepLostMessages:
+                        type: array
+                        description: Brokers that keep messages that a promotion has lost, or may and do not answer.
+                        maxItems: 9
+                        items:
+                          type: string
+                          maxLength: 63
+                        x-kubernetes-list-type: atomic
                       members:
                         type: array
                         description: Brokers of the group.

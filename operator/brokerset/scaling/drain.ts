@@ -70,7 +70,7 @@ export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining
 
 /** The primary drains the group. */
 function planAtStandby(leaving: ObservedGroup, facts: ScalingFacts): Draining {
-  if (isGone(leaving, facts.metadata) || hasNeverRun(leaving)) {
+  if (isGone(leaving, facts) || hasNeverRun(leaving)) {
     return isToStop(leaving) ? planStop(leaving, facts) : stopNext(leaving, facts);
   }
   return {
@@ -226,11 +226,23 @@ function planStop(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   return { ...base, disruptive, waiting: [`${name} is being removed`] };
 }
 
-function stopPods(leaving: ObservedGroup, facts: ScalingFacts): Omit<Draining, 'note'> {
+function stopPods(
+  leaving: ObservedGroup,
+  facts: ScalingFacts,
+): Partial<Draining> & Pick<Draining, 'waiting'> {
   const { name } = leaving;
   const wait = findSiteWait(leaving, facts);
-  if (wait !== undefined) return { waiting: [wait] };
-  return { disruptive: { kind: 'StopGroup', group: name }, waiting: [`${name} is being stopped`] };
+  if (wait === undefined) {
+    return {
+      disruptive: { kind: 'StopGroup', group: name },
+      waiting: [`${name} is being stopped`],
+    };
+  }
+  // A suspension stops the pods too, which must not count as the end of this wait.
+  return {
+    waiting: [wait],
+    ...(facts.spec.suspend && { note: noteOf(leaving, 'Checking', facts) }),
+  };
 }
 
 export function noteOf(

@@ -23,7 +23,7 @@ test.each([
         site: { role, peer: { isServing: true } },
         peerSettings: { siteGroupRemoved: 'true' },
       }) as never;
-    expect(isGone(group('standby'), metadata)).toBe(goes);
+    expect(isGone(group('standby'), { metadata, site: {} } as never)).toBe(goes);
     expect(findSiteWait(group('primary'), { metadata, site: {} } as never) === undefined).toBe(
       goes,
     );

@@ -43,8 +43,9 @@ export function nextFollowed({ brokerSet, groups, inherited, site }: Observed): 
   if (followed === undefined && groups.length > 0 && !groups.some((one) => one.site)) {
     return undefined;
   }
+  const { metadata } = brokerSet;
   const kept = groups
-    .filter((group) => (group.isWanted || hasObjects(group)) && !isGone(group, brokerSet.metadata))
+    .filter((group) => (group.isWanted || hasObjects(group)) && !isGone(group, { metadata, site }))
     .map(({ index }) => index);
   const indexes = [...new Set([...kept, ...newIndexes])].sort((one, other) => one - other);
   const isAsWritten = followed === undefined || indexes.join() === written;
@@ -52,13 +53,16 @@ export function nextFollowed({ brokerSet, groups, inherited, site }: Observed): 
 }
 
 /** Whether a standby may remove the group. */
-export function isGone(group: ObservedGroup, metadata: Approver): boolean {
+export function isGone(
+  group: ObservedGroup,
+  { metadata, site }: Pick<ScalingFacts, 'metadata' | 'site'>,
+): boolean {
   const { peerSettings, was } = group;
   if (findLost(group) !== undefined) return false;
   if (isApproved(aloneStep(group), metadata)) return true;
   const isStopping = was?.drain?.step === 'Stopping';
   if (peerSettings === undefined) return isStopping;
-  if (!isStopping && findSilentBroker(group) !== undefined) return false;
+  if (!isStopping && findSilentBroker(group, { site }) !== undefined) return false;
   return isCopy(group) && isMarkedThere(group);
 }
 
@@ -69,16 +73,15 @@ export function findSiteWait(
 ): string | undefined {
   const lost = findLost(group);
   if (lost !== undefined) return `${group.name} stays: ${lost}`;
-  if (site === undefined || hasNeverRun(group) || isApproved(aloneStep(group), metadata)) {
-    return undefined;
-  }
-  const silent = findSilentBroker(group);
+  if (hasNeverRun(group) || isApproved(aloneStep(group), metadata)) return undefined;
+  const silent = findSilentBroker(group, { site });
   if (silent !== undefined) {
     return `${group.name} waits for ${silent}, which may keep lost messages. ${aloneAdvice(group, metadata)}`;
   }
+  if (site === undefined) return undefined;
   const mayStop =
     site.isFollowing || group.site?.role === 'standby'
-      ? isGone(group, metadata) && group.site?.peerAddress === undefined
+      ? isGone(group, { metadata, site }) && group.site?.peerAddress === undefined
       : isMarkedThere(group);
   return mayStop
     ? undefined

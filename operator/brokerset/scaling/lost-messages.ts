@@ -1,21 +1,92 @@
-/** The messages that a former primary keeps (ADR 67) would go with their group. Pure. */
+/**
+ * Which brokers must stay for the messages that a promotion has lost (ADR 67). Each broker may have
+ * another part of them, so a replica in sync is no copy. Pure.
+ *
+ * Invariant: every step that gives up a broker or its volume asks here. It waits while the broker says
+ * that it keeps some, and no approval changes that. For a broker that may keep some and does not answer,
+ * it waits until a person approves.
+ */
 import type { BrokerSite, Found } from '../../admin/mod.ts';
 import { LOST_ADVICE } from '../../site/needed-actions.ts';
-import type { ObservedGroup } from '../observed.ts';
+import type { KeptData } from '../../workload/volumes/last-copies.ts';
+import { approvalCommand, isApproved } from '../approvals.ts';
+import {
+  brokerCount,
+  type Observed,
+  type ObservedBroker,
+  type ObservedGroup,
+} from '../observed.ts';
+import { hasNeverRun } from './witnesses.ts';
+
+export interface Keeper {
+  readonly name: string;
+  /** Undefined if it does not say. */
+  readonly count: number | undefined;
+}
+
+type Sites = Pick<Observed, 'site'>;
 
 export function lostAt(site: Found<BrokerSite>): number {
   return typeof site === 'object' ? (site.lostMessages ?? 0) : 0;
 }
 
-/** Says who is known to keep some. */
-export function findLost({ brokers, peerLostMessages }: ObservedGroup): string | undefined {
-  const keeper = [...brokers, { name: 'the other site', lostMessages: peerLostMessages }].find(
-    ({ lostMessages = 0 }) => lostMessages > 0,
-  );
-  return keeper && `${keeper.name} keeps ${keeper.lostMessages} lost messages. ${LOST_ADVICE}`;
+/** The brokers that keep some, or may. Once `site` is removed, the last status says which may. */
+export function keepersOf(group: ObservedGroup, { site }: Sites): Keeper[] {
+  const { brokers, was } = group;
+  // A broker that is not wanted and has no pod is not among `brokers`, but may have a volume.
+  const counted = Array.from({ length: brokerCount(group) ?? 0 }, (_, at) => `${group.name}-${at}`);
+  const names = new Set([...brokers.map(({ name }) => name), ...counted]);
+  return [...names].flatMap((name): Keeper[] => {
+    const broker = brokers.find((one) => one.name === name);
+    const count = broker?.lostMessages;
+    if (count !== undefined) return count > 0 ? [{ name, count }] : [];
+    const mayKeep = site !== undefined || was?.mayKeepLostMessages?.includes(name) === true;
+    return mayKeep && !waitsForVolume(broker) && !hasNeverRun(group) ? [{ name, count }] : [];
+  });
 }
 
-/** The name of a broker that does not say whether it keeps any. */
-export function findSilentBroker({ brokers }: ObservedGroup): string | undefined {
-  return brokers.find(({ lostMessages }) => lostMessages === undefined)?.name;
+/** For the steps that give up one broker or its volume; by the name of the broker. */
+export function keptBrokers(observed: Observed): ReadonlyMap<string, KeptData> {
+  const { metadata } = observed.brokerSet;
+  const kept = new Map<string, KeptData>();
+  for (const group of observed.groups) {
+    for (const { name, count } of keepersOf(group, observed)) {
+      const step = giveUpStep(name, group);
+      if (count !== undefined) {
+        kept.set(name, { isKnown: true, why: keepsText(name, count), advice: LOST_ADVICE });
+      } else if (!isApproved(step, metadata)) {
+        const why = `${name} does not answer, and may keep lost messages`;
+        const advice = `To go on without them, run ${approvalCommand(step, metadata)}`;
+        kept.set(name, { isKnown: false, why, advice });
+      }
+    }
+  }
+  return kept;
+}
+
+/** For the removal of a group: says who is known to keep some, at either site. */
+export function findLost(group: ObservedGroup): string | undefined {
+  const other = { name: 'the other site', count: group.peerLostMessages };
+  const { name = '', count } = [...keepersOf(group, {}), other].find((one) => one.count) ?? {};
+  return count === undefined ? undefined : `${keepsText(name, count)}. ${LOST_ADVICE}`;
+}
+
+/** For the removal of a group: the name of a broker that may keep some, and does not say. */
+export function findSilentBroker(group: ObservedGroup, sites: Sites): string | undefined {
+  return keepersOf(group, sites).find(({ count }) => count === undefined)?.name;
+}
+
+function waitsForVolume(broker: ObservedBroker | undefined): boolean {
+  const [claim] = broker?.claims ?? [];
+  return claim?.phase === 'Pending' && claim.volume === undefined;
+}
+
+function keepsText(name: string, count: number): string {
+  return `${name} keeps ${count} lost messages`;
+}
+
+/** A broker gets new lost messages only by a change of sites, which is an election. */
+function giveUpStep(broker: string, { replicas, set, was }: ObservedGroup): string {
+  const epoch = replicas?.masterEpoch ?? was?.masterEpoch ?? 0;
+  return `give-up-${broker}-${set?.uid.slice(0, 8) ?? 'stopped'}-epoch-${epoch}`;
 }

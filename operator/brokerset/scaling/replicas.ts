@@ -6,11 +6,13 @@
  * restarted with them, and the others are added once it has registered.
  *
  * Brokers are removed one at a time, the highest ordinal first, and only while enough others are in
- * sync. A master hands over first. Brokers that are gone, such as those whose volume was lost, are
- * removed from the controllers' state, where they would look like replicas that may come back.
+ * sync. One with lost messages stays. A master hands over first.
+ * Brokers that are gone, such as those whose volume was lost, are removed from the controllers' state,
+ * where they would look like replicas that may come back.
  */
 import { type BrokerSetSpec, isDledger } from '../../../manifest/mod.ts';
 import type { Replica } from '../../admin/mod.ts';
+import type { KeptData } from '../../workload/volumes/last-copies.ts';
 import { type HandOver, handOverOf } from '../masters.ts';
 import { brokerCount, type ObservedBroker, type ObservedGroup } from '../observed.ts';
 import { inSyncMin } from '../replication.ts';
@@ -38,17 +40,24 @@ export interface ReplicaPlan {
    * after that state is removed, because their brokers would wait for the former ones.
    */
   readonly notYet: ReadonlySet<string>;
+  /** Why brokers that are to go stay until a person decides on their lost messages. */
+  readonly blocked: readonly string[];
   /** What each step waits for, for people. */
   readonly waiting: readonly string[];
 }
 
 type Spec = Pick<BrokerSetSpec, 'election' | 'replicas' | 'suspend'>;
+type Kept = ReadonlyMap<string, KeptData>;
 
-export function planReplicas(groups: readonly ObservedGroup[], spec: Spec): ReplicaPlan {
+export function planReplicas(
+  groups: readonly ObservedGroup[],
+  spec: Spec,
+  kept: Kept = new Map(),
+): ReplicaPlan {
   const wanted = groups.filter(({ isWanted, foreign }) => isWanted && foreign === undefined);
   // The brokers of a DLedger group never change, and start together.
   const plan = (group: ObservedGroup): GroupPlan =>
-    isDledger(spec) ? { group, pods: spec.replicas } : planGroup(group, spec.replicas);
+    isDledger(spec) ? { group, pods: spec.replicas } : planGroup(group, spec.replicas, kept);
   const plans = spec.suspend ? [] : wanted.map(plan);
   const notYet = plans
     .filter(({ group }) => isNew(group) && staleReplicas(group) !== undefined)
@@ -58,6 +67,7 @@ export function planReplicas(groups: readonly ObservedGroup[], spec: Spec): Repl
     disruptive: plans.find(({ step }) => step !== undefined)?.step,
     forget: plans.flatMap(({ group }) => staleReplicas(group) ?? []),
     notYet: new Set(notYet),
+    blocked: plans.flatMap(({ blocked = [] }) => blocked),
     waiting: [
       ...notYet.map((name) => `${name} starts once the controllers have forgotten its namesake`),
       ...plans.flatMap(({ waiting = [] }) => waiting),
@@ -75,9 +85,10 @@ interface GroupPlan {
   readonly pods: number;
   readonly step?: HandOver | RemoveBroker;
   readonly waiting?: string;
+  readonly blocked?: string;
 }
 
-function planGroup(group: ObservedGroup, replicas: number): GroupPlan {
+function planGroup(group: ObservedGroup, replicas: number, kept: Kept): GroupPlan {
   if (group.bucket?.restore === 'Restoring') {
     return { group, pods: 1, waiting: `${group.name} is being restored` };
   }
@@ -88,7 +99,7 @@ function planGroup(group: ObservedGroup, replicas: number): GroupPlan {
   if (pods === 0 && (former > replicas || hasAllClaims(group, former))) {
     return { group, pods: former };
   }
-  return pods < replicas ? grow(group, pods, replicas) : shrink(group, pods);
+  return pods < replicas ? grow(group, pods, replicas) : shrink(group, pods, kept);
 }
 
 /** A group that lacks a claim may have been restored, and its first broker then starts alone. */
@@ -151,12 +162,17 @@ function findShrinkBlock(group: ObservedGroup, pods: number): string | undefined
   return `${keeps} ${needed} of those that stay are in sync`;
 }
 
-function shrink(group: ObservedGroup, pods: number): GroupPlan {
+function shrink(group: ObservedGroup, pods: number, kept: Kept): GroupPlan {
   const block = findShrinkBlock(group, pods);
   if (block !== undefined) return { group, pods, waiting: block };
-  const leaving = group.brokers.find((broker) => ordinalOf(broker) === pods - 1);
+  const name = `${group.name}-${pods - 1}`;
+  const data = kept.get(name);
+  if (data !== undefined) {
+    const waiting = `${group.name} keeps its brokers: ${data.why}. ${data.advice}`;
+    return { group, pods, waiting, ...(data.isKnown && { blocked: waiting }) };
+  }
+  const leaving = group.brokers.find((broker) => broker.name === name);
   const isMaster = leaving?.membership?.isLeader === true;
-  const name = leaving?.name ?? '';
   const waiting = `${name} is being removed`;
   if (leaving !== undefined && isMaster) {
     const step = handOverOf(leaving, 'it is being removed');

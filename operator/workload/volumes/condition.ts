@@ -18,6 +18,7 @@ const WORST_FIRST: readonly ReasonOf<'VolumesReady'>[] = [
   'QuotaExceeded',
   'NoStorageClass',
   'NoCopy',
+  'LostMessages',
   'NotExpandable',
   'ExpansionFailed',
   'Replacing',

@@ -1,9 +1,26 @@
 /**
  * Finds claims that are being deleted while they hold the only copy of their data. The deletion of
  * a claim cannot be undone, but Kubernetes completes it only after the pod has stopped. So the
- * operator keeps the pod running, and reports how to save the data. Pure.
+ * operator keeps the pod running, and reports how to save the data. The same holds for data that only
+ * one unit has, also on ephemeral storage. Pure.
  */
+import type { StorageSpec } from '../../../manifest/mod.ts';
 import type { ObservedUnit } from '../unit.ts';
+
+/** Data of a unit that the others of its group lack although they are in sync. */
+export interface KeptData {
+  /** False if the unit may have such data, and does not answer. */
+  readonly isKnown: boolean;
+  readonly why: string;
+  /** What a person can do, so that the unit may go. */
+  readonly advice: string;
+}
+
+interface Keeping {
+  readonly units: readonly UnitWithClaims[];
+  readonly storage: StorageSpec;
+  readonly keptData?: ReadonlyMap<string, KeptData>;
+}
 
 type UnitWithClaims = Pick<ObservedUnit, 'name' | 'pod' | 'claims' | 'membership'>;
 
@@ -16,6 +33,22 @@ export function lastCopies(units: readonly UnitWithClaims[]): ReadonlyMap<string
       if (going === undefined || pod === undefined || hasCopy(unit, units)) return [];
       const { name: claim, volume = 'of the claim' } = going;
       const message = `claim ${claim} is being deleted: its data is lost when pod ${pod.name} stops, unless volume ${volume} has the reclaim policy Retain`;
+      return [[name, message] as const];
+    }),
+  );
+}
+
+/**
+ * The same for kept data that would go with its pod. A pod that does not answer may stop: nobody can
+ * read its data, and only a new pod may repair it.
+ */
+export function keptWithPods({ units, storage, keptData }: Keeping): ReadonlyMap<string, string> {
+  return new Map(
+    units.flatMap(({ name, claims }) => {
+      const data = keptData?.get(name);
+      const isGoing = storage.ephemeral !== undefined || claims.some((one) => one.isDeleting);
+      if (data?.isKnown !== true || !isGoing) return [];
+      const message = `the data of pod ${name} is deleted when it stops, and ${data.why}. ${data.advice}`;
       return [[name, message] as const];
     }),
   );

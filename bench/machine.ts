@@ -88,8 +88,8 @@ const TOUCH = `const kept = []; for (let count = Number(process.argv[1]); count 
  * have freed, and the next process that writes to it pays for getting it again: up to a third of a
  * broker's CPU.
  */
-export async function settleMemory(pauseSeconds: number): Promise<void> {
-  const count = Math.min(TOUCHED_GIB_MAX, Math.floor(freemem() / 2 / GIB));
+export async function settleMemory(pauseSeconds: number, gibMax = TOUCHED_GIB_MAX): Promise<void> {
+  const count = Math.min(gibMax, Math.floor(freemem() / 2 / GIB));
   execFileSync(process.execPath, ['-e', TOUCH, String(count)]);
   await new Promise((resolve) => setTimeout(resolve, pauseSeconds * 1000));
 }

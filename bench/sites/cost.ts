@@ -1,15 +1,20 @@
 /** What a standby costs the master of the primary. */
 import { execFileSync } from 'node:child_process';
 import { globSync } from 'node:fs';
-import type { Load } from '../load.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Load, Shape } from '../load.ts';
 import { memoryOf, settleMemory } from '../machine.ts';
 import { ratiosOf, spreadOf } from '../statistics.ts';
+import { SITES } from './network.ts';
 import { ALONE, type Sites, until } from './sites.ts';
 
-const STEADY = { ratePerSecond: 10_000, warmSeconds: 0.3, seconds: 1 };
-const FULL = { warmSeconds: 0.1, seconds: 0.7 };
+const STEADY = { ratePerSecond: 10_000, warmSeconds: 0.7, seconds: 1.5 };
+const FULL = { warmSeconds: 0.2, seconds: 1 };
+/** A round adds about half a gigabyte to each of four stores, so the servers then begin anew. */
+const ROUNDS_A_START = 4;
 /** It carries the full rate. */
 const WIDE_LINK = { roundTripMs: 50, bufferMiB: 32, congestion: 'bbr' } as const;
+const SETTLE_MS = 1000;
 const [STANDBY, REPLICA] = [1, 3];
 
 type Turn = Readonly<Record<'steady' | 'full', Load>>;
@@ -21,36 +26,49 @@ const FIGURES: Readonly<Record<string, (turn: Turn) => number>> = {
   'thousands a second': ({ full }) => full.perSecond / 1000,
 };
 
-/** One master has all turns. The further replica is behind the same link, for the same work of the kernel. */
+type Turns = Record<'none' | 'replica' | 'standby' | 'frozen', Turn[]>;
+
+/** The further replica is behind the same link as the standby, for the same work of the kernel. */
 export async function cost(sites: Sites, rounds: number): Promise<void> {
   await sites.link.open(WIDE_LINK);
+  const turns: Turns = { none: [], replica: [], standby: [], frozen: [] };
+  for (let left = rounds; left > 0; left -= ROUNDS_A_START) {
+    await takeTurns(sites, Math.min(left, ROUNDS_A_START), turns);
+    for (const site of SITES) await sites.remove(site);
+  }
+  for (const [figure, read] of Object.entries(FIGURES)) {
+    console.log(`  ${figure}`);
+    for (const [name, all] of Object.entries(turns)) {
+      console.log(`    ${name}: ${show(all.map(read))}`);
+    }
+    for (const name of ['standby', 'frozen'] as const) {
+      const ratios = ratiosOf(turns[name].map(read), turns.replica.map(read));
+      console.log(`    ${name} / replica: ${show(ratios)}`);
+    }
+  }
+}
+
+/** One master has all these turns. Replica and standby come first in turn. */
+async function takeTurns(sites: Sites, rounds: number, turns: Turns): Promise<void> {
   await sites.start('east', 2);
   await sites.start('west', 1, ALONE);
   await sites.startBroker('west', REPLICA, {}, 'east');
-  await settleMemory(0);
-  await sites.load({ seconds: 5 });
+  await sites.load({ seconds: 4 });
   await sites.load(STEADY);
   for (const number of [STANDBY, REPLICA]) detach(sites, number);
-  const turns = { none: [], replica: [], standby: [], frozen: [] } as Record<string, Turn[]>;
-  const measure = async (name: string): Promise<void> => {
-    turns[name]?.push({ steady: await sites.load(STEADY), full: await sites.load(FULL) });
+  const measure = async (name: keyof Turns): Promise<void> => {
+    const load = (shape: Partial<Shape>) => settleMemory(0, 1).then(() => sites.load(shape));
+    turns[name].push({ steady: await load(STEADY), full: await load(FULL) });
   };
   for (let round = 0; round < rounds; round++) {
-    await attach(sites, REPLICA);
-    await measure('replica');
-    detach(sites, REPLICA);
-    await attach(sites, STANDBY);
-    await measure('standby');
-    process.kill(sites.broker('west').pid, 'SIGSTOP');
-    await measure('frozen');
-    detach(sites, STANDBY);
+    for (const number of round % 2 === 0 ? [REPLICA, STANDBY] : [STANDBY, REPLICA]) {
+      await attach(sites, number);
+      await measure(number === STANDBY ? 'standby' : 'replica');
+      process.kill(sites.broker('west', number).pid, 'SIGSTOP');
+      if (number === STANDBY) await measure('frozen');
+      detach(sites, number);
+    }
     await measure('none');
-  }
-  for (const [figure, read] of Object.entries(FIGURES)) {
-    const of = (name: string): number[] => turns[name]?.map(read) ?? [];
-    console.log(`  ${figure}`);
-    for (const name of Object.keys(turns)) console.log(`    ${name}: ${show(of(name))}`);
-    console.log(`    standby / replica: ${show(ratiosOf(of('standby'), of('replica')))}`);
   }
 }
 
@@ -105,6 +123,8 @@ async function attach(sites: Sites, number: number): Promise<void> {
   process.kill(sites.broker('west', number).pid, 'SIGCONT');
   const { logEnd } = (await sites.statusOf('east')).own;
   await until('a copy', async () => (await sites.statusOf('west', number)).own.logEnd >= logEnd);
+  // It still writes the queues and the index of what it has copied.
+  await sleep(SETTLE_MS);
 }
 
 function show(values: readonly number[]): string {

@@ -3,15 +3,13 @@
  * storage class. The pod then copies the data of the others. A rolling update carries it out. Pure.
  *
  * Invariant: a claim that has a volume is deleted only while another pod serves that has all of its
- * data. No annotation skips this. A claim that never got a volume has no data. A claim with `KeptData`
- * is not deleted.
+ * data. No annotation skips this. A claim that never got a volume has no data.
  */
 import { parseDurationMs, type RecoverySpec, type StorageSpec } from '../../../manifest/mod.ts';
 import { type Stall, timeText } from '../../kube/mod.ts';
 import { type ClaimFacts, isMoving } from '../claim-facts.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import { isServing, type ObservedUnit } from '../unit.ts';
-import type { KeptData } from './last-copies.ts';
 import type { VolumeProblem } from './plan.ts';
 
 export interface Replacement {
@@ -40,7 +38,6 @@ export interface ReplacementFacts {
   readonly storage: StorageSpec;
   readonly recovery: RecoverySpec;
   readonly nowMs: number;
-  readonly keptData?: ReadonlyMap<string, KeptData>;
 }
 
 /** An autoscaler may add a node within this time. */
@@ -78,16 +75,13 @@ type Step = Omit<UnitVolume, 'isLost'>;
 function planLost(
   unit: ObservedUnit & { readonly pod: PodFacts },
   { name: claim, uid, isDeleting }: ClaimFacts,
-  facts: ReplacementFacts,
+  { namespace, units, recovery, nowMs }: ReplacementFacts,
 ): Step {
-  const { namespace, units, recovery, nowMs } = facts;
   const { pod, volumeLoss } = unit;
   const afterMs = parseDurationMs(recovery.after);
   const what = `no node ${volumeLoss === 'Likely' ? 'seems to reach' : 'can reach'} the volume of pod ${pod.name}`;
   const isSafe = hasCopy(unit, units);
-  const kept = findKept(unit, { isDeleting }, facts);
-  const isAutomatic = isSafe && recovery.replaceLostVolumes && volumeLoss === 'Certain';
-  if (isDeleting || (isAutomatic && kept === undefined)) {
+  if (isDeleting || (isSafe && recovery.replaceLostVolumes && volumeLoss === 'Certain')) {
     const dueMs = pod.readinessSinceMs + afterMs;
     const message = `${what}: it gets a new one at ${timeText(dueMs)}`;
     const due = isSafe && nowMs >= dueMs && { claim, uid, why: 'no node can reach its volume' };
@@ -98,7 +92,7 @@ function planLost(
   }
   const command = deletionCommand(namespace, claim, pod.name);
   const advice = isSafe
-    ? adviceWithCopy(unit, { command, kept, isAutomatic })
+    ? `Other pods have its data. If its node is gone for good, run \`${command}\`. ${automation(unit)}`
     : `No running pod is known to have all of its data. Bring its node back, or restore a backup. To go on without this volume, run \`${command}\``;
   return { problem: { reason: 'Lost', message: `${what}. ${advice}` } };
 }
@@ -107,29 +101,9 @@ function deletionCommand(namespace: string, claim: string, pod: string): string 
   return `kubectl delete -n ${namespace} pvc/${claim} pod/${pod}`;
 }
 
-/** The deletion of a claim cannot be undone; see `keptWithPods`. */
-function findKept(
-  { name }: ObservedUnit,
-  { isDeleting }: Pick<ClaimFacts, 'isDeleting'>,
-  { keptData }: ReplacementFacts,
-): KeptData | undefined {
-  return isDeleting ? undefined : keptData?.get(name);
-}
-
-interface Choices {
-  readonly command: string;
-  readonly kept: KeptData | undefined;
-  readonly isAutomatic: boolean;
-}
-
-function adviceWithCopy({ volumeLoss }: ObservedUnit, choices: Choices): string {
-  const { command, kept, isAutomatic } = choices;
-  const byHand = `If its node is gone for good, run \`${command}\``;
-  if (kept !== undefined) {
-    return `Other pods have its log, but ${kept.why}. ${isAutomatic ? kept.advice : byHand}`;
-  }
+function automation({ volumeLoss }: ObservedUnit): string {
   const rights = volumeLoss === 'Likely' ? ', if the operator has rbac.readClusterObjects' : '';
-  return `Other pods have its data. ${byHand}. With recovery.replaceLostVolumes that happens by itself${rights}`;
+  return `With recovery.replaceLostVolumes that happens by itself${rights}`;
 }
 
 function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts): Step {
@@ -142,11 +116,6 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
   if (!othersOf(unit, facts.units).some(({ isWanted }) => isWanted)) {
     const message = `claim ${name} cannot move to the storage class ${target}: no other pod has its data. Raise replicas first`;
     return { problem: { reason: 'NoCopy', message } };
-  }
-  const kept = findKept(unit, claim, facts);
-  if (kept !== undefined) {
-    const message = `claim ${name} cannot move yet: ${kept.why}. ${kept.advice}`;
-    return { problem: { reason: kept.isKnown ? 'LostMessages' : 'Replacing', message } };
   }
   const isDue = mayMove(unit, claim, facts) && hasNewTemplate(unit, facts.storage);
   const why = `its volume moves to the storage class ${target}`;

@@ -69,10 +69,6 @@ const SILENT_STEPS: Readonly<Record<string, Step>> = {
     group: { members: [NONE, NONE], set: { replicas: 3 } },
   },
   'its group is removed': GROUP_LEAVES,
-  'its volume is lost': {
-    spec: { recovery: { replaceLostVolumes: true } },
-    broker: { volumeLoss: 'Certain', pod: { isReady: false, ip: undefined, node: undefined } },
-  },
 };
 
 function outcomeOf(step: Step, { spec, broker, group }: Step, approved = '') {
@@ -144,6 +140,13 @@ test('a suspension does not end the wait of a group that is being removed', () =
 test('a broker that never got a volume keeps nothing', () => {
   const broker = { answers: undefined, claims: claim({ phase: 'Pending', volume: undefined }) };
   expect(outcomeOf(LEAVES, { spec: SITE, broker }).goesOn).toBe(true);
+});
+
+test('a volume that no node can reach is replaced without a person', () => {
+  const spec = { ...SITE, recovery: { replaceLostVolumes: true } };
+  const pod = { isReady: false, ip: undefined, node: undefined };
+  const broker = { answers: undefined, isAlive: false, volumeLoss: 'Certain', pod } as const;
+  expect(outcomeOf({}, { spec, broker }).goesOn).toBe(true);
 });
 
 test('a pod is replaced as usual if its volume stays', () => {

@@ -2,7 +2,7 @@
  * Which brokers must stay for the messages that a promotion has lost (ADR 67). Each broker may have
  * another part of them, so a replica in sync is no copy. Pure.
  *
- * Invariant: every step that gives up a broker or its volume asks here. It waits while the broker says
+ * Invariant: every step that gives up a broker or a readable volume asks here. It waits while the broker says
  * that it keeps some, and no approval changes that. For a broker that may keep some and does not answer,
  * it waits until a person approves.
  */

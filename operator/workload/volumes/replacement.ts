@@ -3,13 +3,15 @@
  * storage class. The pod then copies the data of the others. A rolling update carries it out. Pure.
  *
  * Invariant: a claim that has a volume is deleted only while another pod serves that has all of its
- * data. No annotation skips this. A claim that never got a volume has no data.
+ * data. No annotation skips this. A claim that never got a volume has no data. A claim with `KeptData`
+ * does not move. A lost one is replaced all the same, because nobody can read it.
  */
 import { parseDurationMs, type RecoverySpec, type StorageSpec } from '../../../manifest/mod.ts';
 import { type Stall, timeText } from '../../kube/mod.ts';
 import { type ClaimFacts, isMoving } from '../claim-facts.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import { isServing, type ObservedUnit } from '../unit.ts';
+import type { KeptData } from './last-copies.ts';
 import type { VolumeProblem } from './plan.ts';
 
 export interface Replacement {
@@ -38,6 +40,7 @@ export interface ReplacementFacts {
   readonly storage: StorageSpec;
   readonly recovery: RecoverySpec;
   readonly nowMs: number;
+  readonly keptData?: ReadonlyMap<string, KeptData>;
 }
 
 /** An autoscaler may add a node within this time. */
@@ -116,6 +119,12 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
   if (!othersOf(unit, facts.units).some(({ isWanted }) => isWanted)) {
     const message = `claim ${name} cannot move to the storage class ${target}: no other pod has its data. Raise replicas first`;
     return { problem: { reason: 'NoCopy', message } };
+  }
+  // The deletion of a claim cannot be undone; see `keptWithPods`.
+  const kept = claim.isDeleting ? undefined : facts.keptData?.get(unit.name);
+  if (kept !== undefined) {
+    const message = `claim ${name} cannot move yet: ${kept.why}. ${kept.advice}`;
+    return { problem: { reason: kept.isKnown ? 'LostMessages' : 'Replacing', message } };
   }
   const isDue = mayMove(unit, claim, facts) && hasNewTemplate(unit, facts.storage);
   const why = `its volume moves to the storage class ${target}`;

@@ -79,7 +79,9 @@ function previewText(group: admin.SiteGroup): string {
     ...elected.own.obstacles.map((obstacle) => `this site ${obstacle}`),
     ...differences,
     ...(isServed
-      ? ['the other site still answers: `gantry admin site switchover` loses nothing']
+      ? [
+          'the other site answered a moment ago: if it runs, `gantry admin site switchover` loses nothing',
+        ]
       : []),
   ];
   return [lossText(group), ...notes].join('\n  - ');

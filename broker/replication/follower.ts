@@ -365,7 +365,7 @@ export class Follower {
   #giveUp(fit: Exclude<Fit, { kind: 'follow' }>, master: MasterLog): string | undefined {
     const end = this.#parts.store.writtenEnd;
     const from = fit.saveFrom ?? (fit.kind === 'cut' ? fit.at : end);
-    const isLost = fit.saveFrom !== undefined && from < end && this.#yieldsToSite(master);
+    const isLost = fit.saveFrom !== undefined && from < end && this.#yieldsToSite(master, from);
     const obstacle = isLost ? this.keepTail(from) : undefined;
     if (obstacle !== undefined) return obstacle;
     if (this.#path) this.cutOffset = from;
@@ -376,10 +376,13 @@ export class Follower {
   }
 
   /** Whether the logs differ because of the other site, and not because of an election at this one. */
-  #yieldsToSite({ history }: MasterLog): boolean {
+  #yieldsToSite({ history }: MasterLog, from: number): boolean {
     const { cutOffset, isStandby } = this.answer;
     const own = generationOf(this.#state.epochs.last?.epoch ?? 0);
-    if (this.#path !== undefined || cutOffset !== undefined) return true;
+    if (this.#path !== undefined) return true;
+    // Logs that agree beyond the cut of the elected broker are both copies of the primary's.
+    if (cutOffset !== undefined && from <= Math.max(cutOffset, this.#parts.store.minOffset))
+      return true;
     // The elected broker may have cut since its answer. Every second generation is of this site.
     if (isStandby === true && own % 2 === generationOf(this.#role.epoch) % 2) return true;
     return generationOf(history?.epochs.at(-1)?.epoch ?? 0) > own;

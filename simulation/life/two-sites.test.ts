@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { Host } from '../host.ts';
+import { seeds } from '../seeds.ts';
 import { separate } from './faults/fault.ts';
 import { switchUntil } from './faults/switch-steps.ts';
 import { GroupClient } from './group-client.ts';
@@ -66,7 +67,7 @@ test('a topic that only the former primary has deleted comes back, also after a 
   expect(queues.map((queue) => queue?.maxOffset)).toEqual([1, 1]);
 });
 
-test.each([1, 2, 3])(
+test.each(seeds({ quick: 1, gate: 4, long: 200 }))(
   'a former primary gives its tail up once, whoever is elected meanwhile: seed %i',
   async (seed) => {
     const sites = await startSites(3, 1, seed);
@@ -83,6 +84,13 @@ test.each([1, 2, 3])(
     await simulation.run(100);
     await simulation.settle(sites.change('PROMOTE_SITE', standby.brokers, 1));
     sites.swap();
+    const promoted = new GroupClient(client.runtime, () => ['v:10911']);
+    for (let count = 0; count < 40; count++) {
+      await simulation.settle(promoted.send('orders', '.'.repeat(20_000)));
+    }
+    // So that an election may find them with different parts of the new log.
+    await sites.standby.configure(brokers, ['otherSiteBytesPerSecond=400000']);
+    for (const { diskFaults } of brokers) diskFaults.syncUsMax = simulation.prng.pick([1e4, 1e5]);
     const hasTail = (host: Host) => sites.endOf(host) > from + 30_000 && sites.termOf(host) < 1e6;
     const [cut, regrown] = [new Set<Host>(), new Set<string>()];
     simulation.watch(() => {
@@ -91,11 +99,13 @@ test.each([1, 2, 3])(
         if (hasTail(host) || cut.has(host)) continue;
         cut.add(host);
         // The cut of a long tail takes more time than the controllers allow.
-        host.pause(simulation.prng.between(1000, 2000));
+        host.pause(simulation.prng.pick([1, simulation.prng.between(1000, 2000)]));
       }
     });
     await sites.healBoth(20_000);
     expect([cut.size, [...regrown]]).toEqual([3, []]);
+    const kept = brokers.map((host) => sites.brokerOn(host)?.site?.lost.messageCount);
+    expect(kept).toEqual([20, 20, 20]);
   },
 );
 

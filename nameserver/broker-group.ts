@@ -3,7 +3,7 @@ export interface Primary {
   readonly address: string;
   /** Of the broker that has said so. */
   readonly epoch: number;
-  /** No broker of this site would learn of a new master or a new topic there. */
+  /** This site may not know of a new master or a new topic there. */
   readonly isGuessed: boolean;
 }
 

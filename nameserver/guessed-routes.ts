@@ -2,6 +2,9 @@
  * Sends a client to its next name server after it has got an answer that may be outdated. A standby
  * without its link knows of no failover and no new topic at the primary. A client of RocketMQ stays with a
  * name server as long as its connection lasts, so that is closed when the client has stopped asking.
+ *
+ * A client that comes back has found no better name server, and each dead one costs it a lookup. So it
+ * may stay. Clients are told apart by their host. When the table of hosts is full, further ones stay.
  */
 import type { ServerConnection } from '../remoting/mod.ts';
 import { hasAny, type Timer } from '../runtime/mod.ts';
@@ -11,10 +14,17 @@ import type { RouteAnswer } from './route-answer.ts';
 
 /** A client asks for all its topics in a row. */
 const QUIET_MS = 1000;
+/** All clients of a host ask within this time. */
+const LEAVE_MS = 35_000;
+/** After this time the host may have new clients, or the primary may be back. */
+const STAY_MS = 1_800_000;
+const HOSTS_MAX = 65_536;
 
 export class GuessedRoutes {
   readonly #parts: Pick<NameServerParts, 'clock' | 'routes'>;
   readonly #timers = new WeakMap<ServerConnection, Timer>();
+  /** When each host got its first guess; the oldest first. */
+  readonly #firstMs = new Map<string, number>();
 
   constructor(parts: Pick<NameServerParts, 'clock' | 'routes'>) {
     this.#parts = parts;
@@ -22,12 +32,25 @@ export class GuessedRoutes {
 
   /** Returns whether the answer is a guess. Without a `route`, any group may have the topic by now. */
   checkAnswer(route: RouteAnswer | undefined, connection: ServerConnection): boolean {
-    const { departed, groups } = this.#parts.routes;
-    const isGuessed =
-      route?.groups.some(isUnseen) ??
-      (departed.shown.length > 0 || hasAny(groups.values(), isUnseen));
-    if (isGuessed) this.#closeWhenQuiet(connection);
+    const isGuessed = route?.groups.some(isUnseen) ?? this.#hasUnseenGroup;
+    if (isGuessed && this.#mustLeave(connection.remote.host)) this.#closeWhenQuiet(connection);
+    if (!isGuessed && this.#firstMs.size > 0 && !this.#hasUnseenGroup) this.#firstMs.clear();
     return isGuessed;
+  }
+
+  get #hasUnseenGroup(): boolean {
+    const { departed, groups } = this.#parts.routes;
+    return departed.shown.length > 0 || hasAny(groups.values(), isUnseen);
+  }
+
+  #mustLeave(host: string): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    for (const [other, firstMs] of this.#firstMs) {
+      if (nowMs - firstMs < STAY_MS) break;
+      this.#firstMs.delete(other);
+    }
+    if (!this.#firstMs.has(host) && this.#firstMs.size < HOSTS_MAX) this.#firstMs.set(host, nowMs);
+    return nowMs - (this.#firstMs.get(host) ?? Number.NEGATIVE_INFINITY) < LEAVE_MS;
   }
 
   #closeWhenQuiet(connection: ServerConnection): void {

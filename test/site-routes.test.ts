@@ -54,12 +54,17 @@ test('a name server that has lost a group leads to the other site, if that may s
 });
 
 const BLIND_SITES: Record<string, (pair: SitePair) => void> = {
-  'its link': ({ simulation }) => simulation.network.partition('east-a', 'west-a'),
-  'its brokers': ({ hosts }) => hosts.get('west-a')?.kill(),
+  'has lost its link': ({ simulation }) => simulation.network.partition('east-a', 'west-a'),
+  'has lost its brokers': ({ hosts }) => hosts.get('west-a')?.kill(),
+  'is far behind': (pair) => {
+    pair.brokers.get('west-a')?.follow({ otherSiteBytesPerSecond: 100 });
+    for (let count = 0; count < 9; count++)
+      void pair.clientOf('east-a').send('orders', '.'.repeat(30_000));
+  },
 };
 
 test.each(Object.entries(BLIND_SITES))(
-  'clients leave the name server of a standby that has lost %s, and only then',
+  'clients leave the name server of a standby that %s, unless they come back',
   async (_, lose) => {
     const pair = await SitePair.start({ west: ['otherSiteAddr=east0:10911;east-a:10911'] });
     const { runtime, simulation } = pair;
@@ -81,7 +86,7 @@ test.each(Object.entries(BLIND_SITES))(
     expect([await lookUp(), await lookUp()]).toEqual([true, true]);
     expect(await staysConnected()).toBe(true);
     lose(pair);
-    await simulation.run(4000);
+    await simulation.run(7000);
     expect([await lookUp(), await lookUp(), await lookUp()]).toEqual([true, false, false]);
     expect(await staysConnected()).toBe(false);
 
@@ -90,6 +95,11 @@ test.each(Object.entries(BLIND_SITES))(
     ours.follow(ours.addresses);
     expect(await simulation.settle(ours.findRouteData('later'))).toBeDefined();
     expect(await staysConnected()).toBe(false);
+
+    // It has tried another name server in one lookup, and comes back in the next.
+    await simulation.run(55_000);
+    ours.follow(ours.addresses);
+    expect([await lookUp(), await staysConnected()]).toEqual([true, true]);
   },
 );
 

@@ -6,6 +6,7 @@
  * that site is gone. If the file is lost or damaged, the next contact brings them back.
  */
 import {
+  BEHIND_MS_MAX,
   generationOf,
   type KnownSite,
   knownSite,
@@ -22,6 +23,7 @@ import { visitClusterGroups } from '../users/cluster-groups.ts';
 import type { Users } from '../users/users.ts';
 import { type NeighbourParts, Neighbours } from './neighbours.ts';
 import type { Contact, OtherSite } from './other-site.ts';
+import type { RecoveryPoint } from './recovery-point.ts';
 
 const LIST_MS = 2000;
 /** The groups of a failing site leave its name servers one by one, and must not count as removed. */
@@ -50,7 +52,7 @@ const COMPARED = [
 
 interface SurroundingParts extends NeighbourParts {
   readonly config: Replication['config'];
-  readonly site: { readonly other: OtherSite };
+  readonly site: { readonly other: OtherSite; readonly recoveryPoint: RecoveryPoint };
   readonly users: Users;
   readonly version: string | undefined;
   /** With authentication, these include groups that are down. */
@@ -71,6 +73,8 @@ export class Surroundings {
   #askedMs = Number.NEGATIVE_INFINITY;
   #known: KnownSite | undefined;
   #learnt: Contact | undefined;
+  /** Whether this site had all recent topics of the other one when that last answered. */
+  #isCurrent = false;
   #registered = '';
 
   constructor(parts: SurroundingParts) {
@@ -136,7 +140,7 @@ export class Surroundings {
     const otherSiteAddr = addresses.includes(address) ? address : addresses[0];
     const isAlone = replication.role.isMaster && site.other.contact === undefined;
     const primaryAddr = this.#isServedThere ? otherSiteAddr : undefined;
-    const isGuessed = primaryAddr !== undefined && site.other.contact === undefined;
+    const isGuessed = primaryAddr !== undefined && !(site.other.contact && this.#isCurrent);
     return {
       otherSiteAddr,
       otherSiteGroups: isAlone ? '' : servedGroups.join(),
@@ -165,6 +169,9 @@ export class Surroundings {
     const { last } = site.other;
     if (last === undefined || last === this.#learnt) return;
     this.#learnt = last;
+    const nowMs = Math.min(last.report.nowMs, replication.runtime.clock.wallMs());
+    const behindMs = replication.core.isStandingBy ? nowMs - (site.recoveryPoint.findMs() ?? 0) : 0;
+    this.#isCurrent = behindMs <= BEHIND_MS_MAX && replication.journal().isInstalled;
     const [before, { setup }] = [this.otherSite, last.report];
     const { groups, servedGroups } = setup?.groups.length ? setup : before;
     const known = { address: formatAddress(last.address), groups, servedGroups };

@@ -6,8 +6,8 @@ import { siteSetup } from './site-setup.ts';
 /** Epochs have 31 bits, so a group can change sites 2,146 times. */
 const EPOCHS_A_GENERATION = 1_000_000;
 const GENERATION_MAX = 2146;
-/** No site takes messages while the standby copies the rest, so that must be little. */
-const BEHIND_MS_MAX = 5000;
+/** A standby counts as current within this time. In a switchover, no site takes messages while it copies the rest. */
+export const BEHIND_MS_MAX = 5000;
 
 /** All epochs of one generation belong to one site. The epoch -1 gives -1. */
 export const generationOf = (epoch: number): number => Math.floor(epoch / EPOCHS_A_GENERATION);

@@ -53,7 +53,7 @@ export const nameServerRequests = {
       deletedTopics: optional(text),
       /** Only in Gantry, from a standby: where the other site serves this group. */
       primaryAddr: optional(text),
-      /** The other site does not answer, so its master and its topics may have changed. */
+      /** The other site does not answer or is far ahead, so it may have another master or more topics. */
       isPrimaryGuessed: optional(flag),
       /** Only in Gantry, with two sites. The groups are those that the other site serves, with commas. */
       siteName: optional(text),

@@ -123,7 +123,8 @@ const ofBrokers = {
     throw hasLost ? new Failure('ElectMasterFailed', remark) : outcome;
   },
 
-  async CONTROLLER_GET_REPLICA_INFO({ header: { brokerName = '', brokerId, startId } }, parts) {
+  async CONTROLLER_GET_REPLICA_INFO({ header: asked }, parts) {
+    const { brokerName = '', brokerId, startId, withGeneration } = asked;
     await parts.node.readBarrier();
     const group = parts.groups.find(brokerName);
     if (group === undefined) throw new Failure('BrokerMetadataNotFound', UNKNOWN_GROUP);
@@ -132,7 +133,8 @@ const ofBrokers = {
     }
     const successorId = parts.elections.of(brokerName).findSuccessor();
     const header = { ...masterFieldsOf(group), successorId, replicaCount: group.replicas.size };
-    return { header, body: bodies.syncStateSet.encode(group) };
+    const generation = withGeneration ? generationBeside(group, parts.groups.all) : undefined;
+    return { header: { ...header, generation }, body: bodies.syncStateSet.encode(group) };
   },
 
   async CONTROLLER_GET_SYNC_STATE_DATA({ body }, { elections, groups, node }) {
@@ -298,4 +300,10 @@ function replicasOf(group: BrokerGroup, elections: Elections) {
   const inSyncReplicas = shown.filter(({ brokerId }) => syncStateSet.includes(brokerId));
   const notInSyncReplicas = shown.filter((replica) => !inSyncReplicas.includes(replica));
   return { ...masterFieldsOf(group), inSyncReplicas, notInSyncReplicas };
+}
+
+function generationBeside(group: BrokerGroup, all: readonly BrokerGroup[]): number {
+  return all
+    .filter((other) => other !== group && other.clusterName === group.clusterName)
+    .reduce((highest, other) => Math.max(highest, bodies.generationOf(other.masterEpoch)), 0);
 }

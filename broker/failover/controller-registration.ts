@@ -145,6 +145,13 @@ export class ControllerRegistration {
     }
   }
 
+  /** The highest one of the other groups at this site. */
+  async askForGeneration(): Promise<number> {
+    const header = { ...this.header, withGeneration: true };
+    const answer = await this.#controllers.ask(rows.CONTROLLER_GET_REPLICA_INFO, { header });
+    return answer.header.generation ?? 0;
+  }
+
   /** Call it often with `onlyNews`: an election should not wait for the next regular heartbeat. */
   sendHeartbeat({ onlyNews = false } = {}): void {
     const { core, follower, journal } = this.#replication;

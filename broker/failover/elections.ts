@@ -83,6 +83,7 @@ export class ControllerElections implements Elections {
     });
     this.site = new Site(replication);
     this.site.recoveryPoint.askControllers = () => this.#sync();
+    this.site.askForGeneration = () => this.#registration.askForGeneration();
     this.#registration = new ControllerRegistration(
       replication,
       this.#controllers,

@@ -1,12 +1,13 @@
 /**
- * Asks the other broker groups of this site about the sites. A group that has never met the other site
- * needs that: only the other groups know whether this site is the primary, and in which generation.
+ * Asks about the other broker groups of this site. A group that has never met the other site needs that:
+ * the controllers know their generation, and only their brokers know whether this site is the primary.
  */
 import { type SiteStatus, siteStatus } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { requireExpected, withoutAnswer } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
 import { type ClusterGroupParts, visitClusterGroups } from '../users/cluster-groups.ts';
+import type { OtherGroups } from './rules.ts';
 
 const ASK_MS = 1000;
 const ANSWER_MS = 2000;
@@ -14,23 +15,24 @@ const ANSWER_MS = 2000;
 export interface NeighbourParts extends ClusterGroupParts {
   readonly nameServers: ClusterGroupParts['nameServers'] & { readonly isConfigured: boolean };
   readonly replication: Replication;
+  readonly site: { askForGeneration(): Promise<number> };
 }
 
 export class Neighbours {
   readonly #parts: NeighbourParts;
-  #statuses: readonly SiteStatus[] | undefined;
+  #last: OtherGroups | undefined;
   #dueMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: NeighbourParts) {
     this.#parts = parts;
   }
 
-  /** Of the elected brokers of groups that have a log. Undefined until all have answered or failed. */
-  get statuses(): readonly SiteStatus[] | undefined {
-    return this.#parts.nameServers.isConfigured ? this.#statuses : [];
+  /** Undefined until the controllers have answered, and each broker has answered or failed. */
+  get last(): OtherGroups | undefined {
+    return this.#parts.nameServers.isConfigured ? this.#last : { generation: 0, statuses: [] };
   }
 
-  /** Call it often while `statuses` is needed. */
+  /** Call it often while `last` is needed. */
   keepCurrent(): void {
     const { nameServers, replication } = this.#parts;
     const { clock, internalErrors } = replication.runtime;
@@ -42,6 +44,8 @@ export class Neighbours {
 
   async #askAll(): Promise<void> {
     const { config, isStopped } = this.#parts.replication;
+    const generation = await this.#parts.site.askForGeneration().catch(withoutAnswer);
+    if (generation === undefined) return;
     const answers = new Map<string, Promise<SiteStatus | undefined>>();
     await visitClusterGroups(this.#parts, {
       isStopped,
@@ -54,9 +58,10 @@ export class Neighbours {
         }
       },
     });
-    this.#statuses = (await Promise.all(answers.values()))
+    const statuses = (await Promise.all(answers.values()))
       .filter((status) => status !== undefined)
       .filter(({ own }) => own.isElected && own.logEnd > 0 && own.siteName === config.siteName);
+    this.#last = { generation, statuses };
   }
 
   async #ask(address: string): Promise<SiteStatus | undefined> {

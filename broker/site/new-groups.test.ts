@@ -9,18 +9,20 @@ import { byForm } from '../../test/form.ts';
 const OTHER = { east: 'west', west: 'east' } as const;
 const NEW = 'b';
 
-/** When the standby gets the group, and whether its files say that it is the standby. */
-const AT_STANDBY = [
+/** When the standby gets the group, whether its files say that it is the standby, and what is down then. */
+const AT_STANDBY: readonly { when: string; asStandby: boolean; down?: string }[] = [
   { when: 'after', asStandby: false },
   { when: 'before', asStandby: true },
   { when: 'before', asStandby: false },
   { when: 'after', asStandby: true },
-] as const;
+  { when: 'after', asStandby: false, down: 'a' },
+  { when: 'after', asStandby: false, down: 'names' },
+];
 
 const PLANS = [0, 1, 2].flatMap((switchovers) =>
   [2, 1].flatMap((brokers) => AT_STANDBY.map((way) => ({ switchovers, brokers, ...way }))),
 );
-const EVERY = byForm({ quick: 17, gate: 3, long: 1 });
+const EVERY = byForm({ quick: 17, gate: 5, long: 1 });
 
 function addGroup(pair: SitePair, site: SiteName, brokers: number, asStandby: boolean): void {
   const names = [NEW, `${NEW}2`].slice(0, brokers);
@@ -68,7 +70,7 @@ function countIn(host: Host | undefined, text: string): number {
 
 test.each(PLANS.filter((_, at) => at % EVERY === 0))(
   'a group that both sites create ends with one primary, which has the messages of both: %j',
-  async ({ asStandby, brokers, switchovers, when }) => {
+  async ({ asStandby, brokers, down, switchovers, when }) => {
     const pair = await SitePair.start();
     const { simulation } = pair;
     let former: SiteName = 'east';
@@ -87,8 +89,13 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
     expect(await send(pair, promoted, 'too-early!')).toBe(false);
 
     await promote(pair, promoted);
+    const absent = pair.hosts.get(`${promoted}-${down}`);
+    if (down === 'a') absent?.pause(9000);
+    else absent?.kill();
     if (when === 'after') addGroup(pair, promoted, brokers, asStandby);
     await simulation.run(8000);
+    if (down === 'names') absent?.restart();
+    if (absent !== undefined) await simulation.run(12_000);
     if (when === 'after' && asStandby) await promote(pair, promoted);
     expect(await send(pair, promoted, 'of-the-promoted!')).toBe(true);
 

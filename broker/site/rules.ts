@@ -24,6 +24,14 @@ export interface OwnSite extends Log {
   readonly pairing: 'none' | 'new' | 'paired';
 }
 
+/** The other groups of this site. */
+export interface OtherGroups {
+  /** The highest one, also of groups that are down. */
+  readonly generation: number;
+  /** Of the elected brokers that answer and have a log. */
+  readonly statuses: readonly SiteStatus[];
+}
+
 export interface Decision {
   /** `yield`: move to the generation above the other site's. `promote`: see `decideStart`. */
   readonly action: 'serve' | 'copy' | 'yield' | 'promote' | 'wait';
@@ -73,31 +81,29 @@ export function isNewGroup({ isPrimary, logEnd, pairing }: OwnSite): boolean {
  */
 export function decideStart(
   own: Pick<SiteReport, 'brokerName' | 'epoch'>,
-  neighbours: readonly SiteStatus[] | undefined,
+  others: OtherGroups | undefined,
 ): Decision {
-  if (neighbours === undefined) return { action: 'wait' };
-  if (neighbours.length === 0) return { action: 'serve' };
-  const serving = neighbours.filter((other) => other.own.isServing);
+  if (others === undefined) return { action: 'wait' };
+  const { generation, statuses } = others;
+  // In the first generation, a site has never been the standby.
+  if (statuses.length === 0 && generation === 0) return { action: 'serve' };
+  const serving = statuses.filter((other) => other.own.isServing);
   if (serving.length === 0) return wait('notPrimary');
   if (serving.some(({ peerAddress }) => peerAddress !== undefined)) return { action: 'serve' };
   if (serving.some(({ peerGroups }) => peerGroups.includes(own.brokerName))) {
     return wait('existsThere');
   }
-  return { action: highestGeneration(neighbours) > generationOf(own.epoch) ? 'promote' : 'serve' };
+  return { action: generation > generationOf(own.epoch) ? 'promote' : 'serve' };
 }
 
 /**
  * The generation in which a promoted group writes. One that has never met the other site still has the
  * generation of its log, or the first one, and the other site may write in that too.
  */
-export function promotedGeneration(own: OwnSite, neighbours: readonly SiteStatus[]): number {
+export function promotedGeneration(own: OwnSite, others: OtherGroups | undefined): number {
   const present = generationOf(own.epoch);
   if (own.pairing === 'paired') return present;
-  return Math.max(present, generationOf(own.logEpoch) + 1, highestGeneration(neighbours));
-}
-
-function highestGeneration(statuses: readonly SiteStatus[]): number {
-  return statuses.reduce((highest, { own }) => Math.max(highest, generationOf(own.epoch)), 0);
+  return Math.max(present, generationOf(own.logEpoch) + 1, others?.generation ?? 0);
 }
 
 /** Senders never wait for the standby. But after all brokers were down, it may be the primary. */

@@ -45,6 +45,8 @@ export class Site {
   request: { readonly minEpoch: number; readonly isPromotion: boolean } | undefined;
   /** Set before the broker listens. */
   surroundings: Surroundings | undefined;
+  /** Port to the controllers; see `Neighbours`. */
+  askForGeneration = (): Promise<number> => Promise.resolve(0);
   readonly #replication: Replication;
   readonly #stream: LogStream;
   readonly #warning: SampledWarning;
@@ -164,8 +166,7 @@ export class Site {
   /** Resolves after the election in which this broker is to take over, or after `ELECTION_MS`. */
   async promote(): Promise<void> {
     const { core, runtime, store } = this.#replication;
-    const neighbours = this.#neighbours?.statuses ?? [];
-    const generation = promotedGeneration(this.#ownIn(core.epoch), neighbours);
+    const generation = promotedGeneration(this.#ownIn(core.epoch), this.#neighbours?.last);
     const { completeUntilMs } = this.report;
     const logEnd = store.writtenEnd;
     runtime.log.warn('Promoting this site', { generation, completeUntilMs, logEnd });
@@ -281,7 +282,7 @@ export class Site {
     if (!isInformed) return { action: 'wait' };
     if (peer !== undefined || !isNewGroup(own)) return decide(own, peer);
     const { brokerName } = this.#replication.config;
-    return decideStart({ brokerName, epoch }, this.#neighbours?.statuses);
+    return decideStart({ brokerName, epoch }, this.#neighbours?.last);
   }
 
   get #neighbours() {

@@ -52,7 +52,10 @@ const COMPARED = [
 
 interface SurroundingParts extends NeighbourParts {
   readonly config: Replication['config'];
-  readonly site: { readonly other: OtherSite; readonly recoveryPoint: RecoveryPoint };
+  readonly site: NeighbourParts['site'] & {
+    readonly other: OtherSite;
+    readonly recoveryPoint: RecoveryPoint;
+  };
   readonly users: Users;
   readonly version: string | undefined;
   /** With authentication, these include groups that are down. */

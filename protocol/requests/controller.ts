@@ -88,9 +88,11 @@ export const controllerRequests = {
       /** Only in Gantry: who asks. It is refused if it is not the registered process of that id. */
       brokerId: optional(long),
       startId: optional(text),
+      /** Only in Gantry: the answer has the highest generation of the other groups of its cluster. */
+      withGeneration: optional(flag),
     }),
     /** `replicaCount`, only in Gantry: the brokers with an id. */
-    response: header({ ...master, replicaCount: optional(int) }),
+    response: header({ ...master, replicaCount: optional(int), generation: optional(int) }),
   },
   CONTROLLER_GET_METADATA_INFO: {
     code: 1005,

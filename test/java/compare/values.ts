@@ -191,6 +191,7 @@ const byRequest: Readonly<Record<string, Readonly<Record<string, Values>>>> = {
 /** Only Gantry's brokers send these, and RocketMQ ignores them. */
 const OF_SITES = new Set([
   'primaryAddr',
+  'withGeneration',
   'isPrimaryGuessed',
   'siteName',
   'otherSiteAddr',

@@ -58,8 +58,9 @@ const BLIND_SITES: Record<string, (pair: SitePair) => void> = {
   'has lost its brokers': ({ hosts }) => hosts.get('west-a')?.kill(),
   'is far behind': (pair) => {
     pair.brokers.get('west-a')?.follow({ otherSiteBytesPerSecond: 100 });
-    for (let count = 0; count < 9; count++)
+    for (let count = 0; count < 9; count++) {
       void pair.clientOf('east-a').send('orders', '.'.repeat(30_000));
+    }
   },
 };
 

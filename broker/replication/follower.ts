@@ -381,8 +381,8 @@ export class Follower {
     const own = generationOf(this.#state.epochs.last?.epoch ?? 0);
     if (this.#path !== undefined) return true;
     // Logs that agree beyond the cut of the elected broker are both copies of the primary's.
-    if (cutOffset !== undefined && from <= Math.max(cutOffset, this.#parts.store.minOffset))
-      return true;
+    const { minOffset } = this.#parts.store;
+    if (cutOffset !== undefined && from <= Math.max(cutOffset, minOffset)) return true;
     // The elected broker may have cut since its answer. Every second generation is of this site.
     if (isStandby === true && own % 2 === generationOf(this.#role.epoch) % 2) return true;
     return generationOf(history?.epochs.at(-1)?.epoch ?? 0) > own;

@@ -306,15 +306,21 @@ export class Site {
     if (generation > (state.saved.generation ?? -1)) state.note({ generation });
   }
 
-  #carryOut(decision: Decision, contact: Contact | undefined): void {
-    const { core, role, runtime, state } = this.#replication;
-    const { action } = decision;
-    this.#warn(this.#explain(decision));
+  /** Saves the generation that the decision needs, and asks for the election that changes the role. */
+  #prepare({ action }: Decision, contact: Contact | undefined): void {
+    const { core, role, state } = this.#replication;
     if (!role.isMaster && state.saved.generation === undefined) this.#neighbours?.keepCurrent();
     if (action === 'yield' && contact) this.#remember(generationOf(contact.report.epoch) + 1);
     if (action === 'copy') this.#remember(generationOf(core.epoch));
     if (action === 'promote' && this.request === undefined) void this.promote();
     if ((action === 'serve') !== role.isMaster) this.#wantedEpoch = core.epoch + 1;
+  }
+
+  #carryOut(decision: Decision, contact: Contact | undefined): void {
+    const { role, runtime } = this.#replication;
+    const { action } = decision;
+    this.#warn(this.#explain(decision));
+    this.#prepare(decision, contact);
     // A full link delays reports, which is no reason to end the copy.
     if (contact === undefined && this.#stream.isCopying) return;
     if (!role.isMaster) this.#copyFrom(action === 'copy' ? contact : undefined);

@@ -120,12 +120,8 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
     const message = `claim ${name} cannot move to the storage class ${target}: no other pod has its data. Raise replicas first`;
     return { problem: { reason: 'NoCopy', message } };
   }
-  // The deletion of a claim cannot be undone; see `keptWithPods`.
-  const kept = claim.isDeleting ? undefined : facts.keptData?.get(unit.name);
-  if (kept !== undefined) {
-    const message = `claim ${name} cannot move yet: ${kept.why}. ${kept.advice}`;
-    return { problem: { reason: kept.isKnown ? 'LostMessages' : 'Replacing', message } };
-  }
+  const problem = findKept(unit, claim, facts);
+  if (problem !== undefined) return { problem };
   const isDue = mayMove(unit, claim, facts) && hasNewTemplate(unit, facts.storage);
   const why = `its volume moves to the storage class ${target}`;
   const isLate =
@@ -139,6 +135,14 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
       message: `claim ${name} is to move to the class ${target}${when}`,
     },
   };
+}
+
+/** The deletion of a claim cannot be undone; see `keptWithPods`. */
+function findKept(unit: ObservedUnit, claim: ClaimFacts, { keptData }: ReplacementFacts) {
+  const kept = claim.isDeleting ? undefined : keptData?.get(unit.name);
+  if (kept === undefined) return undefined;
+  const message = `claim ${claim.name} cannot move yet: ${kept.why}. ${kept.advice}`;
+  return { reason: kept.isKnown ? 'LostMessages' : 'Replacing', message } satisfies VolumeProblem;
 }
 
 /**

@@ -250,7 +250,7 @@ async function splitAndPromote(sites: TwoSites, world: World, strike: () => unkn
   await promote(sites, standby.brokers, generation + 1);
   sites.swap();
   // A controller may have just started.
-  await sites.require('the controllers know the master', () => sites.master !== undefined);
+  await sites.require('the controllers know the master', () => sites.master.isRunning);
   const lost = acknowledged.filter(({ body }) => !hasText(sites.master, 'commitlog', body));
   const broken = lost.find(({ atMs }) => atMs < completeUntilMs);
   if (broken) {

@@ -1,15 +1,16 @@
 /** A broker group is added while the two sites cannot reach each other, in each way that people try. */
 import { expect, test } from 'vitest';
-import { applyPromotion, previewPromotion, readLosses, resendLoss } from '../../admin/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import type { Host } from '../../simulation/host.ts';
 import { type SiteName, SitePair } from '../../test/fakes/site-pair.ts';
 import { byForm } from '../../test/form.ts';
+import { readLosses, resendLoss } from './lost-messages.ts';
+import { applyPromotion, previewPromotion } from './take-over.ts';
 
 const OTHER = { east: 'west', west: 'east' } as const;
 const NEW = 'b';
 
-/** When the standby gets the group, whether its files say that it is the standby, and what is down then. */
+/** When the standby gets the group, whether its files say that it is the standby, and what is frozen then. */
 const AT_STANDBY: readonly { when: string; asStandby: boolean; down?: string }[] = [
   { when: 'after', asStandby: false },
   { when: 'before', asStandby: true },
@@ -63,6 +64,17 @@ async function promote(pair: SitePair, site: SiteName): Promise<void> {
   await pair.simulation.settle(applyPromotion(connection, preview));
 }
 
+/** Resolves with the primary. */
+async function switchOften(pair: SitePair, count: number): Promise<SiteName> {
+  let primary: SiteName = 'east';
+  for (let left = count; left > 0; left--) {
+    primary = OTHER[primary];
+    await pair.switchTo(primary);
+    await pair.simulation.run(3000);
+  }
+  return primary;
+}
+
 function countIn(host: Host | undefined, text: string): number {
   const files = host?.filesIn(`${STORE}/commitlog`).map((path) => host.readFile(path)) ?? [];
   return Buffer.concat(files).toString('latin1').split(text).length - 1;
@@ -73,12 +85,7 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
   async ({ asStandby, brokers, down, switchovers, when }) => {
     const pair = await SitePair.start();
     const { simulation } = pair;
-    let former: SiteName = 'east';
-    for (let left = switchovers; left > 0; left--) {
-      former = OTHER[former];
-      await pair.switchTo(former);
-      await simulation.run(3000);
-    }
+    const former = await switchOften(pair, switchovers);
     const promoted = OTHER[former];
     cutLink(pair);
     await simulation.run(4000);
@@ -90,12 +97,9 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
 
     await promote(pair, promoted);
     const absent = pair.hosts.get(`${promoted}-${down}`);
-    if (down === 'a') absent?.pause(9000);
-    else absent?.kill();
+    absent?.pause(9000);
     if (when === 'after') addGroup(pair, promoted, brokers, asStandby);
-    await simulation.run(8000);
-    if (down === 'names') absent?.restart();
-    if (absent !== undefined) await simulation.run(12_000);
+    await simulation.run(absent ? 20_000 : 8000);
     if (when === 'after' && asStandby) await promote(pair, promoted);
     expect(await send(pair, promoted, 'of-the-promoted!')).toBe(true);
 

@@ -15,6 +15,7 @@ import type { Admission } from '../storing/admission.ts';
 import type { Site } from './site.ts';
 
 const ANSWERS_MS = 500;
+const REPORT_MS = 1000;
 
 export interface SiteParts {
   readonly replication: Replication;
@@ -58,10 +59,12 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
   const { admission, replication } = parts;
   const { core, journal, role, runtime, store } = replication;
   const site = requireElected(parts, 'switch over', generation);
-  const peer =
-    site.other.contact?.report ?? refuse('switch over', 'the other site does not answer');
-  const obstacles = findSwitchObstacles(site.report, peer);
-  if (obstacles.length > 0) refuse('switch over', obstacles.join('; '));
+  // The caller may have seen a newer report of the standby than this broker has.
+  if (findObstacles(site).length > 0) {
+    await site.waitUntil(REPORT_MS, () => findObstacles(site).length === 0);
+    const obstacles = findObstacles(requireElected(parts, 'switch over', generation));
+    if (obstacles.length > 0) refuse('switch over', obstacles.join('; '));
+  }
   const minEpoch = firstEpochOf(generation + 2);
   runtime.log.info('Switching over to the other site', { generation });
   site.request = { minEpoch: 0, isPromotion: false };
@@ -82,6 +85,10 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
   if (core.epoch < minEpoch) {
     refuse('switch over', 'the controllers have not decided in time, but may still do so');
   }
+}
+
+function findObstacles({ other: { contact }, report }: Site): string[] {
+  return contact ? findSwitchObstacles(report, contact.report) : ['the other site does not answer'];
 }
 
 /** Resolves when enough brokers have a record of this site, so that no election undoes it. */

@@ -120,3 +120,21 @@ test('a primary that has left a pair does not wait for its next standby', async 
     expect(await pair.send('west-a')).toBe(offset);
   }
 });
+
+test('a switchover succeeds in the instant in which the standby has become ready', async () => {
+  const pair = await SitePair.start();
+  await pair.send('east-a');
+  for (const afterMs of [0, 70, 140]) {
+    await pair.simulation.run(1000 + afterMs);
+    pair.startBroker('west', 'a');
+    const started = pair.brokers.get('west-a');
+    await pair.simulation.run(5000, () => {
+      const broker = pair.brokers.get('west-a');
+      const { isElected, obstacles } = broker?.site?.report ?? {};
+      return broker !== started && isElected === true && obstacles?.length === 0;
+    });
+    expect(await pair.switchTo('west')).toEqual(['a']);
+    await pair.simulation.run(1000);
+    await pair.switchTo('east');
+  }
+});

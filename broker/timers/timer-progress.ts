@@ -72,6 +72,22 @@ export class TimerProgress {
     if ((this.#settling?.logEnd ?? 0) > logEnd) this.#settling = undefined;
   }
 
+  /**
+   * The timer topic has lost its messages from `queueEnd` on, and other messages will get these offsets.
+   * That can include settled ones after a promotion. Returns whether it does.
+   */
+  forgetMessagesFrom(queueEnd: number): boolean {
+    const { lateEnd, queueOffset } = this.#settled;
+    if (Math.max(lateEnd, queueOffset) <= queueEnd) return false;
+    this.#settled = {
+      ...this.#settled,
+      queueOffset: Math.min(queueOffset, queueEnd),
+      lateEnd: Math.min(lateEnd, queueEnd),
+    };
+    this.goBack();
+    return true;
+  }
+
   /** Returns to the settled progress. What was adopted still counts when the log is safe. */
   goBack(): void {
     this.#now = this.#settled;

@@ -208,6 +208,9 @@ export class Timers {
   onLost(from: number): void {
     this.#index.noteLoss(from);
     this.#progress.forgetAdopted(from);
+    // A log that is copied anew gets its delivered messages again.
+    const hasGoneBack = from > 0 && this.#progress.forgetMessagesFrom(this.#index.queue.nextOffset);
+    if (hasGoneBack && this.#isOpen) this.#save.changed();
     if (from < Math.max(this.#delivery.copiedEnd, this.#index.lastOffset + 1)) this.#prepare();
   }
 

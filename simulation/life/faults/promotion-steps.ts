@@ -5,6 +5,8 @@ import { Violation } from '../violation.ts';
 import { servers, wait } from './fault.ts';
 
 const STEP_MS = 3000;
+/** The first request may use a connection to a machine that has lost power since. */
+const ATTEMPTS = 3;
 
 interface Promotion {
   readonly sites: TwoSites;
@@ -37,9 +39,11 @@ export async function strikePromotion(sites: TwoSites, generation: number): Prom
     standby.leader ?? standby.master,
     ...all,
   ]);
-  void sites.change('PROMOTE_SITE', standby.brokers, generation);
-  await simulation.run(STEP_MS, () => isReached(promotion));
-  if (!isReached(promotion)) throw new Violation(`not within ${STEP_MS} ms: ${step}`);
+  for (let attempts = 0; !isReached(promotion); attempts++) {
+    if (attempts === ATTEMPTS) throw new Violation(`not after ${ATTEMPTS} attempts: ${step}`);
+    void sites.change('PROMOTE_SITE', standby.brokers, generation);
+    await simulation.run(STEP_MS, () => isReached(promotion));
+  }
   history.add(`${simulation.nowMs / 1000} ${step}`);
   prng.pick([
     () => victim.crash(),

@@ -16,7 +16,7 @@ import { crc32, readLong, writeLong } from '../../protocol/mod.ts';
 import { type Disk, makeDurableFolder, type OpenFile, readBytes } from '../../runtime/mod.ts';
 
 const FILE_BYTES = 4096;
-export const JAVA_BYTES = 56;
+const JAVA_BYTES = 56;
 const OURS = 64;
 const MAGIC = 0x474e_5454;
 const CRC_AT = OURS + 4;
@@ -26,6 +26,8 @@ const UNTIL_AT = OURS + 24;
 const OURS_END = OURS + 32;
 const LATE_CRC_AT = OURS_END + 8;
 const USED_BYTES = LATE_CRC_AT + 4;
+/** Size of the checkpoint for slaves: RocketMQ's numbers and three of ours. */
+const CHECKPOINT_BYTES = JAVA_BYTES + 24;
 /** No sum: those have 32 bits. */
 const NO_SUM = 2 ** 40;
 
@@ -45,6 +47,11 @@ export interface Delivered {
   readonly lateEnd: number;
 }
 
+export interface SafelyDelivered extends Delivered {
+  /** End of the log that has all delivered copies. */
+  readonly logEnd: number;
+}
+
 export interface SavedTimers extends Delivered {
   /** End of the timer log. */
   readonly logEnd: number;
@@ -53,6 +60,17 @@ export interface SavedTimers extends Delivered {
   readonly savedMs: number;
   /** Undefined if RocketMQ wrote the file. Without a sum the wheel does not fit to the timer log. */
   readonly ours: { readonly next: number; readonly sum: number | undefined } | undefined;
+}
+
+/** The progress for a timer topic that ends at `queueEnd`. */
+export function limitTo<T extends Delivered>(delivered: T, queueEnd: number): T {
+  const { lateEnd, queueOffset } = delivered;
+  if (Math.max(lateEnd, queueOffset) <= queueEnd) return delivered;
+  return {
+    ...delivered,
+    queueOffset: Math.min(queueOffset, queueEnd),
+    lateEnd: Math.min(lateEnd, queueEnd),
+  };
 }
 
 /** As RocketMQ stores it and sends it to replicas. */
@@ -91,6 +109,27 @@ export function decode(part: Buffer): SavedTimers | undefined {
   const hasOurs = bytes.readInt32BE(OURS) === MAGIC;
   const isPossible = Object.values(saved).every((value) => value >= 0 && value < 2 ** 48);
   return isPossible && (saved.readMs > 0 || hasOurs) ? { ...saved, ours: undefined } : undefined;
+}
+
+/** For slaves: RocketMQ's numbers, and the log offset that they must reach first. */
+export function encodeCheckpoint(
+  progress: SafelyDelivered,
+  files: Pick<SavedTimers, 'counter' | 'logEnd' | 'savedMs'>,
+): Buffer {
+  const bytes = Buffer.alloc(CHECKPOINT_BYTES);
+  encodeJavaPart({ ...progress, ...files }, bytes);
+  writeLong(bytes, progress.logEnd, JAVA_BYTES);
+  writeLong(bytes, progress.untilMs, JAVA_BYTES + 8);
+  writeLong(bytes, progress.lateEnd, JAVA_BYTES + 16);
+  return bytes;
+}
+
+/** RocketMQ does not say which log belongs to its checkpoint: then it is `logEnd`. */
+export function decodeCheckpoint(bytes: Buffer, logEnd: number): SafelyDelivered | undefined {
+  const theirs = decode(bytes);
+  const ours = (at: number, fallback = 0): number =>
+    bytes.length >= JAVA_BYTES + at + 8 ? readLong(bytes, JAVA_BYTES + at) : fallback;
+  return theirs && { ...theirs, logEnd: ours(0, logEnd), untilMs: ours(8), lateEnd: ours(16) };
 }
 
 export class TimerCheck {

@@ -3,12 +3,7 @@
  * confirm offset, so that no election can remove them. After a failure some messages are delivered
  * again, and none is lost.
  */
-import type { Delivered } from './timer-check.ts';
-
-export interface SafelyDelivered extends Delivered {
-  /** End of the log that has all delivered copies. */
-  readonly logEnd: number;
-}
+import { type Delivered, limitTo, type SafelyDelivered } from './timer-check.ts';
 
 /** The log offsets that decide what is settled. */
 export interface SafeEnds {
@@ -77,13 +72,9 @@ export class TimerProgress {
    * That can include settled ones after a promotion. Returns whether it does.
    */
   forgetMessagesFrom(queueEnd: number): boolean {
-    const { lateEnd, queueOffset } = this.#settled;
-    if (Math.max(lateEnd, queueOffset) <= queueEnd) return false;
-    this.#settled = {
-      ...this.#settled,
-      queueOffset: Math.min(queueOffset, queueEnd),
-      lateEnd: Math.min(lateEnd, queueEnd),
-    };
+    const limited = limitTo(this.#settled, queueEnd);
+    if (limited === this.#settled) return false;
+    this.#settled = limited;
     this.goBack();
     return true;
   }

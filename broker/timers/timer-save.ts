@@ -12,9 +12,9 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../../store/mod.ts';
-import type { SavedTimers, TimerCheck } from './timer-check.ts';
+import { limitTo, type SafelyDelivered, type SavedTimers, type TimerCheck } from './timer-check.ts';
 import type { TimerLog } from './timer-log.ts';
-import type { SafelyDelivered, TimerProgress } from './timer-progress.ts';
+import type { TimerProgress } from './timer-progress.ts';
 import type { TimerWheel } from './timer-wheel.ts';
 
 export interface TimerSaveParts {
@@ -72,12 +72,27 @@ export class TimerSave {
    * Must not be called while `isSaving`.
    */
   forgetFrom(logEnd: number, next: number): void {
-    const { check } = this.#parts;
-    if (!check.exists) return;
-    const files = check.write(this.#saved({ next, sum: undefined }, logEnd));
-    syncOrEnd(() => {
-      for (const file of files) file.syncNow();
-    });
+    if (this.#parts.check.exists) this.#writeNow(this.#saved({ next, sum: undefined }, logEnd));
+  }
+
+  /** Called before other messages get the offsets of the timer topic from `queueEnd` on. */
+  forgetMessagesFrom(queueEnd: number): void {
+    const { check, log } = this.#parts;
+    const counter = ++this.#counter;
+    try {
+      const saved = check.load();
+      if (saved === undefined) return;
+      // Without our part, the timer log is emptied and the whole topic is read again.
+      this.#writeNow({
+        ...limitTo(saved, queueEnd),
+        logEnd: saved.ours ? saved.logEnd : 0,
+        counter,
+      });
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      log.warn('Cannot save the timers; trying again', { error });
+      this.changed();
+    }
   }
 
   /** Waits for the running round, and saves everything a last time. */
@@ -105,6 +120,8 @@ export class TimerSave {
       for (const file of timerLog.takeUnsynced()) await durable(file);
       while (!wheel.writeSome(PAGES_AT_ONCE)) await endOfTurn(this.#parts.clock);
       if (wheel.file !== undefined) await durable(wheel.file);
+      // The progress has gone back meanwhile.
+      if (saved.counter !== this.#counter) return this.changed();
       for (const file of this.#parts.check.write(saved)) await durable(file);
       this.durable = settled;
     } catch (error) {
@@ -114,6 +131,13 @@ export class TimerSave {
     } finally {
       this.#isSaving = false;
     }
+  }
+
+  #writeNow(saved: SavedTimers): void {
+    const files = this.#parts.check.write(saved);
+    syncOrEnd(() => {
+      for (const file of files) file.syncNow();
+    });
   }
 
   #saved(ours: SavedTimers['ours'], logEnd: number): SavedTimers {

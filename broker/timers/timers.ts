@@ -9,7 +9,7 @@
  * once when it is the master itself.
  */
 import type { HistogramSeries } from '../../metrics/mod.ts';
-import { javaHash, readLong, TIMER_TOPIC, writeLong } from '../../protocol/mod.ts';
+import { javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
 import { continueSoon, DiskError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -19,12 +19,18 @@ import type { Topics } from '../topics/topics.ts';
 import { Delivery, type DeliveryParts } from './delivery.ts';
 import { DueWalk } from './due-walk.ts';
 import { SlotDelivery } from './slot-delivery.ts';
-import { decode, encodeJavaPart, JAVA_BYTES, type SavedTimers, TimerCheck } from './timer-check.ts';
+import {
+  decodeCheckpoint,
+  encodeCheckpoint,
+  type SafelyDelivered,
+  type SavedTimers,
+  TimerCheck,
+} from './timer-check.ts';
 import { STORAGE, type TimerCounts } from './timer-counts.ts';
 import { type Arrival, TimerIndex } from './timer-index.ts';
 import { TimerLog } from './timer-log.ts';
 import { TimerPrecision } from './timer-precision.ts';
-import { type SafelyDelivered, TimerProgress } from './timer-progress.ts';
+import { TimerProgress } from './timer-progress.ts';
 import { TimerSave } from './timer-save.ts';
 import { TimerWheel } from './timer-wheel.ts';
 
@@ -66,8 +72,6 @@ const RETRY_MS = 100;
 /** How often a new master checks whether its log is safe up to the adopted progress. */
 const SETTLE_MS = 5;
 const CLEAN_MS = 30_000;
-/** Size of the checkpoint for slaves: RocketMQ's numbers and three of ours. */
-const CHECKPOINT_BYTES = JAVA_BYTES + 24;
 /** How long a stop waits for the disk. */
 const CLOSE_MS = 1000;
 const CLOSE_POLL_MS = 2;
@@ -118,7 +122,7 @@ export class Timers {
     const queueEnd = (): number => store.topic(TIMER_TOPIC).queue(0).nextOffset;
     this.#saved = saved && this.#precision.fit(saved, this.#timerLog, queueEnd());
     if (this.#precision.hasChanged) this.#damage = 'timerPrecisionMs has changed';
-    this.#knowsProgress = this.#saved !== undefined;
+    this.#knowsProgress = (this.#saved?.queueOffset ?? 0) > 0;
     const nothing = {
       readMs: this.#slotAt(clock.wallMs()),
       untilMs: 0,
@@ -179,6 +183,7 @@ export class Timers {
         'timercheck is damaged: all messages in the timer topic are delivered again',
       );
     }
+    this.#forgetLostMessages();
     if (this.#saved !== undefined) this.#prepare();
   }
 
@@ -208,9 +213,7 @@ export class Timers {
   onLost(from: number): void {
     this.#index.noteLoss(from);
     this.#progress.forgetAdopted(from);
-    // A log that is copied anew gets its delivered messages again.
-    const hasGoneBack = from > 0 && this.#progress.forgetMessagesFrom(this.#index.queue.nextOffset);
-    if (hasGoneBack && this.#isOpen) this.#save.changed();
+    this.#forgetLostMessages();
     if (from < Math.max(this.#delivery.copiedEnd, this.#index.lastOffset + 1)) this.#prepare();
   }
 
@@ -222,16 +225,11 @@ export class Timers {
     return logOffset;
   }
 
-  /** A checkpoint for slaves: RocketMQ's numbers, and the log offset that they must reach first. */
+  /** For slaves. */
   checkpoint(progress: SafelyDelivered = this.#settled): Buffer {
     const { clock } = this.#parts.runtime;
-    const bytes = Buffer.alloc(CHECKPOINT_BYTES);
     const times = { counter: this.#save.counter, savedMs: clock.wallMs() };
-    encodeJavaPart({ ...progress, ...times, logEnd: this.#timerLog.end }, bytes);
-    writeLong(bytes, progress.logEnd, JAVA_BYTES);
-    writeLong(bytes, progress.untilMs, JAVA_BYTES + 8);
-    writeLong(bytes, progress.lateEnd, JAVA_BYTES + 16);
-    return bytes;
+    return encodeCheckpoint(progress, { ...times, logEnd: this.#timerLog.end });
   }
 
   /** The current state, for metrics. */
@@ -279,21 +277,14 @@ export class Timers {
     };
   }
 
-  /** Takes over the checkpoint of the master. RocketMQ does not say which log belongs to it. */
+  /** Takes over the checkpoint of the master. */
   adopt(checkpoint: Buffer): void {
-    const theirs = decode(checkpoint);
+    const theirs = decodeCheckpoint(checkpoint, this.#parts.store.writtenEnd);
     if (theirs === undefined || this.#isMaster) return;
-    const ours = (at: number, fallback = 0): number =>
-      checkpoint.length >= JAVA_BYTES + at + 8 ? readLong(checkpoint, JAVA_BYTES + at) : fallback;
     // RocketMQ's master may have another precision. Then one slot may be delivered again.
     const readMs = this.#slotAt(theirs.readMs);
-    this.#progress.adopt({
-      ...theirs,
-      readMs,
-      untilMs: readMs < theirs.readMs ? 0 : ours(8),
-      lateEnd: ours(16),
-      logEnd: ours(0, this.#parts.store.writtenEnd),
-    });
+    const untilMs = readMs < theirs.readMs ? 0 : theirs.untilMs;
+    this.#progress.adopt({ ...theirs, readMs, untilMs });
     this.settleAdopted();
   }
 
@@ -302,6 +293,7 @@ export class Timers {
     const { settled } = this.#progress;
     this.#progress.settle(this.#parts.store, false);
     if (this.#progress.settled === settled) return;
+    if (this.#isOpen && !this.#knowsProgress) this.#arm(0);
     this.#knowsProgress = true;
     if (this.#isOpen) this.#save.changed();
     else if (this.#isUsed && !this.#isPreparing) this.#prepare();
@@ -375,6 +367,14 @@ export class Timers {
 
   get #isPreparing(): boolean {
     return this.#preparation !== undefined;
+  }
+
+  /** The progress never names more messages than the timer topic has, in memory or on disk. */
+  #forgetLostMessages(): void {
+    const { nextOffset } = this.#index.queue;
+    if (!this.#progress.forgetMessagesFrom(nextOffset)) return;
+    this.#save.forgetMessagesFrom(nextOffset);
+    if (nextOffset === 0) this.#knowsProgress = this.#isMaster;
   }
 
   #slotAt(timeMs: number): number {
@@ -467,7 +467,7 @@ export class Timers {
     const { next } = this.#index;
     // Another slot may be open now, and new messages must not be put into an earlier one.
     if (this.#isMaster) this.#delivery.noteProgress();
-    const mustWait = this.#isMaster && this.#delivery.isFull;
+    const mustWait = this.#isMaster ? this.#delivery.isFull : !this.#knowsProgress;
     const canRead = mustWait || this.#index.follow(ARRIVALS_AT_ONCE, this.#arrived);
     if (this.#isMaster) this.#delivery.noteProgress();
     if (this.#delivery.copiedEnd !== copiedEnd) this.onDelivered();

@@ -12,6 +12,8 @@ export const MARK_BYTES = 8;
 /** The search ends after this many zeros, the size of the largest write. */
 const GAP_BYTES = 8 * 1024 * 1024;
 const BLOCK_BYTES = 64 * 1024;
+/** Replaces what nobody can read. No record ends with it, and zeros would look as if never written. */
+export const LOST_BYTE = 0xff;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
 
 /** The end of the leftovers after `logEnd`, at most the size of a file later; `logEnd` if none. */
@@ -51,9 +53,15 @@ export function clearUnreadable(segments: Segments, logEnd: number, leftoversEnd
   for (let at = logEnd - ((logEnd - file) % PAGE_BYTES); at < limit; at += PAGE_BYTES) {
     const page = memory.subarray(0, segments.rangeAt(at, PAGE_BYTES).bytes);
     if (segments.tryRead(page, at)) continue;
-    segments.salvage(at, Math.max(0, logEnd - at)).copy(page.fill(0));
+    const used = page.fill(0).subarray(0, Math.max(0, logEnd - at));
+    if (!segments.tryRead(used, at)) used.fill(LOST_BYTE);
     segments.write(page, at);
   }
+}
+
+/** Whether `clearUnreadable` has overwritten the byte before `end`. */
+export function wasUnreadable(segments: Segments, end: number): boolean {
+  return segments.salvage(end - 1, 1)[0] === LOST_BYTE;
 }
 
 /**

@@ -21,6 +21,7 @@ import type { IndexGap } from '../index/index-gap.ts';
 import type { MessageIndex } from '../index/message-index.ts';
 import type { LightQueues } from '../light/light-queues.ts';
 import { ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
+import { wasUnreadable } from '../log/leftovers.ts';
 import { type LogRange, LogScan, logDamage, type ScanOptions } from '../log/log-scan.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
@@ -144,7 +145,7 @@ function requireWholeLog({ extents, log, segments }: RecoveryParts): void {
     });
   }
   if (lastRecord < segments.start || new LogScan(segments).find(lastRecord)) return;
-  if (segments.hasCopies && wasWritten(segments, lastRecord)) return;
+  if (segments.hasCopies && wasWritten(segments, lastRecord, end)) return;
   throw new StoreError(
     'Unreadable',
     `Cannot open ${segments.pathOf(segments.startFor(lastRecord))}: it is missing or damaged, the log went up to ${end}. Put the file back from a backup; or remove ${extents.folder}/checkpoint to continue without the lost messages`,
@@ -152,7 +153,8 @@ function requireWholeLog({ extents, log, segments }: RecoveryParts): void {
 }
 
 /** Whether the record is there, but damaged or unreadable. */
-function wasWritten(segments: Segments, offset: number): boolean {
+function wasWritten(segments: Segments, offset: number, end: number): boolean {
+  if (wasUnreadable(segments, end)) return true;
   const scan = new LogScan(segments);
   scan.find(offset);
   return scan.error !== undefined || findDamageEnd(segments, offset) !== undefined;

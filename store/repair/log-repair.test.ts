@@ -286,6 +286,29 @@ test('any other unreadable page is repaired, and what follows it stays', async (
   await fc.assert(property, { numRuns });
 });
 
+test('a replica opens again after it has written into an unreadable last page', async () => {
+  const property = fc.asyncProperty(fc.nat(3), fc.boolean(), async (added, isKilled) => {
+    const driven = await Damaged.filled();
+    const [served, end] = [driven.served(), driven.store.writtenEnd];
+    await driven.close();
+    driven.host.failReads(pathOf(end), (end - (end % PAGE_BYTES)) % FILE_BYTES, PAGE_BYTES);
+    driven.hasOthers = false;
+    await driven.open({ startsAsReplica: true });
+    for (let count = 0; count < added; count++) driven.append({ queueId: 0, body: 'new' });
+    driven.store.commit();
+    if (isKilled) driven.kill();
+    else await driven.close();
+    driven.hasOthers = true;
+    const store = await driven.open({ startsAsReplica: true });
+    for (const offset of driven.copies.keys()) {
+      store.awaitsRepair(offset);
+      await driven.pass(10);
+    }
+    expect(driven.served().filter((line) => !line.endsWith('new'))).toEqual(served);
+  });
+  await fc.assert(property, { numRuns });
+});
+
 test('unreadable bytes that belong to no record stop no copy of the log', async () => {
   const anyCase = fc.record({
     file: fc.nat(2),

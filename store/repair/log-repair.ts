@@ -11,6 +11,7 @@ import { PAGE_BYTES } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { BLANK_BYTES, headerBytesAt, sizeAt } from '../log/entry-layout.ts';
+import { LOST_BYTE } from '../log/leftovers.ts';
 import type { MemoryLimit } from '../log/log-prefetcher.ts';
 import { BLANK, ScannedRecord } from '../log/log-scan.ts';
 import { isRecordAt } from '../log/record-layout.ts';
@@ -340,7 +341,7 @@ export class LogRepair {
     const head = segments.salvage(offset, RECORD_BYTES_MIN);
     const isOther =
       isRecordAt(viewOf(head), 0, offset) &&
-      head.some((byte, at) => byte !== 0 && byte !== copy[at]);
+      head.some((byte, at) => byte !== 0 && byte !== LOST_BYTE && byte !== copy[at]);
     if (isOther || offset + sizeAt(viewOf(copy), 0) > (after[0]?.offset ?? writtenEnd)) {
       return after;
     }

@@ -27,6 +27,20 @@ function stepDown(own: State, peer: State | undefined): State {
 
 const restart = (own: State): State => ({ ...own, isActive: false, isServing: false });
 
+test.each([
+  ['the primary has stepped down', 1, 0, true],
+  ['a person has cancelled a switchover', 2, 0, false],
+  ['the group is new', 0, undefined, false],
+])(
+  'only a switchover is cancelled for too few brokers at the other site: %s',
+  (_, ours, written, isBlocked) => {
+    const log = written === undefined ? {} : { logEpoch: firstEpochOf(written) + 1, logEnd: 9 };
+    const own = { ...EMPTY, ...IDLE, ...log, epoch: firstEpochOf(ours) };
+    const peer = { ...own, epoch: firstEpochOf(ours + 1), isConfirmed: false };
+    expect(decide(own, peer)).toMatchObject({ action: 'wait', isBlocked });
+  },
+);
+
 test('without a promotion each record continues the one log, however old the reports are', () => {
   let changes = 0;
   for (let seed = 1; seed <= 50; seed++) {

@@ -36,6 +36,8 @@ export interface Decision {
   /** `yield`: move to the generation above the other site's. `promote`: see `decideStart`. */
   readonly action: 'serve' | 'copy' | 'yield' | 'promote' | 'wait';
   readonly problem?: string;
+  /** The other site has stepped down for a switchover, and has too few brokers in sync to finish it. */
+  readonly isBlocked?: boolean;
 }
 
 const PROMOTE = 'see `gantry admin site promote`';
@@ -114,11 +116,17 @@ function decideAlone(own: OwnSite, problem: keyof typeof PROBLEMS): Decision {
 /** The other site has the higher generation, and has not written in it. */
 function takeTurn(own: OwnSite, peer: PeerSite): Decision {
   if (own.isActive) return { action: 'serve' };
+  const mustWait = !own.isPrimary && !peer.isConfirmed;
+  const lastEpoch = Math.max(own.logEpoch, peer.logEpoch);
+  const hasSteppedDown = lastEpoch >= 0 && generationOf(lastEpoch) === generationOf(own.epoch) - 1;
+  const isBlocked = mustWait && hasSteppedDown;
   if (isBehind(own, peer)) {
     // To go on with the standby's log alone is a promotion, which needs a person.
-    return own.logEnd === 0 || own.pairing === 'new' ? wait('lostLog') : { action: 'copy' };
+    return own.logEnd === 0 || own.pairing === 'new'
+      ? wait('lostLog')
+      : { action: 'copy', isBlocked };
   }
-  return own.isPrimary || peer.isConfirmed ? { action: 'serve' } : wait('unconfirmed');
+  return mustWait ? { ...wait('unconfirmed'), isBlocked } : { action: 'serve' };
 }
 
 /** The other site has the lower generation. */

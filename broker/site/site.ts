@@ -34,6 +34,8 @@ import type { Surroundings } from './surroundings.ts';
 const ASK_MS = { elected: 200, replica: 2000 };
 /** The steps of a switchover are no reason for a warning. */
 const WARN_AFTER_MS = 3000;
+/** A switchover that is blocked for this long is cancelled. */
+const BLOCKED_MS_MAX = 10_000;
 const ELECTION_MS = 2000;
 const CHECK_MS = 2;
 
@@ -59,6 +61,7 @@ export class Site {
   /** Names the elections at both sites for which the log is copied. */
   #copying = '';
   #problemSinceMs: number | undefined;
+  #blockedSinceMs: number | undefined;
 
   constructor(replication: Replication) {
     const { config, runtime } = replication;
@@ -206,7 +209,8 @@ export class Site {
     if (own?.pairing === 'paired') this.#remember(generationOf(core.epoch));
     const { contact } = this.other;
     if (contact !== undefined) this.#onAnswer(contact.report);
-    if (this.#isElected) this.#carryOut(this.#decide(core.epoch), contact);
+    const decision = this.#cancelIfBlocked(this.#isElected ? this.#decide(core.epoch) : undefined);
+    if (decision !== undefined) this.#carryOut(decision, contact);
     this.surroundings?.tick();
   }
 
@@ -283,6 +287,17 @@ export class Site {
     if (peer !== undefined || !isNewGroup(own)) return decide(own, peer);
     const { brokerName } = this.#replication.config;
     return decideStart({ brokerName, epoch }, this.#neighbours?.last);
+  }
+
+  /** The other site then serves again, and as a master its broker brings the others back in sync. */
+  #cancelIfBlocked(decision: Decision | undefined): Decision | undefined {
+    const { clock, log } = this.#replication.runtime;
+    const nowMs = clock.monotonicMs();
+    this.#blockedSinceMs = decision?.isBlocked ? (this.#blockedSinceMs ?? nowMs) : undefined;
+    const isOverdue = nowMs - (this.#blockedSinceMs ?? nowMs) >= BLOCKED_MS_MAX;
+    if (!isOverdue || !this.report.isConfirmed) return decision;
+    log.warn('Cancelling the switchover', { reason: PROBLEMS.unconfirmed });
+    return { action: 'yield' };
   }
 
   get #neighbours() {

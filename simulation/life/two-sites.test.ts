@@ -5,7 +5,12 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import type { Host } from '../host.ts';
 import { seeds } from '../seeds.ts';
 import { separate } from './faults/fault.ts';
-import { switchUntil } from './faults/switch-steps.ts';
+import {
+  finishSwitchover,
+  type SwitchStep,
+  switchSteps,
+  switchUntil,
+} from './faults/switch-steps.ts';
 import { GroupClient } from './group-client.ts';
 import { TwoSites } from './two-sites.ts';
 
@@ -110,38 +115,67 @@ test.each(seeds({ quick: 1, gate: 4, long: 200 }))(
   },
 );
 
-test('a timed message of the promoted site comes after a failback within the same second', async () => {
-  const sites = await startSites(1);
-  const { brokers, simulation, standby } = sites;
-  const runtime = sites.addHost('client').boot();
-  const east = new GroupClient(runtime, () => ['a:10911']);
-  const west = new GroupClient(runtime, () => ['v:10911']);
-  const sendAt = (client: GroupClient, body: string, dueMs: number) =>
-    simulation.settle(client.send('orders', body, `TIMER_DELIVER_MS\u0001${dueMs}\u0002`));
-  const secondMs = Math.ceil(runtime.clock.wallMs() / 1000) * 1000 + 2000;
-  await sendAt(east, 'common', secondMs - 1900);
-  await sites.healBoth();
-  separate(sites, brokers, standby.brokers);
-  await sendAt(east, 'lost', secondMs + 60_000);
-  await simulation.settle(sites.change('PROMOTE_SITE', standby.brokers, 1));
-  sites.swap();
-  await sendAt(west, 'wanted', secondMs + 990);
-  await simulation.run(secondMs + 10 - runtime.clock.wallMs());
-  // The east learns of the promotion, and its progress settles before it can cut its log.
-  const { follower } = (sites.brokerOn(brokers[0] as Host) as Broker).replication;
-  const { keepTail } = follower;
-  follower.keepTail = () => 'later';
-  sites.endFaults();
-  await simulation.run(500);
-  follower.keepTail = keepTail;
-  follower.reconnect();
-  await sites.healBoth();
-  await sites.require('it steps down', () => sites.change('SWITCH_SITE', sites.brokers, 1));
-  expect(runtime.clock.wallMs()).toBeLessThan(secondMs + 990);
-  await simulation.run(3000);
-  const pulled = await simulation.settle(east.pull('orders', 1));
-  expect(String(pulled?.body)).toContain('wanted');
-});
+test.each(['cuts its log', 'is killed after the cut', 'copies the log anew'] as const)(
+  'a timed message of the promoted site comes after a failback within the same second, if the former primary %s',
+  async (how) => {
+    const sites = await startSites(1);
+    const { brokers, simulation, standby } = sites;
+    const runtime = sites.addHost('client').boot();
+    const east = new GroupClient(runtime, () => ['a:10911']);
+    const west = new GroupClient(runtime, () => ['v:10911']);
+    const sendAt = (client: GroupClient, body: string, dueMs: number) =>
+      simulation.settle(client.send('orders', body, `TIMER_DELIVER_MS\u0001${dueMs}\u0002`));
+    const secondMs = Math.ceil(runtime.clock.wallMs() / 1000) * 1000 + 2000;
+    await sendAt(east, 'common', secondMs - 1900);
+    await sites.healBoth();
+    separate(sites, brokers, standby.brokers);
+    await sendAt(east, 'lost', secondMs + 60_000);
+    await simulation.settle(sites.change('PROMOTE_SITE', standby.brokers, 1));
+    sites.swap();
+    await sendAt(west, 'wanted', secondMs + 990);
+    await simulation.run(secondMs + 10 - runtime.clock.wallMs());
+    // The east learns of the promotion, and its progress settles before it can cut its log.
+    const former = brokers[0] as Host;
+    const { follower, store } = (sites.brokerOn(former) as Broker).replication;
+    const { keepTail } = follower;
+    follower.keepTail = () => 'later';
+    sites.endFaults();
+    await simulation.run(500);
+    follower.keepTail = keepTail;
+    const end = store.writtenEnd;
+    if (how === 'copies the log anew') store.clear();
+    follower.reconnect();
+    if (how === 'is killed after the cut') {
+      await simulation.run(100, () => store.writtenEnd < end);
+      await simulation.run(10);
+      former.kill();
+      former.restart();
+    }
+    await sites.healBoth();
+    await sites.require('it steps down', () => sites.change('SWITCH_SITE', sites.brokers, 1));
+    expect(runtime.clock.wallMs()).toBeLessThan(secondMs + 990);
+    await simulation.run(3000);
+    const pulled = await simulation.settle(east.pull('orders', 1));
+    expect(String(pulled?.body)).toContain('wanted');
+  },
+);
+
+test.each(Object.keys(switchSteps) as SwitchStep[])(
+  'a switchover ends without a person if a broker of the primary loses its disk when %s',
+  async (step) => {
+    for (const isMaster of [true, false]) {
+      const sites = await startSites(2);
+      const victim = (isMaster ? sites.master : sites.replicas()[0]) as Host;
+      await switchUntil(sites, step);
+      victim.kill();
+      victim.replaceDisk();
+      victim.restart();
+      await finishSwitchover(sites);
+      await sites.healBoth();
+      expect(sites.master.name).toBe('v');
+    }
+  },
+);
 
 test('a standby may begin with the copied store of a larger site', async () => {
   const sites = await startSites(3, 2);

@@ -25,6 +25,9 @@ const HOUR_MS = 3_600_000;
 /** Longer than any journal, checkpoint or copy holds on to old files. */
 const HOLD_MS = 660_000;
 
+/** Backups may fail after each jump of the time. Then they pause for 30 s, and hold the log for 20 s. */
+const LAST_ROUNDS = 200;
+
 /** A version to roll back to. */
 export interface Release {
   readonly version: Version;
@@ -181,7 +184,7 @@ export class World {
     // A hold may begin anew with an election, or end only with the next checkpoint.
     for (let hours = 0; hours < 4; hours++) {
       await this.age();
-      for (let round = 0; round < 6; round++) {
+      for (let round = 0; round < (hours < 3 ? 6 : LAST_ROUNDS); round++) {
         for (const host of hosts) void cluster.ask(host, { code });
         await cluster.simulation.run(400);
         if (hosts.every(hasExpired) || (this.holdsLog && round > 1)) return this.requireService();

@@ -95,6 +95,7 @@ export const laggingFaults = {
 /** Cuts a replica off from its master, until a message is acknowledged without it. */
 async function leaveBehind({ acknowledged, cluster, stage }: World) {
   await cluster.require('the master waits for a majority only', () => allowsLag(cluster), 3000);
+  await cluster.require('no proposal has an unknown result', () => !isUnsure(cluster), 7000);
   const [master, behind, ahead] = roles(cluster);
   separate(cluster, [master], [behind]);
   await wait(cluster, 10, 20);
@@ -102,6 +103,12 @@ async function leaveBehind({ acknowledged, cluster, stage }: World) {
   await stage.require('a message is acknowledged', () => acknowledged() > before);
   if (cluster.simulation.nowMs - startMs > 1500) throw new Violation('a minority holds senders up');
   return [master, behind, ahead] as const;
+}
+
+/** The master also waits for a rule that it has proposed, until it knows the result. */
+function isUnsure(cluster: Cluster): boolean {
+  const { next = [] } = cluster.brokerOn(cluster.master)?.replication.elections.quorum ?? {};
+  return next.some(({ voters, votes }) => votes >= voters.length);
 }
 
 function allowsLag({ modeName, state }: Cluster): boolean {

@@ -16,7 +16,12 @@ import { type Fault, type Faults, separate, servers, wait } from './fault.ts';
 import { listLostKeys } from './lost-messages.ts';
 import { strikePromotion } from './promotion-steps.ts';
 import { rebuildStandby } from './rebuilt-standby.ts';
-import { type SwitchStep, strikeSwitchover, switchSteps } from './switch-steps.ts';
+import {
+  finishSwitchover,
+  type SwitchStep,
+  strikeSwitchover,
+  switchSteps,
+} from './switch-steps.ts';
 
 /** For both sites, if all their servers run. */
 const SWITCH_MS = 2000;
@@ -177,11 +182,9 @@ function faultsAtSteps() {
   const rows = (Object.keys(switchSteps) as SwitchStep[]).map((step) => [
     `servers fail in a switchover when ${step}`,
     swapping(5, async (sites) => {
-      const { generation } = sites;
       await strikeSwitchover(sites, step);
       sites.endFaults();
-      await stepDown(sites, generation);
-      sites.swap();
+      await finishSwitchover(sites);
     }),
   ]);
   return Object.fromEntries(rows) as Record<

@@ -1,6 +1,6 @@
 /** The steps of a switchover that can be seen from outside, and what may strike right after each. */
 import type { Broker } from '../../../broker/mod.ts';
-import { firstEpochOf } from '../../../protocol/bodies/mod.ts';
+import { firstEpochOf, generationOf } from '../../../protocol/bodies/mod.ts';
 import type { Host } from '../../host.ts';
 import type { TwoSites } from '../two-sites.ts';
 import { Violation } from '../violation.ts';
@@ -75,6 +75,17 @@ export async function strikeSwitchover(sites: TwoSites, step: SwitchStep): Promi
   }
   await wait(sites, 1, prng.pick([300, 4000]));
   await sites.thaw();
+}
+
+/** The standby may cancel the switchover, so this repeats it. Afterwards the sites are swapped. */
+export async function finishSwitchover(sites: TwoSites): Promise<void> {
+  const { brokers, standby } = sites;
+  await sites.require('the standby takes over', async () => {
+    const { epoch = 0, isServing } = sites.findReport(brokers) ?? {};
+    if (isServing === true) await sites.change('SWITCH_SITE', brokers, generationOf(epoch));
+    return sites.findReport(standby.brokers)?.isServing === true;
+  });
+  sites.swap();
 }
 
 export async function switchUntil(sites: TwoSites, step: SwitchStep): Promise<void> {

@@ -11,19 +11,25 @@ const OTHER = { east: 'west', west: 'east' } as const;
 const NEW = 'b';
 
 /** When the standby gets the group, whether its files say that it is the standby, and what is frozen then. */
-const AT_STANDBY: readonly { when: string; asStandby: boolean; down?: string }[] = [
+const AT_STANDBY: readonly {
+  when: string;
+  asStandby: boolean;
+  down?: string;
+  isLinked?: boolean;
+}[] = [
   { when: 'after', asStandby: false },
   { when: 'before', asStandby: true },
   { when: 'before', asStandby: false },
   { when: 'after', asStandby: true },
   { when: 'after', asStandby: false, down: 'a' },
   { when: 'after', asStandby: false, down: 'names' },
+  { when: 'after', asStandby: false, isLinked: true },
 ];
 
 const PLANS = [0, 1, 2].flatMap((switchovers) =>
   [2, 1].flatMap((brokers) => AT_STANDBY.map((way) => ({ switchovers, brokers, ...way }))),
 );
-const EVERY = byForm({ quick: 17, gate: 5, long: 1 });
+const EVERY = byForm({ quick: 20, gate: 6, long: 1 });
 
 function addGroup(pair: SitePair, site: SiteName, brokers: number, asStandby: boolean): void {
   const names = [NEW, `${NEW}2`].slice(0, brokers);
@@ -38,9 +44,9 @@ function addGroup(pair: SitePair, site: SiteName, brokers: number, asStandby: bo
   }
 }
 
-function cutLink(pair: SitePair): void {
-  for (const one of ['a', NEW, `${NEW}2`]) {
-    for (const other of ['a', NEW, `${NEW}2`]) {
+function cutLink(pair: SitePair, names: readonly string[] = ['a', NEW, `${NEW}2`]): void {
+  for (const one of names) {
+    for (const other of names) {
       pair.simulation.network.partition(`east-${one}`, `west-${other}`);
     }
   }
@@ -82,7 +88,7 @@ function countIn(host: Host | undefined, text: string): number {
 
 test.each(PLANS.filter((_, at) => at % EVERY === 0))(
   'a group that both sites create ends with one primary, which has the messages of both: %j',
-  async ({ asStandby, brokers, down, switchovers, when }) => {
+  async ({ asStandby, brokers, down, isLinked, switchovers, when }) => {
     const pair = await SitePair.start();
     const { simulation } = pair;
     const former = await switchOften(pair, switchovers);
@@ -96,6 +102,13 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
     expect(await send(pair, promoted, 'too-early!')).toBe(false);
 
     await promote(pair, promoted);
+    if (isLinked === true) {
+      // The former primary's other group becomes the standby while its new group is away.
+      for (const name of [NEW, `${NEW}2`]) pair.hosts.get(`${former}-${name}`)?.kill();
+      await simulation.run(65_000);
+      simulation.network.heal();
+      await simulation.run(5000);
+    }
     const absent = pair.hosts.get(`${promoted}-${down}`);
     absent?.pause(9000);
     if (when === 'after') addGroup(pair, promoted, brokers, asStandby);
@@ -103,6 +116,7 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
     if (when === 'after' && asStandby) await promote(pair, promoted);
     expect(await send(pair, promoted, 'of-the-promoted!')).toBe(true);
 
+    for (const host of pair.hosts.values()) if (isLinked && !host.isRunning) host.restart();
     simulation.network.heal();
     await simulation.run(5000);
     expect(await send(pair, former, 'too-late!')).toBe(false);
@@ -120,20 +134,23 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
   },
 );
 
-test('a group that has lost all disks does not begin again while the other site has it', async () => {
-  const pair = await SitePair.start({ groups: ['a', NEW] });
-  await pair.send('east-b');
-  await pair.simulation.run(5000);
-  cutLink(pair);
-  for (const name of ['east-b', 'east0']) {
-    pair.hosts.get(name)?.kill();
-    pair.hosts.get(name)?.replaceDisk();
-  }
-  pair.hosts.get('east0')?.restart();
-  await pair.simulation.run(8000);
-  pair.startBroker('east', NEW);
-  await pair.simulation.run(15_000);
-  expect(await pair.send('east-a')).toBe(0);
-  expect(await pair.send('east-b')).toBeUndefined();
-  expect(pair.brokers.get('east-b')?.site?.status.problem).toMatch(/it has this group/);
-});
+test.each([[['a', NEW]], [[NEW]]])(
+  'a group that has lost all disks does not begin again while the other site has it; cut off: %j',
+  async (cut) => {
+    const pair = await SitePair.start({ groups: ['a', NEW] });
+    await pair.send('east-b');
+    await pair.simulation.run(5000);
+    cutLink(pair, cut);
+    for (const name of ['east-b', 'east0']) {
+      pair.hosts.get(name)?.kill();
+      pair.hosts.get(name)?.replaceDisk();
+    }
+    pair.hosts.get('east0')?.restart();
+    await pair.simulation.run(8000);
+    pair.startBroker('east', NEW);
+    await pair.simulation.run(15_000);
+    expect(await pair.send('east-a')).toBe(0);
+    expect(await pair.send('east-b')).toBeUndefined();
+    expect(pair.brokers.get('east-b')?.site?.status.problem).toMatch(/it has this group/);
+  },
+);

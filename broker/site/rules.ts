@@ -78,8 +78,9 @@ export function isNewGroup({ isPrimary, logEnd, pairing }: OwnSite): boolean {
 }
 
 /**
- * For a new group, if the other site does not answer. While the sites are cut off from each other, both
- * may create it. So it begins in the generation of its site, and the promoted site wins when they meet.
+ * For a new group, if its brokers at the other site do not answer. Both sites may create it, even while
+ * other groups have their link. So it begins in the generation of its site, and the promoted site wins
+ * when they meet.
  */
 export function decideStart(
   own: Pick<SiteReport, 'brokerName' | 'epoch'>,
@@ -91,7 +92,6 @@ export function decideStart(
   if (statuses.length === 0 && generation === 0) return { action: 'serve' };
   const serving = statuses.filter((other) => other.own.isServing);
   if (serving.length === 0) return wait('notPrimary');
-  if (serving.some(({ peerAddress }) => peerAddress !== undefined)) return { action: 'serve' };
   if (serving.some(({ peerGroups }) => peerGroups.includes(own.brokerName))) {
     return wait('existsThere');
   }

@@ -8,6 +8,8 @@ import { AdminError } from '../admin-error.ts';
 import { readSiteGroups, type SiteConnection, type SiteGroup } from './site-groups.ts';
 
 const WAIT = { maxMs: 30_000, checkMs: 50 };
+const CANCELLED =
+  'the switchover was cancelled; repeat it when the other site has enough brokers in sync';
 
 /** Loses nothing, and begins only if all groups are ready. Resolves with the groups that have moved. */
 export async function switchOver(connection: SiteConnection): Promise<string[]> {
@@ -82,6 +84,11 @@ async function waitForPrimary(
 ): Promise<void> {
   const { clock } = connection.runtime;
   const untilMs = clock.monotonicMs() + WAIT.maxMs;
+  const before = new Map(
+    groups.map(({ brokerName, elected }) => [brokerName, elected?.generation]),
+  );
+  const hasYielded = ({ brokerName, elected, role }: SiteGroup): boolean =>
+    role === 'standby' && (elected?.generation ?? 0) > (before.get(brokerName) ?? Infinity);
   connection.onProgress('Waiting until this site takes messages');
   for (let left = groups; left.length > 0; await sleep(clock, WAIT.checkMs)) {
     if (clock.monotonicMs() >= untilMs) requireNone(`finish within ${WAIT.maxMs} ms`, left);
@@ -89,6 +96,10 @@ async function waitForPrimary(
     left = left
       .map((group) => now.find(({ brokerName }) => brokerName === group.brokerName) ?? group)
       .filter(({ role }) => role !== 'primary');
+    const cancelled = left
+      .filter(hasYielded)
+      .map((group) => ({ ...group, obstacles: [CANCELLED] }));
+    if (cancelled.length === left.length) requireNone('take over', cancelled);
   }
 }
 

@@ -116,8 +116,9 @@ export class Site {
   get report(): SiteReport {
     const { config, core, role, runtime, store } = this.#replication;
     const { epoch, isPrimary, logEnd, logEpoch } = this.#ownIn(core.epoch);
-    // A former primary's own records say nothing about its successor's.
-    const isCopy = !isPrimary && generationOf(logEpoch) === generationOf(epoch) - 1;
+    // A former primary's own records say nothing about its successor's. A site moves by two generations.
+    const isOthers = logEpoch >= 0 && (generationOf(epoch) - generationOf(logEpoch)) % 2 === 1;
+    const isCopy = isOthers && !isPrimary;
     const completeUntilMs = isCopy ? this.recoveryPoint.findMs() : undefined;
     return {
       clusterName: config.brokerClusterName,

@@ -1,7 +1,7 @@
 /** Creates the parts that all others are built on: tables, replication, intake, journal and clients. */
 import { type Host, METADATA_JOURNAL_TOPIC, parseIp } from '../protocol/mod.ts';
 import { bufferBytesMaxOf, type NoteRefusal } from '../remoting/mod.ts';
-import { type Address, type FairShares, type Runtime } from '../runtime/mod.ts';
+import { type Address, type FairShares, formatAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
 import type { TakenEscapes } from './acting/escapes.ts';
 import type { ClientParts } from './clients/client-handlers.ts';
@@ -161,7 +161,7 @@ function createLostOffsets(
 function repairFromOthers(
   { config, store }: Base,
   others: OtherBrokers,
-  { replication }: Core['group'],
+  { replication, role, site }: Core['group'],
 ): void {
   const { brokerClusterName: clusterName, brokerId, brokerName } = config;
   // A master without a journal has never had a slave that could come back with a copy.
@@ -169,7 +169,11 @@ function repairFromOthers(
     (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
     (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined);
   if (!replication.hasElections) replication.findOthers = findRegistered;
-  store.rawLog.repairFrom(recordSource(replication));
+  const findPrimarySite = (): string | undefined => {
+    const address = role.isStandby ? site?.other.contact?.address : undefined;
+    return address && formatAddress(address);
+  };
+  store.rawLog.repairFrom(recordSource(replication, findPrimarySite));
   repairCompacted(replication);
 }
 

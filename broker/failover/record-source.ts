@@ -1,4 +1,7 @@
-/** Fetches records from the other brokers of the group, for a store whose log is damaged. */
+/**
+ * Fetches records from the other brokers of the group, for a store whose log is damaged. If none has the
+ * record, a standby asks the primary site.
+ */
 import { brokerRequests } from '../../protocol/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
 import type { RecordSource, WantedRecord } from '../../store/mod.ts';
@@ -9,7 +12,10 @@ import type { Replication } from '../replication/replication.ts';
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 1000;
 
-export function recordSource(replication: Replication): RecordSource {
+export function recordSource(
+  replication: Replication,
+  findPrimarySite: () => string | undefined = () => undefined,
+): RecordSource {
   const { elections, isStopped, runtime } = replication;
   // With Raft, a slave may know no other broker than its master.
   const answersMax = elections.term === undefined ? Number.POSITIVE_INFINITY : 2;
@@ -19,7 +25,11 @@ export function recordSource(replication: Replication): RecordSource {
       if (Buffer.isBuffer(result)) return result;
       // A group that cannot take messages waits without a limit.
       if (result.answered < Math.min(answersMax, replication.requiredCopies)) continue;
-      if (result.away === 0 || ++attempts === ATTEMPTS_MAX) return undefined;
+      if (result.away > 0 && ++attempts < ATTEMPTS_MAX) continue;
+      const primary = findPrimarySite();
+      if (primary === undefined) return undefined;
+      const copy = await askOne(replication, primary, wanted).catch(requireExpected);
+      return Buffer.isBuffer(copy) ? copy : undefined;
     }
     // Without a copy the record would count as lost, and the readers that still run would skip it.
     return Promise.withResolvers<undefined>().promise;

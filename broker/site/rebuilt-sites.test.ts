@@ -172,6 +172,25 @@ test('a standby that starts from a backup copies only what came later, and can t
   expect(story.hasOneLog()).toBe(true);
 });
 
+test.each([false, true])(
+  'a standby gets a record from the primary that none of its brokers has intact; closed: %j',
+  async (isClosed) => {
+    const story = new Story(await SitePair.start({ isClosed }));
+    const { pair } = story;
+    await story.send('east', 5, 1000);
+    await story.run(35_000);
+    const [host] = story.hosts('west');
+    host.kill();
+    const [path = ''] = host.filesIn(`${STORE}/commitlog`);
+    host.flipBit(path, host.readFile(path).indexOf('message-2!'));
+    pair.startBroker('west', 'a');
+    pair.startBroker('west', 'a2', ['brokerName=a', 'otherSiteAddr=east-a:10911']);
+    await story.run(15_000);
+    const copy = pair.hosts.get('west-a2')?.readFile(path);
+    expect([copy?.includes('message-2!'), copy?.includes('message-4!')]).toEqual([true, true]);
+  },
+);
+
 test.each([
   { hasJournal: true, restarts: false },
   { hasJournal: true, restarts: true },

@@ -408,3 +408,13 @@ describe.each([
     expect(requests).toHaveLength(1);
   });
 });
+
+test('a part of an object is asked for as a range, and the whole object is no answer', async () => {
+  const part: Answer = (response) => response.writeHead(206).end('art');
+  const { open, requests } = await serve(part, refuse(404, 'NoSuchKey'), accept('a part'));
+  const bucket = await open();
+  expect(String(await bucket.findPart('log/1', 3, 3))).toBe('art');
+  expect(requests[0]?.request.headers.range).toBe('bytes=3-5');
+  expect(await bucket.findPart('log/1', 3, 3)).toBeUndefined();
+  await expect(bucket.findPart('log/1', 3, 3)).rejects.toThrow(/use a storage that reads ranges/);
+});

@@ -80,6 +80,15 @@ export class S3Bucket implements Bucket {
     return found === null ? undefined : Buffer.from(found);
   }
 
+  async findPart(key: string, position: number, bytes: number): Promise<Buffer | undefined> {
+    // The library sends any header that it is given as one for encryption.
+    const headers = { range: `bytes=${position}-${position + bytes - 1}` };
+    const found = await this.#attempt('read', key, (whole) =>
+      this.#client().getObjectArrayBuffer(whole, {}, headers as never),
+    );
+    return found === null ? undefined : Buffer.from(found);
+  }
+
   async write(key: string, bytes: Buffer): Promise<void> {
     // With this header the server refuses bytes that were damaged on their way.
     const headers: Record<string, string> = { 'content-md5': await this.#md5Of(bytes) };
@@ -134,6 +143,7 @@ export class S3Bucket implements Bucket {
       body: body instanceof Uint8Array ? body : Buffer.alloc(0),
     });
     const isList = url.searchParams.has('list-type');
+    requireRange(headers, answer);
     if (answer.status < 300) {
       if (isList) this.#pageParameter = findPageParameter(url, answer) ?? this.#pageParameter;
       this.#hasSucceeded = true;
@@ -172,6 +182,11 @@ function findPageParameter(url: URL, answer: HttpAnswer): PageParameter | undefi
   if (textOf(answer, 'NextContinuationToken') !== '') return 'continuation-token';
   if (!['', url.searchParams.get('marker')].includes(textOf(answer, 'NextMarker'))) return 'marker';
   throw new Refusal('the list is not complete; use a storage that has ListObjectsV2', 'give up');
+}
+
+function requireRange(headers: RequestInit['headers'], { status }: HttpAnswer): void {
+  if (status !== 200 || !('range' in (headers ?? {}))) return;
+  throw new Refusal('the answer has the whole object; use a storage that reads ranges', 'give up');
 }
 
 function asRefusal(error: unknown): Refusal {

@@ -24,6 +24,7 @@ export function encryptedBucket(
   };
   return {
     find,
+    findPart: async (name, at, bytes) => (await find(name))?.subarray(at, at + bytes),
     async *list(prefix) {
       for await (const page of bucket.list(prefix)) {
         yield page.map((one) =>

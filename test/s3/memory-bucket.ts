@@ -34,6 +34,10 @@ export class MemoryBucket {
         await pass('find', key);
         return objects.get(key)?.bytes;
       },
+      async findPart(key, position, bytes) {
+        await pass('findPart', key);
+        return objects.get(key)?.bytes.subarray(position, position + bytes);
+      },
       async write(key, bytes) {
         await pass('write', key);
         objects.set(key, { bytes: Buffer.from(bytes), writtenMs: clock.wallMs() });

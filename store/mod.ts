@@ -33,17 +33,25 @@ export type { FlushMode } from './log/flusher.ts';
 export { BLANK, CUT, ScannedRecord } from './log/log-scan.ts';
 export type { TailPage, TailRange } from './log/lost-files.ts';
 export { type LogOffset, type QueueOffset, queueOffset } from './log/offsets.ts';
-export { TOPIC_BYTES_MAX } from './log/record-layout.ts';
+export { hasQueueOffset, TOPIC_BYTES_MAX } from './log/record-layout.ts';
 export { MessageStore, STAGED_BYTES_MAX, type StoreFacts } from './message-store.ts';
 export { findMisfits } from './misfits.ts';
 export type { StoreObserver } from './observers.ts';
 export type { StoreRuntime } from './opening.ts';
+export { countMessages } from './queues/batch-record.ts';
 export { BATCH_MESSAGES_MAX } from './queues/batch-unit.ts';
-export { type ConsumeQueue, firstFrom, searchQueue } from './queues/consume-queue.ts';
+export {
+  type ConsumeQueue,
+  firstFrom,
+  searchQueue,
+  type TieredRecords,
+  type TopicTier,
+} from './queues/consume-queue.ts';
 export { QueueEntries } from './queues/queue-entries.ts';
 export type { StoredTopic } from './queues/stored-topic.ts';
 export type { PropertyReader } from './reading/property-reader.ts';
 export { QueueQuery, QueueRead, type ReadLimits, type ReadStatus } from './reading/queue-reader.ts';
+export { skipRecords } from './reading/tiered-read.ts';
 export type { Boundary } from './reading/time-search.ts';
 export { findUnsupportedParts, hasRocketmqCrashed } from './recovery/unsupported-parts.ts';
 export { REPAIR_MS_MAX, type RecordSource, type WantedRecord } from './repair/log-repair.ts';

@@ -19,7 +19,7 @@ import type { LightQueues } from './light/light-queues.ts';
 import type { QueueOffset } from './log/offsets.ts';
 import type { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
-import type { ConsumeQueue } from './queues/consume-queue.ts';
+import type { ConsumeQueue, TopicTier } from './queues/consume-queue.ts';
 import type { StoredTopic } from './queues/stored-topic.ts';
 import { ColdReader } from './reading/cold-reader.ts';
 import { KeySearch } from './reading/key-search.ts';
@@ -28,6 +28,7 @@ import { PropertyReader } from './reading/property-reader.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
 import { SpanReader } from './reading/span-reader.ts';
 import { TagSearch } from './reading/tag-search.ts';
+import { findTier, readTiered } from './reading/tiered-read.ts';
 import { type Boundary, offsetByTime, timeAt } from './reading/time-search.ts';
 import { TopicRetentions } from './reading/topic-retention.ts';
 import { REPAIR_MS_MAX } from './repair/log-repair.ts';
@@ -40,6 +41,9 @@ export interface CleanupRule {
   readonly isCompacted: boolean;
   readonly keptMs: number | undefined;
 }
+
+/** Returns undefined for a topic that is not tiered. */
+type OpenTier = (topic: string, keptMs: number | undefined) => TopicTier | undefined;
 
 export class StoredMessages {
   /** Properties of stored messages, for filters. */
@@ -56,6 +60,7 @@ export class StoredMessages {
   protected readonly topicRetentions: TopicRetentions;
   readonly #reader: QueueReader;
   readonly #spans: SpanReader;
+  #openTier: OpenTier | undefined;
 
   protected constructor(parts: StoreParts) {
     const { log, options } = parts;
@@ -109,10 +114,16 @@ export class StoredMessages {
   setCleanup(topic: string, { isCompacted, keptMs }: CleanupRule): void {
     const { compaction, queues } = this.parts;
     if (!isCompacted) compaction.remove(topic);
-    if (keptMs !== undefined || queues.names.has(topic)) {
-      this.topicRetentions.set(queues.topic(topic), isCompacted ? undefined : keptMs);
+    const tier = isCompacted ? undefined : this.#openTier?.(topic, keptMs);
+    if (keptMs !== undefined || tier !== undefined || queues.names.has(topic)) {
+      this.topicRetentions.set(queues.topic(topic), isCompacted ? undefined : keptMs, tier);
     }
     if (isCompacted) compaction.use(topic);
+  }
+
+  /** Applies to each topic from its next `setCleanup` on. */
+  useTier(open: OpenTier): void {
+    this.#openTier = open;
   }
 
   get compaction(): Pick<
@@ -146,9 +157,9 @@ export class StoredMessages {
   /** Selects the messages to send for `query`; `lend` or `copy` then fetches them. */
   read(query: QueueQuery, result: QueueRead): void {
     const { log } = this.parts;
-    if (query.queue?.topic.cleanup !== undefined && this.#readsCompacted(query, result)) return;
-    this.#reader.read(query, { min: log.minOffset, max: log.writtenEnd }, result);
     const { queue } = query;
+    if (queue?.topic.cleanup !== undefined && this.#readsOutsideLog(queue, query, result)) return;
+    this.#reader.read(query, { min: log.minOffset, max: log.writtenEnd }, result);
     if (result.status === 'OFFSET_FOUND_NULL' && queue !== undefined) {
       this.parts.repair.request(queue, result.nextOffset);
     }
@@ -161,6 +172,17 @@ export class StoredMessages {
   findCompacted(queue: ConsumeQueue, offset: number): Buffer | 'damaged' | undefined {
     const compacted = compactedOf(queue);
     return compacted && findCompacted(compacted, offset);
+  }
+
+  /** Like `findCompacted`, and also for a message that only the tier can have. */
+  findOutsideLog(queue: ConsumeQueue, offset: number): Buffer | 'damaged' | 'loading' | undefined {
+    if (queue.topic.cleanup?.tier === undefined) return this.findCompacted(queue, offset);
+    const tier = this.#findTier(queue, offset);
+    const found = tier?.find(queue, offset, false);
+    if (found === undefined) return tier && 'loading';
+    if (found.records.length === 0) return undefined;
+    const record = found.records.subarray(0, found.records.readInt32BE(0));
+    return decodeRecord(record).queueOffset <= offset ? record : undefined;
   }
 
   /** The message of a compacted topic that has left the log, by the log offset that a read gave it. */
@@ -288,8 +310,27 @@ export class StoredMessages {
     return this.parts.repair.log.request(offset);
   }
 
+  /** Only among the messages in the log; see `tieredOffsetByTime`. */
   offsetByTime(queue: ConsumeQueue, timeMs: number, boundary: Boundary): QueueOffset {
     return offsetByTime(queue, timeMs, boundary, this.parts.repair.log.storeTimeOf);
+  }
+
+  /** Undefined if `offsetByTime` has the answer. Rejects like the tier. */
+  tieredOffsetByTime(
+    queue: ConsumeQueue,
+    timeMs: number,
+    boundary: Boundary,
+  ): Promise<number> | undefined {
+    const tier = queue.topic.cleanup?.tier;
+    if (tier === undefined) return undefined;
+    queue.correctMin(this.parts.log.minOffset);
+    const fromMs = boundary === 'LOWER' ? timeMs : timeMs + 1;
+    const inLog = this.offsetByTime(queue, fromMs, 'LOWER');
+    if (inLog > queue.minOffset || inLog === 0) return undefined;
+    return tier.findByTime(queue, fromMs).then((found = inLog) => {
+      const first = Math.min(found, inLog);
+      return boundary === 'LOWER' ? first : Math.max(queue.servedFrom, first - 1);
+    });
   }
 
   lightOffsetByTime(queue: LightQueue, timeMs: number, boundary: Boundary): number {
@@ -330,9 +371,21 @@ export class StoredMessages {
     this.tags.stop();
   }
 
-  #readsCompacted(query: QueueQuery, result: QueueRead): boolean {
-    const compacted = compactedOf(query.queue);
+  /** The queue may not know yet that the log has become shorter. */
+  #findTier(queue: ConsumeQueue, offset: number): TopicTier | undefined {
+    if (queue.topic.cleanup?.tier === undefined) return undefined;
+    const { minOffset } = this.parts.log;
+    const isListed = offset >= queue.minOffset && offset < queue.maxOffset;
+    if (isListed && queue.isGone(offset, minOffset)) queue.correctMin(minOffset);
+    return findTier(queue, offset);
+  }
+
+  #readsOutsideLog(queue: ConsumeQueue, query: QueueQuery, result: QueueRead): boolean {
+    const compacted = compactedOf(queue);
+    const tier = this.#findTier(queue, query.offset);
+    if (compacted === undefined && tier === undefined) return false;
     const parts = { limits: this.parts.options.readLimits, properties: this.properties };
-    return compacted !== undefined && readCompacted(compacted, query, result, parts);
+    if (tier !== undefined) readTiered(tier, query, result, parts);
+    return compacted === undefined || readCompacted(compacted, query, result, parts);
   }
 }

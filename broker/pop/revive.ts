@@ -72,9 +72,9 @@ export class Revive {
     const { store, topics } = this.#parts;
     const queue = topics.find(checkpoint.queue.topic)?.stored.queue(checkpoint.queue.queueId);
     if (queue === undefined) return true;
-    const kept = store.findCompacted(queue, offset);
+    const kept = store.findOutsideLog(queue, offset);
     if (kept instanceof Buffer) return this.#copy(checkpoint, offset, this.#reader.read(kept));
-    if (kept === 'damaged') return this.#postpone(checkpoint, offset);
+    if (kept !== undefined) return this.#postpone(checkpoint, offset);
     // A newer message of its key has replaced it.
     if (offset < (queue.topic.cleanup?.keptEnd?.(queue) ?? 0)) return true;
     if (offset < queue.minOffset || offset >= queue.maxOffset) {

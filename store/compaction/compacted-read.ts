@@ -5,7 +5,12 @@
 import { RECORD, viewOf, writeViewLong } from '../../protocol/mod.ts';
 import { queueOffset } from '../log/offsets.ts';
 import type { PropertyReader } from '../reading/property-reader.ts';
-import type { QueueQuery, QueueRead, ReadLimits } from '../reading/queue-reader.ts';
+import {
+  isWantedRecord,
+  type QueueQuery,
+  type QueueRead,
+  type ReadLimits,
+} from '../reading/queue-reader.ts';
 import type { CompactedQueue } from './compacted-queue.ts';
 import { KeptRecord } from './kept-record.ts';
 import { offsetOf } from './rewrite.ts';
@@ -55,7 +60,7 @@ export function readCompacted(
   for (const record of examined ?? []) {
     if (!fits(record)) break;
     next = offsetOf(record) + 1;
-    if (isFiltered && !isWanted(record, query, properties)) continue;
+    if (isFiltered && !isWantedRecord(shown.read(record).properties, query, properties)) continue;
     taken.push(withLogOffset(compacted, record));
     result.bytes += record.length;
   }
@@ -104,12 +109,6 @@ function isBelow(offset: number, end: number): boolean {
 function statusOf(found: Buffer[] | undefined, taken: Buffer[]): QueueRead['status'] {
   if (found === undefined) return 'OFFSET_FOUND_NULL';
   return taken.length > 0 ? 'FOUND' : 'NO_MATCHED_MESSAGE';
-}
-
-function isWanted(record: Buffer, { accepts, matches }: QueueQuery, reader: PropertyReader) {
-  shown.read(record);
-  if (matches !== undefined && !matches(shown.tagsCode)) return false;
-  return accepts === undefined || reader.showing(shown.properties, accepts);
 }
 
 /** Clients name a message by its log offset when they send it back, so it must not be a wrong one. */

@@ -22,6 +22,27 @@ export interface TopicCleanup {
   keptEnd?(queue: ConsumeQueue): number;
   /** The first messages from `offset` on, if they are in those files. */
   readKept?(queue: ConsumeQueue, offset: number, recordsMax?: number): Buffer[];
+  /** Only if it has the messages that have left the log. */
+  readonly tier?: TopicTier | undefined;
+}
+
+/** Consecutive records that have not expired. The queue has no others before the offset `end`. */
+export interface TieredRecords {
+  readonly records: Buffer;
+  readonly end: number;
+}
+
+/** The messages of one topic in slow storage. Only ask for offsets below a queue's `minOffset`. */
+export interface TopicTier {
+  /** No message before this offset is left. The answer may be too low, and improve later. */
+  startOf(queue: ConsumeQueue): number;
+  /** The records from `offset` on. Undefined: they are being loaded. `goesOn`: more will be read. */
+  find(queue: ConsumeQueue, offset: number, goesOn: boolean): TieredRecords | undefined;
+  /** False if waiting would not help `find`. Otherwise it calls `done`, also after a failure. */
+  loads(queue: ConsumeQueue, offset: number, done: () => void): boolean;
+  /** The first message that was stored at `timeMs` or later, if it has one. Rejects if it cannot tell. */
+  findByTime(queue: ConsumeQueue, timeMs: number): Promise<number | undefined>;
+  forget(queue: ConsumeQueue): void;
 }
 
 /** What a queue knows about its topic. */

@@ -34,6 +34,8 @@ export class StoredTopic implements QueueTopic {
   isRemoved = false;
   /** Set by the broker while the topic's queues wait for a change: no message may be added. */
   isClosed = false;
+  /** Whether its records are stored also when the disk is too full for messages. */
+  usesReserve: boolean;
   cleanup: TopicCleanup | undefined = undefined;
 
   constructor(
@@ -49,6 +51,7 @@ export class StoredTopic implements QueueTopic {
     this.isTimerTopic = name === TIMER_TOPIC;
     this.feedsLightQueues = feedsLightQueues(name);
     this.isLightJournal = name === LIGHT_JOURNAL_TOPIC;
+    this.usesReserve = name === POP_JOURNAL_TOPIC || this.isLightJournal;
     this.#openQueue = openQueue;
   }
 
@@ -62,11 +65,6 @@ export class StoredTopic implements QueueTopic {
   /** Whether the queue was looked up since the store was opened. */
   isOpen(queueId: number): boolean {
     return this.#queues[queueId] !== undefined;
-  }
-
-  /** Whether its records are stored also when the disk is too full for messages. */
-  get usesReserve(): boolean {
-    return this.name === POP_JOURNAL_TOPIC || this.isLightJournal;
   }
 
   /** The queues that were looked up since the store was opened. */

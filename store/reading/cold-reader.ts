@@ -14,6 +14,7 @@ import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
 import { type QueueQuery, QueueRead, type ReadLimits } from './queue-reader.ts';
 import { PART_BYTES, ReadAhead } from './read-ahead.ts';
 import { SharedScan } from './shared-scan.ts';
+import { findTier } from './tiered-read.ts';
 
 /** A filter examines the messages in at most this many cold parts of the log for one answer. */
 const FILTERED_PARTS_MAX = 32;
@@ -120,6 +121,9 @@ export class ColdReader {
 
   /** Such a queue may have to search its start, or have its messages in files of its own. */
   #loadsWithCleanup(queue: ConsumeQueue, { offset }: QueueQuery, done: () => void): boolean {
+    const tier = findTier(queue, offset);
+    if (tier !== undefined) return tier.loads(queue, offset, done);
+    if (queue.topic.cleanup?.tier !== undefined && queue.isInMemory(offset)) return false;
     const read = (): void => {
       if (queue.isRemoved || offset < queue.servedFrom) return;
       queue.topic.cleanup?.readKept?.(queue, offset);

@@ -8,7 +8,7 @@
  * large it is.
  */
 
-import { LARGE_PULL_FACTOR } from '../../protocol/mod.ts';
+import { javaHash, LARGE_PULL_FACTOR, PROPERTY, type PropertyList } from '../../protocol/mod.ts';
 import type { MemoryLimit } from '../log/log-prefetcher.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { UNIT_BYTES } from '../queues/batch-unit.ts';
@@ -268,6 +268,16 @@ export class QueueReader {
     const room = start >= this.#memoryFrom ? this.#inMemory : this.#onDisk;
     return messages >= room.messages || bytes + size > room.bytes;
   }
+}
+
+/** Applies the filters of a query to a message that is not in the log. */
+export function isWantedRecord(
+  properties: PropertyList,
+  { accepts, matches }: Pick<QueueQuery, 'accepts' | 'matches'>,
+  reader: { showing(properties: PropertyList, accepts: MessageFilter): boolean },
+): boolean {
+  if (matches?.(javaHash(properties.get(PROPERTY.TAGS) ?? '')) === false) return false;
+  return accepts === undefined || reader.showing(properties, accepts);
 }
 
 /** Messages without a known hash of tags are sent too, because consumers filter again. */

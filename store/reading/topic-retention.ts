@@ -1,6 +1,6 @@
 /**
  * Retention times of single topics. All topics share the log, so a shorter time only hides messages,
- * and a longer one keeps the whole log.
+ * and a longer one keeps the whole log, unless the topic has a tier.
  *
  * Nothing is stored: where a queue begins follows from the time for expiry and the store times. So it
  * is the same on replicas and after a restart.
@@ -8,7 +8,7 @@
 import { MalformedFrame, RecordView } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import { type ExpiryClock, JUMP_MS } from '../log/expiry-clock.ts';
-import type { ConsumeQueue, TopicCleanup } from '../queues/consume-queue.ts';
+import type { ConsumeQueue, TopicCleanup, TopicTier } from '../queues/consume-queue.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import { firstStoredAt, type StoreTimeOf } from './time-search.ts';
@@ -20,6 +20,7 @@ export interface TopicRetentionParts {
   readonly clock: Clock;
   readonly expiry: ExpiryClock;
   readonly queues: Queues;
+  readonly log: { readonly minOffset: number };
   readonly storeTimeOf: StoreTimeOf;
   readonly repair: { request(queue: ConsumeQueue, first: number): void };
 }
@@ -35,9 +36,9 @@ export class TopicRetentions {
   }
 
   /** Without `keptMs`, the topic has the retention of the store again. */
-  set(topic: StoredTopic, keptMs: number | undefined): void {
-    if (keptMs !== undefined) {
-      topic.cleanup = new TopicRetention(this.#parts, keptMs);
+  set(topic: StoredTopic, keptMs: number | undefined, tier?: TopicTier): void {
+    if (keptMs !== undefined || tier !== undefined) {
+      topic.cleanup = new TopicRetention(this.#parts, keptMs ?? Number.POSITIVE_INFINITY, tier);
       this.#topics.add(topic);
     } else if (this.#topics.delete(topic)) topic.cleanup = undefined;
   }
@@ -48,7 +49,8 @@ export class TopicRetentions {
     try {
       const { storeTimestamp, topic } = new RecordView().read(record);
       const cleanup = queues.names.has(topic) ? queues.topic(topic).cleanup : undefined;
-      return cleanup instanceof TopicRetention && storeTimestamp < expiry.cutoffMs(cleanup.keptMs);
+      if (!(cleanup instanceof TopicRetention) || !Number.isFinite(cleanup.keptMs)) return false;
+      return storeTimestamp < expiry.cutoffMs(cleanup.keptMs);
     } catch (error) {
       if (error instanceof MalformedFrame) return false;
       throw error;
@@ -60,7 +62,8 @@ export class TopicRetentions {
     let first = Number.POSITIVE_INFINITY;
     for (const topic of this.#topics) {
       if (topic.isRemoved) this.#topics.delete(topic);
-      for (const queue of topic.isRemoved ? [] : this.#parts.queues.queuesOf(topic.name)) {
+      if (topic.isRemoved || topic.cleanup?.tier !== undefined) continue;
+      for (const queue of this.#parts.queues.queuesOf(topic.name)) {
         first = Math.min(first, this.#neededBy(queue));
       }
     }
@@ -79,15 +82,28 @@ export class TopicRetentions {
 
 class TopicRetention implements TopicCleanup {
   readonly #parts: TopicRetentionParts;
+  /** Infinite if the topic has no time of its own. */
   readonly keptMs: number;
+  readonly tier: TopicTier | undefined;
   readonly #starts = new Map<ConsumeQueue, { offset: number; foundMs: number; oldestMs: number }>();
 
-  constructor(parts: TopicRetentionParts, keptMs: number) {
+  constructor(parts: TopicRetentionParts, keptMs: number, tier: TopicTier | undefined) {
     this.#parts = parts;
     this.keptMs = keptMs;
+    this.tier = tier;
   }
 
   servedFrom(queue: ConsumeQueue): number {
+    const first = Number.isFinite(this.keptMs) ? this.#firstInLog(queue) : queue.minOffset;
+    if (this.tier === undefined) return first;
+    // Messages that have just left the log look expired there.
+    if (first > queue.minOffset) queue.correctMin(this.#parts.log.minOffset);
+    const { minOffset } = queue;
+    const start = minOffset === 0 ? 0 : this.tier.startOf(queue);
+    return start < minOffset ? start : Math.max(first, minOffset);
+  }
+
+  #firstInLog(queue: ConsumeQueue): number {
     const { clock, expiry, storeTimeOf } = this.#parts;
     const nowMs = clock.monotonicMs();
     let start = this.#starts.get(queue);
@@ -103,10 +119,11 @@ class TopicRetention implements TopicCleanup {
   }
 
   wholeFrom(queue: ConsumeQueue): number {
-    return queue.minOffset;
+    return this.tier === undefined ? queue.minOffset : 0;
   }
 
   onRestart(queue: ConsumeQueue): void {
+    this.tier?.forget(queue);
     this.#starts.delete(queue);
   }
 }

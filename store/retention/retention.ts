@@ -61,6 +61,8 @@ export interface RetentionHold {
   readonly neededFrom: () => number;
   /** Its messages have a longer retention time, so only `mayCleanForcibly` removes them early. */
   readonly delaysExpiry?: boolean;
+  /** Not even a full disk removes what it needs. */
+  readonly isFirm?: boolean;
   /** A client can make it last for ever, so what only it keeps counts as free room. */
   readonly isOpenEnded?: boolean | undefined;
 }
@@ -258,9 +260,11 @@ export class Retention {
   /** The end of the first files that `mayGo`, which gets the end of each. */
   #findEnd(mayGo: (next: number) => boolean): number {
     const { keepFrom, log, lostFiles } = this.#parts;
+    const heldFrom = this.#users.map((one) => (one.isFirm ? one.neededFrom() : Infinity));
+    const limit = () => Math.min(keepFrom(), lostFiles.heldFrom(), log.flushedEnd, ...heldFrom);
     let end = log.segments.start;
     for (const next of log.segments.starts.slice(1, 1 + FILES_MAX)) {
-      if (next > Math.min(keepFrom(), lostFiles.heldFrom(), log.flushedEnd) || !mayGo(next)) break;
+      if (next > limit() || !mayGo(next)) break;
       end = next;
     }
     return end;

@@ -1,0 +1,100 @@
+/**
+ * Serves the messages of a queue that have left the log, from a tier that the owner of the store
+ * provides. While the tier loads them, a read finds nothing and stays at its offset.
+ */
+import { PROPERTY, PropertyList, viewOf } from '../../protocol/mod.ts';
+import { ScannedRecord } from '../log/log-scan.ts';
+import { queueOffset } from '../log/offsets.ts';
+import { isBatch } from '../log/record-layout.ts';
+import { countMessages } from '../queues/batch-record.ts';
+import type { ConsumeQueue, TopicTier } from '../queues/consume-queue.ts';
+import type { PropertyReader } from './property-reader.ts';
+import {
+  isWantedRecord,
+  type QueueQuery,
+  type QueueRead,
+  type ReadLimits,
+} from './queue-reader.ts';
+
+const record = new ScannedRecord();
+record.verifies = false;
+const properties = new PropertyList();
+
+export interface TieredReadParts {
+  readonly limits: ReadLimits;
+  readonly properties: PropertyReader;
+}
+
+/** The tier, if it alone can have the message. */
+export function findTier(queue: ConsumeQueue, offset: number): TopicTier | undefined {
+  const tier = queue.topic.cleanup?.tier;
+  return tier && offset < queue.minOffset && offset >= queue.servedFrom ? tier : undefined;
+}
+
+export function readTiered(
+  tier: TopicTier,
+  query: QueueQuery,
+  result: QueueRead,
+  parts: TieredReadParts,
+): void {
+  const queue = query.queue as ConsumeQueue;
+  const found = tier.find(queue, query.offset, true);
+  result.clear();
+  result.minOffset = queue.servedFrom;
+  result.maxOffset = queue.maxOffset;
+  result.isFarBehind = true;
+  result.status = 'OFFSET_FOUND_NULL';
+  result.nextOffset = queueOffset(query.offset);
+  if (found === undefined) return;
+  result.nextOffset = queueOffset(select(found.records, query, result, parts) ?? found.end);
+  result.status = result.messages > 0 ? 'FOUND' : 'NO_MATCHED_MESSAGE';
+}
+
+/** Skips the records that end before `offset` or were stored before `fromMs`. */
+export function skipRecords(records: Buffer, offset: number, fromMs: number) {
+  const view = viewOf(records);
+  for (let at = 0; record.read(records, view, at, records.length) > 0; at += record.size) {
+    if (record.storeTimestamp >= fromMs && record.queueOffset + countMessages(record) > offset) {
+      return { rest: records.subarray(at), first: record.queueOffset };
+    }
+  }
+  return { rest: records.subarray(records.length), first: undefined };
+}
+
+/** Returns the offset of the first record that it has not examined, if there is one. */
+function select(records: Buffer, query: QueueQuery, result: QueueRead, parts: TieredReadParts) {
+  const [view, taken] = [viewOf(records), [] as Buffer[]];
+  const messagesMax = Math.min(query.messagesMax, parts.limits.messagesInMemory);
+  const bytesMax = Math.min(query.bytesMax, parts.limits.bytesInMemory);
+  let [at, bytes, messages] = [0, 0, 0];
+  for (; record.read(records, view, at, records.length) > 0; at += record.size) {
+    const count = countMessages(record);
+    const isFull =
+      messages > 0 && (messages + count > messagesMax || bytes + record.size > bytesMax);
+    if (isFull || (at > 0 && hasFilteredEnough(query, at, parts.limits))) break;
+    if (!isWanted(query, parts.properties)) continue;
+    if (messages === 0) result.firstOffset = record.queueOffset;
+    taken.push(records.subarray(at, at + record.size));
+    bytes += record.size;
+    messages += count;
+  }
+  result.setRecords(taken);
+  result.messages = messages;
+  return at < records.length ? record.queueOffset : undefined;
+}
+
+function hasFilteredEnough({ accepts }: QueueQuery, bytes: number, limits: ReadLimits): boolean {
+  return bytes > limits.bytesInMemory || accepts?.endsRead?.() === true;
+}
+
+function isWanted(query: QueueQuery, reader: PropertyReader): boolean {
+  if (query.matches === undefined && query.accepts === undefined) return true;
+  properties.read(record.buffer, record.propertiesStart, record.propertiesEnd);
+  // See `isWantedBatch`.
+  const isUntagged = isBatch(record.sysFlag) && properties.get(PROPERTY.TAGS) === undefined;
+  return isWantedRecord(
+    properties,
+    isUntagged ? { accepts: query.accepts, matches: undefined } : query,
+    reader,
+  );
+}

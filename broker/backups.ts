@@ -70,7 +70,7 @@ export function originOf({ brokerClusterName, backupId, brokerName }: BrokerConf
   return { cluster: brokerClusterName, id: backupId, group: brokerName };
 }
 
-export function bucketOf(config: BrokerConfig, use: 'backup' | 'restore'): BucketSettings {
+export function bucketOf(config: BrokerConfig, use: 'backup' | 'restore' | 'tier'): BucketSettings {
   return {
     endpoint: config[`${use}Endpoint`],
     bucket: config[`${use}Bucket`],

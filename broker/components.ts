@@ -12,7 +12,7 @@ import { TakenEscapes } from './acting/escapes.ts';
 import { wasWrittenElsewhere } from './addressee.ts';
 import { Statistics } from './admin/statistics.ts';
 import { totals } from './admin/totals.ts';
-import { createBackups, type OpenBucket } from './backups.ts';
+import { bucketOf, createBackups, type OpenBucket } from './backups.ts';
 import { HeldMemory } from './clients/held-memory.ts';
 import { SubscriptionRefresh } from './clients/subscription-refresh.ts';
 import { type BrokerConfig, hasElections } from './config.ts';
@@ -45,6 +45,7 @@ import type { SendingParts } from './sending/parts.ts';
 import { UniqueKeys } from './sending/unique-keys.ts';
 import { LateMessages } from './static-topics/late-messages.ts';
 import { storeOptions } from './store-options.ts';
+import { Tiering } from './tier/tiering.ts';
 import { Transactions } from './transactions/transactions.ts';
 import { KeyRotation } from './users/key-rotation.ts';
 import { UserSharing } from './users/user-sharing.ts';
@@ -116,6 +117,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       light,
       statistics: new Statistics(clock, (key) => totals(counted, key)),
       ...createKeyUsers(base, core, options),
+      tiering: createTiering(base, core, pulling, options),
       largeBodies: new LargeBodies(clock, noteRefusal),
     };
   } catch (error) {
@@ -143,6 +145,32 @@ function createKeyUsers(base: Base, core: Core, { openBucket }: PartsOptions) {
     userSharing,
   };
   return { backups, userSharing, keyRotation: new KeyRotation(named) };
+}
+
+function createTiering(
+  { config, metrics, runtime, schedule, store }: Base,
+  { group, journal, tables }: Core,
+  { polling }: PullHandlerParts,
+  { openBucket }: PartsOptions,
+): Tiering {
+  const open = config.tierEndpoint === '' ? undefined : openBucket;
+  return new Tiering({
+    runtime,
+    config,
+    store,
+    metrics,
+    journal,
+    catalog: tables.tier,
+    keys: tables.keys,
+    topics: tables.topics,
+    role: group.role,
+    epoch: () => Math.max(0, group.replication.core.epoch),
+    open: open && ((signal) => open(bucketOf(config, 'tier'), signal)),
+    onLoaded: (queue) => {
+      polling.onArrival(queue);
+      schedule();
+    },
+  });
 }
 
 function createUserSharing({ runtime, config, store }: Base, core: Core): UserSharing {

@@ -33,6 +33,7 @@ import { popping } from './options/pop.ts';
 import { electing, replicating } from './options/replicating.ts';
 import { checkSite, siteOptions } from './options/site.ts';
 import { cleaning, logFoldersOf, storing } from './options/storing.ts';
+import { checkTier, tierOptions } from './options/tier.ts';
 import { timing } from './options/timers.ts';
 import { transacting } from './options/transactions.ts';
 
@@ -381,6 +382,7 @@ const brokerOptions = {
   ...dledgerOptions,
   ...backingUp,
   ...restoring,
+  ...tierOptions,
   ...tlsOptions,
   ...accessOptions,
   ...tokenOptions,
@@ -404,6 +406,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
       ? checkServerUser(config, 'this broker could not copy the log of its master')
       : []),
     ...checkBackups(config),
+    ...checkTier(config),
     ...(logFoldersOf(config).writable.length === 0
       ? ['storePathCommitLog has no folder for new files; expected one that is not read-only']
       : []),

@@ -265,7 +265,7 @@ function hostBytes({ address, port }: Host): Buffer {
 }
 
 function journalTables(
-  { delays, groupLocks, groups, mappings, modes, offsets, topics, users }: Core['tables'],
+  { delays, groupLocks, groups, mappings, modes, offsets, tier, topics, users }: Core['tables'],
   { dropTopic, ownTopics, removals, timers }: Omit<TableParts, keyof Core['tables']>,
 ): MetadataJournal['tables'] {
   return tablesOf({
@@ -278,6 +278,7 @@ function journalTables(
     offsets,
     ownTopics,
     removals,
+    tier,
     timers,
     topics,
     users,

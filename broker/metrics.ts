@@ -241,6 +241,16 @@ export const brokerMetrics = {
   gantry_backup_overdue_seconds: gauge('For how long the next backup of the group has been due.'),
   gantry_backup_failures_total: counter('Failed attempts to read the bucket or to take a backup.'),
   gantry_backup_written_bytes_total: counter('Bytes of the log that were copied to the bucket.'),
+  gantry_tier_requests_total: counter('Requests to the bucket of tiered storage.', ['operation']),
+  gantry_tier_transferred_bytes_total: counter('Bytes that tiered storage has read and written.', [
+    'operation',
+  ]),
+  gantry_tier_cache_lookups_total: counter(
+    'Reads of tiered messages: `hits` in the cache, and `misses`.',
+    ['result'],
+  ),
+  gantry_tier_failures_total: counter('Failed attempts to upload, read or remove tiered messages.'),
+  gantry_tier_waiting_bytes: gauge('Bytes of the log that are not in tiered storage yet.'),
   gantry_encryption_key_position: gauge(
     'The position of a key in the key file. The one at 1 encrypts; `none` is plain text.',
     ['key'],

@@ -28,10 +28,9 @@ export interface Endpoints {
 
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
   const { config, store, journal, otherBrokers, backups, userSharing: users } = parts;
-  const { role, replication } = parts.group;
+  const [{ role, replication }, { polling, coldReads, zoneReads }] = [parts.group, parts.pulling];
   const { logTables, keyRotation: keys, statistics: counts, tenantUse: use } = parts;
   const [{ metadata }, { admission, intake }] = [parts.tables, parts.storing];
-  const { polling, coldReads, zoneReads } = parts.pulling;
   const { delayService, timers, transactions, pop } = parts.delivery;
   let clientSweep: Timer | undefined;
   return table({
@@ -93,8 +92,9 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     timerDelivery: { after: ['registration'], stop: () => timers?.beginClose() },
     delayLevels: { after: ['registration'], stop: () => delayService.stop() },
     backups: { after: ['membership'], start: () => backups?.start(), stop: () => backups?.stop() },
+    tiering: { after: ['membership'], stop: () => parts.tiering.stop() },
     keys: { after: ['membership'], start: () => keys.start(), stop: () => keys.stop() },
-    gauges: { after: ['role', 'backups', 'keys'], start: () => observe(parts, server) },
+    gauges: { after: ['role', 'backups', 'tiering', 'keys'], start: () => observe(parts, server) },
     clientSweep: {
       after: ['registration'],
       start: () => void (clientSweep = watchClients(parts.clients)),

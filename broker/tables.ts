@@ -26,6 +26,7 @@ import { OffsetLimit } from './offsets/offset-limit.ts';
 import { OrderTable } from './pop/order-table.ts';
 import { RetryOwners } from './pop/retry-owners.ts';
 import { QueueMappings } from './static-topics/queue-mappings.ts';
+import { TierCatalog } from './tier/catalog.ts';
 import { TimerCounts } from './timers/timer-counts.ts';
 import { TimerTopic } from './timers/timer-topic.ts';
 import { predefinedTopics } from './topics/predefined.ts';
@@ -69,10 +70,11 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   const groupLocks = hasElections(config) ? locks : undefined;
   const keys = new KeyFile(runtime.disk, config.encryptionKeyPath);
   const users = new Users(new ConfiguredUsers(runtime, config), new StoredPasswords(runtime, keys));
+  const tier = new TierCatalog(store);
   const saved = { users, topics, mappings, groups, offsets, delays, timerCounts, modes, orders };
   const metadata = new Metadata(
     { runtime, folder: `${config.storePathRootDir}/config`, schedule },
-    { ...saved, locks: groupLocks },
+    { ...saved, tier, locks: groupLocks },
   );
   metadata.load();
   warnOfJavaUsers(runtime, config.storePathRootDir, users);
@@ -88,6 +90,8 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   return {
     ...saved,
     accounts,
+    keys,
+    tier,
     requireShare: offsetLimit.requireShare,
     sendLimits,
     diskShares,

@@ -14,30 +14,31 @@ export const HIDDEN = '******';
 const HARMLESS: ReadonlySet<string> = new Set(
   `
   accessLog adminUserPath authConfigPath authenticationMetadataProvider authenticationProvider
-  authenticationWhitelist authorizationMetadataProvider authorizationProvider
-  authorizationWhitelist backupBucket backupCredentialsPath backupEndpoint backupId
-  backupPodIdentityEndpoint backupPrefix backupRegion backupRequestedAt backupRoleArn backupSchedule
-  backupStsEndpoint backupTokenPath backupTrustCertPath bindAddress brokerClusterName
-  brokerConfigPath brokerIP1 brokerIP2 brokerName brokerRole brokerZones clusterName configBlackList
-  configManagerVersion configStorePath controllerAddr controllerDLegerGroup controllerDLegerPeers
-  controllerDLegerSelfId controllerStorePath controllerType dLegerGroup dLegerPeers dLegerSelfId
-  defaultMessageRequestMode deleteWhen externalBrokerAddresses flushDiskType groupAddress
-  encryptionKeyPath grpcClientUtcOffsets jRaftControllerRPCAddr jRaftInitConf jRaftServerId
-  haMasterAddress kvConfigPath localServeAddr managementAddress managementCertPath
-  managementKeyPath managementTlsMode managementTrustCertPath messageDelayLevel messageStorePlugIn
-  metricCollectorAddress metricCollectorMode metricsExporterType metricsLabel
-  metricsPromExporterHost msgTraceTopicName namesrvAddr namesrvDomain namesrvDomainSubgroup
-  preferredLeaderId productEnvName proxyClusterName proxyMode proxyName proxyProtocolSenders
-  readOnlyCommitLogStorePaths regionId remotingAccessAddr restoreBucket restoreCluster
-  restoreCredentialsPath restoreEndpoint restoreGroup restoreId restorePodIdentityEndpoint
-  restorePrefix restoreRegion restoreRoleArn restoreSetGroups restoreStsEndpoint restoreTokenPath
-  restoreTrustCertPath restoreUntil restoredFromCluster retentionStartsAt
-  rmqAddressServerDomain rmqAddressServerSubGroup rocketMQClusterName rocketmqHome serverUserPath
-  storeHostAddress storePathBrokerIdentity storePathCommitLog storePathDLedgerCommitLog
-  storePathEpochFile storePathRootDir storeType tls.client.certPath tls.client.keyPath
-  tls.client.serverName tls.client.trustCertPath tls.config.file tls.server.certPath
-  tls.server.keyPath tls.server.mode tls.server.need.client.auth tls.server.trustCertPath
-  tls.ciphers tls.protocols tlsCertPath tlsKeyPath tokenIssuersPath otherSiteAddr siteName
+  authenticationWhitelist authorizationMetadataProvider authorizationProvider authorizationWhitelist
+  backupBucket backupCredentialsPath backupEndpoint backupId backupPodIdentityEndpoint backupPrefix
+  backupRegion backupRequestedAt backupRoleArn backupSchedule backupStsEndpoint backupTokenPath
+  backupTrustCertPath bindAddress brokerClusterName brokerConfigPath brokerIP1 brokerIP2 brokerName
+  brokerRole brokerZones clusterName configBlackList configManagerVersion configStorePath
+  controllerAddr controllerDLegerGroup controllerDLegerPeers controllerDLegerSelfId
+  controllerStorePath controllerType dLegerGroup dLegerPeers dLegerSelfId defaultMessageRequestMode
+  deleteWhen encryptionKeyPath externalBrokerAddresses flushDiskType groupAddress grpcClientUtcOffsets
+  haMasterAddress jRaftControllerRPCAddr jRaftInitConf jRaftServerId kvConfigPath localServeAddr
+  managementAddress managementCertPath managementKeyPath managementTlsMode managementTrustCertPath
+  messageDelayLevel messageStorePlugIn metricCollectorAddress metricCollectorMode metricsExporterType
+  metricsLabel metricsPromExporterHost msgTraceTopicName namesrvAddr namesrvDomain
+  namesrvDomainSubgroup otherSiteAddr preferredLeaderId productEnvName proxyClusterName proxyMode
+  proxyName proxyProtocolSenders readOnlyCommitLogStorePaths regionId remotingAccessAddr restoreBucket
+  restoreCluster restoreCredentialsPath restoreEndpoint restoreGroup restoreId
+  restorePodIdentityEndpoint restorePrefix restoreRegion restoreRoleArn restoreSetGroups
+  restoreStsEndpoint restoreTokenPath restoreTrustCertPath restoreUntil restoredFromCluster
+  retentionStartsAt rmqAddressServerDomain rmqAddressServerSubGroup rocketMQClusterName rocketmqHome
+  serverUserPath siteName storeHostAddress storePathBrokerIdentity storePathCommitLog
+  storePathDLedgerCommitLog storePathEpochFile storePathRootDir storeType tierBucket
+  tierCredentialsPath tierEndpoint tierId tierPodIdentityEndpoint tierPrefix tierRegion tierRoleArn
+  tierStsEndpoint tierTokenPath tierTrustCertPath tls.ciphers tls.client.certPath tls.client.keyPath
+  tls.client.serverName tls.client.trustCertPath tls.config.file tls.protocols tls.server.certPath
+  tls.server.keyPath tls.server.mode tls.server.need.client.auth tls.server.trustCertPath tlsCertPath
+  tlsKeyPath tokenIssuersPath
   `
     .trim()
     .split(/\s+/),

@@ -11,6 +11,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { PopService } from '../pop/pop-service.ts';
 import type { GroupQueue } from '../pop/state.ts';
+import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 
 type Names = 'INVOKE_BROKER_TO_RESET_OFFSET' | 'CLONE_GROUP_OFFSET' | 'QUERY_CORRECTION_OFFSET';
@@ -20,7 +21,7 @@ export interface ResetParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
-  readonly store: Pick<MessageStore, 'offsetByTime'>;
+  readonly store: Pick<MessageStore, 'offsetByTime' | 'tieredOffsetByTime'>;
   readonly pop: Pick<PopService, 'restart'>;
 }
 
@@ -45,20 +46,20 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
         );
       }
       if (readQueueNums === 0) throw new Failure('InternalError', 'No queues to reset.');
-      const queueIds =
-        queueId >= 0 ? [queueId] : Array.from({ length: readQueueNums }, (_, id) => id);
-      const queues = queueIds.map((id) => topic.stored.queue(id));
+      const ids = queueId >= 0 ? [queueId] : Array.from({ length: readQueueNums }, (_, id) => id);
+      const queues = ids.map((id) => topic.stored.queue(id));
       // Check all queues before changing the first. An offset can only be set for one queue; for
       // all queues the time is used.
-      const targets = queues.map((queue) => {
-        if (queueId >= 0 && offset !== -1) return [queue, requireWithin(queue, offset)] as const;
-        return [
-          queue,
-          timestamp < 0 ? queue.maxOffset : store.offsetByTime(queue, timestamp, 'LOWER'),
-        ] as const;
-      });
+      const found = queues.map((queue) =>
+        queueId >= 0 && offset !== -1
+          ? requireWithin(queue, offset)
+          : findByTime(store, queue, timestamp),
+      );
+      const isKnown = found.every((one) => typeof one === 'number');
+      const targets = isKnown ? found : await whenFound(parts, topic, found);
       const offsetTable = new Map<MessageQueue, number>();
-      for (const [queue, target] of targets) {
+      for (const [index, queue] of queues.entries()) {
+        const target = targets[index] as number;
         offsets.reset(name, group, queue.queueId, target);
         offsetTable.set(
           { brokerName: config.brokerName, queueId: queue.queueId, topic: name },
@@ -101,6 +102,24 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
       return { body: correctionOffsets.encode({ correctionOffsets: new Map(corrected) }) };
     },
   };
+}
+
+function findByTime(store: ResetParts['store'], queue: ConsumeQueue, timeMs: number) {
+  if (timeMs < 0) return queue.maxOffset;
+  return (
+    store.tieredOffsetByTime(queue, timeMs, 'LOWER') ?? store.offsetByTime(queue, timeMs, 'LOWER')
+  );
+}
+
+/** For searches in tiered storage, during which the topic may be deleted. */
+async function whenFound(
+  { topics }: ResetParts,
+  topic: Topic,
+  searches: readonly (number | Promise<number>)[],
+): Promise<number[]> {
+  const offsets = await Promise.all(searches.map((one) => Promise.resolve(one)));
+  if (topics.find(topic.name) === topic) return offsets;
+  throw new Failure('TopicNotFound', `Topic ${topic.name} does not exist`);
 }
 
 async function restartPops(

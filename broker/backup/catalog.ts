@@ -227,7 +227,7 @@ export function unusableObject(key: string, bytes: Buffer | undefined): StoreErr
 }
 
 export function folderOf(
-  kind: 'backups' | 'compacted' | 'log',
+  kind: 'backups' | 'compacted' | 'log' | 'tier',
   { cluster, id, group }: Origin,
 ): string {
   return `${cluster}/${kind}/${id}/${group}/`;

@@ -49,6 +49,12 @@ export class LogFiles {
     { start, previous }: Pick<Part, 'start' | 'previous'>,
     end: number,
   ): Promise<{ readonly part: Part; readonly bytes: Buffer }> {
+    const { bytes, ...found } = await this.readRecords(start, end);
+    return { part: { start, ...found, previous, sum: await this.#sumOf(previous, bytes) }, bytes };
+  }
+
+  /** Like `readPart`, without a sum. The next part begins at the returned `end`. */
+  async readRecords(start: number, end: number): Promise<{ bytes: Buffer; end: number }> {
     const { fileBytes, partBytes = PART_BYTES } = this.#parts;
     const fileEnd = start - (start % fileBytes) + fileBytes;
     const left = Math.min(end, fileEnd) - start;
@@ -60,9 +66,7 @@ export class LogFiles {
       block = await this.#read(start, firstBytes);
     }
     const { used, endsFile } = await this.#check(block, start);
-    const bytes = block.subarray(0, used);
-    const sum = await this.#sumOf(previous, bytes);
-    return { part: { start, end: endsFile ? fileEnd : start + used, previous, sum }, bytes };
+    return { bytes: block.subarray(0, used), end: endsFile ? fileEnd : start + used };
   }
 
   /** Whether the log has the same bytes. Records have their store times, so all before are equal too. */

@@ -41,6 +41,7 @@ export interface TableParts {
   readonly offsets: ConsumerOffsets;
   readonly delays: DelayProgress;
   readonly removals: Rows['removals'];
+  readonly tier: Rows['tier'];
   readonly timers: Timers | undefined;
   /** Undefined if no other broker can become the master. */
   readonly groupLocks: Rows['locks'] | undefined;
@@ -72,6 +73,7 @@ export function tablesOf(parts: TableParts) {
     deletedUsers: usersTable(users, users.tables.deletedUsers),
     users: usersTable(users, users.tables.users),
     brokerGroups: usersTable(users, users.tables.brokerGroups),
+    tier: parts.tier,
     removals,
   } satisfies { [N in keyof Rows]?: Rows[N] | undefined };
 }

@@ -22,9 +22,11 @@ import {
   requestModeTable,
   type SubscriptionGroupTable,
   subscriptionGroupTable,
+  type TierCatalogTable,
   type TimerMetrics,
   type TopicConfigTable,
   type TopicQueueMappingTable,
+  tierCatalogTable,
   timerMetrics,
   topicConfigTable,
   topicQueueMappingTable,
@@ -56,6 +58,7 @@ export interface MetadataTables {
   readonly timerCounts: Saved<TimerMetrics>;
   readonly modes: Saved<RequestModeTable>;
   readonly users: Saved<UserTable> & { readonly tenants: { readonly all: { size: number } } };
+  readonly tier: Saved<TierCatalogTable>;
   readonly orders: Saved<OrderInfoTable>;
   /** Undefined if they are not saved. */
   readonly locks: Saved<LockOwners> | undefined;
@@ -96,6 +99,7 @@ export class Metadata {
     | TableFile<SubscriptionGroupTable>
     | TableFile<RequestModeTable>
     | TableFile<UserTable>
+    | TableFile<TierCatalogTable>
   )[];
   /** Offsets, saved every few seconds. */
   readonly #offsets: readonly (
@@ -113,7 +117,10 @@ export class Metadata {
   readonly #journalled: readonly Pick<TableFile<unknown>, 'ensure' | 'isLost'>[];
   /** It exists only after the first change of users. */
   readonly #usersFile: TableFile<UserTable>;
-  #hadUsers = false;
+  /** It exists only after the first upload. */
+  readonly #tierFile: TableFile<TierCatalogTable>;
+  /** Those of the two files that existed at the last save of the offsets. */
+  #expected: readonly Pick<TableFile<unknown>, 'isLost'>[] = [];
   /** It exists only after the first lock. */
   readonly #locksFile: TableFile<LockOwners> | undefined;
   #journalOffset: number | undefined;
@@ -143,13 +150,14 @@ export class Metadata {
     const topicsFile = new TopicsFile(topicsParts, fileOf('topics.json', topicConfigTable));
     this.#topics = new TableFile(topics, topicsFile, runtime.log);
     this.#usersFile = open('gantry-users.json', userTable, tables.users);
+    this.#tierFile = open('gantry-tier.json', tierCatalogTable, tables.tier);
     const always = [
       this.#topics,
       open('topicQueueMapping.json', mappingsCodec, mappings),
       open('subscriptionGroup.json', subscriptionGroupTable, groups),
       open('messageRequestMode.json', requestModeTable, tables.modes),
     ];
-    this.#settings = [...always, this.#usersFile];
+    this.#settings = [...always, this.#usersFile, this.#tierFile];
     this.#offsetsTable = offsets;
     const delaysFile = open('delayOffset.json', delayOffsetTable, delays);
     const offsetsFile = open(OFFSETS_FILE, this.#offsetsCodec(), offsets);
@@ -200,13 +208,11 @@ export class Metadata {
   /** Whether the files were made from the journal, or may have been, and one of them is damaged. */
   get lacksJournalled(): boolean {
     if (!this.#hasOffsets || this.#damage.has(OFFSETS_FILE)) return true;
-    const lacksUsers = this.#hadUsers && this.#usersFile.isLost;
     const lacksLocks = this.#locksFile?.isOutdated === true;
     const isDamaged =
-      lacksUsers ||
       lacksLocks ||
       this.#damage.has() ||
-      this.#journalled.some(({ isLost }) => isLost);
+      [...this.#journalled, ...this.#expected].some(({ isLost }) => isLost);
     return this.#journalOffset !== undefined && isDamaged;
   }
 
@@ -292,7 +298,10 @@ export class Metadata {
       decode: (bytes) => {
         const table = consumerOffsetTable.decode(bytes);
         this.#journalOffset = table.journalOffset;
-        this.#hadUsers = table.hasUsers === true;
+        this.#expected = [
+          ...(table.hasUsers === true ? [this.#usersFile] : []),
+          ...(table.hasTier === true ? [this.#tierFile] : []),
+        ];
         this.#hasOffsets = true;
         return table;
       },
@@ -300,6 +309,7 @@ export class Metadata {
         consumerOffsetTable.encodeInParts({
           ...table,
           hasUsers: this.#usersFile.isWhole || undefined,
+          hasTier: this.#tierFile.isWhole || undefined,
           journalOffset: this.#journalOffset,
           ...this.#offsetsTable.onlyInFile,
         }),

@@ -17,7 +17,7 @@ export interface OffsetParts {
   readonly lostOffsets: LostOffsets;
   /** Whether this is a replica that is still copying offsets. */
   readonly isCatchingUp: () => boolean;
-  readonly store: Pick<MessageStore, 'offsetByTime' | 'storeTimeOf'>;
+  readonly store: Pick<MessageStore, 'offsetByTime' | 'storeTimeOf' | 'tieredOffsetByTime'>;
 }
 
 type Names =
@@ -61,7 +61,7 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       // So it does in an empty queue: a client that asked for the end later would skip the messages
       // that come in between. Otherwise the client decides where to start.
       const queue = setZeroIfNotFound === false ? undefined : queueOf(header);
-      if (queue !== undefined && (queue.servedFrom <= 0 || isEmpty(queue))) {
+      if (queue !== undefined && (isYoung(queue) || isEmpty(queue))) {
         return { header: { offset: Math.max(0, queue.servedFrom) } };
       }
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
@@ -82,9 +82,14 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       lostOffsets.noteClient(connection, command.fields);
       const queue = queueOf(header);
       if (queue === undefined) return { header: { offset: 0 } };
-      const offset = store.offsetByTime(queue, header.timestamp, header.boundaryType ?? 'LOWER');
-      lostOffsets.noteLookup(connection, header, { byTime: offset });
-      return { header: { offset } };
+      const answer = (offset: number) => {
+        lostOffsets.noteLookup(connection, header, { byTime: offset });
+        return { header: { offset } };
+      };
+      const search = [queue, header.timestamp, header.boundaryType ?? 'LOWER'] as const;
+      return (
+        store.tieredOffsetByTime(...search)?.then(answer) ?? answer(store.offsetByTime(...search))
+      );
     },
 
     GET_MAX_OFFSET: ({ command, header, connection }) => {
@@ -109,6 +114,11 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       return { header: { timestamp: timestamp ?? -1 } };
     },
   };
+}
+
+/** Tiered messages do not count, so that a new group does not begin with months of them. */
+function isYoung(queue: ConsumeQueue): boolean {
+  return queue.servedFrom <= 0 && (queue.topic.cleanup?.tier === undefined || queue.minOffset <= 0);
 }
 
 function requireValidCommit(

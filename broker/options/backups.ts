@@ -92,22 +92,7 @@ export const restoring = {
     fallback: '',
     doc: 'The S3 server from which an empty store is restored at the start; empty for none. The operator sets it only for the first start of a group. Elsewhere use `gantry backups restore`.',
   }),
-  restoreBucket: text({ fallback: '', doc: 'As `backupBucket`, for the restore.' }),
-  restorePrefix: text({ fallback: '', doc: 'As `backupPrefix`, for the restore.' }),
-  restoreRegion: text({ fallback: REGION, doc: 'As `backupRegion`, for the restore.' }),
-  restoreVirtualHost: flag({ fallback: false, doc: 'As `backupVirtualHost`, for the restore.' }),
-  restoreCredentialsPath: text({
-    fallback: '',
-    doc: 'As `backupCredentialsPath`, for the restore.',
-  }),
-  restoreStsEndpoint: text({ fallback: '', doc: 'As `backupStsEndpoint`, for the restore.' }),
-  restoreRoleArn: text({ fallback: '', doc: 'As `backupRoleArn`, for the restore.' }),
-  restorePodIdentityEndpoint: text({
-    fallback: '',
-    doc: 'As `backupPodIdentityEndpoint`, for the restore.',
-  }),
-  restoreTokenPath: text({ fallback: '', doc: 'As `backupTokenPath`, for the restore.' }),
-  restoreTrustCertPath: text({ fallback: '', doc: 'As `backupTrustCertPath`, for the restore.' }),
+  ...bucketOptions('restore', 'the restore'),
   restoreCluster: text({ fallback: '', doc: 'The cluster whose backups are restored.' }),
   restoreId: text({
     fallback: '',
@@ -126,6 +111,27 @@ export const restoring = {
     doc: 'Older messages expire as if they were stored at this time. Set it to the time of a restore.',
   }),
 };
+
+/** The options of a bucket besides its endpoint. */
+export function bucketOptions<Use extends string>(use: Use, purpose: string) {
+  const doc = (name: string): string => `As \`backup${name}\`, for ${purpose}.`;
+  const rows = {
+    Bucket: text({ fallback: '', doc: doc('Bucket') }),
+    Prefix: text({ fallback: '', doc: doc('Prefix') }),
+    Region: text({ fallback: REGION, doc: doc('Region') }),
+    VirtualHost: flag({ fallback: false, doc: doc('VirtualHost') }),
+    CredentialsPath: text({ fallback: '', doc: doc('CredentialsPath') }),
+    StsEndpoint: text({ fallback: '', doc: doc('StsEndpoint') }),
+    RoleArn: text({ fallback: '', doc: doc('RoleArn') }),
+    PodIdentityEndpoint: text({ fallback: '', doc: doc('PodIdentityEndpoint') }),
+    TokenPath: text({ fallback: '', doc: doc('TokenPath') }),
+    TrustCertPath: text({ fallback: '', doc: doc('TrustCertPath') }),
+  };
+  const named = Object.entries(rows).map(([name, row]) => [`${use}${name}`, row]);
+  return Object.fromEntries(named) as {
+    [Name in keyof typeof rows as `${Use}${Name}`]: (typeof rows)[Name];
+  };
+}
 
 export function checkBackups(config: {
   readonly backupEndpoint: string;

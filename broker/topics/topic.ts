@@ -78,7 +78,7 @@ export class Topic {
     this.queuesMax = Math.max(config.readQueueNums, config.writeQueueNums);
     this.isIdempotent = isIdempotent(config);
     this.quota = quotaOf(config.attributes);
-    this.#applyAttributes();
+    this.applyAttributes();
   }
 
   update(config: TopicConfig): void {
@@ -88,7 +88,7 @@ export class Topic {
     this.queuesMax = Math.max(config.readQueueNums, config.writeQueueNums);
     this.isIdempotent = isIdempotent(config);
     this.quota = quotaOf(config.attributes);
-    this.#applyAttributes();
+    this.applyAttributes();
   }
 
   /**
@@ -141,7 +141,8 @@ export class Topic {
     return !this.#isJournal && (this.config.perm & permission) === permission;
   }
 
-  #applyAttributes(): void {
+  /** Call it again when the store has got a tier. */
+  applyAttributes(): void {
     const { attributes } = this.config;
     const cleanup = cleanupOf(attributes);
     this.isLite = liteExpirationOf(attributes) !== undefined;

@@ -47,6 +47,27 @@ const removalsEntry = body({
 });
 export type RemovalsEntry = BodyOf<typeof removalsEntry>;
 
+/** A file of the log in a bucket. `broker/tier/` has the format of its objects. */
+const tieredFile = body({
+  start: whole,
+  end: whole,
+  /** Precedes the number in the name of each pack. */
+  folder: text,
+  keyId: text,
+  packPages: whole,
+  recordBytes: whole,
+  tableAt: whole,
+  tablePages: whole,
+  /** These packs have only messages that have expired or were deleted. */
+  removedPacks: listOf(whole),
+  /** Its directory is not needed either. */
+  isRemoved: maybe(bool),
+});
+export type TieredFile = BodyOf<typeof tieredFile>;
+
+export const tierCatalogTable = body({ files: listOf(tieredFile) });
+export type TierCatalogTable = BodyOf<typeof tierCatalogTable>;
+
 /** The new values of some keys of a table. An entry without a value removes its key. */
 function entriesOf<T>(value: Shape<T>) {
   return maybe(listOf(body({ key: text, value: maybe(value) })));
@@ -80,6 +101,8 @@ export const journalRecord = body({
   deletedUsers: entriesOf(whole),
   users: entriesOf(storedUser),
   brokerGroups: entriesOf(knownGroup),
+  /** By the start of the file. */
+  tier: entriesOf(tieredFile),
   removals: entriesOf(removalsEntry),
   /** Only in snapshots: the next offset of each queue that has had messages, by topic. */
   queueEnds: maybe(tableOf(numberTableOf(whole))),

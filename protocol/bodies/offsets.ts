@@ -77,6 +77,8 @@ export const consumerOffsetTable = body({
   groupTopicMap: maybe(tableOf(listOf(text))),
   /** Only in Gantry's file: `gantry-users.json` exists. */
   hasUsers: maybe(bool),
+  /** The same for `gantry-tier.json`. */
+  hasTier: maybe(bool),
   /** Only in Gantry's file: the saved tables include the metadata journal before this offset. */
   journalOffset: maybe(whole),
   loss: maybe(lossEntry),

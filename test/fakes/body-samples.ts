@@ -239,6 +239,11 @@ export const bodySamples = [
     bodies.lossEntry,
     '{"generation":1,"watch":{"isPromotion":true,"logEnd":90,"untilMs":5}}',
   ],
+  [
+    'tierCatalogTable',
+    bodies.tierCatalogTable,
+    '{"files":[{"end":90,"folder":"c/tier/one/b/0_1_ab/","isRemoved":true,"keyId":"none","packPages":512,"recordBytes":70,"removedPacks":[0],"start":0,"tableAt":8404992,"tablePages":1}]}',
+  ],
   ['positionEntry', bodies.positionEntry, '{"at":90,"next":7,"setBack":{"from":8,"to":5}}'],
   [
     'forcedElection',

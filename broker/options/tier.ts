@@ -1,0 +1,39 @@
+/** Options of tiered storage. Those of RocketMQ begin with `tiered`, and name another format. */
+import { integer, text } from '../../config/mod.ts';
+import { bucketOptions } from './backups.ts';
+
+const MIB = 1024 * 1024;
+
+export const tierOptions = {
+  tierEndpoint: text({
+    fallback: '',
+    doc: 'The S3 server that keeps messages after `fileReservedTime`; empty for none. Tiered storage is experimental and cannot be switched off again: read ADR 69 first.',
+  }),
+  ...bucketOptions('tier', 'tiered storage'),
+  tierId: text({
+    fallback: '',
+    pattern: /^[a-zA-Z0-9-]{0,40}$/,
+    expected: 'letters, digits and "-"',
+    doc: 'As `backupId`, for tiered storage.',
+  }),
+  // Not live: a request to a broker must not be able to remove months of messages.
+  tierRetentionHours: integer({
+    fallback: 72,
+    min: 1,
+    max: 876_000,
+    outside: 'refused',
+    doc: 'For how long the messages of a topic without `retention.hours` stay in tiered storage; at least for `fileReservedTime`.',
+  }),
+  tierCacheBytes: integer({
+    fallback: 64 * MIB,
+    min: MIB,
+    max: 1024 * MIB,
+    doc: 'The memory for tiered messages that consumers are reading.',
+  }),
+};
+
+export function checkTier(config: Readonly<Record<'tierEndpoint' | 'tierId', string>>): string[] {
+  return config.tierEndpoint !== '' && config.tierId === ''
+    ? ['tierId is empty; expected a word that no other cluster of this name has used']
+    : [];
+}

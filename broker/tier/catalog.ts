@@ -1,0 +1,110 @@
+/**
+ * The files of the log that are in the bucket: a table of the journal, and `gantry-tier.json`.
+ *
+ * A file may leave the disk once its entry is settled: in a part of this broker's log that is on disk
+ * and confirmed. An entry from `gantry-tier.json` is not, until a snapshot of the journal names it.
+ */
+import type { TierCatalogTable, TieredFile } from '../../protocol/bodies/mod.ts';
+import { Changes } from '../metadata/recent-changes.ts';
+
+export interface LogEnds {
+  readonly appendedEnd: number;
+  readonly confirmOffset: number;
+  readonly flushedEnd: number;
+}
+
+const NOT_IN_LOG = Number.POSITIVE_INFINITY;
+
+export class TierCatalog {
+  readonly changes = new Changes();
+  isUnsaved = false;
+  onChange: () => void = () => undefined;
+  readonly #log: LogEnds;
+  /** By the start of the file. */
+  readonly #entries = new Map<string, TieredFile>();
+  /** The log must be safe up to this offset before the entry is settled. */
+  readonly #unsettled = new Map<string, number>();
+  #files: readonly TieredFile[] | undefined;
+
+  constructor(log: LogEnds) {
+    this.#log = log;
+  }
+
+  /** In the order of the log. The list does not change. */
+  get files(): readonly TieredFile[] {
+    return (this.#files ??= [...this.#entries.values()].sort((a, b) => a.start - b.start));
+  }
+
+  get end(): number {
+    return this.files.at(-1)?.end ?? 0;
+  }
+
+  /** The log from this offset on must stay. */
+  findSettledEnd(): number {
+    const safeEnd = Math.min(this.#log.confirmOffset, this.#log.flushedEnd);
+    let { end } = this;
+    for (const [key, logEnd] of this.#unsettled) {
+      if (logEnd <= safeEnd) this.#unsettled.delete(key);
+      else end = Math.min(end, Number(key));
+    }
+    return end;
+  }
+
+  put(file: TieredFile): void {
+    this.#set(String(file.start), file);
+  }
+
+  remove({ start }: TieredFile): void {
+    this.#set(String(start), undefined);
+  }
+
+  onLost(from: number): void {
+    for (const [key, end] of this.#unsettled) if (end > from) this.#unsettled.set(key, NOT_IN_LOG);
+  }
+
+  // A table of the journal
+
+  keys(): Iterable<string> {
+    return this.#entries.keys();
+  }
+
+  /** The journal appends the result at once. */
+  entryOf(key: string): TieredFile | undefined {
+    this.#noteInLog(key, this.#log.appendedEnd + 1);
+    return this.#entries.get(key);
+  }
+
+  setEntry(key: string, file: TieredFile | undefined): void {
+    this.#set(key, file);
+    this.#noteInLog(key, this.#log.appendedEnd);
+  }
+
+  // A file
+
+  load({ files }: TierCatalogTable): void {
+    for (const file of files) this.put(file);
+    this.isUnsaved = false;
+  }
+
+  toBody(): TierCatalogTable {
+    return { files: [...this.files] };
+  }
+
+  #noteInLog(key: string, logEnd: number): void {
+    if (this.#unsettled.has(key)) this.#unsettled.set(key, logEnd);
+  }
+
+  #set(key: string, file: TieredFile | undefined): void {
+    if (file === undefined) {
+      this.#entries.delete(key);
+      this.#unsettled.delete(key);
+    } else {
+      if (this.#entries.get(key)?.folder !== file.folder) this.#unsettled.set(key, NOT_IN_LOG);
+      this.#entries.set(key, file);
+    }
+    this.#files = undefined;
+    this.isUnsaved = true;
+    this.changes.note(key);
+    this.onChange();
+  }
+}

@@ -1,0 +1,161 @@
+/**
+ * Finds and reads the tiered messages of a queue. A search takes one round of requests for up to 16
+ * files, two for 256, and so on. Parts of directories are cached; records are not.
+ *
+ * Every method rejects with a `BucketError`, or with a `StoreError` if a key is missing.
+ */
+import type { TieredFile } from '../../protocol/bodies/mod.ts';
+import { endOfTurn } from '../../runtime/mod.ts';
+import type { KeyFile } from '../keys/key-file.ts';
+import {
+  decodePage,
+  decodeRuns,
+  findRow,
+  pageOf,
+  type QueueRow,
+  type QueueRows,
+  type Run,
+} from './directory.ts';
+import { PAGE_BYTES, type PackParts, packsOf, type Range, readRange } from './packs.ts';
+
+const PROBES_MAX = 15;
+const CACHED_BYTES_MAX = 8 * 1024 * 1024;
+
+export interface HistoryParts extends Omit<PackParts, 'key'> {
+  readonly keys: Pick<KeyFile, 'require'>;
+}
+
+/** The first message of a queue that is at `offset` or later, and was stored at `fromMs` or later. */
+export interface Wanted {
+  readonly key: string;
+  readonly offset: number;
+  readonly fromMs: number;
+  /** The start of a file that has earlier messages, and perhaps this one. */
+  readonly near?: number | undefined;
+}
+
+export interface FoundRuns {
+  readonly file: TieredFile;
+  /** They lie side by side, and the first has the wanted message. */
+  readonly runs: readonly [Run, ...Run[]];
+}
+
+export class History {
+  readonly #parts: HistoryParts;
+  /** The least recently used comes first. */
+  readonly #cache = new Map<string, { readonly bytes: number; readonly read: Promise<Buffer> }>();
+  #cachedBytes = 0;
+
+  constructor(parts: HistoryParts) {
+    this.#parts = parts;
+  }
+
+  async findRuns(all: readonly TieredFile[], wanted: Wanted): Promise<FoundRuns | undefined> {
+    const { fromMs, near = 0 } = wanted;
+    let files = all.filter(({ isRemoved, start }) => isRemoved !== true && start >= near);
+    for (let { offset } = wanted; ; ) {
+      const found = await this.#search(files, { ...wanted, offset });
+      if (found === undefined) return undefined;
+      const [file, row] = found;
+      const runs = decodeRuns(await this.#readCached(file, row.runsAt, row.runsBytes));
+      const [first, ...rest] = takeStored(
+        file,
+        runs.filter((run) => run.end > offset && run.lastMs >= fromMs),
+      );
+      if (first !== undefined) return { file, runs: [first, ...rest] };
+      // These messages have been removed.
+      offset = row.end;
+      files = files.filter(({ start }) => start > file.start);
+    }
+  }
+
+  async read(file: TieredFile, range: Range): Promise<Buffer> {
+    const { bucket, keys, runtime } = this.#parts;
+    const key = keys.require(file.keyId, `the tiered file ${file.folder}`);
+    return await readRange({ bucket, key, runtime }, file, range);
+  }
+
+  async readTable(file: TieredFile): Promise<QueueRows> {
+    const rows: QueueRows = new Map();
+    const table = await this.read(file, {
+      position: file.tableAt,
+      bytes: file.tablePages * PAGE_BYTES,
+    });
+    for (let at = 0; at < table.length; at += PAGE_BYTES) {
+      for (const [key, row] of decodePage(table.subarray(at))) rows.set(key, row);
+      await endOfTurn(this.#parts.runtime.clock);
+    }
+    return rows;
+  }
+
+  /** The first file whose row is beyond what is wanted. The last file tells which topic has the name now. */
+  async #search(files: readonly TieredFile[], { fromMs, key, near, offset }: Wanted) {
+    const rowIn = (index: number) => this.#findRow(files[index] as TieredFile, key);
+    let [low, high] = [0, files.length - 1];
+    if (high < 0) return undefined;
+    let probes = spread(low, near === undefined ? high : Math.min(high, 2));
+    let [last, ...rows] = await Promise.all([high, ...probes].map(rowIn));
+    const bornAt = last?.bornAt;
+    const isBeyond = (row: QueueRow | undefined): row is QueueRow =>
+      row !== undefined && row.bornAt === bornAt && row.end > offset && row.lastMs >= fromMs;
+    while (isBeyond(last)) {
+      const index = rows.findIndex(isBeyond);
+      low = (probes[(index < 0 ? probes.length : index) - 1] ?? low - 1) + 1;
+      if (index >= 0) [high, last] = [probes[index] as number, rows[index]];
+      if (low === high) return [files[high] as TieredFile, last as QueueRow] as const;
+      probes = spread(low, high);
+      rows = await Promise.all(probes.map(rowIn));
+    }
+    return undefined;
+  }
+
+  async #findRow(file: TieredFile, key: string): Promise<QueueRow | undefined> {
+    const position = file.tableAt + pageOf(key, file.tablePages) * PAGE_BYTES;
+    return findRow(await this.#readCached(file, position, PAGE_BYTES), key);
+  }
+
+  /** Caches whole pages, because the runs of many queues share one. */
+  async #readCached(file: TieredFile, position: number, length: number): Promise<Buffer> {
+    if (length === 0) return Buffer.alloc(0);
+    const skipped = position % PAGE_BYTES;
+    const bytes = Math.ceil((skipped + length) / PAGE_BYTES) * PAGE_BYTES;
+    const name = `${file.folder} ${position - skipped} ${bytes}`;
+    const read = this.#forget(name) ?? this.read(file, { position: position - skipped, bytes });
+    this.#cache.set(name, { bytes, read });
+    this.#cachedBytes += bytes;
+    for (const oldest of this.#cache.keys()) {
+      if (this.#cachedBytes <= CACHED_BYTES_MAX) break;
+      void this.#forget(oldest);
+    }
+    try {
+      return (await read).subarray(skipped, skipped + length);
+    } catch (error) {
+      void this.#forget(name);
+      throw error;
+    }
+  }
+
+  #forget(name: string): Promise<Buffer> | undefined {
+    const cached = this.#cache.get(name);
+    this.#cache.delete(name);
+    this.#cachedBytes -= cached?.bytes ?? 0;
+    return cached?.read;
+  }
+}
+
+/** Indexes from `low` on and before `high`, at even distances. */
+function spread(low: number, high: number): number[] {
+  const length = Math.min(PROBES_MAX, high - low);
+  const step = (high - low + 1) / (length + 1);
+  return Array.from({ length }, (_, index) => low + Math.floor((index + 1) * step) - 1);
+}
+
+/** The first runs that are not in a removed pack. */
+function takeStored(file: TieredFile, runs: readonly Run[]): readonly Run[] {
+  if (file.removedPacks.length === 0) return runs;
+  const removed = new Set(file.removedPacks);
+  const isStored = runs.map((run) => !packsOf(file, run).some((pack) => removed.has(pack)));
+  const first = isStored.indexOf(true);
+  const end = isStored.indexOf(false, first);
+  return first < 0 ? [] : runs.slice(first, end < 0 ? undefined : end);
+}

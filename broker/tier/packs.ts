@@ -1,0 +1,161 @@
+/**
+ * The objects of one tiered log file. This is a storage format.
+ *
+ * They hold one stream of bytes, in pages of 16 KiB. A page is encrypted (`keys/key.ts`) or ends with
+ * a CRC, and is valid only at its place. So any range of the stream can be read and checked by itself.
+ * Consecutive pages form an object, a pack, which is named by its number.
+ */
+import { type Bucket, BucketError } from '../../bucket/mod.ts';
+import type { TieredFile } from '../../protocol/bodies/mod.ts';
+import { crc32 } from '../../protocol/mod.ts';
+import { endOfTurn, type Runtime, SLICE_BYTES } from '../../runtime/mod.ts';
+import { ADDED_BYTES, type Key, withoutPauses } from '../keys/key.ts';
+
+export const PAGE_BYTES = 16 * 1024;
+const CRC_BYTES = 4;
+const PAGES_IN_TURN = SLICE_BYTES / PAGE_BYTES;
+
+export type Stream = Pick<TieredFile, 'folder' | 'packPages'>;
+
+export interface PackParts {
+  readonly runtime: Pick<Runtime, 'clock' | 'random'>;
+  readonly bucket: Pick<Bucket, 'findPart' | 'write'>;
+  readonly key: Key | undefined;
+}
+
+export interface Range {
+  readonly position: number;
+  readonly bytes: number;
+}
+
+/** Holds one pack in memory. After a failure it must not be used again. */
+export class PackWriter {
+  /** Where the next byte goes. */
+  position = 0;
+  readonly #parts: PackParts;
+  readonly #stream: Stream;
+  readonly #page = Buffer.alloc(PAGE_BYTES);
+  readonly #pack: Buffer;
+  #packBytes = 0;
+
+  constructor(parts: PackParts, stream: Stream) {
+    this.#parts = parts;
+    this.#stream = stream;
+    this.#pack = Buffer.allocUnsafeSlow(stream.packPages * storedPageBytes(parts.key));
+  }
+
+  async write(bytes: Buffer): Promise<void> {
+    for (let at = 0; at < bytes.length; ) {
+      const copied = bytes.copy(this.#page, this.position % PAGE_BYTES, at);
+      at += copied;
+      this.position += copied;
+      if (this.position % PAGE_BYTES === 0) await this.#addPage();
+    }
+  }
+
+  /** Fills the page with zeros. */
+  async endPage(): Promise<void> {
+    await this.write(Buffer.alloc((PAGE_BYTES - (this.position % PAGE_BYTES)) % PAGE_BYTES));
+  }
+
+  /** Uploads the rest. What follows begins in a new pack. */
+  async endPack(): Promise<void> {
+    await this.endPage();
+    if (this.#packBytes > 0) await this.#upload();
+    this.position = countPacks(this.#stream, this.position) * this.#stream.packPages * PAGE_BYTES;
+  }
+
+  async #addPage(): Promise<void> {
+    const { key, runtime } = this.#parts;
+    const [page, pack] = [this.position / PAGE_BYTES - 1, this.#pack];
+    const place = placeOf(this.#stream, page);
+    if (key === undefined) {
+      this.#page.copy(pack, this.#packBytes);
+      pack.writeInt32BE(sumOf(place, this.#page), this.#packBytes + PAGE_BYTES);
+    } else {
+      withoutPauses(key.encrypt(place, this.#page, runtime.random)).copy(pack, this.#packBytes);
+    }
+    this.#packBytes += storedPageBytes(key);
+    if (this.#packBytes === pack.length) await this.#upload();
+    else if ((page + 1) % PAGES_IN_TURN === 0) await endOfTurn(runtime.clock);
+  }
+
+  async #upload(): Promise<void> {
+    const name = nameOf(this.#stream, countPacks(this.#stream, this.position) - 1);
+    await this.#parts.bucket.write(name, this.#pack.subarray(0, this.#packBytes));
+    this.#packBytes = 0;
+  }
+}
+
+/** Makes one request for each pack. Rejects with a `BucketError`, also for a missing or changed page. */
+export async function readRange(parts: PackParts, stream: Stream, range: Range): Promise<Buffer> {
+  const { packPages } = stream;
+  const firstPage = Math.floor(range.position / PAGE_BYTES);
+  const endPage = Math.ceil((range.position + range.bytes) / PAGE_BYTES);
+  const pages = Buffer.allocUnsafeSlow((endPage - firstPage) * PAGE_BYTES);
+  await Promise.all(
+    packsOf(stream, range).map((pack) => {
+      const from = Math.max(firstPage, pack * packPages);
+      const end = Math.min(endPage, (pack + 1) * packPages);
+      const into = pages.subarray((from - firstPage) * PAGE_BYTES, (end - firstPage) * PAGE_BYTES);
+      return readPages(parts, stream, from, into);
+    }),
+  );
+  const skipped = range.position % PAGE_BYTES;
+  return pages.subarray(skipped, skipped + range.bytes);
+}
+
+/** The numbers of the packs that have a part of the range. */
+export function packsOf(stream: Stream, { position, bytes }: Range): number[] {
+  const first = Math.floor(position / (stream.packPages * PAGE_BYTES));
+  const length = bytes === 0 ? 0 : countPacks(stream, position + bytes) - first;
+  return Array.from({ length }, (_, index) => first + index);
+}
+
+export function nameOf({ folder }: Stream, pack: number): string {
+  return `${folder}${pack}`;
+}
+
+/** Fills `into` with pages of one pack, from the page `first` of the stream on. */
+async function readPages(parts: PackParts, stream: Stream, first: number, into: Buffer) {
+  const { bucket, key, runtime } = parts;
+  const [count, stride] = [into.length / PAGE_BYTES, storedPageBytes(key)];
+  const name = nameOf(stream, Math.floor(first / stream.packPages));
+  const stored = await bucket.findPart(name, (first % stream.packPages) * stride, count * stride);
+  if (stored === undefined) throw unusable(name, 'missing');
+  if (stored.length !== count * stride) throw unusable(name, 'too short');
+  for (let index = 0; index < count; index++) {
+    const bytes = stored.subarray(index * stride, (index + 1) * stride);
+    const page = openPage(key, placeOf(stream, first + index), bytes);
+    if (page === undefined) throw unusable(name, 'damaged');
+    page.copy(into, index * PAGE_BYTES);
+    if ((index + 1) % PAGES_IN_TURN === 0) await endOfTurn(runtime.clock);
+  }
+}
+
+function openPage(key: Key | undefined, place: string, stored: Buffer): Buffer | undefined {
+  if (key !== undefined) return withoutPauses(key.decrypt(place, stored));
+  const page = stored.subarray(0, PAGE_BYTES);
+  return stored.readInt32BE(PAGE_BYTES) === sumOf(place, page) ? page : undefined;
+}
+
+function countPacks({ packPages }: Stream, end: number): number {
+  return Math.ceil(end / (packPages * PAGE_BYTES));
+}
+
+function storedPageBytes(key: Key | undefined): number {
+  return PAGE_BYTES + (key === undefined ? CRC_BYTES : ADDED_BYTES);
+}
+
+function placeOf({ folder }: Stream, page: number): string {
+  return `page ${page} of ${folder}`;
+}
+
+function sumOf(place: string, page: Buffer): number {
+  const name = Buffer.from(place);
+  return crc32(page, 0, page.length) ^ crc32(name, 0, name.length);
+}
+
+function unusable(name: string, state: string): BucketError {
+  return new BucketError(`Cannot read tiered messages: the object ${name} is ${state}`);
+}

@@ -1,0 +1,51 @@
+/** The one bucket of uploads and readers. It is opened when needed, and counts what it is asked. */
+import type { Bucket } from '../../bucket/mod.ts';
+
+/** Further requests wait in turn. There is at most one for each reader and each file of a search. */
+const REQUESTS_MAX = 64;
+
+export class SharedBucket implements Omit<Bucket, 'find'> {
+  readonly requests = { list: 0, read: 0, write: 0, remove: 0 };
+  readonly bytes = { read: 0, write: 0 };
+  readonly #open: () => Promise<Bucket>;
+  #bucket: Bucket | undefined;
+  #running = 0;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(open: () => Promise<Bucket>) {
+    this.#open = open;
+  }
+
+  async *list(prefix: string): ReturnType<Bucket['list']> {
+    for await (const page of (this.#bucket ??= await this.#open()).list(prefix)) {
+      this.requests.list++;
+      yield page;
+    }
+  }
+
+  async findPart(key: string, position: number, bytes: number): Promise<Buffer | undefined> {
+    const found = await this.#ask('read', (bucket) => bucket.findPart(key, position, bytes));
+    this.bytes.read += found?.length ?? 0;
+    return found;
+  }
+
+  async write(key: string, bytes: Buffer): Promise<void> {
+    await this.#ask('write', (bucket) => bucket.write(key, bytes));
+    this.bytes.write += bytes.length;
+  }
+
+  remove(key: string): Promise<void> {
+    return this.#ask('remove', (bucket) => bucket.remove(key));
+  }
+
+  async #ask<T>(verb: keyof SharedBucket['requests'], ask: (bucket: Bucket) => Promise<T>) {
+    if (this.#running++ >= REQUESTS_MAX) await new Promise<void>((go) => this.#waiting.push(go));
+    try {
+      this.requests[verb]++;
+      return await ask((this.#bucket ??= await this.#open()));
+    } finally {
+      this.#running--;
+      this.#waiting.shift()?.();
+    }
+  }
+}

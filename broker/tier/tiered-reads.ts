@@ -1,0 +1,240 @@
+/**
+ * Loads tiered messages for the readers of the store, which ask again when the messages are there.
+ * A failed load is never taken for missing messages: readers wait, and the load is repeated.
+ *
+ * A reader that goes on gets the next part in advance, and each is larger than the one before.
+ * When the cache is full, the least recently used part leaves it.
+ */
+import type { TieredFile } from '../../protocol/bodies/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+import { type Clock, sleep } from '../../runtime/mod.ts';
+import {
+  type ConsumeQueue,
+  skipRecords,
+  type TieredRecords,
+  type TopicTier,
+} from '../../store/mod.ts';
+import { queueKey, type Run, topicKey } from './directory.ts';
+import type { History } from './history.ts';
+
+const FIRST_PART_BYTES = 256 * 1024;
+const PART_BYTES_MAX = 4 * 1024 * 1024;
+/** The memory of a part without its records. */
+const PART_OVERHEAD_BYTES = 32 * 1024;
+const RETRY_MS = 300;
+/** Searches for the start of a queue must not delay readers. Others begin when they are asked for again. */
+const SEARCHES_MAX = 4;
+/** After this time, a queue without tiered messages is searched again. */
+const EMPTY_MS = 60_000;
+
+export interface TieredReadsParts {
+  readonly clock: Clock;
+  readonly history: History;
+  readonly cacheBytes: number;
+  /** Throws a `BucketError` while this broker may not know all of them. */
+  readonly requireFiles: () => readonly TieredFile[];
+  readonly cutoffMs: (keptMs: number) => number;
+  /** Wakes the readers that wait for the queue. */
+  readonly onLoaded: (queue: ConsumeQueue) => void;
+  /** Throws the error again unless it is expected. */
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** All messages that a queue has from the offset `from` to `end`. */
+interface Part {
+  readonly from: number;
+  readonly end: number;
+  readonly records: Buffer;
+  readonly runs: readonly Run[];
+  /** The start of their file. */
+  readonly near?: number;
+}
+
+type Waiting = (() => void)[];
+
+interface QueueState {
+  readonly queue: ConsumeQueue;
+  readonly key: string;
+  readonly keptMs: number;
+  readonly parts: Set<Part>;
+  /** Who waits for each load, by its first offset. Undefined in the pause after a failure. */
+  readonly loads: Map<number, Waiting | undefined>;
+  /** No message before this offset is left. It may have moved when `startMs` has expired. */
+  start: number;
+  startMs: number;
+  isSearched: boolean;
+}
+
+export class TieredReads {
+  readonly counts = { hits: 0, misses: 0 };
+  readonly #parts: TieredReadsParts;
+  /** The least recently used comes first. */
+  readonly #cache = new Map<Part, QueueState>();
+  #cachedBytes = 0;
+  /** The queues that have or load a part. They share the cache. */
+  readonly #readers = new Set<QueueState>();
+  #searches = 0;
+
+  constructor(parts: TieredReadsParts) {
+    this.#parts = parts;
+  }
+
+  open(topic: string, keptMs: number): TopicTier {
+    const states = new WeakMap<ConsumeQueue, QueueState>();
+    const stateOf = (queue: ConsumeQueue): QueueState => {
+      const state = states.get(queue) ?? newState(queue, topicKey(topic), keptMs);
+      states.set(queue, state);
+      return state;
+    };
+    return {
+      startOf: (queue) => this.#startOf(stateOf(queue)),
+      find: (queue, offset, goesOn) => this.#find(stateOf(queue), offset, goesOn),
+      loads: (queue, offset, done) =>
+        this.#loadIfMissing(stateOf(queue), offset)?.push(done) !== undefined,
+      findByTime: (queue, timeMs) =>
+        this.#findByTime(stateOf(queue), timeMs).catch((error: unknown) => {
+          this.#parts.onFailure(error);
+          throw new Failure('SystemBusy', 'Cannot search tiered storage now: ask again');
+        }),
+      forget: (queue) => void states.delete(queue),
+    };
+  }
+
+  #startOf(state: QueueState): number {
+    const isCurrent = state.startMs >= this.#parts.cutoffMs(state.keptMs);
+    if (!isCurrent && !state.isSearched && this.#searches < SEARCHES_MAX) {
+      state.isSearched = true;
+      this.#searches++;
+      void this.#attempt(this.#searchStart(state)).then(() => {
+        state.isSearched = false;
+        this.#searches--;
+      });
+    }
+    return state.start;
+  }
+
+  async #searchStart(state: QueueState): Promise<void> {
+    const { cutoffMs, history, requireFiles } = this.#parts;
+    const [{ key, start: offset }, { minOffset }] = [state, state.queue];
+    const fromMs = cutoffMs(state.keptMs);
+    const found = await history.findRuns(requireFiles(), { key, offset, fromMs });
+    const { first = minOffset, lastMs = fromMs + EMPTY_MS } = found?.runs[0] ?? {};
+    state.start = Math.max(state.start, first);
+    state.startMs = lastMs;
+  }
+
+  #find(state: QueueState, offset: number, goesOn: boolean): TieredRecords | undefined {
+    const part = findPart(state, offset);
+    if (part === undefined) return void this.#loadIfMissing(state, offset);
+    this.counts.hits++;
+    this.#cache.delete(part);
+    this.#cache.set(part, state);
+    if (goesOn && offset > part.from && part.end < state.queue.minOffset) {
+      void this.#loadIfMissing(state, part.end);
+    }
+    const fromMs = this.#parts.cutoffMs(state.keptMs);
+    return { records: recordsFrom(part, offset, fromMs), end: part.end };
+  }
+
+  #loadIfMissing(state: QueueState, offset: number): Waiting | undefined {
+    if (findPart(state, offset) !== undefined) return undefined;
+    if (state.loads.has(offset)) return state.loads.get(offset);
+    this.counts.misses++;
+    this.#readers.add(state);
+    const waiting: Waiting = [];
+    const wake = (): void => {
+      for (const done of waiting.splice(0)) done();
+    };
+    const onFailure = (): void => {
+      state.loads.set(offset, undefined);
+      wake();
+    };
+    state.loads.set(offset, waiting);
+    void this.#attempt(this.#load(state, offset), onFailure).then(() => {
+      state.loads.delete(offset);
+      this.#dropIfIdle(state);
+      this.#parts.onLoaded(state.queue);
+      wake();
+    });
+    return waiting;
+  }
+
+  async #load(state: QueueState, from: number): Promise<void> {
+    const { cacheBytes, cutoffMs, history, requireFiles } = this.#parts;
+    const [{ key }, { minOffset }] = [state, state.queue];
+    const before = findPart(state, from - 1);
+    const wanted = { key, offset: from, fromMs: cutoffMs(state.keptMs), near: before?.near };
+    const found = await history.findRuns(requireFiles(), wanted);
+    if (found === undefined) {
+      return this.#keep(state, { from, end: minOffset, records: Buffer.alloc(0), runs: [] });
+    }
+    const shareBytes = Math.min(PART_BYTES_MAX, cacheBytes / (4 * this.#readers.size));
+    const bytesMax = Math.min(shareBytes, 4 * (before?.records.length ?? 0));
+    const { position } = found.runs[0];
+    const limit = position + Math.max(FIRST_PART_BYTES, bytesMax);
+    const runs = found.runs.filter(
+      (run, index) => index === 0 || run.position + run.bytes <= limit,
+    );
+    const last = runs.at(-1) as Run;
+    const bytes = last.position + last.bytes - position;
+    const records = await history.read(found.file, { position, bytes });
+    this.#keep(state, { from, end: last.end, records, runs, near: found.file.start });
+  }
+
+  async #findByTime(state: QueueState, timeMs: number): Promise<number | undefined> {
+    const { cutoffMs, history, requireFiles } = this.#parts;
+    const fromMs = Math.max(timeMs, cutoffMs(state.keptMs));
+    const found = await history.findRuns(requireFiles(), { key: state.key, offset: 0, fromMs });
+    if (found === undefined) return undefined;
+    const [run] = found.runs;
+    return skipRecords(await history.read(found.file, run), 0, fromMs).first ?? run.end;
+  }
+
+  #keep(state: QueueState, part: Part): void {
+    for (const [oldest, owner] of this.#cache) {
+      if (this.#cachedBytes + bytesOf(part) <= this.#parts.cacheBytes) break;
+      this.#cache.delete(oldest);
+      this.#cachedBytes -= bytesOf(oldest);
+      owner.parts.delete(oldest);
+      this.#dropIfIdle(owner);
+    }
+    this.#cache.set(part, state);
+    this.#cachedBytes += bytesOf(part);
+    state.parts.add(part);
+  }
+
+  #dropIfIdle(state: QueueState): void {
+    if (state.parts.size + state.loads.size === 0) this.#readers.delete(state);
+  }
+
+  async #attempt(work: Promise<void>, onFailure?: () => void): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      this.#parts.onFailure(error);
+      onFailure?.();
+      await sleep(this.#parts.clock, RETRY_MS);
+    }
+  }
+}
+
+function newState(queue: ConsumeQueue, ofTopic: string, keptMs: number): QueueState {
+  const unknown = { start: 0, startMs: Number.NEGATIVE_INFINITY, isSearched: false };
+  const key = queueKey(ofTopic, queue.queueId);
+  return { ...unknown, queue, key, keptMs, parts: new Set(), loads: new Map() };
+}
+
+function findPart({ parts }: QueueState, offset: number): Part | undefined {
+  for (const part of parts) if (part.from <= offset && offset < part.end) return part;
+  return undefined;
+}
+
+function recordsFrom({ records, runs }: Part, offset: number, fromMs: number): Buffer {
+  const run = runs.find(({ end }) => end > offset);
+  const skippedBytes = (run?.position ?? 0) - (runs[0]?.position ?? 0);
+  return skipRecords(records.subarray(skippedBytes), offset, fromMs).rest;
+}
+
+function bytesOf({ records }: Part): number {
+  return records.length + PART_OVERHEAD_BYTES;
+}

@@ -81,6 +81,18 @@ async function switchOften(pair: SitePair, count: number): Promise<SiteName> {
   return primary;
 }
 
+/** The other group of the former primary becomes the standby while its new group is down. */
+async function linkWithoutNewGroup({ hosts, simulation }: SitePair, former: SiteName) {
+  for (const name of [NEW, `${NEW}2`]) hosts.get(`${former}-${name}`)?.kill();
+  await simulation.run(65_000);
+  simulation.network.heal();
+  await simulation.run(5000);
+}
+
+function startStopped({ hosts }: SitePair): void {
+  for (const host of hosts.values()) if (!host.isRunning) host.restart();
+}
+
 function countIn(host: Host | undefined, text: string): number {
   const files = host?.filesIn(`${STORE}/commitlog`).map((path) => host.readFile(path)) ?? [];
   return Buffer.concat(files).toString('latin1').split(text).length - 1;
@@ -102,13 +114,7 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
     expect(await send(pair, promoted, 'too-early!')).toBe(false);
 
     await promote(pair, promoted);
-    if (isLinked === true) {
-      // The former primary's other group becomes the standby while its new group is away.
-      for (const name of [NEW, `${NEW}2`]) pair.hosts.get(`${former}-${name}`)?.kill();
-      await simulation.run(65_000);
-      simulation.network.heal();
-      await simulation.run(5000);
-    }
+    if (isLinked === true) await linkWithoutNewGroup(pair, former);
     const absent = pair.hosts.get(`${promoted}-${down}`);
     absent?.pause(9000);
     if (when === 'after') addGroup(pair, promoted, brokers, asStandby);
@@ -116,7 +122,7 @@ test.each(PLANS.filter((_, at) => at % EVERY === 0))(
     if (when === 'after' && asStandby) await promote(pair, promoted);
     expect(await send(pair, promoted, 'of-the-promoted!')).toBe(true);
 
-    for (const host of pair.hosts.values()) if (isLinked && !host.isRunning) host.restart();
+    startStopped(pair);
     simulation.network.heal();
     await simulation.run(5000);
     expect(await send(pair, former, 'too-late!')).toBe(false);

@@ -43,6 +43,7 @@ import { lockStore } from './files/store-lock.ts';
 import { IndexGap } from './index/index-gap.ts';
 import { MessageIndex, type MessageIndexDeps } from './index/message-index.ts';
 import { LightQueues } from './light/light-queues.ts';
+import { ColdLog } from './log/cold-log.ts';
 import { CommitLog, type LogFiles } from './log/commit-log.ts';
 import { ExpiryClock } from './log/expiry-clock.ts';
 import { FilesEnd } from './log/files-end.ts';
@@ -78,6 +79,7 @@ export interface StoreParts {
   readonly files: OpenFiles;
   readonly background: BackgroundDisk;
   readonly cold: ColdFiles;
+  readonly coldLog: ColdLog;
   readonly removers: readonly FileRemover[];
   readonly truncationArchive: TruncationArchive;
   readonly lostFiles: LostFiles;
@@ -179,12 +181,13 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   const appender = new Appender({ ...derived, clock: expiry, log, writer }, lastTimestamp);
   derived.light.start(log, (name) => queues.remove(name));
   removeMisplacedQueues(queues, found);
-  const repair = createRepairs(runtime, options, { ...found, ...derived, log, recovered });
+  const opened = { ...found, ...derived, log, coldLog: new ColdLog(log, derived.cold, options) };
+  const repair = createRepairs(runtime, options, { ...opened, recovered });
   queues.onDamage = (...damage) => repair.complete(...damage);
   for (const damage of damaged) repair.complete(...damage);
   queues.openMissing();
   found.dledger?.forgetCommitted();
-  const compaction = new Compaction(runtime, options, { ...found, ...derived, log, repair });
+  const compaction = new Compaction(runtime, options, { ...opened, repair });
   checkpoint.completeForRocketmq(recovered.start);
   writeAbort(disk, folder);
   for (const remover of found.removers) remover.prepare();
@@ -204,15 +207,13 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
     runtime,
     options,
     lock: held.lock,
-    ...found,
-    ...derived,
+    ...opened,
     repair,
     compaction,
     indexBuild: index && new IndexBuild({ ...found, clock, logger, log, index, gap }),
     sweep: new QueueSweep(runtime, queues, derived.cold),
     logStart: new LogStart(disk, folder, found),
     expiry,
-    log,
     writer,
     appender,
     copier,
@@ -247,7 +248,7 @@ function createRepairs(
   runtime: StoreRuntime,
   options: StoreOptions,
   parts: ReturnType<typeof openDerived> &
-    Pick<StoreParts, 'extents' | 'log' | 'recovered' | 'truncationArchive'>,
+    Pick<StoreParts, 'coldLog' | 'extents' | 'log' | 'recovered' | 'truncationArchive'>,
 ): Repairs {
   const dispatchEnd = (): number => parts.dispatch.end;
   const [{ clock, log: logger }, { skipped }] = [runtime, parts.recovered];
@@ -372,7 +373,8 @@ function openDerived(
   const writer = new QueueWriter({ clock: runtime.clock, background });
   const log = found.segments;
   const memory = new QueueMemory(options.queueMemoryBytes, { cold, log, writer, onFailure });
-  const index = openIndex(options, folders.index, { ...deps, ...runtime, background, onFailure });
+  const indexDeps = { ...deps, ...runtime, background, cold, onFailure };
+  const index = openIndex(options, folders.index, indexDeps);
   const observers = new Observers();
   const dispatch = new Dispatch(options.pendingMax, index, extents, (queue) =>
     observers.arrival(queue),

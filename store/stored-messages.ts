@@ -65,7 +65,7 @@ export class StoredMessages {
   protected constructor(parts: StoreParts) {
     const { log, options } = parts;
     this.parts = parts;
-    this.properties = new PropertyReader(log, parts.repair.log);
+    this.properties = new PropertyReader(log, parts.coldLog, parts.repair.log);
     this.light = parts.light;
     this.keys = new KeySearch(parts);
     const { storeTimeOf } = parts.repair.log;
@@ -153,6 +153,20 @@ export class StoredMessages {
   }
 
   // Messages
+
+  /**
+   * Runs `read` without waiting for the disk: at once if nothing is cold, otherwise again and again
+   * while its data is loaded. It may use queues, indexes and single records, but not `copy` and
+   * `lend`. It may change something only after its last read; see `ColdFiles`.
+   */
+  whenLoaded<T>(read: () => T): T | Promise<T> {
+    return this.parts.cold.whenLoaded(read);
+  }
+
+  /** Like `map`. Inside `whenLoaded`, it loads the data of all items together. */
+  readEach<I, T>(items: Iterable<I>, read: (item: I) => T): T[] {
+    return this.parts.cold.readEach(items, read);
+  }
 
   /** Selects the messages to send for `query`; `lend` or `copy` then fetches them. */
   read(query: QueueQuery, result: QueueRead): void {

@@ -12,7 +12,7 @@ type Names = 'VIEW_MESSAGE_BY_ID' | 'QUERY_CONSUME_QUEUE';
 export interface LookupParts {
   readonly topics: Topics;
   readonly consumers: Consumers;
-  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findServedRecord' | 'rawLog'>;
+  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findServedRecord' | 'rawLog' | 'whenLoaded'>;
 }
 
 const ENTRIES_MAX = 1000;
@@ -20,42 +20,51 @@ const ENTRIES_MAX = 1000;
 export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerRequests>, Names> {
   const { topics, store } = parts;
   return {
-    VIEW_MESSAGE_BY_ID: ({ connection, header: { offset } }) => {
-      // A replica compares its log with this request, and would cut off what it is not shown.
-      const record = connection.isReplica
-        ? store.rawLog.findRecord(offset)
-        : store.findServedRecord(offset);
-      if (record !== undefined) return { body: bodyOf([record], connection) };
-      if (connection.isReplica && store.awaitsRepair(offset)) {
+    VIEW_MESSAGE_BY_ID: ({ connection, header: { offset } }) =>
+      store.whenLoaded(() => {
+        // A replica compares its log with this request, and would cut off what it is not shown.
+        const record = connection.isReplica
+          ? store.rawLog.findRecord(offset)
+          : store.findServedRecord(offset);
+        if (record !== undefined) return { body: bodyOf([record], connection) };
+        if (connection.isReplica && store.awaitsRepair(offset)) {
+          throw new Failure(
+            'SystemBusy',
+            `Cannot read the record at ${offset}: it is being repaired`,
+          );
+        }
+        const reason = store.rawLog.findRecord(offset) === undefined ? '' : `: ${WITHHELD_RECORD}`;
         throw new Failure(
-          'SystemBusy',
-          `Cannot read the record at ${offset}: it is being repaired`,
+          'InternalError',
+          `can not find message by the offset, ${offset}${reason}`,
         );
-      }
-      const reason = store.rawLog.findRecord(offset) === undefined ? '' : `: ${WITHHELD_RECORD}`;
-      throw new Failure('InternalError', `can not find message by the offset, ${offset}${reason}`);
-    },
+      }),
 
-    QUERY_CONSUME_QUEUE: ({ header }) => {
-      const { topic: name = '', queueId, index, count, consumerGroup } = header;
-      const topic = topics.find(name);
-      if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax) {
-        throw new Failure('InternalError', `${queueId}@${name} is not exist!`);
-      }
-      const queue = topic.stored.queue(queueId);
-      const first = Math.max(index, queue.minOffset);
-      const run = new QueueEntries();
-      queue.entries(first, Math.min(Math.max(count, 0), ENTRIES_MAX), run);
-      const queueData = Array.from({ length: run.count }, (_, entry) => ({
-        physicOffset: run.logOffset(entry),
-        physicSize: run.size(entry),
-        tagsCode: run.tagsCode(entry),
-        eval: false,
-      }));
-      const answer = { minQueueIndex: queue.minOffset, maxQueueIndex: queue.maxOffset, queueData };
-      const filter = consumerGroup === undefined ? {} : filterIn(parts, consumerGroup, name);
-      return { body: consumeQueueAnswer.encode({ ...answer, ...filter }) };
-    },
+    QUERY_CONSUME_QUEUE: ({ header }) =>
+      store.whenLoaded(() => {
+        const { topic: name = '', queueId, index, count, consumerGroup } = header;
+        const topic = topics.find(name);
+        if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax) {
+          throw new Failure('InternalError', `${queueId}@${name} is not exist!`);
+        }
+        const queue = topic.stored.queue(queueId);
+        const first = Math.max(index, queue.minOffset);
+        const run = new QueueEntries();
+        queue.entries(first, Math.min(Math.max(count, 0), ENTRIES_MAX), run);
+        const queueData = Array.from({ length: run.count }, (_, entry) => ({
+          physicOffset: run.logOffset(entry),
+          physicSize: run.size(entry),
+          tagsCode: run.tagsCode(entry),
+          eval: false,
+        }));
+        const answer = {
+          minQueueIndex: queue.minOffset,
+          maxQueueIndex: queue.maxOffset,
+          queueData,
+        };
+        const filter = consumerGroup === undefined ? {} : filterIn(parts, consumerGroup, name);
+        return { body: consumeQueueAnswer.encode({ ...answer, ...filter }) };
+      }),
   };
 }
 

@@ -28,7 +28,13 @@ export interface SearchParts {
   readonly config: BrokerConfig;
   readonly store: Pick<
     MessageStore,
-    'findRecord' | 'findServedRecord' | 'keys' | 'missingFromIndex' | 'tags'
+    | 'findRecord'
+    | 'findServedRecord'
+    | 'keys'
+    | 'missingFromIndex'
+    | 'readEach'
+    | 'tags'
+    | 'whenLoaded'
   >;
 }
 
@@ -56,14 +62,18 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
   return {
     QUERY_MESSAGE: ({ connection, header }) => {
       const type = requireType(header);
-      const query = queryOf(parts, header);
       const isNewestFirst = Boolean(header.lastKey || (header.indexType && type !== INDEX_TYPE.id));
       const answer = (offsets: readonly number[], remark: string) => {
         const records = readNewest(store, header.topic, offsets);
         return answerOf(store, isNewestFirst ? records : records.toReversed(), remark, connection);
       };
-      if (type !== INDEX_TYPE.tag) return answer(store.keys.find(query), notInIndex(store));
-      return findByTag(query).then((offsets) => answer(offsets, NOT_FOUND));
+      const query = (): KeyQuery => queryOf(parts, header);
+      if (type !== INDEX_TYPE.tag) {
+        return store.whenLoaded(() => answer(store.keys.find(query()), notInIndex(store)));
+      }
+      return Promise.resolve(store.whenLoaded(query))
+        .then(findByTag)
+        .then((offsets) => store.whenLoaded(() => answer(offsets, NOT_FOUND)));
     },
   };
 }
@@ -112,13 +122,12 @@ function hasId({ properties }: DecodedRecord, messageId: string): boolean {
 function readNewest(store: SearchParts['store'], topic: string, offsets: readonly number[]) {
   const records: Buffer[] = [];
   let bytes = 0;
-  for (const offset of offsets.toReversed()) {
-    const record = store.findServedRecord(offset);
-    if (record === undefined || decodeAny(record)?.topic !== topic) continue;
+  store.readEach(offsets.toReversed(), (offset) => {
+    const record = bytes > ANSWER_BYTES_MAX ? undefined : store.findServedRecord(offset);
+    if (record === undefined || decodeAny(record)?.topic !== topic) return;
     bytes += record.length;
-    if (bytes > ANSWER_BYTES_MAX && records.length > 0) break;
-    records.push(record);
-  }
+    if (bytes <= ANSWER_BYTES_MAX || records.length === 0) records.push(record);
+  });
   return records;
 }
 

@@ -1,7 +1,8 @@
 /**
  * Lets code with blocking reads run without waiting for the disk. The code is tried first. Where it
- * would read something that was not loaded recently, the attempt ends; the data is loaded in the
- * background, and the code is tried again. So it must be safe to repeat.
+ * would read something that was not loaded recently, the attempt ends with an exception; the data is
+ * loaded in the background, and the code is tried again. So up to its last read it must be safe to
+ * repeat, and it must not catch errors that it does not know.
  *
  * Bounds: one batch of loads runs at a time. Beyond `WAITING_MAX` callers, or after `ATTEMPTS_MAX`
  * attempts, the caller goes on and blocks.
@@ -9,12 +10,16 @@
 import { type BackgroundDisk, type Clock, DiskError, type FileRange } from '../../runtime/mod.ts';
 import { StoreError } from './store-error.ts';
 
-/** The system is assumed to keep loaded data for this long. */
+/** The system is assumed to keep data for this long after its last use. */
 const CACHED_MS = 5000;
 const KNOWN_MAX = 4096;
-const ATTEMPTS_MAX = 32;
+/** A search by key needs one for each entry of the index that it passes. */
+const ATTEMPTS_MAX = 256;
 const WAITING_MAX = 10_000;
 const BATCH_CALLERS = 128;
+/** One attempt collects about this many ranges at most, so that other callers get their turn. */
+const MISSING_MAX = 1024;
+const BLOCK_BYTES = 16 * 1024;
 /** Ends an attempt. One object for all, because making an error takes microseconds. */
 const NOT_LOADED = new Error('The data must be loaded first');
 
@@ -23,13 +28,20 @@ interface Caller {
   readonly done: () => void;
 }
 
+/** What was loaded for one caller. Other callers cannot make it load that again. */
+interface Progress {
+  attempts: number;
+  readonly loaded: Set<string>;
+}
+
 export class ColdFiles {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #background: Pick<BackgroundDisk, 'load'>;
-  /** When each range was loaded, by its position and path. */
+  /** When each range was loaded or used, by its position and path. */
   readonly #known = new Map<string, number>();
   readonly #waiting: Caller[] = [];
   #missing: readonly FileRange[] = [];
+  #progress: Progress | undefined;
   #isLoading = false;
   #isStopped = false;
   /** Whether an attempt is running, so that readers must call `require`. */
@@ -40,25 +52,81 @@ export class ColdFiles {
     this.#background = background;
   }
 
+  /** The result or the error of `read`: at once if nothing is cold. After `stop` none comes. */
+  whenLoaded<T>(read: () => T): T | Promise<T> {
+    const first = this.#attempt(read);
+    if (first !== NOT_LOADED) return first as T;
+    const { promise, reject, resolve } = Promise.withResolvers<T>();
+    const progress = newProgress();
+    const again = (): void => {
+      try {
+        const outcome = this.#attempt(read, progress);
+        if (outcome !== NOT_LOADED) resolve(outcome as T);
+        else if (!this.#loadsMissing(progress, again)) resolve(read());
+      } catch (error) {
+        reject(error);
+      }
+    };
+    return this.#loadsMissing(progress, again) ? promise : read();
+  }
+
   /**
    * Returns false if `read` has run through. Otherwise `done` is called when it has. Errors of the
    * disk are ignored: the caller meets them again in its own read.
    */
-  delays(read: () => void, done: () => void, attemptsLeft: number = ATTEMPTS_MAX): boolean {
-    const missing = attemptsLeft > 0 ? this.#attempt(read) : [];
-    if (missing.length === 0) return false;
-    return this.loads(missing, () => {
-      if (this.#known.size >= KNOWN_MAX) this.#known.clear();
-      for (const range of missing) this.#known.set(keyOf(range), this.#clock.monotonicMs());
-      if (!this.delays(read, done, attemptsLeft - 1)) done();
-    });
+  delays(read: () => void, done: () => void, before?: Progress): boolean {
+    try {
+      if (this.#attempt(read, before) !== NOT_LOADED) return false;
+    } catch (error) {
+      if (error instanceof DiskError || error instanceof StoreError) return false;
+      throw error;
+    }
+    const progress = before ?? newProgress();
+    return this.#loadsMissing(progress, () => this.delays(read, done, progress) || done());
+  }
+
+  /** Like `map`. In an attempt, what the items lack is loaded together. */
+  readEach<I, T>(items: Iterable<I>, read: (item: I) => T): T[] {
+    const [results, missing]: [T[], FileRange[]] = [[], []];
+    for (const item of items) {
+      try {
+        results.push(read(item));
+      } catch (error) {
+        if (error !== NOT_LOADED) throw error;
+        if (missing.push(...this.#missing) >= MISSING_MAX) break;
+      }
+    }
+    if (missing.length === 0) return results;
+    this.#missing = [...new Map(missing.map((range) => [keyOf(range), range])).values()];
+    throw NOT_LOADED;
+  }
+
+  /** Runs a part of an attempt that must not end halfway. It blocks if it has to. */
+  withoutEnding<T>(change: () => T): T {
+    const { isTrying } = this;
+    this.isTrying = false;
+    try {
+      return change();
+    } finally {
+      this.isTrying = isTrying;
+    }
   }
 
   /** Ends the running attempt unless all `ranges` were loaded recently. */
   require(ranges: readonly FileRange[]): void {
-    const oldestMs = this.#clock.monotonicMs() - CACHED_MS;
-    this.#missing = ranges.filter((range) => !((this.#known.get(keyOf(range)) ?? NaN) > oldestMs));
+    const nowMs = this.#clock.monotonicMs();
+    this.#missing = ranges.filter((range) => !this.#use(keyOf(range), nowMs));
     if (this.#missing.length > 0) throw NOT_LOADED;
+  }
+
+  /** Like `require`, for the blocks that have these bytes. */
+  requireBlocks({ bytes, path, position }: FileRange): void {
+    const first = Math.floor(position / BLOCK_BYTES);
+    const length = Math.min(Math.ceil((position + bytes) / BLOCK_BYTES) - first, MISSING_MAX);
+    const blockAt = (index: number): FileRange => {
+      return { path, position: (first + index) * BLOCK_BYTES, bytes: BLOCK_BYTES };
+    };
+    this.require(Array.from({ length }, (_, index) => blockAt(index)));
   }
 
   /** Calls `done` when the ranges are loaded. Returns false, and does not, if too many wait. */
@@ -74,18 +142,41 @@ export class ColdFiles {
     this.#isStopped = true;
   }
 
-  /** Returns what is missing. */
-  #attempt(read: () => void): readonly FileRange[] {
+  /** Returns the result of `read`, or `NOT_LOADED`. */
+  #attempt<T>(read: () => T, progress?: Progress): T | Error {
+    const [{ isTrying }, outer] = [this, this.#progress];
     this.isTrying = true;
+    this.#progress = progress;
     try {
-      read();
+      return read();
     } catch (error) {
-      if (error === NOT_LOADED) return this.#missing;
-      if (!(error instanceof DiskError || error instanceof StoreError)) throw error;
+      if (error === NOT_LOADED) return NOT_LOADED;
+      throw error;
     } finally {
-      this.isTrying = false;
+      this.isTrying = isTrying;
+      this.#progress = outer;
     }
-    return [];
+  }
+
+  /** Loads what has ended the last attempt. Returns false if the caller must block instead. */
+  #loadsMissing(progress: Progress, done: () => void): boolean {
+    const missing = this.#missing;
+    if (++progress.attempts > ATTEMPTS_MAX) return false;
+    return this.loads(missing, () => {
+      if (this.#known.size >= KNOWN_MAX) this.#known.clear();
+      for (const key of missing.map(keyOf)) {
+        this.#known.set(key, this.#clock.monotonicMs());
+        progress.loaded.add(key);
+      }
+      done();
+    });
+  }
+
+  /** Returns whether the range is loaded. */
+  #use(key: string, nowMs: number): boolean {
+    const isKnown = (this.#known.get(key) ?? NaN) > nowMs - CACHED_MS;
+    if (isKnown) this.#known.set(key, nowMs);
+    return isKnown || this.#progress?.loaded.has(key) === true;
   }
 
   #loadNext(): void {
@@ -110,4 +201,8 @@ export function folderRange(path: string): FileRange {
 
 function keyOf({ path, position }: FileRange): string {
   return `${position}${path}`;
+}
+
+function newProgress(): Progress {
+  return { attempts: 0, loaded: new Set() };
 }

@@ -3,16 +3,28 @@
  * message. Otherwise no key could be added there, and the store would refuse all messages.
  */
 import type { OpenFile } from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
+import type { OpenFiles } from '../files/open-files.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 
 export type IndexBytes = Pick<OpenFile, 'read' | 'write'>;
 
-export function clearingFile(open: () => OpenFile, onCleared: () => void): IndexBytes {
+export interface IndexDisk {
+  readonly files: OpenFiles;
+  readonly cold?: ColdFiles;
+}
+
+export function clearingFile(
+  { cold, files }: IndexDisk,
+  path: string,
+  onCleared: () => void,
+): IndexBytes {
   return {
-    write: (bytes, position) => open().write(bytes, position),
+    write: (bytes, position) => files.open(path).write(bytes, position),
     read(into, position) {
-      const file = open();
+      if (cold?.isTrying === true) cold.requireBlocks({ path, position, bytes: into.length });
+      const file = files.open(path);
       const count = tryRead(file, into, position);
       if (count !== undefined) return count;
       const size = file.size();

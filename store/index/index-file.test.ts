@@ -14,7 +14,7 @@ function made(size: IndexSize): { file: IndexFile; files: OpenFiles } {
   const { disk } = new DrivenStore().runtime;
   disk.makeFolder('/index');
   const files = new OpenFiles(disk, 16);
-  const file = new IndexFile(files, PATH, size);
+  const file = new IndexFile({ files }, PATH, size);
   file.create(0, 0);
   return { file, files };
 }
@@ -22,7 +22,7 @@ function made(size: IndexSize): { file: IndexFile; files: OpenFiles } {
 function written({ file, files }: ReturnType<typeof made>): IndexFile {
   while (!file.writeSome(4096));
   file.writeHeader();
-  return new IndexFile(files, PATH, { slots: 5, entries: 2000 });
+  return new IndexFile({ files }, PATH, { slots: 5, entries: 2000 });
 }
 
 const all = { beginMs: 0, endMs: Number.MAX_SAFE_INTEGER, hitsMax: 5000 };

@@ -17,7 +17,7 @@ import {
 import type { FileRange } from '../../runtime/mod.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
-import { clearingFile, type IndexBytes } from './clearing-file.ts';
+import { clearingFile, type IndexBytes, type IndexDisk } from './clearing-file.ts';
 import {
   AT,
   ENTRY,
@@ -74,12 +74,9 @@ export class IndexFile {
   readonly #entry: Buffer = Buffer.alloc(ENTRY_BYTES);
   readonly #entryView: DataView = viewOf(this.#entry);
 
-  constructor(files: OpenFiles, path: string, size: IndexSize) {
-    this.#files = files;
-    this.#file = clearingFile(
-      () => files.open(path),
-      () => (this.isDamaged = true),
-    );
+  constructor(disk: IndexDisk, path: string, size: IndexSize) {
+    this.#files = disk.files;
+    this.#file = clearingFile(disk, path, () => (this.isDamaged = true));
     this.path = path;
     this.name = path.slice(path.lastIndexOf('/') + 1);
     this.#size = size;

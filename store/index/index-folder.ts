@@ -5,7 +5,7 @@ import {
   makeDurableFolder,
   type RunningWrites,
 } from '../../runtime/mod.ts';
-import { folderRange } from '../files/cold-files.ts';
+import { type ColdFiles, folderRange } from '../files/cold-files.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { SegmentsDeps } from '../files/segments.ts';
 import { requireDiskError, StoreError } from '../files/store-error.ts';
@@ -17,6 +17,7 @@ const NAME = /^\d{17}$/;
 export interface IndexFolderDeps extends SegmentsDeps {
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly background: BackgroundDisk;
+  readonly cold: ColdFiles;
 }
 
 /** A file that is being created in the background. */
@@ -55,7 +56,7 @@ export class IndexFolder {
     // If another file has the right size, the settings are right and this file was truncated.
     const isSizeRight = sizes.includes(bytesRight);
     for (const [place, name] of names.entries()) {
-      const file = new IndexFile(files, `${this.#folder}/${name}`, this.#size);
+      const file = new IndexFile(this.#deps, `${this.#folder}/${name}`, this.#size);
       const bytes = sizes[place] as number;
       const isCut = isSizeRight || (mode === 'afterCrash' && place === names.length - 1);
       if (bytes === bytesRight) {
@@ -89,7 +90,7 @@ export class IndexFolder {
   createAfter(before: string | undefined, endTime: number, endOffset: number): IndexFile {
     const next = this.#takeNext();
     if (next?.name === undefined) return this.create(this.#nameAfter(before), endTime, endOffset);
-    const file = new IndexFile(this.#deps.files, this.#pathOf(next.name), this.#size);
+    const file = new IndexFile(this.#deps, this.#pathOf(next.name), this.#size);
     // After an error, the next attempt must use the same file.
     this.#next = { name: next.name, state: 'failed' };
     if (next.state === 'durable') file.begin(endTime, endOffset);
@@ -100,7 +101,7 @@ export class IndexFolder {
 
   /** The new file continues where another one ended. */
   create(wanted: bigint, endTime: number, endOffset: number): IndexFile {
-    const file = new IndexFile(this.#deps.files, this.#pathOf(this.#freeName(wanted)), this.#size);
+    const file = new IndexFile(this.#deps, this.#pathOf(this.#freeName(wanted)), this.#size);
     this.#createNow(file, endTime, endOffset);
     return file;
   }

@@ -8,7 +8,8 @@ import { assert, DiskError, type FileRange, type Log } from '../../runtime/mod.t
 import { requireDiskError } from '../files/store-error.ts';
 import type { IndexFile, IndexQuery } from './index-file.ts';
 import { IndexFolder, type IndexFolderDeps } from './index-folder.ts';
-import type { IndexSize } from './index-layout.ts';
+import { HEADER_BYTES, type IndexSize } from './index-layout.ts';
+import { SLOT_BYTES } from './index-slots.ts';
 import { BUFFERED_KEYS_MAX, KeyBuffer } from './key-buffer.ts';
 
 /** A query reads at most this many entries: a popular key could have millions. */
@@ -379,6 +380,10 @@ export class MessageIndex {
    * kept.
    */
   #flushKeys(count: number = this.#buffered.count): void {
+    if (this.#deps.cold.isTrying) {
+      this.#flushInAttempt(count);
+      return;
+    }
     let done = 0;
     try {
       this.#files.at(-1)?.prefetch(this.#buffered.hashes, count);
@@ -388,6 +393,20 @@ export class MessageIndex {
       this.#deps.onFailure(error);
     }
     this.#buffered.drop(done);
+  }
+
+  /** Loads the slots of the keys first, because the attempt must not end between two keys. */
+  #flushInAttempt(count: number): void {
+    const [{ cold }, file] = [this.#deps, this.#files.at(-1)];
+    if (count > 0 && file?.slots.isLoaded === false) {
+      const { path, slots } = file;
+      cold.readEach(this.#buffered.hashes.subarray(0, count), (hash) => {
+        const slot = hash % this.#slots;
+        if (slots.findUnread(slot) === undefined) return;
+        cold.requireBlocks({ path, position: HEADER_BYTES + slot * SLOT_BYTES, bytes: SLOT_BYTES });
+      });
+    }
+    cold.withoutEnding(() => this.#flushKeys(count));
   }
 
   #put(place: number): void {

@@ -1,6 +1,7 @@
 /** Reads single records by log offset, for all uses except reading a queue. */
 import { RECORD, RECORD_BYTES_MIN, readLong, viewOf } from '../../protocol/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
+import type { ColdLog } from './cold-log.ts';
 import type { CommitLog } from './commit-log.ts';
 import {
   BLANK_BYTES,
@@ -17,22 +18,27 @@ const HEAD_BYTES = 80;
 
 export class RecordReader {
   readonly #log: CommitLog;
+  readonly #cold: ColdLog | undefined;
   readonly #head: Buffer = Buffer.alloc(HEAD_BYTES);
   readonly #headView = viewOf(this.#head);
 
-  constructor(log: CommitLog) {
+  /** With `cold`, its reads take part in the attempts of `ColdFiles`. */
+  constructor(log: CommitLog, cold?: ColdLog) {
     this.#log = log;
+    this.#cold = cold;
   }
 
   /** A copy of the record at `offset`, in `into` if it fits; undefined if there is none. */
   find(offset: number, into?: Buffer): Buffer | undefined {
     if (!this.#mayBegin(offset)) return undefined;
-    const memory = this.#log.findInMemory(offset, HEAD_BYTES);
+    const isCold = this.#cold?.require(offset, HEAD_BYTES) === true;
+    const memory = isCold ? undefined : this.#log.findInMemory(offset, HEAD_BYTES);
     const size =
       memory === undefined
         ? this.#readSize(offset)
         : this.#sizeIn(memory.view, offset - memory.start, offset);
     if (size === 0) return undefined;
+    if (isCold) this.#cold?.require(offset, size);
     const record = into !== undefined && size <= into.length ? into : Buffer.allocUnsafe(size);
     const copied =
       memory === undefined || offset + size > memory.end
@@ -44,6 +50,8 @@ export class RecordReader {
   /** Store time of the record or entry at `offset`; undefined if there is none. */
   readonly storeTimeOf = (offset: number): number | undefined => {
     if (!this.#readHead(offset) && !this.#readHead(this.skipHeader(offset))) return undefined;
+    // With copies, the caller verifies the whole record.
+    if (this.#log.segments.hasCopies) this.#cold?.require(offset, this.#head.readInt32BE(0));
     return readLong(this.#head, storeTimestampAt(this.#head.readInt32BE(RECORD.sysFlag)));
   };
 
@@ -84,6 +92,7 @@ export class RecordReader {
 
   /** With copies, unreadable bytes count as damage, and the log has asked for their repair. */
   #fillHead(offset: number, bytes: number): boolean {
+    this.#cold?.require(offset, bytes);
     try {
       return this.#log.copy(this.#head.subarray(0, bytes), offset) === bytes;
     } catch (error) {

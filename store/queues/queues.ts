@@ -174,13 +174,14 @@ export class Queues implements Unchecked {
   /** The topic's queues, both those on disk and those looked up so far, by queue id. */
   queuesOf(name: string): ConsumeQueue[] {
     const topic = this.topic(name);
-    for (const queueId of this.storedIds(name)) topic.queue(queueId).checkFiles();
+    this.#memory.cold.readEach(this.storedIds(name), (id) => topic.queue(id).checkFiles());
     return topic.openQueues().sort((a, b) => a.queueId - b.queueId);
   }
 
   /** Ids of the topic's queues that have had messages. */
   storedIds(name: string): Set<number> {
     const { extents, files } = this.#deps;
+    this.#requireFolder(name);
     const folders = foldersIn(files.disk, this.#folderOf(name));
     const ids = folders.filter((folder) => QUEUE_NAME.test(folder)).map(Number);
     return new Set([...ids, ...extents.queuesOf(name)]);
@@ -322,13 +323,21 @@ export class Queues implements Unchecked {
   }
 
   readonly #open = (topic: StoredTopic, queueId: number): ConsumeQueue => {
+    if (this.#deps.extents.find(topic.name, queueId) === undefined) this.#requireFolder(topic.name);
     return this.#table.add((reference) => {
       const identity = { topic, queueId, reference };
       const queue = topic.hasBatches ? this.#makeBatch(identity) : this.#makeSimple(identity);
-      if (!this.#opensWithoutDisk(queue)) this.#load(queue);
+      if (!this.#opensWithoutDisk(queue)) this.#memory.cold.withoutEnding(() => this.#load(queue));
       return queue;
     });
   };
+
+  /** Ends an attempt of `ColdFiles` unless the names in the topic's folder are loaded. */
+  #requireFolder(name: string): void {
+    const { cold } = this.#memory;
+    const folder = this.#folderOf(name);
+    if (cold.isTrying && this.#oldFolders.has(folder)) cold.require([folderRange(folder)]);
+  }
 
   #makeSimple(identity: QueueIdentity): ConsumeQueue {
     const files = this.#filesOf(identity.topic.name, identity.queueId);

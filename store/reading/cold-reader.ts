@@ -3,11 +3,11 @@
  * that its filter examines, and those that it gets.
  *
  * Each method returns false if the read can go on at once; otherwise it calls `done` when it can.
- * The log counts as cold if it is far from the end, or older than this process.
  */
 import type { Clock, FileRange } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
 import type { OpenFiles } from '../files/open-files.ts';
+import type { ColdLog } from '../log/cold-log.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
@@ -26,6 +26,7 @@ export interface ColdReaderParts {
   readonly log: CommitLog;
   readonly files: OpenFiles;
   readonly cold: ColdFiles;
+  readonly coldLog: ColdLog;
   readonly options: { readonly readLimits: ReadLimits; readonly readsAhead: boolean };
 }
 
@@ -35,13 +36,10 @@ export class ColdReader {
   readonly #scan: SharedScan;
   readonly #run = new QueueEntries();
   readonly #examined = new QueueRead();
-  /** The end of the log when it was opened. */
-  readonly #openedEnd: number;
 
   constructor(parts: ColdReaderParts) {
     const { cold, files, log, options, runtime } = parts;
     this.#parts = parts;
-    this.#openedEnd = log.writtenEnd;
     this.#readAhead = new ReadAhead(log.segments, files, () => options.readsAhead, cold);
     this.#scan = new SharedScan(runtime.clock, log.prefetcher);
   }
@@ -77,7 +75,8 @@ export class ColdReader {
     if (read.spans === 0 || start >= tailStart) return false;
     if (read.isFarBehind) prefetcher.noteColdRead(start);
     if (this.#scan.delays(start, endOf(read), done)) return true;
-    return (read.isFarBehind || start < this.#openedEnd) && this.#loadsSpans(read, done);
+    const isCold = read.isFarBehind || start < this.#parts.coldLog.openedEnd;
+    return isCold && this.#loadsSpans(read, done);
   }
 
   /** For a reader in the background, which must not disturb the reading ahead for consumers. */
@@ -92,7 +91,7 @@ export class ColdReader {
     const read = (): void => {
       this.#readEntries(queue, from, count);
       if (!withRecords || queue.isRemoved) return;
-      const coldEnd = Math.max(this.#cachedStart, this.#openedEnd);
+      const coldEnd = this.#parts.coldLog.end;
       queue.entries(from, count, run);
       for (let index = 0; index < run.count; index++) {
         const [start, size] = [run.logOffset(index), run.size(index)];
@@ -143,10 +142,7 @@ export class ColdReader {
   /** Lists the cold messages from `offset` on in `#examined`; returns the offset after the last. */
   #listCold(queue: ConsumeQueue, offset: number, end: number): number {
     const run = this.#run;
-    const coldEnd = Math.min(
-      this.#parts.log.tailStart,
-      Math.max(this.#cachedStart, this.#openedEnd),
-    );
+    const coldEnd = Math.min(this.#parts.log.tailStart, this.#parts.coldLog.end);
     let partEnd = 0;
     let parts = 0;
     for (let next = offset; next < end; next += run.count) {

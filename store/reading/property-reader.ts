@@ -9,6 +9,7 @@ import {
   ViewCache,
   viewOf,
 } from '../../protocol/mod.ts';
+import type { ColdLog } from '../log/cold-log.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { bodyAt, isRecordAt, TOPIC_BYTES_MAX } from '../log/record-layout.ts';
 import type { RecordCheck } from './span-reader.ts';
@@ -21,6 +22,7 @@ const TAIL_BYTES_MIN = 1 + 2;
 
 export class PropertyReader {
   readonly #log: CommitLog;
+  readonly #cold: ColdLog;
   readonly #repair: RecordCheck;
   readonly #views = new ViewCache();
   readonly #head: Buffer = Buffer.alloc(HEAD_BYTES_MAX);
@@ -29,7 +31,8 @@ export class PropertyReader {
   #tail: Buffer | undefined;
   #shown: PropertyLookup | undefined;
 
-  constructor(log: CommitLog, repair: RecordCheck) {
+  constructor(log: CommitLog, cold: ColdLog, repair: RecordCheck) {
+    this.#cold = cold;
     this.#repair = repair;
     this.#log = log;
   }
@@ -40,7 +43,9 @@ export class PropertyReader {
    */
   find(offset: number, size: number): PropertyLookup | undefined {
     if (size < RECORD_BYTES_MIN) return this.#shown;
-    if (this.#repair.shouldVerifyPull(offset)) return this.#findVerified(offset, size);
+    if (this.#repair.shouldVerifyPull(offset) || this.#cold.require(offset, size)) {
+      return this.#findVerified(offset, size);
+    }
     const memory = this.#log.findInMemory(offset, size);
     if (memory === undefined) return this.#findInFiles(offset, size);
     const { buffer, view } = memory;

@@ -21,7 +21,7 @@ const SEARCH_MS = 2500;
 
 export interface TagSearchParts {
   readonly clock: Clock;
-  readonly cold: Pick<ColdFiles, 'delays'>;
+  readonly cold: Pick<ColdFiles, 'whenLoaded'>;
   readonly properties: PropertyReader;
   readonly storeTimeOf: StoreTimeOf;
   readonly queuesOf: (topic: string) => ConsumeQueue[];
@@ -57,10 +57,10 @@ export class TagSearch {
 
   /** The `key` of the query is the tag. Throws `DiskError`. */
   async find(query: KeyQuery): Promise<TagHits> {
-    const { clock, queuesOf } = this.#parts;
+    const { clock, cold, queuesOf } = this.#parts;
     const untilMs = clock.monotonicMs() + SEARCH_MS;
     const readFrom = query.before ?? Number.POSITIVE_INFINITY;
-    const walks = queuesOf(query.topic).map(
+    const walks = (await cold.whenLoaded(() => queuesOf(query.topic))).map(
       (queue): Walk => ({ queue, range: undefined, readFrom, candidates: [] }),
     );
     const offsets: number[] = [];
@@ -70,7 +70,9 @@ export class TagSearch {
       if (this.#isStopped || clock.monotonicMs() > untilMs) return { offsets, isCut: true };
       const next = walk.candidates.pop();
       if (next === undefined) await this.#step(walk, query);
-      else if (this.#tagOf(next.logOffset, next.size) === query.key) {
+      else if (
+        (await cold.whenLoaded(() => this.#tagOf(next.logOffset, next.size))) === query.key
+      ) {
         offsets.unshift(next.logOffset);
       }
       await endOfTurn(clock);
@@ -88,14 +90,11 @@ export class TagSearch {
   }
 
   async #step(walk: Walk, query: KeyQuery): Promise<void> {
-    if (walk.range === undefined) {
-      walk.range = this.#rangeOf(walk.queue, query);
-      return;
-    }
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const read = (): Walk => this.#readPart(walk, javaHash(query.key));
-    if (this.#parts.cold.delays(read, resolve)) await promise;
-    if (!this.#isStopped) Object.assign(walk, read());
+    const read = (): Walk =>
+      walk.range === undefined
+        ? { ...walk, range: this.#rangeOf(walk.queue, query) }
+        : this.#readPart(walk, javaHash(query.key));
+    if (!this.#isStopped) Object.assign(walk, await this.#parts.cold.whenLoaded(read));
   }
 
   #rangeOf(queue: ConsumeQueue, { before, beginMs, endMs }: KeyQuery): Walk['range'] {

@@ -9,6 +9,7 @@ import { RECORD, RECORD_BYTES_MIN, SEAL_BYTES, viewOf } from '../../protocol/mod
 import type { Clock, Log } from '../../runtime/mod.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
+import type { ColdLog } from '../log/cold-log.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { BLANK_BYTES, headerBytesAt, sizeAt } from '../log/entry-layout.ts';
 import { LOST_BYTE } from '../log/leftovers.ts';
@@ -45,6 +46,7 @@ export type RecordSource = (wanted: WantedRecord) => Promise<Buffer | undefined>
 export interface LogRepairParts {
   readonly logger: Log;
   readonly log: CommitLog;
+  readonly coldLog: ColdLog;
   readonly clock: Clock;
   readonly dispatch: { readonly lastTimestamp: number };
   readonly truncationArchive: TruncationArchive;
@@ -72,7 +74,7 @@ export class LogRepair {
   constructor(parts: LogRepairParts) {
     this.#parts = parts;
     this.#suspectEnd = parts.log.writtenEnd;
-    this.#reader = new RecordReader(parts.log);
+    this.#reader = new RecordReader(parts.log, parts.coldLog);
     this.#damage = new LogDamage(parts.log.segments);
     parts.log.onUnreadable = (offset, bytes) => this.check(offset, bytes);
   }

@@ -9,6 +9,7 @@
 import { PropertyScan } from '../../protocol/mod.ts';
 import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
 import type { DispatchRequests } from '../dispatch/dispatch-requests.ts';
+import type { ColdLog } from '../log/cold-log.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, logDamage, type ScannedRecord, type ScanOptions } from '../log/log-scan.ts';
 import { hasQueueOffset, isBatch } from '../log/record-layout.ts';
@@ -26,6 +27,7 @@ export interface QueueRepairParts {
   readonly clock: Clock;
   readonly logger: Log;
   readonly log: CommitLog;
+  readonly coldLog: ColdLog;
   readonly logRepair: LogRepair;
   readonly requests: DispatchRequests;
   readonly observers: Observers;
@@ -214,6 +216,7 @@ export class QueueRepair {
     const run = new QueueEntries();
     queue.entries(offset, 1, run);
     if (run.count === 0 || !run.isMessage(0)) return undefined;
+    this.#parts.coldLog.require(run.logOffset(0), run.size(0));
     const record = this.#scan.find(run.logOffset(0));
     const isIts =
       record?.queueOffset === offset &&

@@ -1,0 +1,34 @@
+/** The part of the log that is older than this process, or too far from the end for the system's cache. */
+import type { ColdFiles } from '../files/cold-files.ts';
+import type { CommitLog } from './commit-log.ts';
+import type { MemoryLimit } from './log-prefetcher.ts';
+
+export class ColdLog {
+  readonly #log: CommitLog;
+  readonly #cold: ColdFiles;
+  readonly #options: { readonly readLimits: MemoryLimit };
+  /** The end of the log when it was opened. */
+  readonly openedEnd: number;
+
+  constructor(log: CommitLog, cold: ColdFiles, options: { readonly readLimits: MemoryLimit }) {
+    this.#log = log;
+    this.#cold = cold;
+    this.#options = options;
+    this.openedEnd = log.writtenEnd;
+  }
+
+  get end(): number {
+    return Math.max(this.openedEnd, this.#log.writtenEnd - this.#options.readLimits.memoryBytes);
+  }
+
+  /**
+   * Call it before these bytes are read: it ends an attempt of `ColdFiles` unless they are loaded.
+   * If it returns true, read no others. So do not ask the cache of blocks.
+   */
+  require(offset: number, bytes: number): boolean {
+    const log = this.#log;
+    if (!this.#cold.isTrying || offset >= this.end || log.isInTail(offset)) return false;
+    if (log.segments.has(offset)) this.#cold.requireBlocks(log.segments.rangeAt(offset, bytes));
+    return true;
+  }
+}

@@ -14,8 +14,10 @@ import type { BrokerConfig } from './config.ts';
 import type { MetadataJournal } from './journal/journal.ts';
 import { NO_KEY } from './keys/key.ts';
 import type { BrokerMeter } from './metrics.ts';
+import { isTiering } from './options/tier.ts';
 import { parseTime } from './options/times.ts';
 import type { ReplicaGroup } from './replication-mode.ts';
+import { tierFolderOf } from './tier/tiering.ts';
 import type { Users } from './users/users.ts';
 
 const HOUR_MS = 3_600_000;
@@ -144,6 +146,7 @@ function takeFrom(
       timerPrecisionMs,
       takenBy: config.brokerIP1,
       role: role.isMaster ? 'master' : 'replica',
+      tierFolder: isTiering(config) ? tierFolderOf(config) : undefined,
     };
     const [origin, transfer] = [originOf(config), store.compactedTransfer];
     const named = { bucket, origin, key, passwordKeyIds, files, manifest, transfer, onWritten };

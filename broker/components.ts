@@ -116,8 +116,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       pulling,
       light,
       statistics: new Statistics(clock, (key) => totals(counted, key)),
-      ...createKeyUsers(base, core, options),
-      tiering: createTiering(base, core, pulling, options),
+      ...createKeyUsers(base, core, pulling, options),
       largeBodies: new LargeBodies(clock, noteRefusal),
     };
   } catch (error) {
@@ -126,13 +125,19 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
   }
 }
 
-function createKeyUsers(base: Base, core: Core, { openBucket }: PartsOptions) {
+function createKeyUsers(
+  base: Base,
+  core: Core,
+  pulling: PullHandlerParts,
+  { openBucket }: PartsOptions,
+) {
   const { runtime, metrics, store, schedule } = base;
   const { group, journal } = core;
   const { users } = core.tables;
   const userSharing = createUserSharing(base, core);
   const backups =
     openBucket && createBackups(base, { group, journal, users, userSharing }, openBucket);
+  const tiering = createTiering(base, core, pulling, { backups, openBucket });
   const named = {
     runtime,
     metrics,
@@ -142,16 +147,22 @@ function createKeyUsers(base: Base, core: Core, { openBucket }: PartsOptions) {
     role: group.role,
     journal,
     backups,
+    tiering,
     userSharing,
   };
-  return { backups, userSharing, keyRotation: new KeyRotation(named) };
+  return { backups, tiering, userSharing, keyRotation: new KeyRotation(named) };
+}
+
+interface Buckets {
+  readonly openBucket: OpenBucket | undefined;
+  readonly backups: { readonly oldestMs: number } | undefined;
 }
 
 function createTiering(
   { config, metrics, runtime, schedule, store }: Base,
   { group, journal, tables }: Core,
   { polling }: PullHandlerParts,
-  { openBucket }: PartsOptions,
+  { backups, openBucket }: Buckets,
 ): Tiering {
   const open = config.tierEndpoint === '' ? undefined : openBucket;
   return new Tiering({
@@ -165,6 +176,7 @@ function createTiering(
     topics: tables.topics,
     role: group.role,
     epoch: () => Math.max(0, group.replication.core.epoch),
+    oldestBackupMs: () => backups?.oldestMs ?? Number.POSITIVE_INFINITY,
     open: open && ((signal) => open(bucketOf(config, 'tier'), signal)),
     onLoaded: (queue) => {
       polling.onArrival(queue);

@@ -250,13 +250,25 @@ export const brokerMetrics = {
     ['result'],
   ),
   gantry_tier_failures_total: counter('Failed attempts to upload, read or remove tiered messages.'),
+  gantry_tier_stored_bytes: gauge(
+    'Bytes in tiered storage, without the objects that only backups still need.',
+  ),
+  gantry_tier_borrowed_files: gauge(
+    'Tiered files of a restored group that are not yet copied from the original cluster.',
+  ),
   gantry_tier_waiting_bytes: gauge('Bytes of the log that are not in tiered storage yet.'),
+  gantry_tier_waiting_age_seconds: gauge(
+    'The age of the oldest message that is not in tiered storage yet. It is high on a quiet broker, because only full files are uploaded.',
+  ),
+  gantry_tier_overdue_seconds: gauge(
+    'For how long the oldest full file of the log has waited for its upload; 0 if none waits.',
+  ),
   gantry_encryption_key_position: gauge(
     'The position of a key in the key file. The one at 1 encrypts; `none` is plain text.',
     ['key'],
   ),
   gantry_encryption_key_missing: gauge(
-    '1 if `passwords` or `backups` need a key that this broker lacks, and that is not given up. For passwords also if it has no key file while another group encrypts.',
+    '1 if `passwords`, `backups` or the `tier` need a key that this broker lacks, and that is not given up. For passwords also if it has no key file while another group encrypts.',
     ['data'],
   ),
   gantry_encryption_key_needed: gauge(

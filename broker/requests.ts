@@ -344,7 +344,11 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     intake,
     transactions,
     pop,
-    backups: { ...(parts.backups && backupInfo(parts.backups)), ...parts.keyRotation.runtimeInfo },
+    backups: {
+      ...(parts.backups && backupInfo(parts.backups)),
+      ...parts.keyRotation.runtimeInfo,
+      ...parts.tiering.runtimeInfo,
+    },
     group: { ...parts.group.replication.runtimeInfo, ...lostInfo(parts.group.site) },
   });
 }

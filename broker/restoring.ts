@@ -10,7 +10,7 @@ import { type Bucket, BucketError } from '../bucket/mod.ts';
 import { parseIp } from '../protocol/mod.ts';
 import { DiskError, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
 import { MessageStore, StoreError } from '../store/mod.ts';
-import { type Backup, listBackups, requireManifest } from './backup/catalog.ts';
+import { type Backup, listBackups, type Manifest, requireManifest } from './backup/catalog.ts';
 import { type Chosen, choose, findRestart, type Wish } from './backup/choice.ts';
 import { offerOf } from './backup/compacted.ts';
 import { download, isSameLog } from './backup/download.ts';
@@ -20,6 +20,7 @@ import type { BrokerConfig } from './config.ts';
 import { KeyFile } from './keys/key-file.ts';
 import { showTime } from './options/times.ts';
 import { storeOptions } from './store-options.ts';
+import { tierFolderOf } from './tier/tiering.ts';
 
 /** Does nothing if the store has files: it was restored at an earlier start. */
 export async function restoreAtStart(
@@ -95,12 +96,26 @@ async function requireFittingOptions(
     const reason = `${name} is ${config[name]}, the backups need ${manifest[name]}. Set it to that`;
     throw new StoreError('Backup', reason);
   }
+  requireTierOptions(config, manifest);
   const { cluster, id, group } = top;
   const isSameOrigin = isDeepStrictEqual(originOf(config), { cluster, id, group });
   if (!isSameOrigin || config.backupEndpoint === '') return;
   throw new StoreError(
     'Backup',
     `this broker would mix its backups with those of the original. Set another backupId than "${id}"`,
+  );
+}
+
+function requireTierOptions(config: BrokerConfig, { tierFolder }: Manifest): void {
+  if (tierFolder === undefined) return;
+  if (config.tierEndpoint === '' && config.tierRetentionHours !== 0) {
+    const reason = `its older messages are in tiered storage, under ${tierFolder}. Set tierEndpoint and the options of that bucket, or tierRetentionHours=0 to do without them`;
+    throw new StoreError('Backup', reason);
+  }
+  if (config.tierEndpoint === '' || tierFolderOf(config) !== tierFolder) return;
+  throw new StoreError(
+    'Backup',
+    `this broker would remove the tiered messages of the original. Set another tierId than "${config.tierId}"`,
   );
 }
 

@@ -1,6 +1,7 @@
 export { skipPlainWords } from './bytes/byte-template.ts';
 export { copyShort, hasBytesAt } from './bytes/copy-compare.ts';
 export { crc32, extendCrc, fullCrc, joinCrcs, loadNativeCrc32, maskCrc } from './bytes/crc32.ts';
+export type { ViewedBuffer } from './bytes/data-view.ts';
 export { allocateWithView, unpooledBytes, ViewCache, viewOf } from './bytes/data-view.ts';
 export { parseDecimal } from './bytes/decimal.ts';
 export { javaHash, javaHashBytes } from './bytes/hash.ts';

@@ -22,7 +22,7 @@ export { hasSeveralLogFolders } from './files/log-folders.ts';
 export { ownerOf } from './files/owner.ts';
 export { requireDiskError, StoreError, type StoreErrorCode } from './files/store-error.ts';
 export type { KeyQuery } from './index/message-index.ts';
-export { encodeJournal, type JournalChange } from './light/light-changes.ts';
+export { encodeJournal, type JournalChange, messageChanges } from './light/light-changes.ts';
 export type { LightEntry } from './light/light-entries.ts';
 export type { LightQueue } from './light/light-queue.ts';
 export type { LightRead } from './light/light-queues.ts';

@@ -90,6 +90,15 @@ export class RawLog {
     return this.#parts.repair.log.check(offset, bytes);
   }
 
+  listLost(from: number, end: number): { from: number; end: number }[] {
+    return this.#parts.repair.log.listLost(from, end);
+  }
+
+  /** Of the record, or the entry of a DLedger log, that begins at `offset`. */
+  storeTimeAt(offset: number): number | undefined {
+    return this.#parts.repair.log.storeTimeOf(offset);
+  }
+
   /** Like `check`, for the next record of a replica, which must get past it even if it is lost. */
   prepareCopy(offset: number): boolean {
     this.#parts.repair.log.neededAt = offset;

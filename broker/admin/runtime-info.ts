@@ -52,7 +52,7 @@ export interface RuntimeFacts {
   /** What POP groups still need, if known, and the timed messages that only describe pops. */
   readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
   readonly disks: StoreDisks;
-  /** Entries about the backups of the group and its encryption keys, if it has any. */
+  /** Entries about the backups of the group, its tiered storage and its encryption keys, if it has any. */
   readonly backups?: Readonly<Record<string, string>> | undefined;
   /** Entries for the other brokers of a group with elections. */
   readonly group?: Readonly<Record<string, string>> | undefined;

@@ -75,6 +75,8 @@ export interface Manifest {
   readonly timerPrecisionMs: number;
   readonly takenBy: string;
   readonly role: 'master' | 'replica';
+  /** Where the group has its tiered messages; absent without tiered storage. */
+  readonly tierFolder?: string | undefined;
   /** Absent if no compacted topic has messages before the start of the log. */
   readonly compacted?: readonly CompactedQueue[] | undefined;
 }

@@ -20,6 +20,7 @@ const TICK_MS = 1000;
 const PAUSE_MS_MAX = 30_000;
 /** The time of a backup is not believed if it is more than this ahead of the clock. */
 const CLOCK_ERROR_MS_MAX = 5 * 60_000;
+const DAY_MS = 86_400_000;
 const NEVER = Number.POSITIVE_INFINITY;
 const EXPECTED = [BucketError, StoreError, DiskError, NetworkError, RemoteRefusal, Failure];
 
@@ -123,6 +124,12 @@ export class ScheduledBackups {
   get keyIds(): readonly string[] | undefined {
     const { known } = this;
     return known && [...new Set([...known.keyIds, ...this.#parts.keys.usedSince(known.last)])];
+  }
+
+  /** No backup is older, not even one that is being taken. 0 until the bucket has answered. */
+  get oldestMs(): number {
+    const { known } = this;
+    return known === undefined ? 0 : (known.all[0]?.timeMs ?? this.#parts.cutoffMs(DAY_MS));
   }
 
   /** The log offset from which the next backup needs the log, to continue the last one. */

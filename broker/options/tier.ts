@@ -7,22 +7,22 @@ const MIB = 1024 * 1024;
 export const tierOptions = {
   tierEndpoint: text({
     fallback: '',
-    doc: 'The S3 server that keeps messages after `fileReservedTime`; empty for none. Tiered storage is experimental and cannot be switched off again: read ADR 69 first.',
+    doc: 'The S3 server that keeps messages after `fileReservedTime`; empty for none. To switch tiered storage off, set `tierRetentionHours=0` first.',
   }),
   ...bucketOptions('tier', 'tiered storage'),
   tierId: text({
     fallback: '',
     pattern: /^[a-zA-Z0-9-]{0,40}$/,
     expected: 'letters, digits and "-"',
-    doc: 'As `backupId`, for tiered storage.',
+    doc: 'Keeps apart the tiered messages of clusters with the same name. All brokers of a cluster have the same one, also at a second site. A restored or copied cluster needs a new one.',
   }),
   // Not live: a request to a broker must not be able to remove months of messages.
   tierRetentionHours: integer({
     fallback: 72,
-    min: 1,
+    min: 0,
     max: 876_000,
     outside: 'refused',
-    doc: 'For how long the messages of a topic without `retention.hours` stay in tiered storage; at least for `fileReservedTime`.',
+    doc: 'For how long the messages of a topic without `retention.hours` stay in tiered storage; at least for `fileReservedTime`. 0 switches tiered storage off and removes all its messages; without `tierEndpoint`, their objects stay in the bucket.',
   }),
   tierCacheBytes: integer({
     fallback: 64 * MIB,
@@ -31,6 +31,12 @@ export const tierOptions = {
     doc: 'The memory for tiered messages that consumers are reading.',
   }),
 };
+
+export function isTiering(
+  config: Readonly<{ tierEndpoint: string; tierRetentionHours: number }>,
+): boolean {
+  return config.tierEndpoint !== '' && config.tierRetentionHours > 0;
+}
 
 export function checkTier(config: Readonly<Record<'tierEndpoint' | 'tierId', string>>): string[] {
   return config.tierEndpoint !== '' && config.tierId === ''

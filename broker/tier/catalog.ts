@@ -6,6 +6,8 @@
  */
 import type { TierCatalogTable, TieredFile } from '../../protocol/bodies/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';
+import { attemptOf } from './packs.ts';
+import { isInUse } from './tiered-file.ts';
 
 export interface LogEnds {
   readonly appendedEnd: number;
@@ -25,6 +27,7 @@ export class TierCatalog {
   /** The log must be safe up to this offset before the entry is settled. */
   readonly #unsettled = new Map<string, number>();
   #files: readonly TieredFile[] | undefined;
+  #filesInUse: readonly TieredFile[] | undefined;
 
   constructor(log: LogEnds) {
     this.#log = log;
@@ -33,6 +36,11 @@ export class TierCatalog {
   /** In the order of the log. The list does not change. */
   get files(): readonly TieredFile[] {
     return (this.#files ??= [...this.#entries.values()].sort((a, b) => a.start - b.start));
+  }
+
+  /** Those that readers may need. */
+  get filesInUse(): readonly TieredFile[] {
+    return (this.#filesInUse ??= this.files.filter(isInUse));
   }
 
   get end(): number {
@@ -50,6 +58,19 @@ export class TierCatalog {
     return end;
   }
 
+  /** The present entry of the same upload, if there still is one. */
+  find(file: TieredFile): TieredFile | undefined {
+    const found = this.#entries.get(String(file.start));
+    return found && attemptOf(found) === attemptOf(file) ? found : undefined;
+  }
+
+  /** For work that has waited, during which the entry may have changed. */
+  change(file: TieredFile, update: (present: TieredFile) => TieredFile): void {
+    const present = this.find(file);
+    const updated = present && update(present);
+    if (updated !== undefined && updated !== present) this.put(updated);
+  }
+
   put(file: TieredFile): void {
     this.#set(String(file.start), file);
   }
@@ -60,6 +81,12 @@ export class TierCatalog {
 
   onLost(from: number): void {
     for (const [key, end] of this.#unsettled) if (end > from) this.#unsettled.set(key, NOT_IN_LOG);
+    this.dropAfter(from);
+  }
+
+  /** Other records will get the log offsets from `end` on. */
+  dropAfter(end: number): void {
+    for (const file of this.files) if (file.end > end) this.remove(file);
   }
 
   // A table of the journal
@@ -99,10 +126,10 @@ export class TierCatalog {
       this.#entries.delete(key);
       this.#unsettled.delete(key);
     } else {
-      if (this.#entries.get(key)?.folder !== file.folder) this.#unsettled.set(key, NOT_IN_LOG);
+      if (this.find(file) === undefined) this.#unsettled.set(key, NOT_IN_LOG);
       this.#entries.set(key, file);
     }
-    this.#files = undefined;
+    this.#files = this.#filesInUse = undefined;
     this.isUnsaved = true;
     this.changes.note(key);
     this.onChange();

@@ -1,86 +1,122 @@
 /**
  * Removes objects from the bucket, in three steps that may each be repeated: the catalog marks what has
- * expired; when that is safe, the objects go; then the catalog forgets the files that have none left.
+ * expired; when that is safe and no backup is older, the objects go; then the catalog forgets the
+ * files that have none left.
  *
- * Only objects for a file of the catalog are removed, which includes other attempts to upload it. So a
- * broker with an outdated or lost catalog removes nothing that it does not know to be unused.
+ * Only objects in the group's own folder are removed, and only for a part of the log that the catalog
+ * covers. So a broker with an outdated or lost catalog removes nothing that it does not know to be unused.
  */
 import type { Bucket } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import type { TierCatalog } from './catalog.ts';
 import { type QueueRow, topicKey, topicKeyOf } from './directory.ts';
 import type { History } from './history.ts';
-import { nameOf, packsOf } from './packs.ts';
-import { parseName } from './uploads.ts';
+import { attemptOf, packsOf } from './packs.ts';
+import {
+  allPacks,
+  isInUse,
+  type PackName,
+  parseName,
+  unusedSince,
+  withUnused,
+} from './tiered-file.ts';
 
 export interface CleaningParts {
   readonly bucket: Pick<Bucket, 'list' | 'remove'>;
   readonly catalog: TierCatalog;
   readonly history: History;
   readonly folder: string;
+  /** Tiered storage is switched off, so nothing is kept. */
+  readonly isOff: boolean;
   readonly epoch: () => number;
-  readonly topicNames: () => Iterable<string>;
-  /** Undefined if the topic is not tiered, or was deleted. */
-  readonly keptMsOf: (topic: string) => number | undefined;
-  readonly cutoffMs: (keptMs: number) => number;
+  /** The store time of a record that is appended now. */
+  readonly nowMs: () => number;
+  /** Each topic with the time before which its messages have expired. */
+  readonly cutoffs: () => Iterable<[topic: string, cutoffMs: number]>;
+  /** A backup may need the objects that became unused at this time or later. */
+  readonly oldestBackupMs: () => number;
   /** Resolves when no election can undo the changes of the catalog. */
   readonly whenSafe: () => Promise<void>;
 }
 
+/** A directory that cannot be read keeps its packs, and its error is thrown at the end. */
 export async function clean(parts: CleaningParts, signal: AbortSignal): Promise<void> {
-  const { catalog } = parts;
-  await markExpired(parts, signal);
-  const { files } = catalog;
+  const { catalog, isOff } = parts;
+  if (catalog.files.length === 0) return;
+  const errors = await markExpired(parts, signal);
+  const [{ files }, beforeMs] = [catalog, parts.oldestBackupMs()];
   await parts.whenSafe();
-  if (files.length > 0) await removeUnused(parts, files, signal);
+  await removeUnused(parts, files, beforeMs, signal);
   signal.throwIfAborted();
-  for (const file of files) if (file.isRemoved === true) catalog.remove(file);
+  const isEmpty = (file: TieredFile): boolean =>
+    !isInUse(file) && file.unused.every(({ sinceMs }) => sinceMs < beforeMs);
+  const { end } = catalog;
+  for (const file of files.filter(isEmpty)) {
+    // The last entry says where the uploads go on.
+    if (isOff || file.end < end) catalog.remove(file);
+    else if (file.isEmpty !== true) catalog.change(file, (now) => ({ ...now, isEmpty: true }));
+  }
+  if (errors.length > 0) throw errors[0];
 }
 
-async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<void> {
-  const { catalog, cutoffMs, history, keptMsOf } = parts;
-  const last = catalog.files.at(-1);
-  if (last === undefined) return;
-  const files = catalog.files.filter(({ isRemoved }) => isRemoved !== true);
-  const names = new Map(Array.from(parts.topicNames(), (name) => [topicKey(name), name]));
-  const newest = await history.readTable(last);
-  const isKept = ([key, { bornAt, lastMs }]: [string, QueueRow]): boolean => {
-    const name = names.get(topicKeyOf(key));
-    const keptMs = name === undefined ? undefined : keptMsOf(name);
-    return keptMs !== undefined && lastMs >= cutoffMs(keptMs) && newest.get(key)?.bornAt === bornAt;
-  };
+async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<unknown[]> {
+  const files = parts.catalog.filesInUse;
+  const findKept = keptPacksAt(parts, files.at(-1));
+  const errors: unknown[] = [];
   // Searches need the directories of all files after the first one that has messages.
   let isFirst = true;
   for (const file of files) {
-    const packs = packsOf(file, { position: 0, bytes: file.recordBytes });
-    const rows = packs.length > file.removedPacks.length ? await history.readTable(file) : [];
+    const records = packsOf(file, { position: 0, bytes: file.recordBytes });
+    const stored = records.filter((pack) => unusedSince(file, pack) === undefined);
+    const kept = await findKept(file, stored).catch((error: unknown) => {
+      errors[0] ??= error;
+      return stored;
+    });
     signal.throwIfAborted();
-    const kept = new Set([...rows].filter(isKept).flatMap(([, row]) => packsOf(file, row)));
-    const removedPacks = packs.filter((it) => !kept.has(it) || file.removedPacks.includes(it));
-    isFirst &&= removedPacks.length === packs.length && file !== last;
-    if (isFirst) catalog.put({ ...file, removedPacks, isRemoved: true });
-    else if (removedPacks.length > file.removedPacks.length) catalog.put({ ...file, removedPacks });
+    isFirst &&= kept.length === 0;
+    const unused = isFirst ? allPacks(file) : stored.filter((pack) => !kept.includes(pack));
+    parts.catalog.change(file, (now) => withUnused(now, unused, parts.nowMs()));
   }
+  return errors;
+}
+
+/** Chooses those of a file's packs that have messages. `last` knows which topic has a name now. */
+function keptPacksAt({ cutoffs, history }: CleaningParts, last: TieredFile | undefined) {
+  const byKey = new Map(Array.from(cutoffs(), ([topic, cutoffMs]) => [topicKey(topic), cutoffMs]));
+  const earliestMs = [...byKey.values()].reduce((a, b) => Math.min(a, b), Infinity);
+  let newest: ReturnType<History['readTable']> | undefined;
+  return async (file: TieredFile, packs: readonly number[]): Promise<number[]> => {
+    if (packs.length === 0 || file.lastMs < earliestMs) return [];
+    const present = await (newest ??= history.readTable(last ?? file));
+    const isKept = ([key, { bornAt, lastMs }]: [string, QueueRow]): boolean =>
+      lastMs >= (byKey.get(topicKeyOf(key)) ?? Infinity) && present.get(key)?.bornAt === bornAt;
+    const rows = [...(await history.readTable(file))].filter(isKept);
+    const kept = new Set(rows.flatMap(([, row]) => packsOf(file, row)));
+    return packs.filter((pack) => kept.has(pack));
+  };
 }
 
 async function removeUnused(
-  { bucket, epoch, folder }: CleaningParts,
+  { bucket, epoch, folder, isOff }: CleaningParts,
   files: readonly TieredFile[],
+  beforeMs: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const byStart = new Map(files.map((file) => [file.start, file]));
-  const isUnused = (name: string): boolean => {
-    const parsed = parseName(name.slice(folder.length));
-    const file = parsed && byStart.get(parsed.start);
-    if (parsed === undefined || file === undefined) return false;
+  const byAttempt = new Map(files.map((file) => [attemptOf(file), file]));
+  const findUnusedMs = (name: PackName): number | undefined => {
+    const file = byAttempt.get(name.attempt);
+    if (file !== undefined) return unusedSince(file, name.pack);
     // A later epoch is that of a site which has been promoted.
-    if (!name.startsWith(file.folder)) return parsed.epoch <= epoch();
-    return file.isRemoved === true || file.removedPacks.some((it) => nameOf(file, it) === name);
+    if (name.epoch > epoch()) return undefined;
+    const other = files.findLast(({ start }) => start <= name.start);
+    // Another attempt was given up, or belongs to a log that was lost.
+    return other && (isOff || name.start < other.end) ? other.uploadedMs : undefined;
   };
   for await (const page of bucket.list(folder)) {
     for (const { key } of page) {
       signal.throwIfAborted();
-      if (isUnused(key)) await bucket.remove(key);
+      const name = parseName(key.slice(folder.length));
+      if (name && (findUnusedMs(name) ?? Infinity) < beforeMs) await bucket.remove(key);
     }
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Says where the messages of each queue are in the stream of a tiered file. This is a storage format.
  *
- *     the records, by queue | next pack: the runs, by queue | next page: the table of queues
+ *     the records, by queue | next pack: the index | the runs, by queue | next page: the table of queues
  *
  * The table is hashed into pages, so one request finds a queue. It also has a row for each queue with
  * messages in earlier files. So the rows of a queue rise from file to file, and can be searched.

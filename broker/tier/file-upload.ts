@@ -3,7 +3,7 @@
  * learn the size of each queue, and then to put each record in its place. Records stay unchanged.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
-import { viewOf } from '../../protocol/mod.ts';
+import type { ViewedBuffer } from '../../protocol/mod.ts';
 import { assert, endOfTurn, type OpenFile, SLICE_BYTES } from '../../runtime/mod.ts';
 import { countMessages, hasQueueOffset, ScannedRecord } from '../../store/mod.ts';
 import type { LogFiles } from '../backup/log-files.ts';
@@ -17,15 +17,17 @@ import {
   type Run,
   topicKey,
 } from './directory.ts';
+import { countSlots, NOWHERE } from './index-format.ts';
+import { hashSeedOf, IndexWriter } from './index-writer.ts';
 import { type PackParts, PackWriter, type Stream } from './packs.ts';
-import { RecordSorter } from './record-sorter.ts';
+import { BlockFile, RecordSorter, viewed } from './record-sorter.ts';
 
 /** A run is the least that a reader fetches. Only a single record may be larger. */
 const RUN_BYTES_MAX = 256 * 1024;
 
 export interface FileUploadParts extends PackParts {
   readonly log: Pick<LogFiles, 'readRecords'>;
-  /** Empty, and as large as a file of the log afterwards. */
+  /** Empty, and a little larger than the uploaded part of the log afterwards. */
   readonly temporary: OpenFile;
   /** The retention time of a topic; undefined if it is not tiered. */
   readonly keptMsOf: (topic: string) => number | undefined;
@@ -34,6 +36,8 @@ export interface FileUploadParts extends PackParts {
 export interface UploadPlan extends Stream, Pick<TieredFile, 'start' | 'end'> {
   /** The table of the file before, without the queues that have no tiered messages any more. */
   readonly before: QueueRows;
+  /** The upload ends early when the temporary file would get larger than about this. */
+  readonly bytesMax?: number;
 }
 
 /** The messages that a queue has in this file. */
@@ -54,10 +58,15 @@ interface SortedQueue {
 }
 
 interface SortedTopic {
+  readonly name: Buffer;
   readonly key: string;
+  readonly hashSeed: number;
   readonly keptMs: number | undefined;
   readonly queues: Map<number, SortedQueue>;
 }
+
+/** `at` is the place of the record in `part`. */
+type Visit = (record: ScannedRecord, topic: SortedTopic, part: ViewedBuffer, at: number) => void;
 
 /** Rejects with a `BucketError`, a `DiskError` or a `StoreError`. */
 export function uploadFile(parts: FileUploadParts, plan: UploadPlan): Promise<TieredFile> {
@@ -68,70 +77,121 @@ class FileUpload {
   readonly #parts: FileUploadParts;
   readonly #plan: UploadPlan;
   readonly #topics = new Map<string, SortedTopic>();
+  readonly #record = new ScannedRecord();
+  #lastTopic: SortedTopic | undefined;
+  #firstMs = Number.POSITIVE_INFINITY;
+  #lastMs = 0;
 
   constructor(parts: FileUploadParts, plan: UploadPlan) {
     this.#parts = parts;
     this.#plan = plan;
+    this.#record.verifies = false;
   }
 
   async run(): Promise<TieredFile> {
-    const { before: _, ...file } = this.#plan;
-    const writer = new PackWriter(this.#parts, file);
-    await this.#visit((record, topic) => this.#count(record, topic));
+    const { folder, packPages, start } = this.#plan;
+    const indexSlots = countSlots(this.#plan.end - start);
+    const index = new IndexWriter({ start, indexSlots });
+    const end = await this.#countAll(index);
     const queues = this.#placeQueues();
-    const sorter = new RecordSorter(this.#parts.temporary);
-    await this.#visit((record, topic, at) => {
-      const queue = topic.queues.get(record.queueId);
-      if (queue === undefined || record.logOffset < queue.firstAt) return;
-      sorter.add(queue.position + queue.placedBytes, record.buffer, at);
-      queue.placedBytes += record.size;
-    });
+    const blocks = new BlockFile(this.#parts.temporary);
+    const [records, entries] = [new RecordSorter(blocks), new RecordSorter(blocks)];
+    const slots = index.place(entries);
+    await this.#sortAll(records, index, end);
     assert(
       queues.every(({ bytes, placedBytes }) => bytes === placedBytes),
       'a closed file to stay as it is',
     );
-    for await (const part of sorter.sorted()) await writer.write(part);
+    const writer = new PackWriter(this.#parts, { folder, packPages });
+    for await (const part of records.sorted()) await writer.write(part);
     const recordBytes = writer.position;
     await writer.endPack();
+    const indexAt = writer.position;
+    await writer.write(slots);
+    for await (const part of entries.sorted()) await writer.write(part);
     const table = await this.#writeDirectory(writer, queues);
+    const [firstMs, lastMs] = [Math.min(this.#firstMs, this.#lastMs), this.#lastMs];
+    const times = { firstMs, lastMs, uploadedMs: this.#parts.runtime.clock.wallMs() };
+    const layout = { ...table, packPages, recordBytes, indexAt, indexSlots };
     return {
-      ...file,
-      ...table,
+      start,
+      end,
+      folder,
       keyId: this.#parts.key?.id ?? NO_KEY,
-      recordBytes,
-      removedPacks: [],
+      ...layout,
+      ...times,
+      unused: [],
     };
   }
 
-  /** Visits the messages of tiered topics. `at` is the place of the record in its buffer. */
-  async #visit(visit: (record: ScannedRecord, topic: SortedTopic, at: number) => void) {
-    const { log, runtime } = this.#parts;
-    const record = new ScannedRecord();
-    record.verifies = false;
-    for (let { start } = this.#plan; start < this.#plan.end; ) {
-      const { bytes, end } = await log.readRecords(start, this.#plan.end);
-      const view = viewOf(bytes);
-      for (let at = 0, pauseAt = SLICE_BYTES; record.read(bytes, view, at, bytes.length) > 0; ) {
-        const topic = this.#topicOf(record);
-        at += record.headerBytes;
-        if (topic.keptMs !== undefined && hasQueueOffset(record.sysFlag)) visit(record, topic, at);
-        at += record.size;
-        if (at < pauseAt) continue;
-        pauseAt = at + SLICE_BYTES;
-        await endOfTurn(runtime.clock);
+  /** Resolves with the log offset at which the upload ends. */
+  async #countAll(index: IndexWriter): Promise<number> {
+    const { bytesMax = Infinity, end, start } = this.#plan;
+    const count: Visit = (record, topic) => {
+      this.#count(record, topic);
+      index.add(record, topic.hashSeed, 0);
+    };
+    let next = start;
+    do next = await this.#visitPart(next, end, count);
+    while (next < end && next - start + index.bytes < bytesMax);
+    return next;
+  }
+
+  async #sortAll(sorter: RecordSorter, index: IndexWriter, end: number): Promise<void> {
+    const sort: Visit = (record, topic, part, at) => {
+      const queue = topic.queues.get(record.queueId);
+      if (queue === undefined || record.logOffset < queue.firstAt) {
+        index.add(record, topic.hashSeed, NOWHERE);
+        return;
       }
-      start = end;
+      const position = queue.position + queue.placedBytes;
+      sorter.add(position, part, at, record.size);
+      index.add(record, topic.hashSeed, position);
+      queue.placedBytes += record.size;
+    };
+    // The parts are the same as in the first pass.
+    for (let next = this.#plan.start; next < end; ) {
+      next = await this.#visitPart(next, this.#plan.end, sort);
     }
   }
 
-  #topicOf({ buffer, topicEnd, topicStart }: ScannedRecord): SortedTopic {
-    const name = buffer.toString('utf8', topicStart, topicEnd);
+  /** Visits the messages of tiered topics in the next part of the log. Resolves with its end. */
+  async #visitPart(start: number, end: number, visit: Visit): Promise<number> {
+    const { log, runtime } = this.#parts;
+    const read = await log.readRecords(start, end);
+    const part = viewed(read.bytes);
+    for (let at = 0; at < read.bytes.length; ) {
+      at = this.#visitSlice(part, at, visit);
+      await endOfTurn(runtime.clock);
+    }
+    return read.end;
+  }
+
+  #visitSlice(part: ViewedBuffer, start: number, visit: Visit): number {
+    const [{ buffer, view }, record] = [part, this.#record];
+    let at = start;
+    while (at < start + SLICE_BYTES) {
+      if (record.read(buffer, view, at, buffer.length) <= 0) return buffer.length;
+      const topic = this.#topicOf(record);
+      at += record.headerBytes;
+      if (topic.keptMs !== undefined && hasQueueOffset(record.sysFlag))
+        visit(record, topic, part, at);
+      at += record.size;
+    }
+    return at;
+  }
+
+  #topicOf(record: ScannedRecord): SortedTopic {
+    if (this.#lastTopic !== undefined && record.hasTopic(this.#lastTopic.name))
+      return this.#lastTopic;
+    const name = record.buffer.toString('utf8', record.topicStart, record.topicEnd);
     let topic = this.#topics.get(name);
     if (topic === undefined) {
-      topic = { key: topicKey(name), keptMs: this.#parts.keptMsOf(name), queues: new Map() };
+      const names = { name: Buffer.from(name), key: topicKey(name), hashSeed: hashSeedOf(name) };
+      topic = { ...names, keptMs: this.#parts.keptMsOf(name), queues: new Map() };
       this.#topics.set(name, topic);
     }
-    return topic;
+    return (this.#lastTopic = topic);
   }
 
   #count(record: ScannedRecord, topic: SortedTopic): void {
@@ -140,6 +200,8 @@ class FileUpload {
     queue.lastAt = logOffset;
     queue.end = queueOffset + countMessages(record);
     queue.lastMs = Math.max(queue.lastMs, record.storeTimestamp);
+    this.#firstMs = Math.min(this.#firstMs, record.storeTimestamp);
+    this.#lastMs = Math.max(this.#lastMs, record.storeTimestamp);
     let run = queue.runs.at(-1);
     if (run === undefined || run.bytes + size > RUN_BYTES_MAX) {
       run = { first: queueOffset, end: 0, lastMs: 0, position: queue.bytes, bytes: 0 };

@@ -10,7 +10,7 @@ import { MemoryBucket } from '../../test/s3/memory-bucket.ts';
 import { layOutTable, pageOf, queueKey, topicKey } from './directory.ts';
 import { uploadFile } from './file-upload.ts';
 import { History } from './history.ts';
-import { RecordSorter } from './record-sorter.ts';
+import { BlockFile, RecordSorter, viewed } from './record-sorter.ts';
 
 const numRuns = byForm({ quick: 6, gate: 20, long: 2000 });
 const HOST = { address: Buffer.alloc(4), port: 0 };
@@ -87,7 +87,7 @@ test('a search finds the run with the first wanted message of the present topic'
 });
 
 test('records of any size come out in the order of their positions', async () => {
-  const anySize = fc.constantFrom(0, 1000, 30_000, 65_430, 65_435, 200_000);
+  const anySize = fc.constantFrom(0, 1000, 30_000, 65_425, 65_430, 65_435, 200_000);
   const anyRecords = fc.array(fc.tuple(anySize, fc.nat()), { maxLength: 30, size: 'max' });
   const property = fc.asyncProperty(anyRecords, (sizes) =>
     simulate(async ({ disk }) => {
@@ -97,9 +97,10 @@ test('records of any size come out in the order of their positions', async () =>
       });
       let end = 0;
       for (const one of records) [one.position, end] = [end, end + one.record.length];
-      const sorter = new RecordSorter(disk.open('/data/sorting', 'create'), 150_000);
+      const sorter = new RecordSorter(new BlockFile(disk.open('/data/sorting', 'create')), 150_000);
       const shuffled = records.toSorted((a, b) => a.turn - b.turn);
-      for (const { position, record } of shuffled) sorter.add(position, record, 0);
+      for (const { position, record } of shuffled)
+        sorter.add(position, viewed(record), 0, record.length);
       const parts = [];
       for await (const part of sorter.sorted()) parts.push(Buffer.from(part));
       const expected = Buffer.concat(records.map(({ record }) => record));

@@ -6,6 +6,7 @@
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { endOfTurn } from '../../runtime/mod.ts';
+import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import {
   decodePage,
@@ -16,7 +17,8 @@ import {
   type QueueRows,
   type Run,
 } from './directory.ts';
-import { PAGE_BYTES, type PackParts, packsOf, type Range, readRange } from './packs.ts';
+import { PAGE_BYTES, type PackParts, type Range, readRange } from './packs.ts';
+import { isStored } from './tiered-file.ts';
 
 const PROBES_MAX = 15;
 const CACHED_BYTES_MAX = 8 * 1024 * 1024;
@@ -52,12 +54,12 @@ export class History {
 
   async findRuns(all: readonly TieredFile[], wanted: Wanted): Promise<FoundRuns | undefined> {
     const { fromMs, near = 0 } = wanted;
-    let files = all.filter(({ isRemoved, start }) => isRemoved !== true && start >= near);
+    let files = near === 0 ? all : all.filter(({ start }) => start >= near);
     for (let { offset } = wanted; ; ) {
       const found = await this.#search(files, { ...wanted, offset });
       if (found === undefined) return undefined;
       const [file, row] = found;
-      const runs = decodeRuns(await this.#readCached(file, row.runsAt, row.runsBytes));
+      const runs = decodeRuns(await this.readCached(file, row.runsAt, row.runsBytes));
       const [first, ...rest] = takeStored(
         file,
         runs.filter((run) => run.end > offset && run.lastMs >= fromMs),
@@ -71,7 +73,9 @@ export class History {
 
   async read(file: TieredFile, range: Range): Promise<Buffer> {
     const { bucket, keys, runtime } = this.#parts;
-    const key = keys.require(file.keyId, `the tiered file ${file.folder}`);
+    // The catalog is trusted, so a plain file needs no line in the key file.
+    const isPlain = file.keyId === NO_KEY;
+    const key = isPlain ? undefined : keys.require(file.keyId, `the tiered file ${file.folder}`);
     return await readRange({ bucket, key, runtime }, file, range);
   }
 
@@ -90,7 +94,7 @@ export class History {
 
   /** The first file whose row is beyond what is wanted. The last file tells which topic has the name now. */
   async #search(files: readonly TieredFile[], { fromMs, key, near, offset }: Wanted) {
-    const rowIn = (index: number) => this.#findRow(files[index] as TieredFile, key);
+    const rowIn = (index: number) => this.rowOf(files[index] as TieredFile, key);
     let [low, high] = [0, files.length - 1];
     if (high < 0) return undefined;
     let probes = spread(low, near === undefined ? high : Math.min(high, 2));
@@ -109,13 +113,13 @@ export class History {
     return undefined;
   }
 
-  async #findRow(file: TieredFile, key: string): Promise<QueueRow | undefined> {
+  async rowOf(file: TieredFile, key: string): Promise<QueueRow | undefined> {
     const position = file.tableAt + pageOf(key, file.tablePages) * PAGE_BYTES;
-    return findRow(await this.#readCached(file, position, PAGE_BYTES), key);
+    return findRow(await this.readCached(file, position, PAGE_BYTES), key);
   }
 
   /** Caches whole pages, because the runs of many queues share one. */
-  async #readCached(file: TieredFile, position: number, length: number): Promise<Buffer> {
+  async readCached(file: TieredFile, position: number, length: number): Promise<Buffer> {
     if (length === 0) return Buffer.alloc(0);
     const skipped = position % PAGE_BYTES;
     const bytes = Math.ceil((skipped + length) / PAGE_BYTES) * PAGE_BYTES;
@@ -152,10 +156,9 @@ function spread(low: number, high: number): number[] {
 
 /** The first runs that are not in a removed pack. */
 function takeStored(file: TieredFile, runs: readonly Run[]): readonly Run[] {
-  if (file.removedPacks.length === 0) return runs;
-  const removed = new Set(file.removedPacks);
-  const isStored = runs.map((run) => !packsOf(file, run).some((pack) => removed.has(pack)));
-  const first = isStored.indexOf(true);
-  const end = isStored.indexOf(false, first);
+  if (file.unused.length === 0) return runs;
+  const areStored = runs.map((run) => isStored(file, run));
+  const first = areStored.indexOf(true);
+  const end = areStored.indexOf(false, first);
   return first < 0 ? [] : runs.slice(first, end < 0 ? undefined : end);
 }

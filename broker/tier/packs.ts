@@ -116,6 +116,15 @@ export function nameOf({ folder }: Stream, pack: number): string {
   return `${folder}${pack}`;
 }
 
+/** The last part of the folder. It stays when the objects are copied to another cluster. */
+export function attemptOf({ folder }: Pick<Stream, 'folder'>): string {
+  return folder.slice(folder.lastIndexOf('/', folder.length - 2) + 1, -1);
+}
+
+export function packBytesMax({ packPages }: Stream): number {
+  return packPages * (PAGE_BYTES + Math.max(CRC_BYTES, ADDED_BYTES));
+}
+
 /** Fills `into` with pages of one pack, from the page `first` of the stream on. */
 async function readPages(parts: PackParts, stream: Stream, first: number, into: Buffer) {
   const { bucket, key, runtime } = parts;
@@ -147,8 +156,8 @@ function storedPageBytes(key: Key | undefined): number {
   return PAGE_BYTES + (key === undefined ? CRC_BYTES : ADDED_BYTES);
 }
 
-function placeOf({ folder }: Stream, page: number): string {
-  return `page ${page} of ${folder}`;
+function placeOf(stream: Stream, page: number): string {
+  return `page ${page} of ${attemptOf(stream)}`;
 }
 
 function sumOf(place: string, page: Buffer): number {

@@ -4,75 +4,42 @@
  *
  * Memory: 64 KiB for each section, and one section of 8 MiB with its last record.
  */
+import { copyShort, type ViewedBuffer, viewOf } from '../../protocol/mod.ts';
 import { assert, DiskError, type OpenFile } from '../../runtime/mod.ts';
 import type { Range } from './packs.ts';
 
 const SECTION_BYTES = 8 * 1024 * 1024;
 const BLOCK_BYTES = 64 * 1024;
-/** In a block, each record follows its position. */
-const POSITION_BYTES = 4;
+/** In a block, each record follows its position in the section and its size. */
+const HEADER_BYTES = 8;
+const SIZE_AT = 4;
+/** Longer records are copied faster by a native call. */
+const SHORT_BYTES = 256;
 
-interface Section {
-  readonly buffer: Buffer;
+interface Section extends ViewedBuffer {
   used: number;
   /** Of the records that begin in this section. */
   bytes: number;
   readonly blocks: Range[];
 }
 
-export class RecordSorter {
+/** Several sorters may share it. */
+export class BlockFile {
   readonly #file: OpenFile;
-  readonly #sectionBytes: number;
-  /** Has holes where a record is larger than a section. */
-  readonly #sections: Section[] = [];
-  #fileEnd = 0;
+  #end = 0;
 
-  constructor(file: OpenFile, sectionBytes = SECTION_BYTES) {
+  constructor(file: OpenFile) {
     this.#file = file;
-    this.#sectionBytes = sectionBytes;
   }
 
-  /** For the record at `start` of `bytes`. Throws `DiskError`. */
-  add(position: number, bytes: Buffer, start: number): void {
-    const size = bytes.readInt32BE(start);
-    const section = (this.#sections[Math.floor(position / this.#sectionBytes)] ??= {
-      buffer: Buffer.allocUnsafeSlow(BLOCK_BYTES),
-      used: 0,
-      bytes: 0,
-      blocks: [],
-    });
-    section.bytes += size;
-    if (section.used + POSITION_BYTES > BLOCK_BYTES) this.#writeBlock(section, []);
-    section.used = section.buffer.writeUInt32BE(position, section.used);
-    if (section.used + size > BLOCK_BYTES) {
-      this.#writeBlock(section, [bytes.subarray(start, start + size)]);
-    } else section.used += bytes.copy(section.buffer, section.used, start, start + size);
-  }
-
-  /** The records, which must lie side by side from 0 on. Each part is valid until the next is taken. */
-  async *sorted(): AsyncGenerator<Buffer> {
-    const sections = Object.values(this.#sections);
-    const memory = Buffer.allocUnsafeSlow(Math.max(0, ...sections.map(({ bytes }) => bytes)));
-    let start = 0;
-    for (const { blocks, buffer, bytes, used } of sections) {
-      const part = memory.subarray(0, bytes);
-      for (const block of blocks) place(await this.#read(block), part, start);
-      place(buffer.subarray(0, used), part, start);
-      yield part;
-      start += bytes;
-    }
-  }
-
-  #writeBlock(section: Section, rest: readonly Buffer[]): void {
-    const buffers = [section.buffer.subarray(0, section.used), ...rest];
+  append(buffers: readonly Buffer[]): Range {
     const bytes = buffers.reduce((sum, { length }) => sum + length, 0);
-    this.#file.writeAll(buffers, this.#fileEnd);
-    section.blocks.push({ position: this.#fileEnd, bytes });
-    this.#fileEnd += bytes;
-    section.used = 0;
+    this.#file.writeAll(buffers, this.#end);
+    this.#end += bytes;
+    return { position: this.#end - bytes, bytes };
   }
 
-  #read({ bytes, position }: Range): Promise<Buffer> {
+  read({ bytes, position }: Range): Promise<Buffer> {
     const block = Buffer.allocUnsafe(bytes);
     return new Promise((resolve, reject) => {
       this.#file.readLater(block, position, (error, count) => {
@@ -83,11 +50,75 @@ export class RecordSorter {
   }
 }
 
-/** Copies the records of a block into `part`, which begins at the position `start`. */
-function place(block: Buffer, part: Buffer, start: number): void {
-  for (let at = POSITION_BYTES; at < block.length; ) {
-    const [to, size] = [block.readUInt32BE(at - POSITION_BYTES) - start, block.readInt32BE(at)];
+export class RecordSorter {
+  readonly #file: BlockFile;
+  readonly #sectionBytes: number;
+  /** Has holes where a record is larger than a section. */
+  readonly #sections: (Section | undefined)[] = [];
+
+  constructor(file: BlockFile, sectionBytes = SECTION_BYTES) {
+    this.#file = file;
+    this.#sectionBytes = sectionBytes;
+  }
+
+  /** For the record at `start` of `from`. Throws `DiskError`. */
+  add(position: number, from: ViewedBuffer, start: number, size: number): void {
+    const number = Math.floor(position / this.#sectionBytes);
+    const section = (this.#sections[number] ??= newSection());
+    section.bytes += size;
+    if (section.used + HEADER_BYTES > BLOCK_BYTES) this.#writeBlock(section, []);
+    section.view.setUint32(section.used, position - number * this.#sectionBytes);
+    section.view.setUint32(section.used + SIZE_AT, size);
+    section.used += HEADER_BYTES;
+    if (section.used + size > BLOCK_BYTES) {
+      this.#writeBlock(section, [from.buffer.subarray(start, start + size)]);
+      return;
+    }
+    if (size <= SHORT_BYTES) copyShort(from.view, start, size, section.view, section.used);
+    else from.buffer.copy(section.buffer, section.used, start, start + size);
+    section.used += size;
+  }
+
+  /** The records, which must lie side by side from 0 on. Each part is valid until the next is taken. */
+  async *sorted(): AsyncGenerator<Buffer> {
+    const largest = this.#sections.reduce((most, one) => Math.max(most, one?.bytes ?? 0), 0);
+    const memory = Buffer.allocUnsafeSlow(largest);
+    let start = 0;
+    for (const [number, section] of this.#sections.entries()) {
+      if (section === undefined) continue;
+      const part = memory.subarray(0, section.bytes);
+      const skipped = start - number * this.#sectionBytes;
+      for (const block of section.blocks) place(await this.#file.read(block), part, skipped);
+      place(section.buffer.subarray(0, section.used), part, skipped);
+      yield part;
+      start += section.bytes;
+    }
+  }
+
+  #writeBlock(section: Section, rest: readonly Buffer[]): void {
+    section.blocks.push(this.#file.append([section.buffer.subarray(0, section.used), ...rest]));
+    section.used = 0;
+  }
+}
+
+export function viewed(buffer: Buffer): ViewedBuffer {
+  return { buffer, view: viewOf(buffer) };
+}
+
+function newSection(): Section {
+  return { ...viewed(Buffer.allocUnsafeSlow(BLOCK_BYTES)), used: 0, bytes: 0, blocks: [] };
+}
+
+/** Copies the records of a block into `part`, which begins `skipped` bytes after its section. */
+function place(block: Buffer, part: Buffer, skipped: number): void {
+  const [from, into] = [viewOf(block), viewOf(part)];
+  for (let at = 0; at < block.length; ) {
+    const to = from.getUint32(at) - skipped;
+    const size = from.getUint32(at + SIZE_AT);
+    at += HEADER_BYTES;
     assert(size > 0 && to >= 0 && to + size <= part.length, 'records that lie side by side');
-    at += block.copy(part, to, at, at + size) + POSITION_BYTES;
+    if (size <= SHORT_BYTES) copyShort(from, at, size, into, to);
+    else block.copy(part, to, at, at + size);
+    at += size;
   }
 }

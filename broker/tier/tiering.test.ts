@@ -145,8 +145,7 @@ test('messages stay for the retention time of their topic, and then free their o
   expect(await world.bodiesOf(host, 'long')).toEqual(world.sent.get('long'));
   await world.deleteTopic(host, 'long');
   await world.wait(host, 1);
-  // Only the directory of the last file stays.
-  expect([world.bucket.keys().length, world.storedText.includes('message')]).toEqual([1, false]);
+  expect(world.bucket.keys()).toEqual([]);
 });
 
 test('filters, searches by time and resets reach tiered messages', async () => {

@@ -6,33 +6,31 @@
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
-import {
-  Failure,
-  isJournalTopic,
-  isSystemTopic,
-  METADATA_JOURNAL_TOPIC,
-} from '../../protocol/mod.ts';
-import { DiskError, type Runtime, SampledWarning, sleep } from '../../runtime/mod.ts';
-import { type ConsumeQueue, type MessageStore, StoreError } from '../../store/mod.ts';
+import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import { folderOf } from '../backup/catalog.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
+import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Topics } from '../topics/topics.ts';
+import { listBorrowed } from './borrowed-files.ts';
 import type { TierCatalog } from './catalog.ts';
-import { clean } from './cleaning.ts';
+import { TierFailures } from './failures.ts';
 import { History } from './history.ts';
+import { workAsMaster } from './master-work.ts';
+import { observeTier, type TierState, tierInfo } from './reporting.ts';
+import { TierRetention } from './retention.ts';
 import { SharedBucket } from './shared-bucket.ts';
+import { bytesInUse } from './tiered-file.ts';
 import { TieredReads } from './tiered-reads.ts';
-import { uploadClosedFiles } from './uploads.ts';
+import { nextRange } from './uploads.ts';
 
-const HOUR_MS = 3_600_000;
-const UPLOAD = { firstMs: 1000, everyMs: 1000, retryMs: 10_000 };
-const CLEANING = { firstMs: 60_000, everyMs: HOUR_MS, retryMs: 60_000 };
 const NO_BUCKET =
-  'Cannot use tiered storage: the group has tiered files, but tierEndpoint is empty';
+  'Cannot use tiered storage: the group has tiered files, but tierEndpoint is empty. Set it, or give the files up with tierRetentionHours=0';
 
 export interface TieringParts {
   readonly runtime: Runtime;
@@ -45,30 +43,40 @@ export interface TieringParts {
   readonly journal: MetadataJournal;
   readonly role: BrokerRole;
   readonly epoch: () => number;
+  /** The time of the oldest backup that can be restored; infinite without backups. */
+  readonly oldestBackupMs: () => number;
   /** Undefined if the options name no bucket. */
   readonly open: ((signal: AbortSignal) => Promise<Bucket>) | undefined;
   /** Port to the readers that wait for the queue. */
   readonly onLoaded: (queue: ConsumeQueue) => void;
 }
 
+/** Where the group has its objects. */
+export function tierFolderOf({ brokerClusterName, brokerName, tierId }: BrokerConfig): string {
+  return folderOf('tier', { cluster: brokerClusterName, id: tierId, group: brokerName });
+}
+
 export class Tiering {
   readonly #parts: TieringParts;
   readonly #bucket: SharedBucket;
   readonly #history: History;
+  readonly #retention: TierRetention;
+  readonly #failures: TierFailures;
   readonly #reads: TieredReads;
-  readonly #warning: SampledWarning;
   readonly #stopping = new AbortController();
   #isUsed = false;
-  #failures = 0;
   /** Aborted when this broker is no longer the master. */
   #term: AbortController | undefined;
   /** The work of all terms so far. They share the temporary file. */
   #work: Promise<unknown> = Promise.resolve();
+  /** The sums over one list of files. */
+  #totals: { readonly of: readonly TieredFile[]; readonly sums: Totals } | undefined;
 
   constructor(parts: TieringParts) {
-    const { catalog, config, keys, onLoaded, open, role, runtime, store } = parts;
+    const { catalog, config, keys, onLoaded, open, role, runtime, store, topics } = parts;
     this.#parts = parts;
-    this.#warning = new SampledWarning(runtime, 'Tiered storage fails; trying again');
+    this.#failures = new TierFailures(runtime);
+    this.#retention = new TierRetention({ config, store, topics });
     this.#bucket = new SharedBucket(
       () => open?.(this.#stopping.signal) ?? Promise.reject(new BucketError(NO_BUCKET)),
     );
@@ -77,14 +85,27 @@ export class Tiering {
       clock: runtime.clock,
       history: this.#history,
       cacheBytes: config.tierCacheBytes,
-      requireFiles: () => this.#requireFiles(),
-      cutoffMs: (keptMs) => store.expiry.cutoffMs(keptMs),
+      requireFiles: this.#requireFiles,
+      cutoffMs: this.#retention.cutoffMs,
       onLoaded,
-      onFailure: (error) => this.#noteFailure(error, this.#stopping.signal),
+      onFailure: this.#onReadFailure,
     });
-    catalog.onChange = () => this.#use();
+    catalog.onChange = () => {
+      this.#use();
+      store.topic(METADATA_JOURNAL_TOPIC).usesReserve = true;
+    };
     if (config.tierEndpoint !== '' || catalog.files.length > 0) this.#use();
     role.whileMaster({ start: () => this.#lead(), stop: () => this.#term?.abort() });
+  }
+
+  /** The keys without which some tiered messages cannot be read; undefined without tiered storage. */
+  get keyIds(): readonly string[] | undefined {
+    return this.#isUsed ? this.#sums.keyIds : undefined;
+  }
+
+  /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. */
+  get runtimeInfo(): Record<string, string> {
+    return this.#isUsed ? tierInfo(this.#state()) : {};
   }
 
   async stop(): Promise<void> {
@@ -94,159 +115,91 @@ export class Tiering {
   }
 
   #use(): void {
+    const { catalog, metrics, runtime, store, topics } = this.#parts;
+    const retention = this.#retention;
     if (this.#isUsed) return;
     this.#isUsed = true;
-    const { catalog, store, topics } = this.#parts;
-    store.keepFor({ name: 'tiered storage', isFirm: true, neededFrom: () => this.#settle() });
     store.observe({ onLost: (from) => catalog.onLost(from) });
-    store.useTier((topic, keptMs) =>
-      isTiered(topic) ? this.#reads.open(topic, keptMs ?? this.#usualKeptMs) : undefined,
+    observeTier(metrics, runtime.clock, () => this.#state());
+    if (retention.isOff) return;
+    store.keepFor({ name: 'tiered storage', isFirm: true, neededFrom: () => this.#settle() });
+    store.useTier((topic, keptMs = retention.usualKeptMs) =>
+      retention.isTiered(topic) ? this.#reads.open(topic, keptMs) : undefined,
     );
     for (const topic of topics.all()) topic.applyAttributes();
-    this.#observe();
   }
 
   /** Only a settled entry frees a full disk, so the journal may use the reserve until there is none. */
   #settle(): number {
-    const { catalog } = this.#parts;
+    const { catalog, store } = this.#parts;
     const end = catalog.findSettledEnd();
-    this.#parts.store.topic(METADATA_JOURNAL_TOPIC).usesReserve = end < catalog.end;
+    store.topic(METADATA_JOURNAL_TOPIC).usesReserve = end < catalog.end;
     return end;
   }
 
-  get #usualKeptMs(): number {
-    const { fileReservedTime, tierRetentionHours } = this.#parts.config;
-    return Math.max(fileReservedTime, tierRetentionHours) * HOUR_MS;
-  }
-
-  /** A topic whose settings are lost still has its queues. */
-  readonly #keptMsOf = (name: string): number | undefined => {
-    const topic = this.#parts.topics.find(name);
-    const exists = topic !== undefined || this.#parts.store.topicNames.has(name);
-    if (!exists || !isTiered(name) || topic?.isCompacted === true) return undefined;
-    return topic?.keptMs ?? this.#usualKeptMs;
+  readonly #requireFiles = (): readonly TieredFile[] => {
+    const { catalog, journal, role } = this.#parts;
+    if (role.isMaster || (journal.isInstalled && !journal.needsSnapshot)) return catalog.filesInUse;
+    throw new BucketError('Cannot read tiered messages: this replica is catching up');
   };
 
-  #requireFiles(): readonly TieredFile[] {
-    const { catalog, journal, role } = this.#parts;
-    if (role.isMaster || (journal.isInstalled && !journal.needsSnapshot)) {
-      return catalog.files;
-    }
-    throw new BucketError('Cannot read tiered messages: this replica is catching up');
-  }
+  readonly #onReadFailure = (error: unknown): void => {
+    if (!this.#stopping.signal.aborted) this.#failures.note(error);
+  };
 
   #lead(): void {
     if (!this.#isUsed) return;
-    const { journal } = this.#parts;
+    const { catalog, config, epoch, journal, keys, oldestBackupMs, runtime, store } = this.#parts;
     const { signal } = (this.#term = new AbortController());
-    const upload = async (): Promise<void> => {
-      if (!journal.isOn) await journal.writeSnapshot();
-      try {
-        await this.#upload(signal);
-      } finally {
-        this.#settle();
-      }
+    // A crash may have left the catalog of a log that has been cut since.
+    catalog.dropAfter(store.writtenEnd);
+    const named = { catalog, config, epoch, journal, keys, oldestBackupMs, runtime, store };
+    const own = {
+      bucket: this.#bucket,
+      failures: this.#failures,
+      folder: tierFolderOf(config),
+      history: this.#history,
+      retention: this.#retention,
     };
-    this.#work = this.#work.then(() =>
-      Promise.all([
-        this.#repeat(UPLOAD, upload, signal),
-        this.#repeat(CLEANING, () => this.#clean(signal), signal),
-      ]),
-    );
+    this.#work = this.#work.then(() => workAsMaster({ ...named, ...own }, signal));
   }
 
-  #upload(signal: AbortSignal): Promise<void> {
-    const { catalog, config, epoch, keys, runtime, store } = this.#parts;
-    const [bucket, history, folder, keptMsOf] = [
-      this.#bucket,
-      this.#history,
-      this.#folder,
-      this.#keptMsOf,
-    ];
-    const fileBytes = config.mappedFileSizeCommitLog;
-    const temporaryPath = `${config.storePathRootDir}/gantry-tier.tmp`;
-    return uploadClosedFiles(
-      {
-        bucket,
-        catalog,
-        epoch,
-        fileBytes,
-        folder,
-        history,
-        keptMsOf,
-        keys,
-        runtime,
-        store,
-        temporaryPath,
-      },
-      signal,
-    );
-  }
-
-  #clean(signal: AbortSignal): Promise<void> {
-    const { catalog, epoch, journal, store, topics } = this.#parts;
-    return clean(
-      {
-        catalog,
-        epoch,
-        bucket: this.#bucket,
-        history: this.#history,
-        folder: this.#folder,
-        topicNames: () => [...store.topicNames, ...Array.from(topics.all(), (it) => it.name)],
-        keptMsOf: this.#keptMsOf,
-        cutoffMs: (keptMs) => store.expiry.cutoffMs(keptMs),
-        whenSafe: () => journal.safe(),
-      },
-      signal,
-    );
-  }
-
-  get #folder(): string {
-    const { brokerClusterName, brokerName, tierId } = this.#parts.config;
-    return folderOf('tier', { cluster: brokerClusterName, id: tierId, group: brokerName });
-  }
-
-  async #repeat(times: typeof UPLOAD, work: () => Promise<void>, signal: AbortSignal) {
-    for (let pauseMs = times.firstMs; !signal.aborted; ) {
-      try {
-        await sleep(this.#parts.runtime.clock, pauseMs, signal);
-        await work();
-        pauseMs = times.everyMs;
-      } catch (error) {
-        this.#noteFailure(error, signal);
-        pauseMs = times.retryMs;
-      }
+  get #sums(): Totals {
+    const { catalog, config } = this.#parts;
+    if (this.#totals?.of !== catalog.files) {
+      this.#totals = { of: catalog.files, sums: sumUp(catalog, tierFolderOf(config)) };
     }
+    return this.#totals.sums;
   }
 
-  #noteFailure(error: unknown, signal: AbortSignal): void {
-    if (signal.aborted) return;
-    this.#failures++;
-    const isExpected = [BucketError, DiskError, StoreError, Failure].some(
-      (it) => error instanceof it,
-    );
-    if (isExpected) this.#warning.raise({ reason: (error as Error).message });
-    else this.#parts.runtime.internalErrors.contain('tiered storage', error, {});
-  }
-
-  #observe(): void {
-    const { catalog, metrics, store } = this.#parts;
-    const one = (value: number) => [{ labels: {}, value }];
-    const by = <Name extends string>(name: Name, counts: Readonly<Record<string, number>>) =>
-      Object.entries(counts).map(([label, value]) => ({
-        labels: { [name]: label } as Record<Name, string>,
-        value,
-      }));
-    metrics.gantry_tier_requests_total.observe(() => by('operation', this.#bucket.requests));
-    metrics.gantry_tier_transferred_bytes_total.observe(() => by('operation', this.#bucket.bytes));
-    metrics.gantry_tier_cache_lookups_total.observe(() => by('result', this.#reads.counts));
-    metrics.gantry_tier_failures_total.observe(() => one(this.#failures));
-    metrics.gantry_tier_waiting_bytes.observe(() =>
-      one(Math.max(0, store.writtenEnd - Math.max(catalog.end, store.minOffset))),
-    );
+  #state(): TierState {
+    const { catalog, config, store } = this.#parts;
+    const { end, start } = nextRange({ catalog, store, fileBytes: config.mappedFileSizeCommitLog });
+    const logEnd = this.#retention.isOff ? start : store.writtenEnd;
+    const timeAt = (offset: number) =>
+      offset < logEnd ? store.rawLog.storeTimeAt(offset) : undefined;
+    return {
+      ...this.#sums,
+      waitingBytes: Math.max(0, logEnd - start),
+      oldestWaitingMs: timeAt(start),
+      dueMs: timeAt(end),
+      requests: this.#bucket.requests,
+      transferredBytes: this.#bucket.bytes,
+      lookups: this.#reads.counts,
+      failures: this.#failures.count,
+      failure: this.#failures.reason,
+    };
   }
 }
 
-function isTiered(topic: string): boolean {
-  return !isSystemTopic(topic) && !isJournalTopic(topic);
+type Totals = ReturnType<typeof sumUp>;
+
+function sumUp(catalog: TierCatalog, folder: string) {
+  const stored = catalog.files.filter(({ isEmpty }) => isEmpty !== true);
+  return {
+    files: stored.length,
+    borrowedFiles: listBorrowed({ catalog, folder }).length,
+    storedBytes: stored.reduce((sum, file) => sum + bytesInUse(file), 0),
+    keyIds: [...new Set(stored.map(({ keyId }) => keyId))].filter((id) => id !== NO_KEY),
+  };
 }

@@ -3,10 +3,12 @@
  * the catalog. Each attempt has a folder of its own, so a former master overwrites nothing:
  *
  *     CLUSTER/tier/ID/GROUP/START_EPOCH_RANDOM/PACK
+ *
+ * If the disk has no room to sort a whole file, the file is uploaded in parts, each with its entry.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import { type MessageStore, StoreError } from '../../store/mod.ts';
 import { offsetName } from '../backup/catalog.ts';
 import { LogFiles } from '../backup/log-files.ts';
 import type { KeyFile } from '../keys/key-file.ts';
@@ -17,76 +19,112 @@ import type { History } from './history.ts';
 
 /** 8 MiB. */
 const PACK_PAGES = 512;
-const NAME = /^(\d{20})_(\d+)_[\da-f]{16}\/\d+$/;
+/** The share of the free room that the sort may take. */
+const SORT_SHARE = 0.25;
+const NO_BYTES = Buffer.alloc(0);
+
+type Store = Pick<MessageStore, 'confirmOffset' | 'flushedEnd' | 'minOffset' | 'rawLog'>;
+type LogRange = Pick<TieredFile, 'start' | 'end'>;
 
 export interface UploadsParts extends Pick<FileUploadParts, 'bucket' | 'keptMsOf'> {
   readonly runtime: Runtime;
-  readonly store: Pick<MessageStore, 'confirmOffset' | 'flushedEnd' | 'minOffset' | 'rawLog'>;
+  readonly store: Store;
   readonly catalog: TierCatalog;
   readonly history: History;
   readonly keys: KeyFile;
   /** Of the group in the bucket. */
   readonly folder: string;
   readonly fileBytes: number;
-  readonly temporaryPath: string;
+  readonly storeFolder: string;
   readonly epoch: () => number;
+  /** The store time of a record that is appended now. */
+  readonly nowMs: () => number;
+}
+
+/** What the next upload will have, when the log has reached its end. */
+export function nextRange({
+  catalog,
+  fileBytes,
+  store,
+}: Pick<UploadsParts, 'catalog' | 'fileBytes' | 'store'>): LogRange {
+  const start = Math.max(catalog.end, store.minOffset);
+  return { start, end: start - (start % fileBytes) + fileBytes };
 }
 
 /** Rejects like `uploadFile`, or with the reason of the signal. */
 export async function uploadClosedFiles(parts: UploadsParts, signal: AbortSignal): Promise<void> {
-  const { catalog, fileBytes, runtime, store } = parts;
+  const { catalog, runtime, store } = parts;
   for (;;) {
-    const start = Math.max(catalog.end, store.minOffset);
-    const end = start - (start % fileBytes) + fileBytes;
-    if (end > Math.min(store.confirmOffset, store.flushedEnd)) return;
-    const file = await upload(parts, { start, end }, signal);
+    const range = nextRange(parts);
+    if (range.end > Math.min(store.confirmOffset, store.flushedEnd)) return;
+    const file = await upload(parts, range, signal);
     signal.throwIfAborted();
-    if (catalog.end > 0 && catalog.end < start) {
-      const text = 'A part of the log was removed before its upload: its messages are lost';
-      runtime.log.error(text, { from: catalog.end, end: start });
+    if (catalog.end > 0 && catalog.end < range.start) {
+      const text = 'A part of the log was removed without an upload: tiered storage lacks it';
+      runtime.log.error(text, { from: catalog.end, end: range.start });
     }
-    catalog.put(file);
+    catalog.put({ ...file, uploadedMs: parts.nowMs() });
   }
 }
 
-/** For the name of an object within the folder of its group. */
-export function parseName(name: string): { start: number; epoch: number } | undefined {
-  const [, start, epoch] = NAME.exec(name) ?? [];
-  return start === undefined ? undefined : { start: Number(start), epoch: Number(epoch) };
-}
-
-async function upload(
-  parts: UploadsParts,
-  range: Pick<TieredFile, 'start' | 'end'>,
-  signal: AbortSignal,
-): Promise<TieredFile> {
-  const { bucket, catalog, fileBytes, keptMsOf, keys, runtime, store, temporaryPath } = parts;
+async function upload(parts: UploadsParts, range: LogRange, signal: AbortSignal) {
+  const { bucket, catalog, keptMsOf, keys, runtime, storeFolder } = parts;
   const before = await readLastTable(parts);
   signal.throwIfAborted();
-  const key = keys.chooseForBackup(catalog.files.slice(-1).map(({ keyId }) => keyId));
-  const log = new LogFiles({
+  const usedIds = catalog.files.slice(-1).map(({ keyId }) => keyId);
+  const refusal = keys.findRefusal(usedIds, []);
+  if (refusal !== undefined) throw new StoreError('Backup', `Cannot upload the log: ${refusal}`);
+  const attempt = `${parts.epoch()}_${runtime.random.bytes(8).toString('hex')}`;
+  const folder = `${parts.folder}${offsetName(range.start)}_${attempt}/`;
+  const path = `${storeFolder}/gantry-tier.tmp`;
+  const temporary = runtime.disk.open(path, 'create');
+  try {
+    const bytesMax = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
+    const [key, log] = [keys.current, intactLog(parts, range, signal)];
+    return await uploadFile(
+      { bucket, keptMsOf, key, log, runtime, temporary },
+      { ...range, folder, packPages: PACK_PAGES, before, bytesMax },
+    );
+  } finally {
+    temporary.close();
+    await runtime.disk.remove(path);
+  }
+}
+
+/** Leaves out what the store has given up. Other damage fails the attempt, and begins its repair. */
+function intactLog(
+  parts: UploadsParts,
+  range: LogRange,
+  signal: AbortSignal,
+): FileUploadParts['log'] {
+  const { fileBytes, runtime, store } = parts;
+  const lost = store.rawLog.listLost(range.start, range.end);
+  const files = new LogFiles({
     runtime,
     fileBytes,
     pathOf: (start) => {
       signal.throwIfAborted();
       return store.rawLog.pathOf(start);
     },
-    onDamage: (offset, bytes) => !signal.aborted && store.rawLog.check(offset, bytes),
+    onDamage: (offset, bytes) => {
+      if (!signal.aborted) store.rawLog.check(offset, bytes);
+      return true;
+    },
   });
-  const attempt = `${parts.epoch()}_${runtime.random.bytes(8).toString('hex')}`;
-  const folder = `${parts.folder}${offsetName(range.start)}_${attempt}/`;
-  const plan = { ...range, folder, packPages: PACK_PAGES, before };
-  const temporary = runtime.disk.open(temporaryPath, 'create');
-  try {
-    return await uploadFile({ bucket, keptMsOf, key, log, runtime, temporary }, plan);
-  } finally {
-    temporary.close();
-    await runtime.disk.remove(temporaryPath);
-  }
+  return {
+    readRecords(start, end) {
+      const next = lost.find((one) => one.end > start);
+      if (next === undefined || next.from > start) {
+        return files.readRecords(start, Math.min(end, next?.from ?? end));
+      }
+      return Promise.resolve({ bytes: NO_BYTES, end: Math.min(end, next.end) });
+    },
+  };
 }
 
 async function readLastTable({ catalog, history }: UploadsParts): Promise<QueueRows> {
-  const [first, last] = [catalog.files[0], catalog.files.at(-1)];
+  const files = catalog.filesInUse;
+  const [first, last] = [files[0], files.at(-1)];
   if (first === undefined || last === undefined) return new Map();
   const rows = await history.readTable(last);
   for (const [key, { lastAt }] of rows) if (lastAt < first.start) rows.delete(key);

@@ -30,6 +30,7 @@ interface RotationParts {
   readonly backups:
     | { readonly keyIds: readonly string[] | undefined; readonly missingKey: string | undefined }
     | undefined;
+  readonly tiering: { readonly keyIds: readonly string[] | undefined };
   readonly schedule: () => void;
 }
 
@@ -87,13 +88,14 @@ export class KeyRotation {
   /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. */
   get runtimeInfo(): Record<string, string> {
     if (!this.#isShown) return {};
-    const { backups, passwords } = this.#needs();
+    const { backups, passwords, tier } = this.#needs();
     const problem = this.#findProblem();
     return {
       ...(problem && { encryptionProblem: problem.kind, encryptionProblemReason: problem.reason }),
       encryptionKeys: this.#keys.ids.join(),
       encryptionKeysOfPasswords: passwords.join(),
       encryptionKeysOfBackups: backups.join(),
+      ...(tier && { encryptionKeysOfTier: tier.join() }),
     };
   }
 
@@ -106,22 +108,28 @@ export class KeyRotation {
   }
 
   /** Until the bucket has answered, its backups may need any key. */
-  #needs(): Record<'backups' | 'passwords', string[]> {
-    const { backups, users } = this.#parts;
+  #needs(): { backups: string[]; passwords: string[]; tier?: string[] } {
+    const { backups, tiering, users } = this.#parts;
     return {
+      ...(tiering.keyIds && { tier: tiering.keyIds.toSorted() }),
       backups: backups === undefined ? [] : (backups.keyIds ?? this.#keys.ids).toSorted(),
       passwords: [...new Set([...users.keyIds, ...users.savedKeyIds.flat()])].sort(),
     };
   }
 
   #observe(): void {
-    const { backups, metrics } = this.#parts;
+    const { backups, metrics, tiering } = this.#parts;
     metrics.gantry_encryption_key_missing.observe(() => {
       const problem = this.#findProblem();
       const isMissing = problem !== undefined && problem.kind !== 'keyLost';
       return [
         { labels: { data: 'passwords' }, value: Number(isMissing) },
         { labels: { data: 'backups' }, value: Number(backups?.missingKey !== undefined) },
+        ...(tiering.keyIds === undefined
+          ? []
+          : [
+              { labels: { data: 'tier' }, value: Number(this.#lacking(tiering.keyIds).length > 0) },
+            ]),
       ];
     });
     metrics.gantry_encryption_key_position.observe(() =>
@@ -189,6 +197,12 @@ export class KeyRotation {
 
   #canRead(id: string): boolean {
     return id === NO_KEY || this.#keys.find(id) !== undefined;
+  }
+
+  /** A key that has left the file still works, but only until a restart. */
+  #lacking(neededIds: readonly string[]): string[] {
+    const { ids, lostIds } = this.#keys;
+    return neededIds.filter((id) => !ids.includes(id) && !lostIds.includes(id));
   }
 
   #missingIds(): string[] {

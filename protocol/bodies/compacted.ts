@@ -20,5 +20,6 @@ export const backupManifest = body({
   timerPrecisionMs: whole,
   takenBy: text,
   role: oneOf(['master', 'replica']),
+  tierFolder: maybe(text),
   compacted: maybe(listOf(body({ ...queue, objects: listOf(body({ end: whole, sum: text })) }))),
 });

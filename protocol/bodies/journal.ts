@@ -56,12 +56,18 @@ const tieredFile = body({
   keyId: text,
   packPages: whole,
   recordBytes: whole,
+  indexAt: whole,
+  indexSlots: whole,
   tableAt: whole,
   tablePages: whole,
-  /** These packs have only messages that have expired or were deleted. */
-  removedPacks: listOf(whole),
-  /** Its directory is not needed either. */
-  isRemoved: maybe(bool),
+  /** The earliest and the latest store time of its messages. */
+  firstMs: whole,
+  lastMs: whole,
+  uploadedMs: whole,
+  /** No reader needs these packs. They stay in the bucket while a backup is older. */
+  unused: listOf(body({ first: whole, end: whole, sinceMs: whole })),
+  /** All its objects have been removed. */
+  isEmpty: maybe(bool),
 });
 export type TieredFile = BodyOf<typeof tieredFile>;
 

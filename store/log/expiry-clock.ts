@@ -87,6 +87,11 @@ export class ExpiryClock {
     return wallMs;
   }
 
+  /** No record so far has a later store time, and no new record will have an earlier one. */
+  nextStoreMs(): number {
+    return Math.max(this.wallMs(), this.#newestRecordMs());
+  }
+
   read(): ExpiryTime {
     this.#advance();
     return { nowMs: Math.floor(this.#nowMs), gaps: this.#gaps };

@@ -92,6 +92,12 @@ export class LogRepair {
     return [...this.#failures].reduce(add, 0);
   }
 
+  /** The damaged parts within a range of which no broker had a copy, in the order of the log. */
+  listLost(from: number, end: number): { from: number; end: number }[] {
+    const all = Array.from(this.#failures, ([start, stop]) => ({ from: start, end: stop }));
+    return all.filter((it) => it.from < end && from < it.end).sort((a, b) => a.from - b.from);
+  }
+
   /** Returns false if these bytes are intact or lost. Otherwise wait, and read them again. */
   request(offset: number, bytes = 1): boolean {
     const end = this.#clip(offset, bytes);

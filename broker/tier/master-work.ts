@@ -1,0 +1,113 @@
+/** What a master does for tiered storage in the background, one row each. A failed job is repeated. */
+import type { Bucket } from '../../bucket/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { MetadataJournal } from '../journal/journal.ts';
+import type { KeyFile } from '../keys/key-file.ts';
+import { copyBorrowed } from './borrowed-files.ts';
+import type { TierCatalog } from './catalog.ts';
+import { clean } from './cleaning.ts';
+import type { TierFailures } from './failures.ts';
+import type { History } from './history.ts';
+import type { TierRetention } from './retention.ts';
+import { uploadClosedFiles } from './uploads.ts';
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 3_600_000;
+/** A cleaning reads the directory of each file, so a long history is cleaned only once a day. */
+const CLEANED_FILES_AN_HOUR = 32;
+
+export interface MasterWorkParts {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly journal: MetadataJournal;
+  readonly catalog: TierCatalog;
+  readonly keys: KeyFile;
+  readonly bucket: Omit<Bucket, 'find'>;
+  readonly history: History;
+  readonly retention: TierRetention;
+  readonly failures: TierFailures;
+  /** Of the group in the bucket. */
+  readonly folder: string;
+  readonly epoch: () => number;
+  readonly oldestBackupMs: () => number;
+}
+
+interface Job {
+  readonly run: (parts: MasterWorkParts, signal: AbortSignal) => Promise<void>;
+  readonly firstMs: number;
+  readonly everyMs: (parts: MasterWorkParts) => number;
+  readonly retryMs: (parts: MasterWorkParts) => number;
+}
+
+const JOBS: Readonly<Record<string, Job>> = {
+  upload: { run: upload, firstMs: 1000, everyMs: () => 1000, retryMs: () => 5000 },
+  copy: { run: copy, firstMs: 5000, everyMs: () => HOUR_MS, retryMs: () => MINUTE_MS },
+  cleaning: {
+    run: cleanBucket,
+    firstMs: MINUTE_MS,
+    everyMs: cleaningMs,
+    retryMs: (parts) => Math.max(MINUTE_MS, cleaningMs(parts) / 12),
+  },
+};
+
+/** Resolves when the signal has ended all jobs. */
+export async function workAsMaster(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {
+  const { failures, runtime } = parts;
+  const repeat = async ([name, job]: [string, Job]): Promise<void> => {
+    for (let pauseMs = job.firstMs; !signal.aborted; ) {
+      try {
+        await sleep(runtime.clock, pauseMs, signal);
+        await job.run(parts, signal);
+        failures.clear(name);
+        pauseMs = job.everyMs(parts);
+      } catch (error) {
+        if (!signal.aborted) failures.note(error, name);
+        pauseMs = job.retryMs(parts);
+      }
+    }
+    failures.clear(name);
+  };
+  await Promise.all(Object.entries(JOBS).map(repeat));
+}
+
+async function upload(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {
+  const { bucket, catalog, config, epoch, folder, history, journal, keys, retention } = parts;
+  if (retention.isOff) return;
+  if (!journal.isOn) await journal.writeSnapshot();
+  const { runtime, store } = parts;
+  const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
+  const [{ keptMsOf }, nowMs] = [retention, () => store.expiry.nextStoreMs()];
+  const places = { fileBytes, folder, storeFolder };
+  await uploadClosedFiles(
+    { ...places, bucket, catalog, epoch, history, keptMsOf, keys, nowMs, runtime, store },
+    signal,
+  );
+}
+
+async function copy(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {
+  const { bucket, catalog, folder, retention } = parts;
+  if (!retention.isOff) await copyBorrowed({ bucket, catalog, folder }, signal);
+}
+
+async function cleanBucket(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {
+  const { bucket, catalog, config, epoch, folder, history, journal, retention, store } = parts;
+  const { cutoffs, isOff } = retention;
+  if (isOff && config.tierEndpoint === '') {
+    for (const file of catalog.files) catalog.remove(file);
+    return;
+  }
+  const times = { nowMs: () => store.expiry.nextStoreMs(), oldestBackupMs: parts.oldestBackupMs };
+  const whenSafe = () => journal.safe();
+  await clean(
+    { ...times, bucket, catalog, cutoffs, epoch, folder, history, isOff, whenSafe },
+    signal,
+  );
+}
+
+function cleaningMs({ catalog, retention }: MasterWorkParts): number {
+  const hours = Math.min(24, Math.max(1, catalog.files.length / CLEANED_FILES_AN_HOUR));
+  return retention.isOff ? 10 * MINUTE_MS : hours * HOUR_MS;
+}

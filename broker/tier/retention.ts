@@ -1,0 +1,67 @@
+/** Which topics are tiered, and for how long. */
+import { isJournalTopic, isSystemTopic } from '../../protocol/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import { parseTime } from '../options/times.ts';
+import type { Topics } from '../topics/topics.ts';
+
+const HOUR_MS = 3_600_000;
+
+interface RetentionParts {
+  readonly config: BrokerConfig;
+  readonly store: Pick<MessageStore, 'expiry' | 'topicNames'>;
+  readonly topics: Pick<Topics, 'all' | 'find'>;
+}
+
+export class TierRetention {
+  readonly #parts: RetentionParts;
+  readonly #restoredMs: number | undefined;
+
+  constructor(parts: RetentionParts) {
+    this.#parts = parts;
+    this.#restoredMs = parseTime(parts.config.retentionStartsAt);
+  }
+
+  get isOff(): boolean {
+    return this.#parts.config.tierRetentionHours === 0;
+  }
+
+  /** For topics without a time of their own. */
+  get usualKeptMs(): number {
+    const { fileReservedTime, tierRetentionHours } = this.#parts.config;
+    return Math.max(fileReservedTime, tierRetentionHours) * HOUR_MS;
+  }
+
+  isTiered(topic: string): boolean {
+    return !this.isOff && !isSystemTopic(topic) && !isJournalTopic(topic);
+  }
+
+  /** Undefined if the topic is not tiered, or was deleted. A topic whose settings are lost has its queues. */
+  readonly keptMsOf = (name: string): number | undefined => {
+    const topic = this.#parts.topics.find(name);
+    const exists = topic !== undefined || this.#parts.store.topicNames.has(name);
+    if (!exists || !this.isTiered(name) || topic?.isCompacted === true) return undefined;
+    return topic?.keptMs ?? this.usualKeptMs;
+  };
+
+  /** What was stored before the result has expired. After a restore, the usual time begins anew. */
+  readonly cutoffMs = (keptMs: number): number => {
+    const cutoffMs = this.#parts.store.expiry.cutoffMs(keptMs);
+    return keptMs === this.usualKeptMs && cutoffMs < (this.#restoredMs ?? 0) ? 0 : cutoffMs;
+  };
+
+  /** Undefined like `keptMsOf`. */
+  findCutoffMs(topic: string): number | undefined {
+    const keptMs = this.keptMsOf(topic);
+    return keptMs === undefined ? undefined : this.cutoffMs(keptMs);
+  }
+
+  readonly cutoffs = (): [topic: string, cutoffMs: number][] => {
+    const { store, topics } = this.#parts;
+    const names = new Set([...store.topicNames, ...Array.from(topics.all(), (it) => it.name)]);
+    return [...names].flatMap((name) => {
+      const cutoffMs = this.findCutoffMs(name);
+      return cutoffMs === undefined ? [] : [[name, cutoffMs]];
+    });
+  };
+}

@@ -1,0 +1,71 @@
+/** What follows from an entry of the catalog. Pure. */
+import type { TieredFile } from '../../protocol/bodies/mod.ts';
+import { PAGE_BYTES, packsOf, type Range } from './packs.ts';
+
+const FOLDER = /^(\d{20})_(\d+)_[\da-f]{16}$/;
+
+/** The name of an object, `…/START_EPOCH_RANDOM/PACK`. */
+export interface PackName {
+  readonly attempt: string;
+  readonly start: number;
+  readonly epoch: number;
+  readonly pack: number;
+}
+
+/** For a name within the folder of its group. */
+export function parseName(name: string): PackName | undefined {
+  const [attempt = '', pack = '', ...more] = name.split('/');
+  const [, start, epoch] = FOLDER.exec(attempt) ?? [];
+  if (start === undefined || more.length > 0 || !/^\d+$/.test(pack)) return undefined;
+  return { attempt, start: Number(start), epoch: Number(epoch), pack: Number(pack) };
+}
+
+export function allPacks(file: TieredFile): number[] {
+  return packsOf(file, { position: 0, bytes: endOf(file) });
+}
+
+/** Since when no reader needs the pack; undefined while one may. */
+export function unusedSince({ unused }: TieredFile, pack: number): number | undefined {
+  return unused.find(({ end, first }) => first <= pack && pack < end)?.sinceMs;
+}
+
+export function isStored(file: TieredFile, range: Range): boolean {
+  return packsOf(file, range).every((pack) => unusedSince(file, pack) === undefined);
+}
+
+/** False if no reader needs even its directory. */
+export function isInUse(file: TieredFile): boolean {
+  const lastPack = Math.floor((endOf(file) - 1) / (file.packPages * PAGE_BYTES));
+  return unusedSince(file, lastPack) === undefined;
+}
+
+/** `packs` are in ascending order. The result is `file` if all of them are unused already. */
+export function withUnused(
+  file: TieredFile,
+  packs: readonly number[],
+  sinceMs: number,
+): TieredFile {
+  const added: { first: number; end: number; sinceMs: number }[] = [];
+  for (const pack of packs.filter((one) => unusedSince(file, one) === undefined)) {
+    const last = added.at(-1);
+    if (last?.end === pack) last.end++;
+    else added.push({ first: pack, end: pack + 1, sinceMs });
+  }
+  return added.length === 0 ? file : { ...file, unused: [...file.unused, ...added] };
+}
+
+/** Without the unused packs, which may be kept for backups. */
+export function bytesInUse(file: TieredFile): number {
+  const packBytes = file.packPages * PAGE_BYTES;
+  const bytesBefore = (pack: number): number => {
+    const position = pack * packBytes;
+    const directoryBytes = Math.max(0, Math.min(position, endOf(file)) - file.indexAt);
+    return Math.min(position, file.recordBytes) + directoryBytes;
+  };
+  const unused = file.unused.map(({ end, first }) => bytesBefore(end) - bytesBefore(first));
+  return unused.reduce((left, bytes) => left - bytes, bytesBefore(Number.POSITIVE_INFINITY));
+}
+
+function endOf({ tableAt, tablePages }: TieredFile): number {
+  return tableAt + tablePages * PAGE_BYTES;
+}

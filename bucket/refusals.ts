@@ -4,7 +4,7 @@
  */
 import { type HttpAnswer } from '../runtime/mod.ts';
 
-type Reaction = 'give up' | 'wait' | 'renew keys' | 'use virtual host';
+type Reaction = 'give up' | 'wait' | 'slow down' | 'renew keys' | 'use virtual host';
 
 /** An answer that is neither a success nor a missing object. */
 export class Refusal extends Error {
@@ -22,6 +22,7 @@ export class Refusal extends Error {
 const WRONG_REGION = 'check the region and the endpoint';
 const NO_RIGHTS = 'check the access key, and that it may list, get, put and delete objects';
 const UNPAID = 'check that the account of the bucket is active and its bills are paid';
+const THROTTLED = /^SlowDown|LimitExceeded$/;
 
 const ROWS: readonly (readonly [codes: RegExp, remedy: string, reaction?: Reaction])[] = [
   [
@@ -82,6 +83,7 @@ export function refusalOf(answer: HttpAnswer): Refusal {
   const [, remedy = remedyByStatus(answer), reaction = 'give up'] =
     ROWS.find(([codes]) => codes.test(code)) ?? [];
   const message = `${showAnswer(answer)}; ${remedy}`;
+  if (answer.status === 429 || THROTTLED.test(code)) return new Refusal(message, 'slow down');
   if (isBusy(answer)) return new Refusal(message, 'wait');
   return new Refusal(message, reaction, reaction === 'renew keys' && remedy !== NO_RIGHTS);
 }

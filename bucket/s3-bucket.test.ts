@@ -32,6 +32,15 @@ const accept =
   (body = ''): Answer =>
   (response) =>
     response.end(body);
+const part =
+  (range: string, body: string): Answer =>
+  (response) =>
+    response.writeHead(206, { 'content-range': `bytes ${range}` }).end(body);
+/** Writes the bytes as they are, and ends the connection. */
+const raw =
+  (text: string): Answer =>
+  (response) =>
+    response.socket?.end(`HTTP/1.1 ${text}`);
 
 /** Gives the answers in their order, and the last one again. Pauses between attempts take no time. */
 async function serve(...answers: readonly Answer[]) {
@@ -86,7 +95,10 @@ async function serve(...answers: readonly Answer[]) {
     time,
     sessions: () =>
       requests.flatMap(({ request }) => request.headers['x-amz-security-token'] ?? []),
-    passMinute: () => watches.forEach((run) => run()),
+    /** A tick is half a second. */
+    staySilent: (ticks = 121) => {
+      for (let tick = 0; tick < ticks; tick++) watches.forEach((run) => run());
+    },
     open: (more: Partial<BucketSettings> = {}, signal?: AbortSignal) =>
       openBucket(runtime, { ...usual, ...files, isVirtualHost: false, ...more }, signal),
   };
@@ -192,7 +204,7 @@ test.each([
 
 test('a silent server is given up, and a stop does not wait for it', async () => {
   const stopping = new AbortController();
-  const silent: Answer = () => [1, 2].forEach(() => server.passMinute());
+  const silent: Answer = () => server.staySilent();
   const server = await serve(silent, silent, silent, silent, () => stopping.abort(Error('stop')));
   const bucket = await server.open({}, stopping.signal);
   await expect(bucket.find('1')).rejects.toThrow('no answer within 60 s');
@@ -410,11 +422,62 @@ describe.each([
 });
 
 test('a part of an object is asked for as a range, and the whole object is no answer', async () => {
-  const part: Answer = (response) => response.writeHead(206).end('art');
-  const { open, requests } = await serve(part, refuse(404, 'NoSuchKey'), accept('a part'));
+  const { open, requests } = await serve(
+    part('3-5/6', 'art'),
+    refuse(404, 'NoSuchKey'),
+    accept('a part'),
+  );
   const bucket = await open();
   expect(String(await bucket.findPart('log/1', 3, 3))).toBe('art');
   expect(requests[0]?.request.headers.range).toBe('bytes=3-5');
   expect(await bucket.findPart('log/1', 3, 3)).toBeUndefined();
   await expect(bucket.findPart('log/1', 3, 3)).rejects.toThrow(/use a storage that reads ranges/);
+});
+
+test('a part is short only at the end of its object', async () => {
+  const wrong = [part('3-4/9', 'ab'), part('0-3/9', 'abcd'), part('3-6/9', 'ab')];
+  const { open } = await serve(...wrong, part('3-6/*', 'good'), part('3-5/6', 'end'));
+  const bucket = await open();
+  expect(String(await bucket.findPart('1', 3, 4))).toBe('good');
+  expect(String(await bucket.findPart('1', 3, 4))).toBe('end');
+});
+
+test.each([
+  ['a length', '200 OK\r\ncontent-length: 5\r\n\r\nwho'],
+  ['chunks', '200 OK\r\ntransfer-encoding: chunked\r\n\r\n3\r\nwho\r\n'],
+  ['neither', '200 OK\r\n\r\nwho'],
+])('an object that is cut is read again, with %s', async (_, cut) => {
+  const { open } = await serve(raw(cut), accept('whole'));
+  expect(String(await (await open()).find('1'))).toBe('whole');
+});
+
+test('a list that is cut is not taken for its last page', async () => {
+  const { open } = await serve(raw('200 OK\r\n\r\n<ListBucketResult><Name>mq</Name>'));
+  await expect(listAll(await open())).rejects.toThrow('the list is cut');
+});
+
+test('a throttled request comes again six times, after longer and longer pauses', async () => {
+  const { open, time } = await serve(refuse(503, 'SlowDown'));
+  const pausesMs: number[] = [];
+  time.onPause = (delayMs) => pausesMs.push(delayMs);
+  await expect((await open()).find('1')).rejects.toThrow('503 SlowDown');
+  expect(pausesMs).toEqual([...new Set(pausesMs)].sort((a, b) => a - b));
+  expect(pausesMs).toHaveLength(6);
+});
+
+test('the reader of a part waits only briefly for a silent server, and longer each time', async () => {
+  const silent: Answer = () => server.staySilent(5);
+  const slow: Answer = (...asked) => {
+    server.staySilent(5);
+    part('0-1/9', 'in')(...asked);
+  };
+  const server = await serve(silent, slow);
+  expect(String(await (await server.open()).findPart('1', 0, 2))).toBe('in');
+  expect(server.requests).toHaveLength(2);
+});
+
+test('a key is escaped as its signature needs it', async () => {
+  const { open, requests } = await serve(accept());
+  await (await open()).remove('%ä/a+b (1)?#');
+  expect(requests[0]?.request.url).toBe('/mq/a/b/%25%C3%A4/a%2Bb%20%281%29%3F%23');
 });

@@ -1,14 +1,14 @@
 /**
- * A bucket of S3. The library forms requests and parses lists, `signing.ts` signs them, and the bytes
- * go through `exchange`. A request is repeated a few times if the network or the server fails.
+ * A bucket of S3. The library reads lists, `signing.ts` signs all requests, and the bytes go through
+ * an `HttpClient`. A request is repeated a few times if the network or the server fails.
  */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { S3mini } from 's3mini';
 import {
   endOfTurn,
-  exchange,
   type HttpAnswer,
+  HttpClient,
   type HttpRequest,
   NetworkError,
   SLICE_BYTES,
@@ -19,11 +19,18 @@ import type { KeySource } from './key-source.ts';
 import { type KeyParts, RenewedKeys } from './keys.ts';
 import { isMissingObject, Refusal, refusalOf, textOf } from './refusals.ts';
 import { type Keys, signRequest } from './signing.ts';
+import { requireRange, requireWholeList, requireWholeObject } from './whole-answers.ts';
 
 const PAGE_OBJECTS = 1000;
 const RETRY_PAUSES_MS = [200, 1000, 3000];
+/** A storage throttles for a while, and one failed request wastes the upload of a whole file. */
+const THROTTLED_PAUSES_MS = [200, 500, 1000, 2000, 4000, 8000];
 /** A restore must not lose hours of work because the kubelet takes a minute to bring new keys. */
 const KEY_PAUSES_MS = [...RETRY_PAUSES_MS, 10_000, 20_000, 30_000, 60_000];
+/** A consumer waits for a part, and another connection mostly answers at once. By attempt. */
+const PART_SILENT_MS = [2000, 4000, 8000, 16_000];
+const IDLE_CONNECTIONS_MAX = 64;
+const NO_BODY = Buffer.alloc(0);
 
 /** Names the next page of a list. Tencent COS documents only the older `marker`. */
 type PageParameter = 'continuation-token' | 'marker';
@@ -43,6 +50,7 @@ export class S3Bucket implements Bucket {
   readonly #parts: KeyParts;
   readonly #account: Account;
   readonly #keys: RenewedKeys;
+  readonly #http: HttpClient;
   #url: string;
   #pageParameter: PageParameter = 'continuation-token';
   /** Before that, refused keys are a mistake in the settings, which is reported at once. */
@@ -52,6 +60,7 @@ export class S3Bucket implements Bucket {
     this.#parts = parts;
     this.#account = account;
     this.#keys = new RenewedKeys(parts, account.source);
+    this.#http = new HttpClient(parts, IDLE_CONNECTIONS_MAX);
     this.#url = account.url;
   }
 
@@ -60,7 +69,7 @@ export class S3Bucket implements Bucket {
     let token: string | undefined;
     do {
       const page = await this.#attempt('list', prefix, async (whole) => {
-        const found = await this.#client().listObjectsPaged('/', whole, PAGE_OBJECTS, token);
+        const found = await this.#lister().listObjectsPaged('/', whole, PAGE_OBJECTS, token);
         if (!found?.objects) throw new Error('no list');
         return { objects: found.objects, next: found.nextContinuationToken };
       });
@@ -73,91 +82,106 @@ export class S3Bucket implements Bucket {
     } while (token);
   }
 
-  async find(key: string): Promise<Buffer | undefined> {
-    const found = await this.#attempt('read', key, (whole) =>
-      this.#client().getObjectArrayBuffer(whole),
-    );
-    return found === null ? undefined : Buffer.from(found);
+  find(key: string): Promise<Buffer | undefined> {
+    return this.#attempt('read', key, async (whole) => {
+      const answer = await this.#ask(whole, { method: 'GET' });
+      if (answer !== undefined) requireWholeObject(answer);
+      return answer?.body;
+    });
   }
 
-  async findPart(key: string, position: number, bytes: number): Promise<Buffer | undefined> {
-    // The library sends any header that it is given as one for encryption.
+  findPart(key: string, position: number, bytes: number): Promise<Buffer | undefined> {
     const headers = { range: `bytes=${position}-${position + bytes - 1}` };
-    const found = await this.#attempt('read', key, (whole) =>
-      this.#client().getObjectArrayBuffer(whole, {}, headers as never),
-    );
-    return found === null ? undefined : Buffer.from(found);
+    return this.#attempt('read', key, async (whole, failures) => {
+      const silentMs = PART_SILENT_MS[failures] ?? Math.max(...PART_SILENT_MS);
+      const answer = await this.#ask(whole, { method: 'GET', headers, silentMs });
+      if (answer !== undefined) requireRange(answer, position, bytes);
+      return answer?.body;
+    });
   }
 
-  async write(key: string, bytes: Buffer): Promise<void> {
-    // With this header the server refuses bytes that were damaged on their way.
-    const headers: Record<string, string> = { 'content-md5': await this.#md5Of(bytes) };
+  async write(key: string, body: Buffer): Promise<void> {
+    const headers = {
+      'content-length': String(body.length),
+      'content-type': 'application/octet-stream',
+      // With this header the server refuses bytes that were damaged on their way.
+      'content-md5': await this.#md5Of(body),
+    };
     await this.#attempt('write', key, (whole) =>
-      this.#client().putObject(whole, bytes, undefined, undefined, headers),
+      this.#ask(whole, { method: 'PUT', headers, body }),
     );
   }
 
   async remove(key: string): Promise<void> {
-    await this.#attempt('remove', key, (whole) => this.#client().deleteObject(whole));
+    await this.#attempt('remove', key, (whole) => this.#ask(whole, { method: 'DELETE' }));
+  }
+
+  /** Undefined if there is no such object. */
+  async #ask(whole: string, asked: Partial<HttpRequest> & Pick<HttpRequest, 'method'>) {
+    const url = new URL(`${this.#url}/${escapePath(whole)}`);
+    const answer = await this.#sendSigned({ url, headers: {}, body: NO_BODY, ...asked });
+    if (answer.status < 300) {
+      this.#hasSucceeded = true;
+      return answer;
+    }
+    if (asked.method === 'PUT' || !isMissingObject(answer)) throw refusalOf(answer);
+    return undefined;
   }
 
   /** It knows no session tokens. Without keys, it leaves its requests unsigned. */
-  #client(): S3mini {
+  #lister(): S3mini {
     return new S3mini({
       accessKeyId: '',
       secretAccessKey: '',
       endpoint: this.#url,
-      fetch: (target, init) => this.#fetch(new URL(target as string), init ?? {}),
+      fetch: (target) => this.#fetchPage(new URL(target as string)),
     });
   }
 
-  async #attempt<T>(verb: string, key: string, run: (whole: string) => Promise<T>): Promise<T> {
+  async #attempt<T>(
+    verb: string,
+    key: string,
+    run: (whole: string, failures: number) => Promise<T>,
+  ): Promise<T> {
     const { runtime, signal } = this.#parts;
     const { folder, virtualUrl } = this.#account;
     const whole = `${folder}${key}`;
     for (let failures = 0; ; failures++) {
       const url = this.#url;
       try {
-        return await run(whole);
+        return await run(whole, failures);
       } catch (error) {
         signal?.throwIfAborted();
-        const { reaction, message, lacksKeys } = asRefusal(error);
+        const refusal = asRefusal(error);
+        const { reaction, message, lacksKeys } = refusal;
         if (reaction === 'use virtual host') this.#url = virtualUrl;
         if (url !== this.#url) continue;
-        const usual = reaction === 'wait' ? RETRY_PAUSES_MS : [];
+        const usual = pausesAfter(refusal);
         const pauseMs = (lacksKeys && this.#hasSucceeded ? KEY_PAUSES_MS : usual)[failures];
         if (pauseMs === undefined) {
           throw new BucketError(`Cannot ${verb} ${url}/${whole}: ${message}`);
         }
-        await sleep(runtime.clock, pauseMs, signal);
+        // Requests that have failed together do not come again together.
+        await sleep(runtime.clock, pauseMs + runtime.random.below(pauseMs / 2), signal);
       }
     }
   }
 
-  async #fetch(url: URL, { method = 'GET', headers, body }: RequestInit): Promise<Response> {
+  async #fetchPage(url: URL): Promise<Response> {
     url.search = url.search.replace('continuation-token=', `${this.#pageParameter}=`);
-    const answer = await this.#sendSigned({
-      url,
-      method,
-      headers: headers as Record<string, string>,
-      body: body instanceof Uint8Array ? body : Buffer.alloc(0),
-    });
-    const isList = url.searchParams.has('list-type');
-    requireRange(headers, answer);
-    if (answer.status < 300) {
-      if (isList) this.#pageParameter = findPageParameter(url, answer) ?? this.#pageParameter;
-      this.#hasSucceeded = true;
-      return new Response(answer.body);
-    }
-    if (isList || method === 'PUT' || !isMissingObject(answer)) throw refusalOf(answer);
-    return new Response(null, { status: method === 'DELETE' ? 204 : 404 });
+    const answer = await this.#sendSigned({ url, method: 'GET', headers: {}, body: NO_BODY });
+    if (answer.status >= 300) throw refusalOf(answer);
+    requireWholeList(answer);
+    this.#pageParameter = findPageParameter(url, answer) ?? this.#pageParameter;
+    this.#hasSucceeded = true;
+    return new Response(answer.body);
   }
 
   /** If the keys are refused and their source has other ones, those get one try. */
   async #sendSigned(request: HttpRequest): Promise<HttpAnswer> {
     const { clock } = this.#parts.runtime;
     const send = async (keys: Keys): Promise<HttpAnswer> =>
-      exchange(this.#parts, await signRequest(request, keys, this.#account.region, clock.wallMs()));
+      this.#http.exchange(await signRequest(request, keys, this.#account.region, clock.wallMs()));
     const used = await this.#keys.current();
     const answer = await send(used);
     if (answer.status < 300 || refusalOf(answer).reaction !== 'renew keys') return answer;
@@ -175,18 +199,25 @@ export class S3Bucket implements Bucket {
   }
 }
 
-/** The library takes any other page for an empty list, and a page without a token for the last one. */
+/** The library takes a page without a token for the last one. */
 function findPageParameter(url: URL, answer: HttpAnswer): PageParameter | undefined {
-  if (!answer.body.includes('ListBucketResult')) throw new Error('no list');
   if (textOf(answer, 'IsTruncated') !== 'true') return undefined;
   if (textOf(answer, 'NextContinuationToken') !== '') return 'continuation-token';
   if (!['', url.searchParams.get('marker')].includes(textOf(answer, 'NextMarker'))) return 'marker';
   throw new Refusal('the list is not complete; use a storage that has ListObjectsV2', 'give up');
 }
 
-function requireRange(headers: RequestInit['headers'], { status }: HttpAnswer): void {
-  if (status !== 200 || !('range' in (headers ?? {}))) return;
-  throw new Refusal('the answer has the whole object; use a storage that reads ranges', 'give up');
+/** As the signature needs it: all but letters, digits, `-._~` and slashes. */
+function escapePath(path: string): string {
+  const escapeOne = (sign: string) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`;
+  return encodeURIComponent(path)
+    .replace(/[!'()*]/g, escapeOne)
+    .replaceAll('%2F', '/');
+}
+
+function pausesAfter({ reaction }: Refusal): readonly number[] {
+  if (reaction === 'slow down') return THROTTLED_PAUSES_MS;
+  return reaction === 'wait' ? RETRY_PAUSES_MS : [];
 }
 
 function asRefusal(error: unknown): Refusal {

@@ -3,6 +3,8 @@
 export interface Timer {
   /** Idempotent; a cancelled timer never runs again. */
   cancel(): void;
+  /** Lets the process end while this timer waits. Only real timers of `every` have it. */
+  unref?(): void;
 }
 
 export interface Clock {

@@ -1,6 +1,6 @@
 /**
  * Wraps any `Connection`, also a simulated one, as a duplex stream of Node, for code that needs
- * streams: TLS.
+ * streams: TLS and HTTP.
  *
  * Bounds: when a reader falls behind, the connection is paused. One write is under way at a time,
  * and `writableLength` counts the waiting bytes, as for a socket.
@@ -31,6 +31,15 @@ export class ConnectionDuplex extends Duplex {
     this.local = connection.local;
     this.remote = connection.remote;
     this.#connection = connection;
+  }
+
+  /** As for a socket. */
+  ref(): void {
+    this.#connection.keepProcess?.(true);
+  }
+
+  unref(): void {
+    this.#connection.keepProcess?.(false);
   }
 
   override _read(): void {

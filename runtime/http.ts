@@ -1,21 +1,23 @@
 /**
- * One HTTP request on a connection of its own, which comes from the `Runtime`. Node's client only
- * formats and parses. Redirects are not followed, so no request goes to another host.
+ * HTTP requests over connections of the `Runtime`. Node's client only formats and parses. Redirects
+ * are not followed, so no request goes to another host.
  *
  * A long body waits for `100 Continue`. A server that refuses it halfway resets the connection, and
  * its reason would be lost.
  *
- * Bounds: a body is sent in slices, one in a turn of the event loop. A request fails if nothing
- * moves for `SILENT_MS`, or if its answer is longer than `answerBytesMax`.
+ * Bounds: long bodies are sent and read in slices. A client begins one slice in a turn of the event
+ * loop, however many requests it has. A request fails if nothing moves for `silentMs`, or if its
+ * answer is longer than `answerBytesMax`.
  */
-import type { ClientRequest, IncomingMessage } from 'node:http';
-import type { Duplex } from 'node:stream';
-import type { SecureContext } from 'node:tls';
-import { endOfTurn } from './clock.ts';
-import { ConnectionDuplex } from './connection-duplex.ts';
-import { type ConnectionEvents, NetworkError } from './network.ts';
-import type { Runtime } from './runtime.ts';
-import { tlsModule } from './tls/tls-module.ts';
+import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { Clock } from './clock.ts';
+import {
+  type Destination,
+  HttpConnections,
+  type HttpParts,
+  httpModule,
+} from './http-connections.ts';
+import { NetworkError } from './network.ts';
 
 /** Encrypting or hashing this much takes less than a millisecond. */
 export const SLICE_BYTES = 256 * 1024;
@@ -23,14 +25,9 @@ const CONNECT_MS = 10_000;
 /** Not every server sends `100 Continue`. */
 const CONTINUE_MS = 1000;
 const SILENT_MS = 60_000;
+/** Silence is counted in ticks, so a long turn of the event loop is not blamed on the server. */
+const TICK_MS = 500;
 const ANSWER_BYTES_MAX = 512 * 1024 * 1024;
-
-export interface HttpParts {
-  readonly runtime: Pick<Runtime, 'clock' | 'network'>;
-  /** Undefined for those that Node trusts. */
-  readonly authorities: SecureContext | undefined;
-  readonly signal: AbortSignal | undefined;
-}
 
 export interface HttpRequest {
   readonly url: URL;
@@ -38,107 +35,207 @@ export interface HttpRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
   readonly answerBytesMax?: number;
+  readonly silentMs?: number;
 }
 
 export interface HttpAnswer {
   readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  /** It is whole if the headers have a length or announce chunks. Otherwise it may be cut. */
   readonly body: Buffer<ArrayBuffer>;
 }
 
-/** Rejects with a `NetworkError`, or with the reason of the signal. */
-export async function exchange(parts: HttpParts, asked: HttpRequest): Promise<HttpAnswer> {
-  const { runtime, signal } = parts;
-  const { url, method, body } = asked;
-  const isLong = body.length > SLICE_BYTES;
-  const headers = { ...asked.headers, ...(isLong && { expect: '100-continue' }) };
-  signal?.throwIfAborted();
-  const socket = await connect(parts, url);
-  const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
-  const fail = ({ message }: Error): void => reject(new NetworkError('Other', message));
-  const abort = (): void => reject(signal?.reason);
-  let hasMoved = true;
-  const onMoved = (): void => void (hasMoved = true);
-  const watch = runtime.clock.every(SILENT_MS, () => {
-    if (!hasMoved) reject(new NetworkError('TimedOut', `no answer within ${SILENT_MS / 1000} s`));
-    hasMoved = false;
-  });
-  const welcome = Promise.withResolvers<void>();
-  const patience = isLong ? runtime.clock.after(CONTINUE_MS, welcome.resolve) : undefined;
-  if (!isLong) welcome.resolve();
-  socket.on('error', fail);
-  signal?.addEventListener('abort', abort);
-  try {
-    signal?.throwIfAborted();
-    const path = `${url.pathname}${url.search}`;
-    // oxlint-disable-next-line eslint/no-restricted-globals -- an import would slow every start
-    const { request } = process.getBuiltinModule('node:http');
-    const outgoing = request({ method, path, headers, createConnection: () => socket });
-    outgoing.on('error', fail);
-    outgoing.on('response', (answer) => void read(answer, asked, onMoved).then(resolve, fail));
-    outgoing.on('continue', welcome.resolve);
-    void welcome.promise.then(() => send(runtime, outgoing, body, onMoved));
-    return await promise;
-  } finally {
-    watch.cancel();
-    patience?.cancel();
-    signal?.removeEventListener('abort', abort);
-    // With an error, because unsent bytes must not keep the connection and the caller's buffer.
-    socket.destroy(new Error('The request is over'));
+/** One request on a connection of its own. Rejects like `HttpClient.exchange`. */
+export function exchange(parts: HttpParts, asked: HttpRequest): Promise<HttpAnswer> {
+  return new HttpClient(parts, 0).exchange(asked);
+}
+
+/** Uses its connections again, so it is only for requests that may be repeated. */
+export class HttpClient {
+  readonly #parts: HttpParts;
+  readonly #connections: HttpConnections;
+  readonly #turns: Turns;
+
+  constructor(parts: HttpParts, idleConnectionsMax: number) {
+    this.#parts = parts;
+    this.#connections = new HttpConnections(parts, idleConnectionsMax);
+    this.#turns = new Turns(parts.runtime.clock);
+  }
+
+  /** Rejects with a `NetworkError`, or with the reason of the signal. */
+  async exchange(asked: HttpRequest): Promise<HttpAnswer> {
+    const first = this.#begin(asked);
+    try {
+      return await first.run();
+    } catch (error) {
+      if (!first.hasLostOldConnection) throw error;
+      // What has ended this connection has probably ended the other idle ones too.
+      this.#connections.closeIdle();
+      if (error instanceof NetworkError && error.code === 'TimedOut') throw error;
+      return await this.#begin(asked).run();
+    }
+  }
+
+  #begin(asked: HttpRequest): Exchange {
+    this.#parts.signal?.throwIfAborted();
+    const { url, method, body, silentMs = SILENT_MS } = asked;
+    const destination: Destination = {
+      url,
+      method,
+      agent: this.#connections.agent,
+      // The agent only sorts its connections by this.
+      host: url.origin,
+      path: `${url.pathname}${url.search}`,
+      headers: { ...asked.headers, ...(isLong(body) && { expect: '100-continue' }) },
+      connectMs: Math.min(CONNECT_MS, silentMs),
+    };
+    return new Exchange(this.#parts, this.#turns, asked, httpModule().request(destination));
   }
 }
 
-async function connect({ runtime, authorities }: HttpParts, url: URL): Promise<Duplex> {
-  const isSecure = url.protocol === 'https:';
-  const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
-  const port = Number(url.port || (isSecure ? 443 : 80));
-  const early = { isClosed: false };
-  const events: ConnectionEvents = {
-    onData: () => undefined,
-    onDrain: () => undefined,
-    onClose: () => void (early.isClosed = true),
+class Exchange {
+  readonly #parts: HttpParts;
+  readonly #turns: Turns;
+  readonly #asked: HttpRequest;
+  readonly #outgoing: ClientRequest;
+  readonly #outcome = Promise.withResolvers<HttpAnswer>();
+  #answer: IncomingMessage | undefined;
+  #silentMs = 0;
+  #waitsForTurn = false;
+
+  constructor(parts: HttpParts, turns: Turns, asked: HttpRequest, outgoing: ClientRequest) {
+    this.#parts = parts;
+    this.#turns = turns;
+    this.#asked = asked;
+    this.#outgoing = outgoing;
+  }
+
+  /** After a failure: the connection had been idle, and no answer has begun on it. */
+  get hasLostOldConnection(): boolean {
+    return this.#outgoing.reusedSocket && this.#answer === undefined;
+  }
+
+  async run(): Promise<HttpAnswer> {
+    const { runtime, signal } = this.#parts;
+    const abort = (): void => this.#outcome.reject(signal?.reason);
+    const watch = runtime.clock.every(TICK_MS, () => this.#noteSilence());
+    const welcome = Promise.withResolvers<void>();
+    const waits = isLong(this.#asked.body);
+    const patience = waits ? runtime.clock.after(CONTINUE_MS, welcome.resolve) : undefined;
+    if (!waits) welcome.resolve();
+    signal?.addEventListener('abort', abort);
+    this.#outgoing.on('error', this.#fail);
+    this.#outgoing.on('response', (answer) => this.#read(answer));
+    this.#outgoing.on('continue', welcome.resolve);
+    void welcome.promise.then(() => this.#send());
+    try {
+      return await this.#outcome.promise;
+    } finally {
+      watch.cancel();
+      patience?.cancel();
+      signal?.removeEventListener('abort', abort);
+      // Does nothing if the connection is idle again. With an error, because unsent bytes must not
+      // keep the connection and the caller's buffer.
+      this.#outgoing.destroy(new Error('The request is over'));
+    }
+  }
+
+  readonly #fail = (error: Error): void => {
+    const isKnown = error instanceof NetworkError;
+    this.#outcome.reject(isKnown ? error : new NetworkError('Other', error.message));
   };
-  const connection = await runtime.network.dial({ host, port }, events, CONNECT_MS);
-  if (early.isClosed) throw new NetworkError('Reset', 'the server closed the connection');
-  const plain = new ConnectionDuplex(connection);
-  connection.handTo(plain.events);
-  if (!isSecure) return plain;
-  return tlsModule().connect({
-    socket: plain,
-    host,
-    rejectUnauthorized: true,
-    ...(authorities && { secureContext: authorities }),
-    // Server Name Indication does not allow IP addresses.
-    ...(/[a-z]/i.test(host) && !host.includes(':') && { servername: host }),
-  });
+
+  #noteSilence(): void {
+    const { silentMs = SILENT_MS } = this.#asked;
+    if (this.#waitsForTurn || (this.#silentMs += TICK_MS) <= silentMs) return;
+    this.#fail(new NetworkError('TimedOut', `no answer within ${silentMs / 1000} s`));
+  }
+
+  async #waitForTurn(): Promise<void> {
+    this.#waitsForTurn = true;
+    await this.#turns.next();
+    this.#waitsForTurn = false;
+    this.#silentMs = 0;
+  }
+
+  /** A failure is reported by the events of the request. */
+  async #send(): Promise<void> {
+    const outgoing = this.#outgoing;
+    let rest = this.#asked.body;
+    for (; isLong(rest) && !outgoing.destroyed; rest = rest.subarray(SLICE_BYTES)) {
+      const slice = rest.subarray(0, SLICE_BYTES);
+      await new Promise((sent) => outgoing.write(slice, sent));
+      await this.#waitForTurn();
+    }
+    if (!outgoing.destroyed) outgoing.end(rest);
+  }
+
+  #read(answer: IncomingMessage): void {
+    this.#answer = answer;
+    this.#silentMs = 0;
+    const { headers, statusCode: status = 0 } = answer;
+    const { answerBytesMax = ANSWER_BYTES_MAX } = this.#asked;
+    const body = new Body(Math.min(answerBytesMax, Number(headers['content-length'] ?? 0)));
+    let pauseAt = SLICE_BYTES;
+    answer.on('data', (chunk: Buffer) => {
+      this.#silentMs = 0;
+      if (body.length + chunk.length > answerBytesMax) {
+        return this.#fail(new Error(`the answer has over ${answerBytesMax} bytes`));
+      }
+      body.add(chunk);
+      if (body.length < pauseAt) return;
+      pauseAt = body.length + SLICE_BYTES;
+      answer.pause();
+      void this.#waitForTurn().then(() => answer.resume());
+    });
+    answer.on('error', () => this.#fail(new NetworkError('Reset', 'the answer is cut')));
+    answer.on('end', () => this.#outcome.resolve({ status, headers, body: body.whole() }));
+  }
 }
 
-/** A failure is reported by the events of `outgoing`. */
-async function send(
-  { clock }: HttpParts['runtime'],
-  outgoing: ClientRequest,
-  body: Uint8Array,
-  onMoved: () => void,
-): Promise<void> {
-  for (let at = 0; at < body.length && !outgoing.destroyed; at += SLICE_BYTES) {
-    await new Promise((sent) => outgoing.write(body.subarray(at, at + SLICE_BYTES), sent));
-    onMoved();
-    await endOfTurn(clock);
+/** A body of a known length is copied as it arrives, so that no turn copies all of it. */
+class Body {
+  length = 0;
+  readonly #expected: Buffer<ArrayBuffer>;
+  readonly #more: Buffer[] = [];
+
+  constructor(expectedBytes: number) {
+    this.#expected = Buffer.allocUnsafeSlow(expectedBytes);
   }
-  outgoing.end();
+
+  add(chunk: Buffer): void {
+    if (this.#expected.length === 0) this.#more.push(chunk);
+    else chunk.copy(this.#expected, this.length);
+    this.length += chunk.length;
+  }
+
+  whole(): Buffer<ArrayBuffer> {
+    if (this.#more.length > 0) return Buffer.concat(this.#more);
+    return this.#expected.subarray(0, this.length);
+  }
 }
 
-async function read(
-  answer: IncomingMessage,
-  { answerBytesMax = ANSWER_BYTES_MAX }: HttpRequest,
-  onMoved: () => void,
-): Promise<HttpAnswer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > answerBytesMax) throw new Error(`the answer has over ${answerBytesMax} bytes`);
-    chunks.push(chunk);
-    onMoved();
+/** Lets one waiter go on in each turn of the event loop. */
+class Turns {
+  readonly #clock: Clock;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
   }
-  return { status: answer.statusCode ?? 0, body: Buffer.concat(chunks) };
+
+  next(): Promise<void> {
+    return new Promise((go) => {
+      if (this.#waiting.push(go) === 1) this.#clock.endOfTurn(this.#release);
+    });
+  }
+
+  readonly #release = (): void => {
+    this.#waiting.shift()?.();
+    if (this.#waiting.length > 0) this.#clock.endOfTurn(this.#release);
+  };
+}
+
+function isLong(body: Uint8Array): boolean {
+  return body.length > SLICE_BYTES;
 }

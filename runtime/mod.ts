@@ -26,10 +26,11 @@ export { freeBuffer, prepareToFreeBuffers } from './free-buffer.ts';
 export {
   exchange,
   type HttpAnswer,
-  type HttpParts,
+  HttpClient,
   type HttpRequest,
   SLICE_BYTES,
 } from './http.ts';
+export type { HttpParts } from './http-connections.ts';
 export { findFirst, flatMap, hasAny, take } from './iterables.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';

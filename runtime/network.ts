@@ -48,6 +48,8 @@ export interface Connection {
   close(): void;
   /** Ends the stream now; unsent bytes are lost. Idempotent. */
   destroy(): void;
+  /** Whether it keeps the process alive, as it does at first. Absent without a real socket. */
+  keepProcess?(isKept: boolean): void;
   /**
    * Gives its socket to TLS, with `unread` put back. No callback runs afterwards, and `close` and
    * `destroy` end the socket at once. Absent without a real socket; undefined if that is ending.

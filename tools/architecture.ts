@@ -84,10 +84,10 @@ export const machineUsers = [
 ];
 
 /** TLS only works on connections that it is given, and uses nothing else of the machine. */
-export const tlsFiles = ['remoting/tls-', 'runtime/tls/', 'runtime/http.ts'];
+export const tlsFiles = ['remoting/tls-', 'runtime/tls/', 'runtime/http-connections.ts'];
 
 /** The same holds for this client of HTTP. */
-export const httpFiles = ['runtime/http.ts'];
+export const httpFiles = ['runtime/http.ts', 'runtime/http-connections.ts'];
 
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
 export const packages: Readonly<Record<string, readonly string[]>> = {

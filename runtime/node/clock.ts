@@ -66,4 +66,8 @@ class Interval implements Timer {
   cancel(): void {
     clearInterval(this.#interval);
   }
+
+  unref(): void {
+    this.#interval.unref();
+  }
 }

@@ -28,6 +28,11 @@ export class SocketConnection extends StreamConnection {
     return { stream, local, remote, explain: explainerFor(remote), turns: this.#turns };
   }
 
+  keepProcess(isKept: boolean): void {
+    if (isKept) this.#socket.ref();
+    else this.#socket.unref();
+  }
+
   override close(): void {
     if (this.#isReleased) this.destroy();
     else super.close();

@@ -1,0 +1,129 @@
+/**
+ * The connections of an HTTP client, which come from the `Runtime`. Node's `Agent` keeps the idle ones.
+ *
+ * Bounds: there is one connection for each running request, and up to `idleMax` idle ones for each
+ * server. These are closed after `IDLE_MS` without a request, or when the signal is aborted. They do
+ * not keep the process alive.
+ */
+import { setMaxListeners } from 'node:events';
+import type Http from 'node:http';
+import type { Duplex } from 'node:stream';
+import type { SecureContext } from 'node:tls';
+import type { Timer } from './clock.ts';
+import { ConnectionDuplex } from './connection-duplex.ts';
+import { type Connection, type ConnectionEvents, NetworkError } from './network.ts';
+import type { Runtime } from './runtime.ts';
+import { tlsModule } from './tls/tls-module.ts';
+
+/** It is checked this often, so twice as much may pass. Amazon S3 waits for about 20 s. */
+const IDLE_MS = 8000;
+
+export interface HttpParts {
+  readonly runtime: Pick<Runtime, 'clock' | 'network'>;
+  /** Undefined for those that Node trusts. */
+  readonly authorities: SecureContext | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The options of a request, from which the agent makes a connection. */
+export interface Destination extends Http.ClientRequestArgs {
+  readonly url: URL;
+  readonly connectMs: number;
+}
+
+export class HttpConnections {
+  readonly agent: Http.Agent;
+  readonly #parts: HttpParts;
+  /** The idle sockets, and whether the last check has seen them. */
+  readonly #idle = new Map<Duplex, boolean>();
+  #check: Timer | undefined;
+
+  constructor(parts: HttpParts, idleMax: number) {
+    this.#parts = parts;
+    // Each running request listens, and Node 20 warns of more than ten listeners.
+    if (parts.signal !== undefined) setMaxListeners(0, parts.signal);
+    this.agent = new (httpModule().Agent)({ keepAlive: idleMax > 0, maxFreeSockets: idleMax });
+    this.agent.createConnection = (destination, report) => {
+      this.#connect(destination as Destination).then(
+        (socket) => report?.(null, socket),
+        (error: Error) => report?.(error, undefined as never),
+      );
+      return undefined;
+    };
+    this.agent.keepSocketAlive = (socket) => this.#rest(socket as ConnectionDuplex);
+    const reuse = this.agent.reuseSocket.bind(this.agent);
+    this.agent.reuseSocket = (socket, request) => {
+      this.#idle.delete(socket);
+      reuse(socket, request);
+    };
+  }
+
+  readonly closeIdle = (): void => {
+    for (const socket of this.#idle.keys()) socket.destroy();
+    this.#idle.clear();
+    this.#check?.cancel();
+    this.#check = undefined;
+    this.#parts.signal?.removeEventListener('abort', this.closeIdle);
+  };
+
+  /** False: the agent closes the socket. */
+  #rest(socket: Duplex & { unref(): void }): boolean {
+    const { runtime, signal } = this.#parts;
+    if (signal?.aborted === true) return false;
+    socket.unref();
+    this.#idle.set(socket, false);
+    if (this.#check === undefined) {
+      this.#check = runtime.clock.every(IDLE_MS, () => this.#closeUnused());
+      this.#check.unref?.();
+      signal?.addEventListener('abort', this.closeIdle);
+    }
+    return true;
+  }
+
+  #closeUnused(): void {
+    for (const [socket, isSeen] of this.#idle) {
+      if (isSeen) socket.destroy();
+      else this.#idle.set(socket, true);
+    }
+    if ([...this.#idle.keys()].every(({ destroyed }) => destroyed)) this.closeIdle();
+  }
+
+  async #connect({ url, connectMs }: Destination): Promise<Duplex> {
+    const isSecure = url.protocol === 'https:';
+    const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
+    const port = Number(url.port || (isSecure ? 443 : 80));
+    const early = { isClosed: false };
+    const events: ConnectionEvents = {
+      onData: () => undefined,
+      onDrain: () => undefined,
+      onClose: () => void (early.isClosed = true),
+    };
+    const connection = await this.#parts.runtime.network.dial({ host, port }, events, connectMs);
+    if (early.isClosed) throw new NetworkError('Reset', 'the server closed the connection');
+    const socket = isSecure ? secure(connection, host, this.#parts) : asStream(connection);
+    return socket.on('close', () => this.#idle.delete(socket));
+  }
+}
+
+export function httpModule(): typeof Http {
+  // oxlint-disable-next-line eslint/no-restricted-globals -- an import would slow every start
+  return process.getBuiltinModule('node:http');
+}
+
+/** TLS runs directly on a real socket, which saves two copies. */
+function secure(connection: Connection, host: string, { authorities }: HttpParts): Duplex {
+  return tlsModule().connect({
+    socket: connection.releaseSocket?.()?.stream ?? asStream(connection),
+    host,
+    rejectUnauthorized: true,
+    ...(authorities && { secureContext: authorities }),
+    // Server Name Indication does not allow IP addresses.
+    ...(/[a-z]/i.test(host) && !host.includes(':') && { servername: host }),
+  });
+}
+
+function asStream(connection: Connection): Duplex {
+  const stream = new ConnectionDuplex(connection);
+  connection.handTo(stream.events);
+  return stream;
+}

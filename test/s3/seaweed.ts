@@ -33,6 +33,8 @@ const PORTS = SERVERS.flatMap((server) => [`${server}.port`, `${server}.port.grp
 export interface Seaweed extends AsyncDisposable {
   /** Serves S3 with TLS. */
   readonly port: number;
+  readonly plainPort: number;
+  readonly pid: number;
   /** Has signed its certificate. */
   readonly authority: string;
   /** Has the files of `KEYS`, and `ca.crt` with the authority. */
@@ -75,7 +77,7 @@ export async function startSeaweed(
     'master.telemetry': false,
     'master.volumeSizeLimitMB': 256,
     'master.electionTimeout': '1s',
-    'volume.max': 100,
+    'volume.max': 400,
     'filer.localSocket': join(folder, 'filer.sock'),
     s3: true,
     's3.localSocket': join(folder, 's3.sock'),
@@ -103,6 +105,8 @@ export async function startSeaweed(
   const port = ports['s3.port.https'] ?? 0;
   return {
     port,
+    plainPort: ports['s3.port'] ?? 0,
+    pid: server.pid,
     authority: issuer.cert,
     credentialsPath: folder,
     client,

@@ -38,6 +38,7 @@ export {
   describeBrokers,
   listBrokers,
 } from './brokers/status.ts';
+export { findTierFacts, type TierFacts, UPLOAD_OVERDUE_MS } from './brokers/tier.ts';
 export { type Connection, type ConnectOptions, connect } from './connection.ts';
 export { isResent } from './dead-letters/dead-letter.ts';
 export {

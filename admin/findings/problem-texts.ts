@@ -147,6 +147,19 @@ export const problemTexts = {
     advice:
       'Each one makes senders wait. Check the masters for lack of memory or processor time, stalled disks and network faults.',
   },
+  tierFailing: {
+    severity: 'warning',
+    summary: 'Tiered storage fails for {brokerName} at {address}: {error}',
+    advice:
+      'Consumers of old messages may wait, and the disks may fill up. Check the bucket, its keys and the network.',
+  },
+  tierUploadOverdue: {
+    severity: 'warning',
+    summary:
+      'The uploads of {brokerName} to tiered storage are {dueMs} behind; {waitingBytes} are waiting.',
+    advice:
+      'The brokers keep these messages until their disks are full. If the figure falls, wait. Otherwise the bucket fails, or is slower than the producers.',
+  },
   diskFilling: {
     severity: 'warning',
     summary: 'The disk of {brokerName} at {address} is {usedRatio} full.',
@@ -217,6 +230,16 @@ export const problemTexts = {
     severity: 'info',
     summary: 'Site {site} is the standby, and is complete until {time}, {lagMs} ago.',
     advice: 'It could take over now. Consumers are checked at the primary.',
+  },
+  servesHistory: {
+    severity: 'info',
+    summary: 'Broker group {brokerName} is closed for writing, and serves its tiered messages.',
+    advice: 'This is normal for a removed group, until its messages have expired.',
+  },
+  tierBorrowed: {
+    severity: 'info',
+    summary: 'Broker group {brokerName} still reads tiered files of another cluster: {count}.',
+    advice: 'Its master is copying them. Until then, keep the objects of that cluster.',
   },
   groupIdle: {
     severity: 'info',

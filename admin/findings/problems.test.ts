@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { findTierFacts, type TierFacts } from '../brokers/tier.ts';
 import { NOT_YET } from '../survey/probe.ts';
 import type { GroupRow, Tables, TopicRow } from '../survey/tables.ts';
 import type {
@@ -102,6 +103,10 @@ const readerOf = (cleanup: object, hours: number) => ({
   },
 });
 
+const tiered = (tier: Partial<TierFacts>): Partial<Replica> => ({
+  tier: { ...(findTierFacts(new Map([['tierFiles', '3']])) as TierFacts), ...tier },
+});
+
 const stopped = { aging: { pauses: [{ fromMs: NOW - 5 * HOUR_MS, toMs: NOW }], startMs: 0 } };
 const restored = { aging: { pauses: [], startMs: NOW - HOUR_MS } };
 
@@ -145,6 +150,12 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   ...(['keyMissing', 'keyFileMissing', 'keyLost'] as const).map(
     (kind) => [{ replica: { keyProblem: { kind, reason: 'why' } } }, kind] as const,
   ),
+  [{ master: tiered({ dueTimestamp: NOW - HOUR_MS / 4 }), replica: tiered({ dueTimestamp: 1 }) }],
+  [{ master: tiered({ dueTimestamp: NOW - HOUR_MS }) }, 'tierUploadOverdue'],
+  [{ replica: tiered({ failure: 'the bucket is away' }) }, 'tierFailing'],
+  [{ master: tiered({ borrowedFiles: 2 }) }, 'tierBorrowed'],
+  [{ master: { ...tiered({}), state: 'read only', isClosed: true } }, 'servesHistory'],
+  [{ master: { ...tiered({}), state: 'read only' } }, 'masterReadOnly'],
   [{ master: { isInRoutes: false } }, 'masterNotInRoutes'],
   [{ ...atSites({}), ...groups({ members: 0 }) }, 'siteIsStandby'],
   [atSites({ state: 'primary' }), 'siteIsPrimary'],

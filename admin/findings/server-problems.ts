@@ -1,4 +1,5 @@
 /** Problems of name servers, controllers and brokers. The thresholds are those of the alerts. */
+import { UPLOAD_OVERDUE_MS } from '../brokers/tier.ts';
 import { NOT_YET } from '../survey/probe.ts';
 import { findWorkingMaster } from '../survey/replica-events.ts';
 import type { Gap } from '../survey/tables.ts';
@@ -37,6 +38,7 @@ export function findServerProblems(
       ...stallProblems(topology, group),
       ...group.replicas.flatMap(diskProblems),
       ...group.replicas.flatMap(keyProblems),
+      ...group.replicas.flatMap((replica) => tierProblems(topology, replica)),
       ...electionProblems(topology, brokerName),
     ].map(([kind, facts]) => findingOf(problemTexts, kind, subject, { brokerName, ...facts }));
   });
@@ -88,7 +90,7 @@ function masterProblems(group: BrokerGroup, gaps: readonly Gap[]): Problem[] {
   // A replica whose state is not known may be in sync.
   const inSync = replicas.filter((it) => it.error === null && it.isInSync !== false).length;
   if (needed !== null && inSync < needed) problems.push(['tooFewInSync', { inSync, needed }]);
-  if (master.state === 'read only') problems.push(['masterReadOnly', { address }]);
+  if (master.state === 'read only') problems.push([readOnlyKindOf(master), { address }]);
   if (!master.isInRoutes) problems.push(['masterNotInRoutes', { address }]);
   const gap = gaps.find((it) => it.brokerName === brokerName);
   if (gap !== undefined) problems.push(['figuresMissing', { error: gap.error }]);
@@ -123,6 +125,24 @@ function diskProblems({ address, diskUsedRatio }: Replica): Problem[] {
 function keyProblems({ address, keyProblem }: Replica): Problem[] {
   const kind = KEY_PROBLEMS.find((one) => one === keyProblem?.kind);
   return kind && keyProblem ? [[kind, { address, error: keyProblem.reason }]] : [];
+}
+
+function readOnlyKindOf({ isClosed, tier }: Replica): ProblemKind {
+  return isClosed === true && (tier?.files ?? 0) > 0 ? 'servesHistory' : 'masterReadOnly';
+}
+
+/** Only a master uploads, but a replica may serve readers. */
+function tierProblems({ timestamp }: Topology, replica: Replica): Problem[] {
+  const { address, error, isMaster, state, tier } = replica;
+  if (tier === undefined || error !== null) return [];
+  const { borrowedFiles: count, dueTimestamp, failure, waitingBytes } = tier;
+  const problems: Problem[] =
+    failure === null ? [] : [['tierFailing', { address, error: failure }]];
+  if (!isMaster || state === 'standby') return problems;
+  const dueMs = timestamp - (dueTimestamp ?? timestamp);
+  if (dueMs > UPLOAD_OVERDUE_MS) problems.push(['tierUploadOverdue', { dueMs, waitingBytes }]);
+  if (count > 0) problems.push(['tierBorrowed', { count }]);
+  return problems;
 }
 
 function electionProblems({ events, timestamp }: Topology, brokerName: string): Problem[] {

@@ -5,6 +5,7 @@
 import { findStandbyLagMs, type SiteStatus, siteStateOf } from '../../protocol/bodies/mod.ts';
 import { findAging } from '../brokers/aging.ts';
 import { type BrokerState, figuresOf } from '../brokers/status.ts';
+import { findTierFacts } from '../brokers/tier.ts';
 import { judgeSite } from '../sites/site-groups.ts';
 import type { BrokerGroup, GroupSite, Replica } from './topology.ts';
 import type { GroupSettings, WatchedBroker } from './watched-broker.ts';
@@ -119,7 +120,7 @@ function findInSync(
 function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
   const { address, error, isInRoutes } = broker;
   const info = broker.figures;
-  const figures = figuresOf(info);
+  const [figures, tier] = [figuresOf(info), findTierFacts(info)];
   return {
     address,
     error,
@@ -137,6 +138,8 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     retentionMs: broker.settings.last?.retentionMs ?? null,
     aging: findAging(info),
     keyProblem: findKeyProblem(info),
+    ...(tier && { tier }),
+    ...(broker.settings.last?.mayWrite === false && { isClosed: true }),
     timersWaiting: timersWaiting(info),
   };
 }

@@ -5,6 +5,7 @@
 import type { SiteState } from '../../protocol/bodies/mod.ts';
 import type { Aging } from '../brokers/aging.ts';
 import type { BrokerFigures, BrokerState } from '../brokers/status.ts';
+import type { TierFacts } from '../brokers/tier.ts';
 
 export interface Topology {
   readonly timestamp: number;
@@ -79,6 +80,10 @@ export interface Replica extends Server, BrokerFigures {
   readonly aging?: Aging | undefined;
   /** What it says about the encryption keys of its passwords. */
   readonly keyProblem?: { readonly kind: string; readonly reason: string } | undefined;
+  /** Only with tiered storage. */
+  readonly tier?: TierFacts;
+  /** Whether `brokerPermission` forbids writes. */
+  readonly isClosed?: boolean;
   /** Timer messages that are not due yet. */
   readonly timersWaiting: number | null;
 }

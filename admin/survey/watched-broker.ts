@@ -8,6 +8,7 @@ import type { SiteStatus } from '../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../protocol/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import { isGantry } from '../brokers/status.ts';
+import { retentionMsOf } from '../brokers/tier.ts';
 import type { Connection } from '../connection.ts';
 import { type Ask, Probe } from './probe.ts';
 
@@ -138,7 +139,6 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
   const mode = modeOf(isOn);
   const dledgerPeers = peersOf(all.get('dLegerPeers'));
   const ownNumber = /\d+$/.exec(all.get('dLegerSelfId') ?? '')?.[0];
-  const hours = Number(all.get('fileReservedTime'));
   const configured = all.get('brokerRole') === 'SYNC_MASTER' ? count('inSyncReplicas') : 1;
   const isElastic = isOn('enableAutoInSyncReplicas') && isOn('enableSlaveActingMaster');
   const majority = Math.floor(dledgerPeers.size / 2) + 1;
@@ -160,7 +160,7 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
     inSyncMin,
     hasSite: Boolean(all.get('siteName')),
     mayWrite: (Number(all.get('brokerPermission') ?? PERMISSION.write) & PERMISSION.write) !== 0,
-    retentionMs: Number.isNaN(hours) ? null : hours * 3_600_000,
+    retentionMs: retentionMsOf(all),
   };
 }
 

@@ -11,6 +11,7 @@ import {
 import { deadLetterTopic, isRetryTopic, PERMISSION } from '../../protocol/mod.ts';
 import { findAging } from '../brokers/aging.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
+import { retentionMsOf } from '../brokers/tier.ts';
 import type { Connection } from '../connection.ts';
 import { settingsOf } from '../groups/configs.ts';
 import { queueLag } from '../groups/lag.ts';
@@ -19,7 +20,6 @@ import { cleanupOf } from '../topics/attributes.ts';
 import { isBehind, type ObservedBroker, type ObservedQueue } from './observations.ts';
 
 const MINUTE_MS = 60_000;
-const HOUR_MS = 3_600_000;
 const SAMPLES_PER_QUEUE = 3;
 const UNKNOWN_LIMITS = { isReadable: null, retentionMs: null };
 
@@ -212,7 +212,6 @@ async function readLimits({
   try {
     const settings = await connection.direct.brokerConfig(master.address, {});
     const permission = settings.get('brokerPermission');
-    const hours = settings.get('fileReservedTime');
     // RocketMQ has nothing to add, and may need seconds for this answer.
     const info = settings.has('retentionStartsAt')
       ? await connection.direct.runtimeInfo(master.address, {})
@@ -220,7 +219,7 @@ async function readLimits({
     return {
       aging: findAging(info),
       isReadable: permission === undefined ? null : (Number(permission) & PERMISSION.read) !== 0,
-      retentionMs: hours === undefined ? null : Number(hours) * HOUR_MS,
+      retentionMs: retentionMsOf(settings),
     };
   } catch (error) {
     if (error instanceof RemoteRefusal) return UNKNOWN_LIMITS;

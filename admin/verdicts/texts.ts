@@ -106,7 +106,7 @@ export const verdictTexts = {
     summary:
       'Unread messages may be deleted in {leftMs}: the oldest in {queue} has waited for {lagMs}, and its broker keeps messages for {retentionMs}.',
     advice:
-      'Raise fileReservedTime of the broker, or retention.hours of the topic, now if the disk has room. Then make the group catch up.',
+      'Raise fileReservedTime of the broker (with tiered storage, tierRetentionHours), or retention.hours of the topic, now if the disk has room. Then make the group catch up.',
   },
   duplicateClientId: {
     severity: 'warning',

@@ -18,6 +18,7 @@ import {
   responseCodes,
   TOOLS_GROUP,
 } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { BodyOptions, MessageQueue, ReceivedMessage } from '../messages/message.ts';
 import { inspectMessages } from '../messages/message-decoding.ts';
@@ -71,7 +72,10 @@ export class BrokerInspector implements AsyncDisposable {
     return new BrokerInspector(...withRuntime(given));
   }
 
-  /** The messages of a queue, in order. Those that have expired are left out. */
+  /**
+   * The messages of a queue, in order. Those that have expired are left out. Rejects with a
+   * `RemoteRefusal` if the broker cannot load one now.
+   */
   async *messages(
     broker: string,
     queue: MessageQueue,
@@ -246,23 +250,33 @@ export class BrokerInspector implements AsyncDisposable {
     { topic, brokerName, queueId }: MessageQueue,
     { offset, count }: { readonly offset: number; readonly count: number },
   ): Promise<{ readonly messages: readonly ReceivedMessage[]; readonly nextOffset: number }> {
-    const { header, body } = await this.#calls.ask(broker, brokerRequests.PULL_MESSAGE, {
-      header: {
-        consumerGroup: TOOLS_GROUP,
-        topic,
-        queueId,
-        queueOffset: offset,
-        maxMsgNums: count,
-        sysFlag: PULL_FLAG.subscription,
-        commitOffset: 0,
-        suspendTimeoutMillis: 0,
-        subscription: '*',
-        subVersion: 0,
-        expressionType: 'TAG',
+    const what = `read "${topic}"`;
+    const { header, body, code, command } = await this.#calls.ask(
+      broker,
+      brokerRequests.PULL_MESSAGE,
+      {
+        header: {
+          consumerGroup: TOOLS_GROUP,
+          topic,
+          queueId,
+          queueOffset: offset,
+          maxMsgNums: count,
+          sysFlag: PULL_FLAG.subscription,
+          commitOffset: 0,
+          suspendTimeoutMillis: 0,
+          subscription: '*',
+          subVersion: 0,
+          expressionType: 'TAG',
+        },
+        outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
+        what,
       },
-      outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
-      what: `read "${topic}"`,
-    });
+    );
+    // The queue has this message, so "nothing new" is not its end.
+    if (code === PULL_NOT_FOUND && header.nextBeginOffset === offset && offset < header.maxOffset) {
+      const remark = `${brokerName} cannot load offset ${offset} of queue ${queueId} now; its tiered storage may be failing. Try again later`;
+      throw new RemoteRefusal(what, { ...command, code: responseCodes.SYSTEM_BUSY, remark });
+    }
     return {
       messages: inspectMessages(body, brokerName, this.#bodies),
       nextOffset: header.nextBeginOffset,

@@ -76,6 +76,16 @@ export const replica = object({
   oldestTimestamp: figure,
   retentionMs: figure,
   timersWaiting: figure,
+  tier: optional(
+    object({
+      storedBytes: number,
+      waitingBytes: number,
+      oldestWaitingTimestamp: figure,
+      requests: number,
+      cacheHits: number,
+      cacheMisses: number,
+    }),
+  ),
 });
 
 export const brokerGroup = object({

@@ -1,7 +1,7 @@
 /** All servers, and one broker group. Both are live. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { changeMaster } from '../actions/forms.ts';
-import type { BrokerGroup, Overview } from '../answers.ts';
+import type { BrokerGroup, Overview, Replica } from '../answers.ts';
 import { mayChange } from '../api.ts';
 import { overview } from '../live.ts';
 import { Charts } from '../parts/chart.tsx';
@@ -9,7 +9,7 @@ import { Badge, Card, Figures, Link, PageHeader, Time } from '../parts/layout.ts
 import { Empty, Loading } from '../parts/states.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { useStore } from '../store.ts';
-import { showCount, showDuration, UNKNOWN } from '../texts/format.ts';
+import { showBytes, showCount, showDuration, showRatio, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 import { EventTable, TimeLine } from './elections.tsx';
 import { Findings } from './findings.tsx';
@@ -168,7 +168,23 @@ function GroupContents({ data, group }: { readonly data: Overview; readonly grou
           [t('Oldest message'), <Time key="oldest" timestamp={master?.oldestTimestamp ?? null} />],
         ]}
       />
+      {master?.tier && <TieredStorage tier={master.tier} />}
       <Charts subject={{ brokerName }} />
     </>
+  );
+}
+
+function TieredStorage({ tier }: { readonly tier: NonNullable<Replica['tier']> }) {
+  const reads = tier.cacheHits + tier.cacheMisses;
+  return (
+    <Figures
+      pairs={[
+        [t('In tiered storage'), showBytes(tier.storedBytes)],
+        [t('Not uploaded yet'), showBytes(tier.waitingBytes)],
+        [t('Not uploaded since'), <Time key="since" timestamp={tier.oldestWaitingTimestamp} />],
+        [t('Requests to the bucket'), showCount(tier.requests)],
+        [t('Cache hits'), showRatio(reads === 0 ? null : tier.cacheHits / reads)],
+      ]}
+    />
   );
 }

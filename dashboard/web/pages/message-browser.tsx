@@ -175,7 +175,7 @@ function Messages({
               tone="warning"
               kind="refused"
               title={t(
-                'Some queues cannot be read. Check the read queues and the permission of the topic.',
+                'Some queues cannot be read. Check the read queues and the permission of the topic, or its tiered storage.',
               )}
             >
               <p>{refusals[0]}</p>

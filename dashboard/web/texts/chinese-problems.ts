@@ -104,6 +104,14 @@ export const CHINESE_PROBLEMS = {
     'Broker 组 {brokerName} 在 {periodMs}内发生了 {elections} 次选举。',
     '每次选举都会让生产者等待。请检查主节点是否缺少内存或 CPU、磁盘是否卡顿、网络是否故障。',
   ],
+  tierFailing: [
+    '{brokerName} 的节点 {address} 分层存储出错：{error}',
+    '消费旧消息可能需要等待，磁盘也可能写满。请检查存储桶、其密钥和网络。',
+  ],
+  tierUploadOverdue: [
+    '{brokerName} 向分层存储的上传已落后 {dueMs}；还有 {waitingBytes} 等待上传。',
+    'Broker 会保留这些消息，直到磁盘写满。如果数值在下降，请等待。否则说明存储桶出错，或慢于生产者。',
+  ],
   diskFilling: [
     '{brokerName} 的节点 {address} 磁盘已使用 {usedRatio}。',
     '默认超过 85 % 时 Broker 会提前删除消息。请扩容磁盘，或缩短消息保留时间。',
@@ -149,6 +157,14 @@ export const CHINESE_PROBLEMS = {
   siteIsStandby: [
     '站点 {site} 是备站点，数据完整到 {time}（{lagMs}前）。',
     '它现在可以接管。消费者的状态请在主站点查看。',
+  ],
+  servesHistory: [
+    'Broker 组 {brokerName} 已禁止写入，仅提供其分层存储中的消息。',
+    '对于已移除的组，在其消息过期之前这属于正常现象。',
+  ],
+  tierBorrowed: [
+    'Broker 组 {brokerName} 仍在读取另一个集群的分层文件：{count} 个。',
+    '主节点正在复制这些文件。完成之前请保留该集群的对象。',
   ],
   groupIdle: [
     '消费者组 {group} 目前没有消费者，堆积 {lag} 条。',

@@ -66,7 +66,7 @@ export const CHINESE_VERDICTS = {
   ],
   messagesExpiring: [
     '未消费的消息可能在 {leftMs}后被删除：{queue} 中最早的消息已等待 {lagMs}，而 Broker 只保留 {retentionMs}。',
-    '如果磁盘空间充足，请立即调大 Broker 的 fileReservedTime 或主题的 retention.hours，然后让该组尽快追平。',
+    '如果磁盘空间充足，请立即调大 Broker 的 fileReservedTime（使用分层存储时为 tierRetentionHours）或主题的 retention.hours，然后让该组尽快追平。',
   ],
   queueShared: [
     '消费者 {member} 和 {otherMember} 都在消费 {queue}，其中的消息会被处理两次。被重复分配的队列有 {queues} 个。',

@@ -157,8 +157,8 @@ export const CHINESE = {
   'All brokers that the dashboard knows answer ({count}), and no consumer group is far behind. Proxies are not checked.':
     '控制台已知的 {count} 个 Broker 均有响应，没有严重堆积的消费者组。未检查 Proxy。',
   'None on the brokers that answer': '有响应的 Broker 上没有',
-  'Some queues cannot be read. Check the read queues and the permission of the topic.':
-    '部分队列无法读取。请检查该主题的读队列数和权限。',
+  'Some queues cannot be read. Check the read queues and the permission of the topic, or its tiered storage.':
+    '部分队列无法读取。请检查该主题的读队列数和权限，或其分层存储。',
   'The body is marked as compressed, but cannot be decompressed. It is shown as it is stored.':
     '消息体标记为已压缩，但无法解压。以下按存储的原样显示。',
   'Message group (FIFO)': '消息组（顺序消息）',
@@ -199,6 +199,11 @@ export const CHINESE = {
   'Java brokers tell rates, members and the age of messages only for one topic or group at a time, and nothing about messages in flight with POP or about past elections. The page of a topic or group shows more than the lists.':
     'Java 版 Broker 只能逐个主题或消费者组提供速率、消费者和消息等待时间，也不提供 POP 处理中的消息和历史选举记录。主题和消费者组的详情页比列表显示更多信息。',
   'Keep its queues in the routes while a broker is down': 'Broker 宕机时仍在路由中保留其队列',
+  'In tiered storage': '分层存储用量',
+  'Not uploaded yet': '尚未上传',
+  'Not uploaded since': '最早未上传的消息',
+  'Requests to the bucket': '存储桶请求数',
+  'Cache hits': '缓存命中率',
   'Keeps messages for': '消息保留时长',
   Keys: 'Key',
   Lag: '堆积量',

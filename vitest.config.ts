@@ -54,6 +54,7 @@ const leftOut = byForm({
     'manifest/{kinds/every-field,objects/components}.test.ts',
     'operator/admin/replicated-access.test.ts',
     'operator/brokerset/scaling/{delivery-model,returning-groups}.test.ts',
+    'operator/brokerset/tiering/tiering.test.ts',
     'operator/{cluster/security-steps,entitlement,revocation,site-changes,sites,tenants}.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',

@@ -155,6 +155,7 @@ export {
   type SecuritySpec,
   secretsOf,
 } from './role-files/security.ts';
+export { tierProperties } from './role-files/tiering.ts';
 export { check } from './schema/check.ts';
 export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';
@@ -172,6 +173,7 @@ export type { NameServerStatus } from './status/name-server.ts';
 export { type ClusterStatus, OUTER_ENDPOINT } from './status/rocketmq-cluster.ts';
 export type { Phase } from './status/shared.ts';
 export { type GroupSiteRole, SITE_TEXT_MAX, type SiteStatus } from './status/site.ts';
+export type { GroupTiering, TierFigures } from './status/tiering.ts';
 export type { TopicStatus } from './status/topic-and-consumer-group.ts';
 export { annotations } from './vocabulary/annotations.ts';
 export { leftByArgoCd } from './vocabulary/argo-cd.ts';

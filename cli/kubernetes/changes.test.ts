@@ -175,6 +175,23 @@ describe('drain', () => {
     expect(kubectl.changes).toEqual([]);
   });
 
+  test('a group that serves its history counts as removed, and can be given back', async () => {
+    const going = scaled(1);
+    const [set] = going.components as [BrokerSetObject];
+    const history = { step: 'History', since: 'then', expiresAt: 'May', blockers: [] };
+    const groupStatus = (set.status?.groupStatus ?? []).map((group) =>
+      group.index === 1 ? { ...group, drain: history } : group,
+    );
+    const live = { ...going, components: [{ ...set, status: { ...set.status, groupStatus } }] };
+    expect(drainProgress(live, 'main', '')).toEqual({
+      isDone: true,
+      text: 'The group is removed\norders-main-1 serves its history until May',
+    });
+    const asked = kubectlFor(live);
+    await printedBy(() => drain(asked, MAIN, { cancel: true }));
+    expect(asked.changes[0]).toContain('"path":"/spec/brokerSets/0/groups","value":2}]');
+  });
+
   test('shows the messages that are left, and ends when the group is gone', () => {
     const going = scaled(1);
     const [set] = going.components as [BrokerSetObject];

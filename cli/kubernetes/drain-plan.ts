@@ -19,6 +19,8 @@ export interface SetState {
   readonly isWritten: boolean;
   /** Groups that are being removed, the newest last. */
   readonly leaving: readonly GroupStatus[];
+  /** Removed groups that only serve their tiered messages. */
+  readonly histories: readonly GroupStatus[];
 }
 
 /** `name` is that of the set in the RocketMQCluster, or of the BrokerSet. */
@@ -38,7 +40,10 @@ export function requireSet({ cluster, components }: LiveCluster, name: string): 
   }
   const groups = written.groups ?? set.spec.groups;
   const isWritten = written.groups !== undefined;
-  return { set, index, groups, isWritten, leaving: leavingGroups(set, groups) };
+  const unwanted = leavingGroups(set, groups);
+  const histories = unwanted.filter(({ drain }) => drain?.step === 'History');
+  const leaving = unwanted.filter((group) => !histories.includes(group));
+  return { set, index, groups, isWritten, leaving, histories };
 }
 
 /** Retired groups leave for another reason: they would not come back with a higher number. */
@@ -86,16 +91,24 @@ const STEPS: Readonly<Record<string, string>> = {
   Checking: 'it still takes messages while it is checked',
   Emptying: 'it takes no new messages, and consumers read the rest',
   WriteClosed: 'it is empty, and clients learn that it takes no messages',
+  Discarding: 'it deletes its tiered messages from the bucket',
   Stopping: 'it is being removed',
 };
 
 /** Reasons of `DrainBlocked` that do not go away by themselves. */
 const PERMANENT_REASONS = ['LastGroup', 'Forbidden'];
 
+function endText(histories: readonly GroupStatus[]): string {
+  const lines = histories.map(
+    ({ name, drain }) => `${name} serves its history until ${drain?.expiresAt ?? 'it has expired'}`,
+  );
+  return ['The group is removed', ...lines].join('\n');
+}
+
 /** `cancel` is the command that ends it. */
 export function drainProgress(live: LiveCluster, name: string, cancel: string): WorkProgress {
-  const { set, leaving } = requireSet(live, name);
-  if (leaving.length === 0) return { isDone: true, text: 'The group is removed' };
+  const { set, leaving, histories } = requireSet(live, name);
+  if (leaving.length === 0) return { isDone: true, text: endText(histories) };
   const blocked = findCondition(set.status?.conditions, 'DrainBlocked');
   if (blocked?.status === 'True' && PERMANENT_REASONS.includes(blocked.reason)) {
     const message = `It cannot be drained: ${blocked.message}. \`${cancel}\` gives the group back`;

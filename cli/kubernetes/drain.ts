@@ -62,11 +62,14 @@ async function removeNewest(kubectl: Kubectl, { live, state, options }: Removal)
 }
 
 async function cancelDrain(kubectl: Kubectl, live: LiveCluster, state: SetState): Promise<void> {
-  const { leaving, set } = state;
-  if (leaving.length === 0) {
+  const { histories, set } = state;
+  const last = state.leaving.at(-1) ?? histories[0];
+  if (last === undefined) {
     throw new CommandError('NotFound', `No group of ${set.metadata.name} is being removed`);
   }
-  const groups = state.groups + leaving.length;
+  // All groups with a lower index return too.
+  const leaving = [...histories, ...state.leaving].filter(({ index }) => index <= last.index);
+  const groups = last.index + 1 - (set.spec.retire ?? []).filter((one) => one < last.index).length;
   await kubectl.run(scaling(live, state, groups));
   print(`${leaving.map(({ name }) => name).join(', ')} stays and takes messages again`);
   if (state.isWritten) print(reminder(live, state, groups));

@@ -19,7 +19,7 @@ const TEXTS = ['deleteWhen', 'messageDelayLevel', 'msgTraceTopicName', 'regionId
 /** Other fields, or the operator, decide these. */
 const DECIDED = [reservedBrokerKeys, accessOptions, tlsOptions, everyRole, nameServerOptions];
 const OF_OTHER_MODES = /^aclEnable$|DLeger|ActingMaster|RemoteEscape|PreOnline|Port$/i;
-const RETENTION_HOURS_MAX = 8760;
+const RETENTION_HOURS_MAX = 87_600;
 
 export function brokerSetOf({ master, replicas }: BrokerGroup): Record<string, unknown> {
   const { config } = master;

@@ -1,7 +1,7 @@
-/** `encryption`: the keys for passwords at rest and for backups. */
+/** `encryption`: the keys for passwords at rest, backups and tiered messages. */
 import Type from 'typebox';
 import { block } from '../schema/block.ts';
-import { secretName } from './backup.ts';
+import { secretName } from './bucket.ts';
 
 export const encryptionBlock = () =>
   Type.Optional(
@@ -11,6 +11,9 @@ export const encryptionBlock = () =>
           'A Secret whose `keys` has one key in each line, as from `gantry keygen`. The first encrypts. Keep a copy: a restore needs it.',
         ),
       },
-      { description: 'Brokers encrypt stored passwords and backups. Left out, they do not.' },
+      {
+        description:
+          'Brokers encrypt stored passwords, backups and tiered messages. Left out, they do not.',
+      },
     ),
   );

@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { dnsLabel, integer, listMap, quantity } from '../schema/scalars.ts';
-import { secretName } from './backup.ts';
+import { secretName } from './bucket.ts';
 import { hostTemplate, TARGETS_MAX } from './external.ts';
 
 const otherSite = () =>

@@ -1,7 +1,8 @@
 /** Rules for a `BrokerSet` across its fields, and the fields that are refused. */
 import { isDeepStrictEqual } from 'node:util';
 import { authRule } from '../fields/access.ts';
-import { backupsUnimplemented, bucketRules, restoreTransition } from '../fields/backup.ts';
+import { backupsUnimplemented, restoreTransition } from '../fields/backup.ts';
+import { bucketRules } from '../fields/bucket.ts';
 import { overrideRules, type ReservedKeys, reservedRule } from '../fields/role-config.ts';
 import {
   operatorOnly,
@@ -9,6 +10,7 @@ import {
   unchangedName,
   unimplementedInEveryRole,
 } from '../fields/shared-rules.ts';
+import { tieringUnimplemented } from '../fields/tiering.ts';
 import { serverTlsRules } from '../fields/tls.ts';
 import type {
   LocalTransition,
@@ -307,6 +309,7 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
     remedy: 'set `networkPolicy` of the RocketMQCluster',
   },
   ...backupsUnimplemented,
+  tieringUnimplemented,
   ...unimplementedInEveryRole,
 ];
 

@@ -17,6 +17,7 @@ import { referenceBlock } from '../fields/references.ts';
 import { configField } from '../fields/role-config.ts';
 import { setSiteBlock } from '../fields/site.ts';
 import { storageBlock } from '../fields/storage.ts';
+import { tieringBlock } from '../fields/tiering.ts';
 import { serverTlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
 import type { Named } from '../schema/rule.ts';
@@ -72,9 +73,9 @@ export const brokerSetSpec = block({
       'Manual: a broker that may lack acknowledged messages becomes the master if a person approves it; the status shows the command.',
   }),
   storage: storageBlock('20Gi'),
-  retentionHours: integer(1, 8760, {
+  retentionHours: integer(1, 87_600, {
     default: 72,
-    description: 'How long a message is kept after it was stored.',
+    description: 'How long a message is kept after it was stored; with `tiering`, in the bucket.',
   }),
   diskWatermarks: block(
     {
@@ -93,6 +94,7 @@ export const brokerSetSpec = block({
     },
     { default: {}, description: 'Thresholds for a volume that fills up.' },
   ),
+  tiering: tieringBlock(),
   encryption: encryptionBlock(),
   backup: backupBlock(),
   restore: restoreBlock(),

@@ -3,13 +3,12 @@
  * references and labels. Defaults are added later, when a component is read. Pure.
  */
 
-import { inheritedBackupFields } from '../fields/backup.ts';
 import { API_VERSION } from '../fields/metadata.ts';
 import { labels } from '../vocabulary/labels.ts';
 import { type BrokerSetSpec, isDledger } from './broker-set.ts';
 import { securityFields } from './cluster-security.ts';
 import { siteFields } from './cluster-site.ts';
-import { INHERITED, type RocketMQCluster } from './rocketmq-cluster.ts';
+import { type ClusterSpec, INHERITED, type RocketMQCluster } from './rocketmq-cluster.ts';
 
 /** A component, and for each field of its spec the place of that field in the RocketMQCluster. */
 export interface Child {
@@ -44,7 +43,7 @@ export function childrenOf(cluster: RocketMQCluster): Child[] {
       path: `spec.brokerSets[${index}]`,
       given,
       extra: {
-        ...inheritedBackupFields(spec, { name, ...given }),
+        ...sharedFields(spec, { name, ...given }),
         ...siteFields(spec),
         clusterName: metadata.name,
         nameServers: { ref },
@@ -53,6 +52,18 @@ export function childrenOf(cluster: RocketMQCluster): Child[] {
     }),
   );
   return [nameServer, ...(hasControllers ? [controller] : []), ...brokerSets, ...proxyOf(cluster)];
+}
+
+/** Fields that a broker set gets from its cluster, unless it has its own. */
+const SHARED = ['backup', 'encryption', 'tiering'] as const;
+
+function sharedFields(spec: ClusterSpec, set: ClusterSpec['brokerSets'][number]): object {
+  const fields = SHARED.filter((field) => set[field] === undefined && spec[field] !== undefined);
+  const restore = set.restore ?? spec.restore;
+  return {
+    ...Object.fromEntries(fields.map((field) => [field, spec[field]])),
+    ...(restore && { restore: { groupPrefix: `${restore.cluster}-${set.name}`, ...restore } }),
+  };
 }
 
 function proxyOf(cluster: RocketMQCluster): Child[] {
@@ -114,8 +125,7 @@ function child(
     },
     placeOf: (field) => {
       const [top = ''] = field.split(/[.[]/, 1);
-      const isShared =
-        ['backup', 'encryption', 'restore', 'site'].includes(top) && given[top] === undefined;
+      const isShared = [...SHARED, 'restore', 'site'].includes(top) && given[top] === undefined;
       return inherited.has(top) || isShared
         ? `spec.${field}`
         : `${path}${field === '' ? '' : `.${field}`}`;

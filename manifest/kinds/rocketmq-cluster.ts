@@ -6,7 +6,8 @@
 
 import Type, { type Static } from 'typebox';
 import { clusterAuthBlock, clusterNetworkPolicyBlock, monitoringBlock } from '../fields/access.ts';
-import { backupBlock, bucketRules, clusterRestoreBlock } from '../fields/backup.ts';
+import { backupBlock, clusterRestoreBlock } from '../fields/backup.ts';
+import { bucketRules } from '../fields/bucket.ts';
 import { dashboardBlock, dashboardRules } from '../fields/dashboard.ts';
 import { encryptionBlock } from '../fields/encryption.ts';
 import { clusterExternalBlock, externalRules } from '../fields/external.ts';
@@ -15,6 +16,7 @@ import { manifestOf } from '../fields/metadata.ts';
 import { ISSUER_KEYS } from '../fields/shared-rules.ts';
 import { KUBERNETES_ISSUER } from '../fields/sign-in.ts';
 import { clusterSiteBlock } from '../fields/site.ts';
+import { tieringBlock } from '../fields/tiering.ts';
 import { clusterTlsBlock } from '../fields/tls.ts';
 import { block, template, templateFields } from '../schema/block.ts';
 import type { Rule, UnimplementedField } from '../schema/rule.ts';
@@ -66,6 +68,7 @@ const clusterSpec = block({
   ),
   auth: template(clusterAuthBlock(), 'Authentication and authorization at all components.'),
   external: Type.Optional(clusterExternalBlock()),
+  tiering: tieringBlock(),
   encryption: encryptionBlock(),
   backup: backupBlock(),
   restore: clusterRestoreBlock(),

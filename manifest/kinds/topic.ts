@@ -36,7 +36,7 @@ const topicSpec = block({
   retentionHours: Type.Optional(
     integer(1, 999_999, {
       description:
-        'How long its messages are served; as long as those of other topics when left out. A longer time than that of the broker set keeps the whole log.',
+        'How long its messages are served; as long as those of other topics when left out. Without `tiering`, a longer time than that of the broker set keeps the whole log.',
     }),
   ),
   liteExpirationMinutes: Type.Optional(

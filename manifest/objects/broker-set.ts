@@ -11,7 +11,7 @@ import {
   hasElections,
   isDledger,
 } from '../kinds/broker-set.ts';
-import { withBuckets, withoutRestore } from '../role-files/backup.ts';
+import { withoutRestore } from '../role-files/backup.ts';
 import {
   BROKER_PORT,
   brokerProperties,
@@ -20,6 +20,7 @@ import {
   inSyncReplicas,
   masterServiceName,
 } from '../role-files/broker-conf.ts';
+import { withBuckets } from '../role-files/buckets.ts';
 import { peerId } from '../role-files/controller-conf.ts';
 import { everyKeyRestarts, type KeyTable, type Properties } from '../role-files/key-table.ts';
 import { restartHash } from '../role-files/role-file.ts';
@@ -76,7 +77,7 @@ export interface GroupShape {
   readonly replicas?: number | undefined;
   /** Whether a pod that it needs may be evicted now, as for the drain of a node. */
   readonly isEvictable?: boolean;
-  /** The number of brokers that its budget is made for; by default that of the spec. */
+  /** The number of brokers that it is to have while it runs; by default that of the spec. */
   readonly copies?: number;
   /** Pods that are known not to be in sync. */
   readonly latePods?: readonly string[];
@@ -126,6 +127,7 @@ export function groupObjects(
   const replicas = shape.replicas ?? (spec.suspend ? 0 : spec.replicas);
   const set = ownerOf(brokerSet, version);
   const owner: Owner = { ...set, group: name, clusterName: clusterName(brokerSet) };
+  const withCopies = { ...spec, replicas: shape.copies ?? spec.replicas };
   const dledger = isDledger(spec) ? DLEDGER_POD : { assignments: [], env: [], morePorts: [] };
   const role: Role = {
     owner,
@@ -144,13 +146,13 @@ export function groupObjects(
     configMap(role, properties),
     headlessService(role, name),
     ...(hasElections(spec) ? [masterService(role, name, onlyPod)] : []),
-    groupBudget(role, { ...spec, replicas: shape.copies ?? spec.replicas }, shape),
+    groupBudget(role, withCopies, shape),
     statefulSet(role, {
       name,
       serviceName: name,
       replicas,
       claimTemplates: shape.claimTemplates,
-      retention: shape.retention ?? retentionOf(spec, replicas),
+      retention: shape.retention ?? retentionOf(withCopies, replicas),
     }),
   ];
 }

@@ -1,13 +1,10 @@
-/** The options and the volumes that follow from `backup` and `restore` of a BrokerSet. Pure. */
-import { AUDIENCES, type BackupSpecs, type S3Spec } from '../fields/backup.ts';
+/** The options that follow from `backup` and `restore` of a BrokerSet. Pure. */
+import type { BackupSpecs } from '../fields/backup.ts';
 import { activeGroups, type BrokerSetSpec } from '../kinds/broker-set.ts';
+import { bucketProperties, given } from './buckets.ts';
 import type { Properties } from './key-table.ts';
 
-/** A broker restores before it answers probes. */
-const RESTORE_SECONDS_MAX = 24 * 3600;
 const RESTORE_KEY = /^restore[A-Z]/;
-
-type Use = keyof BackupSpecs;
 
 /** `id` keeps these backups apart from those of other clusters with the same name. */
 export function backupProperties({ backup }: BackupSpecs, id: string): Properties {
@@ -45,74 +42,4 @@ export function isRestoring(properties: Properties): boolean {
 /** These options matter only for one start, so their removal restarts no broker. */
 export function withoutRestore(properties: Properties): Properties {
   return Object.fromEntries(Object.entries(properties).filter(([key]) => !RESTORE_KEY.test(key)));
-}
-
-/** The spec of the pods. */
-export function withBuckets(spec: BrokerSetSpec): BrokerSetSpec {
-  const { pod, probes, restore } = spec;
-  const volumes = (['backup', 'restore'] as const).flatMap((use) => {
-    const s3 = spec[use]?.s3;
-    return s3 === undefined ? [] : [...secretVolumes(use, s3), ...tokenVolumes(use, s3)];
-  });
-  const mounts = volumes.map(({ name }) => ({ name, mountPath: folderOf(name), readOnly: true }));
-  const { periodSeconds, failureThreshold: usual } = probes.startup;
-  const failureThreshold = Math.max(usual, Math.ceil(RESTORE_SECONDS_MAX / periodSeconds));
-  return {
-    ...spec,
-    pod: {
-      ...pod,
-      volumes: [...volumes, ...pod.volumes],
-      volumeMounts: [...mounts, ...pod.volumeMounts],
-    },
-    ...(restore && { probes: { ...probes, startup: { ...probes.startup, failureThreshold } } }),
-  };
-}
-
-/** Brokers serve while a Secret of a bucket is missing, so those are optional. */
-function secretVolumes(use: Use, s3: S3Spec) {
-  const secrets = given({ [`${use}-keys`]: s3.secretName, [`${use}-ca`]: s3.caSecretName });
-  return Object.entries(secrets).map(([name, secretName]) => ({
-    name,
-    secret: { secretName, optional: true },
-  }));
-}
-
-/** The kubelet renews the token. */
-function tokenVolumes(use: Use, s3: S3Spec) {
-  const kind = s3.webIdentity === undefined ? 'podIdentity' : 'webIdentity';
-  const identity = s3[kind];
-  if (identity === undefined) return [];
-  const audience = identity.audience ?? AUDIENCES[kind];
-  const serviceAccountToken = { audience, expirationSeconds: 3600, path: 'token' };
-  return [{ name: `${use}-token`, projected: { sources: [{ serviceAccountToken }] } }];
-}
-
-function bucketProperties(use: Use, s3: S3Spec): Readonly<Record<string, Value>> {
-  return {
-    [`${use}Endpoint`]: s3.endpoint,
-    [`${use}Bucket`]: s3.bucket,
-    [`${use}Prefix`]: s3.prefix,
-    [`${use}Region`]: s3.region,
-    [`${use}VirtualHost`]: s3.addressing && s3.addressing === 'VirtualHost',
-    [`${use}CredentialsPath`]: s3.secretName && folderOf(`${use}-keys`),
-    [`${use}StsEndpoint`]: s3.webIdentity?.endpoint,
-    [`${use}RoleArn`]: s3.webIdentity?.roleArn,
-    [`${use}PodIdentityEndpoint`]: s3.podIdentity?.endpoint,
-    [`${use}TokenPath`]: (s3.webIdentity ?? s3.podIdentity) && `${folderOf(`${use}-token`)}/token`,
-    [`${use}TrustCertPath`]: s3.caSecretName && `${folderOf(`${use}-ca`)}/ca.crt`,
-  };
-}
-
-function folderOf(volume: string): string {
-  return `/etc/gantry-${volume}`;
-}
-
-type Value = string | number | boolean | undefined;
-
-function given(values: Readonly<Record<string, Value>>): Properties {
-  return Object.fromEntries(
-    Object.entries(values).flatMap(([key, value]) =>
-      value === undefined ? [] : [[key, String(value)]],
-    ),
-  );
 }

@@ -17,6 +17,7 @@ import {
   volumeFloor,
 } from './shared.ts';
 import { followedGroups, groupSiteRole } from './site.ts';
+import { groupTiering, setTiering } from './tiering.ts';
 
 /** Groups of a set, including retired ones. */
 const GROUPS_MAX = 128;
@@ -77,6 +78,12 @@ const drain = block(
     step: Type.String({ maxLength: 64, description: 'How far it is.' }),
     since: time({ description: 'Since when.' }),
     startedAt: Type.Optional(time({ description: 'When the removal began.' })),
+    checkedAt: Type.Optional(
+      time({ description: 'In the step `History`: when its messages were last checked.' }),
+    ),
+    expiresAt: Type.Optional(
+      time({ description: 'In the step `History`: when its last message expires, if known.' }),
+    ),
     blockers: Type.Array(Type.String({ maxLength: 512 }), {
       default: [],
       maxItems: 5,
@@ -133,6 +140,7 @@ const group = block({
   losses: Type.Optional(losses),
   drain: Type.Optional(drain),
   ...groupBackupFields,
+  tiering: groupTiering(),
   siteRole: groupSiteRole(),
   mayKeepLostMessages: Type.Optional(
     Type.Array(Type.String({ maxLength: 63 }), {
@@ -154,7 +162,7 @@ export const brokerSetStatus = block({
   conditions: conditionList(),
   gates: heldGates(),
   ...replicaFields,
-  groups: count('Groups that there are.'),
+  groups: count('Groups that there are, except those that only serve their history.'),
   readyGroups: count('Groups that take messages.'),
   masters: text(
     'Pods of the masters, for people: `kubectl` shows no more than one of a list.',
@@ -165,6 +173,7 @@ export const brokerSetStatus = block({
   renderedBy: renderedBy(),
   volumeFloor: volumeFloor(),
   backup: backupSummary(),
+  tiering: setTiering(),
   followed: followedGroups(),
   groupStatus: Type.Optional(
     listMap(group, ['index'], { maxItems: GROUPS_MAX, description: 'Each group, by its index.' }),

@@ -42,7 +42,7 @@ export const annotations = {
   approve: {
     name: 'gantrymq.io/approve',
     by: 'person',
-    doc: 'On a BrokerSet: steps that may be taken, separated by commas. The status shows the value for an update of a group, its removal, keeping or discarding what only its kept claims have, or an election that may lose messages. On a RocketMQCluster: the promotion of its site. Each value approves one step only.',
+    doc: 'On a BrokerSet: steps that may be taken, separated by commas. The status shows the value for an update of a group, its removal, keeping or discarding what only its kept claims have, giving up its tiered messages, or an election that may lose messages. On a RocketMQCluster: the promotion of its site. Each value approves one step only.',
   },
   upgradeTo: {
     name: 'gantrymq.io/upgrade-to',
@@ -118,6 +118,11 @@ export const annotations = {
     name: 'gantrymq.io/owner',
     by: 'operator',
     doc: 'On a claim: kind, namespace, name and group whose data it holds.',
+  },
+  tierId: {
+    name: 'gantrymq.io/tier-id',
+    by: 'operator',
+    doc: 'On a claim: the `tierId` of its group, and the UID of the claim. A copy of the claim gets another id.',
   },
   drainedAt: {
     name: 'gantrymq.io/drained-at',

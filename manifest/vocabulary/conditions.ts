@@ -1,7 +1,7 @@
 /**
  * Every condition that the operator writes into a status, with all of its reasons. Code with
  * another type or reason does not compile. `Reconciling`, `Stalled` and `UpgradePending` exist only
- * while they are true, as in kstatus, and `BackedUp`, `Restored` and `StandbyReady` only with their
+ * while they are true, as in kstatus, and `BackedUp`, `Restored`, `Tiered` and `StandbyReady` only with their
  * fields; the others always exist, with status Unknown if necessary.
  */
 
@@ -235,6 +235,7 @@ export const conditionTypes = {
       NotEmpty: 'It has messages that consumers may still need.',
       LostMessages:
         'A broker that would go, at either site, keeps messages that a promotion has lost.',
+      ObjectsLeft: 'Its tiered messages cannot be deleted from the bucket; the message says why.',
       LastGroup: 'It is the last group that takes messages.',
       Forbidden: '`drain.policy` forbids it.',
       AwaitsApproval: 'It is empty, and `drain.policy` is Manual; the message has the command.',
@@ -253,6 +254,18 @@ export const conditionTypes = {
       Failed: 'The last attempt failed; the message says why. Brokers try again by themselves.',
       Overdue: 'A backup has been due for more than half an hour.',
       Unknown: 'No broker of a group has read the bucket yet.',
+    },
+  },
+  Tiered: {
+    doc: 'With `tiering`, or while a group has tiered files: whether the masters upload and read them.',
+    isAsked: true,
+    reasons: {
+      Current: 'They do.',
+      Failed:
+        'The last attempt to upload, read or remove failed; the message says why. Brokers try again by themselves.',
+      Overdue: 'A file of the log has waited for its upload for more than a quarter of an hour.',
+      Off: '`tiering.discard` is set; the message says whether objects are left.',
+      Unknown: 'A master does not answer, or has not been restarted with `tiering` yet.',
     },
   },
   Restored: {

@@ -54,6 +54,14 @@ export const eventReasons = {
   ScaledOut: { type: 'Normal', doc: 'A group or pod was added and serves.' },
   ScaledIn: { type: 'Normal', doc: 'A group or pod was removed.' },
   DrainBlocked: { type: 'Warning', doc: 'A group cannot be removed; the message says why.' },
+  HistoryKept: {
+    type: 'Normal',
+    doc: 'A removed group takes no messages, and serves its tiered ones until they expire.',
+  },
+  ObjectsKept: {
+    type: 'Warning',
+    doc: 'A group goes, and its tiered messages stay in the bucket; the message says where and why.',
+  },
   GroupReturned: { type: 'Normal', doc: 'A group on kept claims was compared with the others.' },
   LeftoversRemoved: {
     type: 'Warning',

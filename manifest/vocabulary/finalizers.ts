@@ -15,7 +15,7 @@ export const finalizers = {
   drain: {
     name: 'gantrymq.io/drain',
     kind: 'BrokerSet',
-    doc: 'Keeps a set that is deleted while its cluster stays, until it is empty.',
+    doc: 'Keeps a set that is deleted while its cluster stays, until it is empty. With `tiering`, also until the objects that go with its claims are deleted.',
   },
   topic: {
     name: 'gantrymq.io/topic',

@@ -1,6 +1,7 @@
 /**
  * Converts the answers of a broker, and its stored data, into the types of the reconcilers. Pure.
  */
+import { findTierFacts } from '../../admin/mod.ts';
 import {
   type CommittedOffset,
   type GroupConfig,
@@ -50,8 +51,14 @@ export function brokerFactsOf(
     bootTimestamp: numberOf(state.get('bootTimestamp')) ?? 0,
     pending: pendingOf(config, state),
     ...backupFactsOf(state),
+    ...tierFactsOf(state),
     ...(lostMessages !== undefined && { lostMessages }),
   };
+}
+
+function tierFactsOf(state: ReadonlyMap<string, string>): Pick<BrokerFacts, 'tier'> {
+  const tier = findTierFacts(state);
+  return tier === undefined ? {} : { tier };
 }
 
 function pendingOf(
@@ -161,9 +168,14 @@ export function contentsOf(
   offsets: CommittedOffsets,
 ): TopicContents {
   const committed = offsets.get(topic);
+  const times = queues.flatMap((it) => (it.offsetMax > it.offsetMin ? it.lastUpdateTimestamp : []));
+  const newestMs = times.includes(0) ? 0 : times.reduce((one, other) => Math.max(one, other), 0);
+  const retentionHours = Number(attributes.get('retention.hours'));
   return {
     topic,
     kind,
+    ...(newestMs > 0 && { newestMs }),
+    ...(retentionHours > 0 && { retentionHours }),
     ...(attributes.get('cleanup.policy') === 'COMPACTION' && { isCompacted: true }),
     ...(attributes.get('message.type') === 'LITE' && { isLiteParent: true }),
     queues: queues.map(({ queueId, offsetMin, offsetMax }) => {

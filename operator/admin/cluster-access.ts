@@ -6,7 +6,7 @@
  * unknown and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`.
  * Every call has a short timeout and is cancelled by its signal.
  */
-import type { SiteGroup } from '../../admin/mod.ts';
+import type { SiteGroup, TierFacts } from '../../admin/mod.ts';
 import type {
   Credentials,
   ElectionLoss,
@@ -247,6 +247,7 @@ export interface BrokerFacts {
   readonly bootTimestamp: number;
   readonly pending: PendingMessages;
   readonly backup?: BackupFacts;
+  readonly tier?: TierFacts;
   /** How many it keeps that the other site lacked at a promotion; absent if there are none. */
   readonly lostMessages?: number;
 }
@@ -346,6 +347,10 @@ export interface TopicContents {
   readonly topic: string;
   readonly kind: 'user' | 'retry' | 'deadLetter' | 'system';
   readonly queues: readonly QueueContents[];
+  /** The store time of its newest message; absent if there is none, or the broker does not tell it. */
+  readonly newestMs?: number;
+  /** Its `retention.hours`. */
+  readonly retentionHours?: number;
   /** Its keys are meant to stay, also after every group has read them. */
   readonly isCompacted?: boolean;
   /** Its lite topics. All other light queues are in the topic `%LMQ%`, which has no queues. */

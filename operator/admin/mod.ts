@@ -1,4 +1,4 @@
-export { generationOf, type SiteGroup } from '../../admin/mod.ts';
+export { generationOf, type SiteGroup, UPLOAD_OVERDUE_MS } from '../../admin/mod.ts';
 export type {
   BrokerFacts,
   BrokerSite,

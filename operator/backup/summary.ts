@@ -1,4 +1,4 @@
-/** Sums up backups and restores: those of groups for their set, and of sets for their cluster. Pure. */
+/** Sums up backups, restores and tiered storage: those of groups for their set, and of sets for their cluster. Pure. */
 import {
   type BackupSummary,
   conditionTypes,
@@ -7,16 +7,17 @@ import {
 } from '../../manifest/mod.ts';
 import type { Condition } from '../kube/mod.ts';
 
-const TYPES = ['BackedUp', 'Restored'] as const;
+const TYPES = ['BackedUp', 'Restored', 'Tiered'] as const;
 type Type = (typeof TYPES)[number];
 
-const WORST_FIRST: readonly (ReasonOf<'BackedUp'> | ReasonOf<'Restored'>)[] = [
+const WORST_FIRST: readonly (ReasonOf<'BackedUp'> | ReasonOf<'Restored'> | ReasonOf<'Tiered'>)[] = [
   'Failed',
   'Overdue',
   'Skipped',
   'Restoring',
   'NoBackupYet',
   'Unknown',
+  'Off',
   'Gap',
   'Current',
   'Done',
@@ -54,7 +55,7 @@ export function worstOf<C extends StatedCondition<Type>>(conditions: readonly C[
   return { ...worst, message: messages.join('\n').slice(0, MESSAGE_CHARACTERS_MAX) };
 }
 
-/** Empty for a component that has neither backups nor a restore. */
+/** Empty for a component that uses no bucket. */
 export function backupsOfComponent(status: {
   readonly backup?: BackupSummary;
   readonly conditions?: readonly Condition[];

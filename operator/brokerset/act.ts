@@ -24,6 +24,7 @@ import {
   type CopyMetadata,
   isOfSet,
   type MarkDrained,
+  type MarkTierId,
   type SetAction,
 } from './actions.ts';
 import { findAddress, nameServerPlaces } from './broker-queries.ts';
@@ -35,6 +36,7 @@ import type { Plan } from './plan.ts';
 import type { ForgetBrokers } from './scaling/replicas.ts';
 import { showSome } from './scaling/returning-groups.ts';
 import { witnessesOf } from './scaling/witnesses.ts';
+import { keptObjectsEvents, whyObjectsStay } from './tiering/objects.ts';
 import type { ForceElection } from './unclean-election.ts';
 
 type Acting = ReconcilePass<LiveBrokerSet, BrokerSet, Observed, Plan>;
@@ -57,13 +59,38 @@ export async function act(action: Action, acting: Acting): Promise<Refusals> {
   });
 }
 
+type Mark = Extract<SetAction, { readonly kind: `Mark${string}` }>;
+
+function isMark(action: SetAction): action is Mark {
+  return action.kind.startsWith('Mark');
+}
+
 async function actOnSet(action: SetAction, acting: Acting): Promise<void> {
+  if (isMark(action)) return mark(action, acting);
   switch (action.kind) {
     case 'CopyMetadata':
       return copyMetadata(action, acting);
     case 'CopyReaders':
       await copyReaders(action, acting);
       return;
+    case 'ForceElection':
+      return forceElection(action, acting);
+    case 'HandOver':
+      return handOver(action, acting);
+    case 'ForgetBrokers':
+      await forget(action, acting);
+      return;
+    case 'RemoveGroup':
+      return removeGroup(action.group, acting);
+    case 'RemoveBroker':
+    case 'StopGroup':
+      // Done by applying the group with fewer pods.
+      return;
+  }
+}
+
+function mark(action: Mark, acting: Acting): Promise<void> {
+  switch (action.kind) {
     case 'MarkClaim': {
       const { claim: name, uid, owner, labels: own } = action;
       return markClaim(acting, { name, uid }, { owner, labels: own, drainedAt: null });
@@ -72,25 +99,20 @@ async function actOnSet(action: SetAction, acting: Acting): Promise<void> {
       return markDrained(action, acting);
     case 'MarkInSync':
       return markInSync(action, acting);
-    case 'ForceElection':
-      return forceElection(action, acting);
-    case 'HandOver':
-      return handOver(action, acting);
-    case 'ForgetBrokers':
-      await forget(action, acting);
-      return;
-    case 'RemoveBroker':
-    case 'StopGroup':
-      // Done by applying the group with fewer pods.
-      return;
-    case 'RemoveGroup':
-      return removeGroup(action.group, acting);
+    case 'MarkTierId':
+      return markTierId(action, acting);
   }
 }
 
 async function markDrained({ claims }: MarkDrained, acting: Acting): Promise<void> {
   const drainedAt = timeText(acting.context.clock.wallMs());
   for (const claim of claims) await markClaim(acting, claim, { drainedAt });
+}
+
+async function markTierId({ claim, id, uid }: MarkTierId, { object, context }: Acting) {
+  const metadata = { annotations: { [annotations.tierId.name]: `${id} ${uid}` } };
+  const key = { namespace: object.metadata.namespace, name: claim };
+  await context.client.patch(resources.claims, key, { metadata }, { uid });
 }
 
 async function handOver(action: HandOver, acting: Acting): Promise<void> {
@@ -158,6 +180,15 @@ async function removeGroup(group: string, acting: Acting): Promise<void> {
   }
   const message = `group ${group} was empty and is removed`;
   report(context, object, { reason: 'ScaledIn', action: 'RemoveGroup', message });
+  reportKeptObjects(group, acting);
+}
+
+/** At a standby they belong to the primary. */
+function reportKeptObjects(group: string, { context, manifest, object, observed }: Acting): void {
+  if (observed.site?.isFollowing === true) return;
+  const was = object.status?.groupStatus?.filter(({ name }) => name === group) ?? [];
+  const why = whyObjectsStay(manifest.spec, { isDeleting: observed.isDeleting, skipsDrain: false });
+  for (const event of keptObjectsEvents(was, why)) report(context, object, event);
 }
 
 /** Otherwise each change of users would miss the removed group. One group tells the others. */

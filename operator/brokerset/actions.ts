@@ -20,7 +20,8 @@ export type QuietAction =
   | ForgetBrokers
   | MarkClaim
   | MarkDrained
-  | MarkInSync;
+  | MarkInSync
+  | MarkTierId;
 
 /** Removes something that clients may be using: at most one per reconcile. */
 export type DisruptiveAction =
@@ -44,6 +45,7 @@ const ofSet: Readonly<Record<SetAction['kind'], true>> = {
   MarkClaim: true,
   MarkDrained: true,
   MarkInSync: true,
+  MarkTierId: true,
   RemoveBroker: true,
   RemoveGroup: true,
   StopGroup: true,
@@ -84,6 +86,14 @@ export interface MarkDrained {
   readonly kind: 'MarkDrained';
   readonly group: string;
   readonly claims: readonly { readonly name: string; readonly uid: string }[];
+}
+
+/** Writes the `tierId` of its group on a claim. */
+export interface MarkTierId {
+  readonly kind: 'MarkTierId';
+  readonly claim: string;
+  readonly uid: string;
+  readonly id: string;
 }
 
 export interface StopGroup {

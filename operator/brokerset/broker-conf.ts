@@ -12,6 +12,7 @@ import {
 import { inSyncOf } from './replication.ts';
 import type { ScalingPlan } from './scaling/plan.ts';
 import { siteProperties } from './site.ts';
+import { tierOptionsOf } from './tiering/options.ts';
 
 export interface Files {
   /** By group. */
@@ -38,6 +39,7 @@ export function filesOf(observed: Observed, scaling: ScalingPlan, keys: KeyTable
     const wanted = {
       ...brokerProperties({ ...brokerSet, spec: specOf(group, brokerSet.spec) }, facts),
       ...group.bucket?.properties,
+      ...tierOptionsOf(group, observed, scaling),
       ...siteProperties(group, observed, scaling),
     };
     const judged = checkProperties(withReachedMin(wanted, group), file, keys);

@@ -30,6 +30,7 @@ import {
   takesWrites,
 } from './observed.ts';
 import { type LiveBrokerSet, otherSetsOf } from './other-sets.ts';
+import { isCheckDue } from './scaling/history.ts';
 import { findLeavingGroup } from './scaling/leaving-groups.ts';
 import { lostAt } from './scaling/lost-messages.ts';
 import { findSilent, isReturning, isUnopened, witnessesOf } from './scaling/witnesses.ts';
@@ -211,6 +212,21 @@ export async function queryContents(
       const inventory = await access.inventory(address, signal);
       const contents = moving.includes(group) ? await access.contents(address, signal) : undefined;
       return { ...group, topics, inventory, contents };
+    }),
+  );
+}
+
+/** The messages on the groups whose history is to be checked again. */
+export function queryHistories(
+  groups: readonly ObservedGroup[],
+  { context: { access, clock, signal } }: QueriedSet,
+): Promise<ObservedGroup[]> {
+  return Promise.all(
+    groups.map(async (group) => {
+      const isDue = isCheckDue(group, clock.wallMs());
+      if (!isDue || !isRunning(group) || !isServing(group)) return group;
+      const address = formatAddress({ host: group.pod.ip, port: BROKER_PORT });
+      return { ...group, contents: await access.contents(address, signal) };
     }),
   );
 }

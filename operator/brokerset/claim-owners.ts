@@ -1,6 +1,6 @@
 /** Annotates the claims of a broker set with the owner of their data. Pure. */
 import { clusterName, dataOwner, selectorOf } from '../../manifest/mod.ts';
-import type { Observed } from './observed.ts';
+import { type Observed, servesHistory } from './observed.ts';
 import type { ReplicaPlan } from './scaling/replicas.ts';
 import { isReturning } from './scaling/witnesses.ts';
 
@@ -25,7 +25,8 @@ export function claimMarks(
 ): MarkClaim[] {
   return observed.groups.flatMap((group) => {
     const owner = brokerDataOwner(observed.brokerSet, group.name, observed.version);
-    if (!group.isWanted || group.foreign !== undefined || notYet.has(group.name)) return [];
+    const stays = group.isWanted || servesHistory(group);
+    if (!stays || group.foreign !== undefined || notYet.has(group.name)) return [];
     const { metadata } = observed.brokerSet;
     const labels = selectorOf({
       component: 'broker',

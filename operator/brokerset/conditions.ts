@@ -30,6 +30,7 @@ import {
   isMissingRoutes,
   type Observed,
   type ObservedGroup,
+  servesHistory,
   specOf,
   takesWrites,
   waitsForLeader,
@@ -37,7 +38,9 @@ import {
 import { isRisky, type Plan, workloadOf } from './plan.ts';
 import { inSyncMin, inSyncOf, lacksReplicas } from './replication.ts';
 import { findLeftBehind } from './scaling/following.ts';
+import { awaitsBrokers } from './scaling/new-groups.ts';
 import { isReturning } from './scaling/witnesses.ts';
+import { tieringConditions } from './tiering/status.ts';
 
 /** What the status is made from: the observed state, the plan, and the results of its actions. */
 export interface StatusFacts extends Findings {
@@ -55,12 +58,18 @@ export function conditionsOf(facts: StatusFacts): StatedCondition[] {
     isRisky: isRisky(observed),
     more: [
       replicationCondition(facts),
-      spreadCondition(workload.workload.units, inSyncReplicas(observed.brokerSet.spec)),
+      spreadCondition(takingBrokers(observed), inSyncReplicas(observed.brokerSet.spec)),
       budgetCondition(facts),
       drainCondition(facts),
       ...backupConditions(observed),
+      ...tieringConditions(observed),
     ],
   });
+}
+
+/** A group that serves its history has few brokers on purpose. */
+function takingBrokers({ groups }: Observed) {
+  return groups.filter((group) => !servesHistory(group)).flatMap(({ brokers }) => brokers);
 }
 
 function reconcilingCondition(
@@ -93,7 +102,8 @@ function scalingSteps({ waiting, blocked, drains }: Plan['scaling']): {
   // A block has its own condition.
   const message = waiting.filter((one) => one !== blocked?.message).join('; ');
   if (message === '') return {};
-  return drains.size > 0 && blocked === undefined
+  const isDraining = [...drains.values()].some(({ step }) => step !== 'History');
+  return isDraining && blocked === undefined
     ? { draining: underWay('Draining', message) }
     : { scalingOut: underWay('ScaleOut', message) };
 }
@@ -103,9 +113,9 @@ function changingReplicas(
   { groups }: Observed,
 ): StatedCondition<'Reconciling'> | undefined {
   if (waiting.length === 0) return undefined;
-  const isShrinking = groups.some((group) =>
-    group.brokers.some(({ isWanted, pod }) => group.isWanted && !isWanted && pod !== undefined),
-  );
+  const isShrinking = groups
+    .filter((group) => group.isWanted || servesHistory(group))
+    .some(({ brokers }) => brokers.some(({ isWanted, pod }) => !isWanted && pod !== undefined));
   return underWay(isShrinking ? 'ScaleIn' : 'ScaleOut', waiting.join('; '));
 }
 
@@ -287,6 +297,7 @@ function whyNotReady(group: ObservedGroup, spec: BrokerSet['spec']): string {
   }
   if (isServing(group)) {
     if (isUnwritable(group)) return `${name} refuses messages: ${whyUnwritable(group, spec)}`;
+    if (awaitsBrokers(group, spec)) return `${name} opens when enough of its brokers are in sync`;
     const step = isReturning(group)
       ? 'returns on kept claims and is closed: see Reconciling'
       : 'gets its topics before it opens';

@@ -12,10 +12,16 @@ export function eventsOf(before: BrokerSetStatus | undefined, after: BrokerSetSt
     const was = before?.groupStatus?.find(({ name }) => name === group.name);
     return (was && findMasterChange(was, group)) ?? [];
   });
+  const histories = (after.groupStatus ?? [])
+    .filter(({ name }) => hasHistory(after, name) && !hasHistory(before, name))
+    .map(({ name, drain }) => {
+      return `group ${name} takes no messages, and serves its history until ${drain?.expiresAt ?? 'it has expired'}`;
+    });
   const hasStopped = isStopped(after) && !isStopped(before ?? {});
   return [
     ...each('ScaledOut', opened),
     ...each('MasterChanged', masters),
+    ...each('HistoryKept', histories),
     ...each('Suspended', hasStopped ? ['all pods are stopped'] : []),
   ];
 }
@@ -32,6 +38,10 @@ function findMasterChange(was: GroupStatus, group: GroupStatus): string | undefi
   return masterEpoch > (was.masterEpoch ?? Infinity)
     ? `${now} again, after an election`
     : undefined;
+}
+
+function hasHistory(status: BrokerSetStatus | undefined, group: string): boolean {
+  return status?.groupStatus?.find(({ name }) => name === group)?.drain?.step === 'History';
 }
 
 function isStopped({ phase, groupStatus = [] }: BrokerSetStatus): boolean {

@@ -37,6 +37,7 @@ import {
   queryControllers,
   queryDledgerGroup,
   queryElection,
+  queryHistories,
   queryLeftoverUsers,
   queryNameServers,
   queryOtherGroups,
@@ -44,7 +45,14 @@ import {
 } from './broker-queries.ts';
 import { brokerDataOwner } from './claim-owners.ts';
 import { type LostPodFacts, lostPodUid } from './lost-pods.ts';
-import { brokerCount, type GroupObjects, groupOf, hasObjects, type Observed } from './observed.ts';
+import {
+  type GroupObjects,
+  groupOf,
+  hasObjects,
+  isLookedAfter,
+  type Observed,
+  specOf,
+} from './observed.ts';
 import type { LiveBrokerSet } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 import { areControllersRolling } from './rolling-controllers.ts';
@@ -85,11 +93,14 @@ export async function observe(
   });
   const withOptions = withBuckets(await Promise.all(running), object, brokerSet.spec);
   const site = observeSite(withOptions, queried);
-  const groups = site?.isFollowing ? withOptions : await queryContents(withOptions, queried);
+  const groups = site?.isFollowing
+    ? withOptions
+    : await queryHistories(await queryContents(withOptions, queried), queried);
   const otherGroups = site?.isFollowing ? [] : await queryOtherGroups(groups, queried);
   return {
     brokerSet,
     isDeleting: object.metadata.deletionTimestamp !== undefined,
+    uid: (controllerOf(object) ?? object.metadata).uid,
     groups: await queryLeftoverUsers({ groups, otherGroups }, queried),
     otherGroups,
     nowMs: context.clock.wallMs(),
@@ -187,9 +198,8 @@ function brokersOf(
     .map((pod) => pod.metadata.name)
     .filter((name) => name.startsWith(`${group}-`) && /^\d+$/.test(name.slice(group.length + 1)))
     .map((name) => Number(name.slice(group.length + 1)));
-  // A group whose removal has timed out takes messages, so its brokers are looked after again.
-  const isKept = isWanted || was?.drain?.step === 'TimedOut';
-  const count = isWanted ? spec.replicas : (brokerCount({ set, was }) ?? spec.replicas);
+  const isKept = isLookedAfter({ isWanted, was });
+  const count = specOf({ isWanted, set, was }, spec).replicas;
   const wanted = Array.from({ length: count }, (_, ordinal) => ordinal);
   return [...new Set([...wanted, ...ordinals])]
     .toSorted((one, other) => one - other)

@@ -2,12 +2,13 @@
  * An observed broker set: its objects in Kubernetes, and the answers of brokers and name servers.
  * Plain data, so that plans are functions of it. `undefined` is unknown, never "bad".
  */
-import type {
-  BrokerSet,
-  BrokerSetStatus,
-  Condition,
-  GroupStatus,
-  Properties,
+import {
+  type BrokerSet,
+  type BrokerSetStatus,
+  type Condition,
+  type GroupStatus,
+  isDledger,
+  type Properties,
 } from '../../manifest/mod.ts';
 import type {
   BrokerFacts,
@@ -69,7 +70,7 @@ export interface ObservedGroup extends ObservedUnit {
   /** Queried only while the set scales. */
   readonly topics: readonly TopicSettings[] | undefined;
   readonly inventory: Inventory | undefined;
-  /** Queried only for the group that is removed next, and those that return. */
+  /** Queried only for the group that is removed next, those that return, and a history that is due. */
   readonly contents: readonly TopicContents[] | undefined;
   /** Queried only for a group that returns. */
   readonly leftoverUsers?: readonly string[] | undefined;
@@ -115,6 +116,10 @@ export interface Observed {
   readonly brokerSet: BrokerSet;
   /** The set is being deleted. It disappears when all its groups are gone. */
   readonly isDeleting: boolean;
+  /** It is deleted without a drain, and only waits until its tiered messages are deleted. */
+  readonly skipsDrain?: boolean;
+  /** Of its RocketMQCluster, or else its own. */
+  readonly uid: string;
   readonly nowMs: number;
   readonly version: string;
   /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
@@ -182,9 +187,36 @@ export function brokerCount({ set, was }: Pick<ObservedGroup, 'set' | 'was'>): n
   return set !== undefined && set.replicas > 0 ? set.replicas : was?.brokers;
 }
 
+export type ReplicaSpec = Pick<BrokerSet['spec'], 'backup' | 'election' | 'replicas' | 'tiering'>;
+
+type GroupState = Pick<ObservedGroup, 'isWanted' | 'set' | 'was'>;
+
+/** Whether it was removed, and only serves its tiered messages until they expire. */
+export function servesHistory({ isWanted, was }: Omit<GroupState, 'set'>): boolean {
+  return !isWanted && was?.drain?.step === 'History';
+}
+
+/** Whether its pods are repaired and get new templates. Most steps of a removal need neither. */
+export function isLookedAfter({ isWanted, was }: Omit<GroupState, 'set'>): boolean {
+  return isWanted || ['TimedOut', 'History', 'Discarding'].includes(was?.drain?.step ?? '');
+}
+
+/**
+ * The brokers of a group that only serves its history; 0 if no history is kept. The open file of the
+ * log, the offsets and the catalog are only on their volumes, so one broker needs backups.
+ */
+export function historyReplicas(spec: ReplicaSpec): number {
+  const { backup, replicas, tiering } = spec;
+  if (tiering === undefined || tiering.discard === true) return 0;
+  const wanted = tiering.historyReplicas ?? (backup === undefined ? 2 : 1);
+  return wanted > 0 && isDledger(spec) ? replicas : Math.min(wanted, replicas);
+}
+
 /** The spec as it applies to a group: one that is being removed keeps its number of brokers. */
-export function specOf(group: ObservedGroup, spec: BrokerSet['spec']): BrokerSet['spec'] {
-  return group.isWanted ? spec : { ...spec, replicas: brokerCount(group) ?? spec.replicas };
+export function specOf<Spec extends ReplicaSpec>(group: GroupState, spec: Spec): Spec {
+  if (group.isWanted) return spec;
+  const ofHistory = servesHistory(group) ? historyReplicas(spec) : 0;
+  return { ...spec, replicas: ofHistory || (brokerCount(group) ?? spec.replicas) };
 }
 
 /** Whether it has any object in Kubernetes besides claims. */

@@ -57,6 +57,7 @@ import { keptBrokers } from './scaling/lost-messages.ts';
 import { planScaling, type ScalingPlan } from './scaling/plan.ts';
 import { planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
 import { acceptedBy } from './site.ts';
+import { tierMarks } from './tiering/options.ts';
 import { planElections } from './unclean-election.ts';
 
 export interface PlannedGroup extends GroupShape {
@@ -119,6 +120,7 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
       : [
           ...inSyncMarks(observed),
           ...claimMarks(observed, replicas),
+          ...tierMarks(observed),
           ...quietActions(units, settingsPlans),
           ...(scaling.copy === undefined ? [] : [scaling.copy]),
           ...scaling.readers,

@@ -30,10 +30,12 @@ import {
 import { act } from './act.ts';
 import type { Action } from './actions.ts';
 import {
+  awaitsDiscard,
   holdForDrain,
   isHeldForDrain,
   mayDeleteAtOnce,
   releaseFromDrain,
+  reportKeptObjects,
   withoutGroups,
 } from './deletion.ts';
 import { eventsOf } from './events.ts';
@@ -45,6 +47,7 @@ import { type Plan, plan } from './plan.ts';
 import { withFollowedGroups } from './scaling/following.ts';
 import { FOLLOW_SITE } from './site.ts';
 import { statusOf } from './status.ts';
+import { findTieringHold } from './tiering/guard.ts';
 
 /** How often to check whether a group that cannot be removed yet has been read. */
 const BLOCKED_MS = 10_000;
@@ -103,7 +106,9 @@ async function reconcile(
   if (isDeleting && !isHeldForDrain(object)) return {};
   const read = readObject('BrokerSet', object);
   const written = 'manifest' in read ? read.manifest : undefined;
-  if (isDeleting && (await mayDeleteAtOnce(object, written, context))) {
+  const skipsDrain = isDeleting && (await mayDeleteAtOnce(object, written, context));
+  if (skipsDrain && !(await awaitsDiscard(object, written, context))) {
+    reportKeptObjects(object, written, context);
     await releaseFromDrain(object, context);
     return {};
   }
@@ -114,8 +119,17 @@ async function reconcile(
     if (!pass.plan.isPaused) for (const { metadata } of desired) applied.add(metadata.name);
     return desired;
   };
+  const observeSet: typeof observe = async (...given) => ({
+    ...(await observe(...given)),
+    skipsDrain,
+  });
   try {
-    return await reconcileWorkload({ ...kind, objects }, object, context, options);
+    return await reconcileWorkload(
+      { ...kind, objects, observe: observeSet },
+      object,
+      context,
+      options,
+    );
   } finally {
     await widenOtherServices(object, applied, context);
   }
@@ -126,6 +140,8 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
     const read = readObject('BrokerSet', object);
     const isDeleting = object.metadata.deletionTimestamp !== undefined;
     if (!('manifest' in read)) return read;
+    const hold = findTieringHold(read.manifest, object.status);
+    if (hold !== undefined) return hold;
     const manifest = withFollowedGroups(read.manifest, object.status?.followed);
     return { manifest: isDeleting ? withoutGroups(manifest) : manifest };
   },

@@ -16,9 +16,11 @@ import { showLosses } from './lost-pods.ts';
 import { brokerCount, type Observed, type ObservedBroker, type ObservedGroup } from './observed.ts';
 import { type Plan, workloadOf } from './plan.ts';
 import { inSyncOf } from './replication.ts';
+import type { DrainNote } from './scaling/drain-steps.ts';
 import { nextFollowed } from './scaling/following.ts';
 import { keepersOf } from './scaling/lost-messages.ts';
 import { siteRoleOf } from './site.ts';
+import { setTieringStatus, tieringOf } from './tiering/status.ts';
 import { noMasterSince } from './unclean-election.ts';
 
 export function statusOf(facts: StatusFacts): BrokerSetStatus {
@@ -31,10 +33,11 @@ export function statusOf(facts: StatusFacts): BrokerSetStatus {
   return {
     ...commonStatus(workload, conditions, { component: 'broker', manifest, version }),
     phase: phaseOf(facts, conditions),
-    groups: groups.filter(({ set }) => set !== undefined).length,
+    groups: groups.filter((group) => group.set !== undefined && !keepsHistory(group, plan)).length,
     readyGroups: groups.filter((group) => group.isWanted && isReadyGroup(group, plan)).length,
     ...(masters.length > 0 && { masters: masters.join(',').slice(0, MASTERS_CHARACTERS_MAX) }),
     ...setBackupStatus(observed),
+    ...setTieringStatus(observed),
     ...(followed && { followed }),
     groupStatus: groups.map((group) => groupStatus(group, facts)),
   };
@@ -51,6 +54,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     .flatMap((broker) => operationNote(broker, plan, observed.nowMs) ?? [])
     .toSorted((one, other) => other.startedAt.localeCompare(one.startedAt));
   const master = group.brokers.find(({ membership }) => membership?.isLeader === true);
+  const tiering = tieringOf(group, observed.nowMs);
   const keepers = keepersOf(group, observed).map((keeper) => keeper.name);
   return {
     index,
@@ -67,6 +71,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     ...notesOf(group, plan),
     ...masterNotes(group, observed, plan),
     ...groupBackupStatus(group, observed),
+    ...(tiering && { tiering }),
     ...(keepers.length > 0 && { mayKeepLostMessages: keepers }),
     members: group.brokers.flatMap((broker) => memberOf(broker) ?? []),
   };
@@ -87,15 +92,24 @@ function notesOf(
     ...(volumes.length > 0 && { volumes: [...volumes] }),
     ...(recreate !== undefined && { pendingRecreate: recreate }),
     ...(losses !== undefined && { losses: showLosses(losses) }),
-    ...(drain !== undefined && {
-      drain: {
-        step: drain.step,
-        since: timeText(drain.sinceMs),
-        startedAt: timeText(drain.startedMs),
-        blockers: [...drain.blockers],
-      },
-    }),
+    ...(drain !== undefined && { drain: showDrain(drain) }),
   };
+}
+
+function showDrain(note: DrainNote): NonNullable<GroupStatus['drain']> {
+  const { checkedMs, expiresMs } = note.history ?? {};
+  return {
+    step: note.step,
+    since: timeText(note.sinceMs),
+    startedAt: timeText(note.startedMs),
+    ...(checkedMs !== undefined && { checkedAt: timeText(checkedMs) }),
+    ...(expiresMs !== undefined && { expiresAt: timeText(expiresMs) }),
+    blockers: [...note.blockers],
+  };
+}
+
+function keepsHistory({ name }: ObservedGroup, { scaling }: Plan): boolean {
+  return scaling.drains.get(name)?.step === 'History';
 }
 
 function masterNotes(
@@ -179,7 +193,7 @@ function phaseOf({ observed, plan }: StatusFacts, conditions: readonly StatedCon
   }
   if (brokerSet.spec.suspend) return 'Suspended';
   if (isOnly('Creating')) return 'Creating';
-  if (wanted.length < groups.length) return 'Draining';
+  if (groups.some((group) => !group.isWanted && !keepsHistory(group, plan))) return 'Draining';
   const ofWork = work && PHASES_OF_WORK[work.reason];
   if (ofWork !== undefined) return ofWork;
   if (phases.has('Degraded')) return 'Degraded';

@@ -192,10 +192,19 @@ const UNSOLVED: readonly (readonly [type: ConditionType, ...reasons: readonly st
     'NotExpandable',
     'QuotaExceeded',
   ],
-  ['DrainBlocked', 'LastGroup', 'LostMessages', 'Forbidden', 'AwaitsApproval', 'TimedOut'],
+  [
+    'DrainBlocked',
+    'LastGroup',
+    'LostMessages',
+    'ObjectsLeft',
+    'Forbidden',
+    'AwaitsApproval',
+    'TimedOut',
+  ],
   ['ConfigApplied', 'Refused'],
   ['Paused', 'RollFailed', 'AwaitsApproval'],
   ['BackedUp', 'Failed', 'Overdue'],
+  ['Tiered', 'Failed', 'Overdue'],
 ];
 
 function problemsOf(conditions: readonly Condition[]): string[] {

@@ -4,6 +4,7 @@
  * condition of their own, and the next reconcile tries again.
  */
 import {
+  type BrokerSetStatus,
   dashboardNames,
   type ReasonOf,
   type RocketMQCluster,
@@ -40,7 +41,11 @@ const addOns = [
 ] as const;
 
 /** Pure: `served` are the kinds of add-ons that this Kubernetes knows. */
-function planMonitoring(cluster: RocketMQCluster, served: readonly Resource[]): MonitoringPlan {
+function planMonitoring(
+  cluster: RocketMQCluster,
+  served: readonly Resource[],
+  histories: readonly string[],
+): MonitoringPlan {
   const { monitoring } = cluster.spec;
   const wanted: Desired[] = [];
   const unwanted: Resource[] = [];
@@ -49,7 +54,7 @@ function planMonitoring(cluster: RocketMQCluster, served: readonly Resource[]): 
     const mode = monitoring[field];
     if (served.includes(resource)) {
       if (mode === 'Disabled') unwanted.push(resource);
-      else wanted.push(render(cluster));
+      else wanted.push(render(cluster, histories));
     } else if (mode === 'Enabled') {
       missing.push({ field: `spec.monitoring.${field}`, kind: resource.kind });
     }
@@ -71,7 +76,7 @@ export async function applyMonitoring(
     for (const { resource } of addOns) {
       if (await served.has(resource, context)) known.push(resource);
     }
-    const plan = planMonitoring(cluster, known);
+    const plan = planMonitoring(cluster, known, historyGroups(object, context));
     const { configMap, managedMap } = dashboardNames(cluster.metadata);
     const kept = [securityNames(cluster.metadata).caBundle, configMap, managedMap];
     for (const resource of plan.unwanted) await sweep(context, object, resource, kept);
@@ -82,6 +87,16 @@ export async function applyMonitoring(
     if (!(error instanceof KubeError)) throw error;
     return monitoringCondition('Unknown', 'Unknown', error.message);
   }
+}
+
+/** The broker groups that only serve their history. */
+function historyGroups({ metadata }: KubeObject, { caches }: Context): string[] {
+  return caches
+    .of(resources.brokerSets)
+    .ownedBy(metadata)
+    .flatMap(({ status }) => (status as BrokerSetStatus | undefined)?.groupStatus ?? [])
+    .flatMap(({ drain, name }) => (drain?.step === 'History' ? name : []))
+    .toSorted();
 }
 
 function conditionOf(

@@ -20,7 +20,7 @@ export const backupAlerts = (selector: string): AlertRule[] => [
     for: '5m',
     summary: '{{ $labels.pod }} lacks an encryption key for {{ $labels.data }}.',
     description:
-      'It refuses the passwords that need the key, or some backups cannot be restored with its keys.',
+      'It refuses the passwords that need the key, or cannot restore some backups or read some tiered messages.',
     action:
       'The log of the broker names the key. Add it to the Secret of `encryption`, or give it up with the line `lost ID`. See [a missing key](../guides/encryption.md#a-missing-or-wrong-key).',
   },

@@ -9,10 +9,10 @@ import { brokersDown, replicationAlerts } from './replication.ts';
 import type { AlertRule } from './rule.ts';
 import { siteAlerts, unlessStandby } from './sites.ts';
 
-/** `selector` selects the series, as from `seriesOf`. */
-export function clusterAlerts(selector: string): AlertRule[] {
+/** `selector` selects the series, as from `seriesOf`. `closed` matches the groups that are meant to be read-only. */
+export function clusterAlerts(selector: string, closed?: string): AlertRule[] {
   return [
-    ...serviceAlerts(selector),
+    ...serviceAlerts(selector, closed === undefined ? '' : `, pod!~"(${closed})-[0-9]+"`),
     ...replicationAlerts(selector),
     ...processAlerts(selector),
     ...diskAlerts(selector),
@@ -23,7 +23,7 @@ export function clusterAlerts(selector: string): AlertRule[] {
 }
 
 /** Whether it serves. */
-const serviceAlerts = (selector: string): AlertRule[] => [
+const serviceAlerts = (selector: string, onlyOpen: string): AlertRule[] => [
   {
     alert: 'GantryBrokerDown',
     severity: 'critical',
@@ -69,7 +69,7 @@ const serviceAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryBrokerReadOnly',
     severity: 'warning',
-    expr: withoutSlaves(`rocketmq_broker_permission{${selector}} < 6`, selector),
+    expr: withoutSlaves(`rocketmq_broker_permission{${selector}${onlyOpen}} < 6`, selector),
     for: '15m',
     summary: 'Broker {{ $labels.pod }} takes no messages or gives none.',
     description:
@@ -123,7 +123,7 @@ const diskAlerts = (selector: string): AlertRule[] => [
     description:
       'Above 85 % a broker deletes messages before their time, above 90 % it refuses new ones. Raise `storage.size` or lower `retentionHours`.',
     action:
-      'Raise `storage.size` of the broker set, if its storage class lets volumes grow, or lower `retentionHours`.',
+      'Raise `storage.size` of the broker set, if its storage class lets volumes grow, or lower `retentionHours`. With `tiering`, lower `tiering.diskHours` instead, and see whether [GantryTierUploadOverdue](#gantrytieruploadoverdue) fires too.',
   },
   {
     alert: 'GantryDiskAlmostFull',
@@ -134,7 +134,7 @@ const diskAlerts = (selector: string): AlertRule[] => [
     description:
       'The broker deletes its oldest messages and that is not enough: at 90 % it refuses new ones. Raise `storage.size` now.',
     action:
-      'Raise `storage.size` now. If the volume cannot grow, lower `retentionHours`: the broker removes older messages at its next check, within ten seconds.',
+      'Raise `storage.size` now. If the volume cannot grow, lower `retentionHours`, or with `tiering` its `diskHours`: the broker removes older messages at its next check, within ten seconds.',
   },
   {
     alert: 'GantryDiskFull',

@@ -12,6 +12,7 @@ import { replicationRow } from './replication.ts';
 import { siteRow } from './sites.ts';
 import { type MonitoredCluster, seriesOf } from './target-labels.ts';
 import { tenantRow } from './tenants.ts';
+import { tieringRow } from './tiering.ts';
 
 const anyComponent = 'component=~"broker|nameserver"';
 
@@ -64,6 +65,7 @@ function rowsOf(selector: string): Row[] {
     tenantRow(selector),
     processes(selector),
     siteRow(selector),
+    tieringRow(selector),
   ];
 }
 

@@ -100,6 +100,13 @@ test('rules and the dashboard of a cluster select no series of another cluster',
   }
 });
 
+test('a group that serves its history is not expected to be writable, or to have all replicas', () => {
+  const groups = clusterRules(watched, [{ names: 'a-[0-9]+', replicas: 3 }], ['a-1', 'a-2']);
+  const exprs = groups.flatMap((group) => group.rules.map(({ expr }) => expr));
+  expect(exprs.find((it) => it.includes('permission'))).toContain('pod!~"(a-1|a-2)-[0-9]+"');
+  expect(exprs.find((it) => it.endsWith('+ 3'))).toMatch(/^max by .*broker_group=~"a-1\|a-2"/);
+});
+
 test('dashboards of two clusters have different ids in Grafana', () => {
   const uids = ['a/b-c', 'a-b/c', `${'x'.repeat(63)}/${'y'.repeat(40)}`].map((path) => {
     const [namespace = '', name = ''] = path.split('/');

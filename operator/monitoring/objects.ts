@@ -67,8 +67,12 @@ interface PrometheusRule extends Head<'PrometheusRule'> {
   readonly spec: { readonly groups: readonly object[] };
 }
 
-export function prometheusRule(cluster: Cluster): PrometheusRule {
-  const groups = clusterRules(cluster.metadata, wantedGroups(cluster)).map(formatGroup);
+/** `histories`: the names of the broker groups that only serve their history. */
+export function prometheusRule(
+  cluster: Cluster,
+  histories: readonly string[] = [],
+): PrometheusRule {
+  const groups = clusterRules(cluster.metadata, wantedGroups(cluster), histories).map(formatGroup);
   return { ...headOf(cluster, PROMETHEUS, 'PrometheusRule'), spec: { groups } };
 }
 

@@ -10,19 +10,28 @@ import { replicationRules, type WantedGroups } from './replication.ts';
 import type { RuleGroup } from './rule.ts';
 import { type MonitoredCluster, seriesOf } from './target-labels.ts';
 import { tenantAlerts } from './tenants.ts';
+import { tieringAlerts } from './tiering.ts';
 
 const ANY_GROUPS: readonly WantedGroups[] = [{ names: '.+' }];
 
 /** Names of groups need to be unique only within a rule file, and each cluster has its own. */
-export function clusterRules(cluster: MonitoredCluster, wanted = ANY_GROUPS): RuleGroup[] {
+export function clusterRules(
+  cluster: MonitoredCluster,
+  wanted = ANY_GROUPS,
+  histories: readonly string[] = [],
+): RuleGroup[] {
   const selector = seriesOf(cluster);
+  // These have fewer brokers than the spec says, and are closed for writing.
+  const closed = histories.length === 0 ? undefined : histories.join('|');
+  const all = closed === undefined ? wanted : [{ names: closed }, ...wanted];
   return [
     {
       name: 'gantry-recorded',
-      rules: [...recordingRules(selector), ...replicationRules(selector, wanted)],
+      rules: [...recordingRules(selector), ...replicationRules(selector, all)],
     },
-    { name: 'gantry-cluster', rules: clusterAlerts(selector) },
+    { name: 'gantry-cluster', rules: clusterAlerts(selector, closed) },
     { name: 'gantry-backups', rules: backupAlerts(selector) },
+    { name: 'gantry-tiering', rules: tieringAlerts(selector) },
     { name: 'gantry-tenants', rules: tenantAlerts(selector) },
   ];
 }

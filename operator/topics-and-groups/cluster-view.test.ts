@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Cache, Caches, KubeObject } from '../kube/mod.ts';
-import { clusterView } from './cluster-view.ts';
+import { clusterView, isServingGroup } from './cluster-view.ts';
 
 interface Facts {
   readonly namespace?: string;
@@ -139,4 +139,10 @@ test('name servers are reached at the addresses of their pods', () => {
   };
   const server = object('Pod', 'orders-nameserver-0', { labels, status: { podIP: '10.0.0.3' } });
   expect(view([cluster(), nameServer, server]).nameServers).toEqual(['10.0.0.3:9876']);
+});
+
+test('a removed group gets changes of topics only while it serves its history', () => {
+  const servesIn = (step: string) =>
+    isServingGroup({ phase: 'Draining', drain: { step } } as never);
+  expect([servesIn('Emptying'), servesIn('History')]).toEqual([false, true]);
 });

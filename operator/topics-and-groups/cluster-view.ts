@@ -3,7 +3,8 @@
  * caches.
  *
  * Invariant: broker groups that have not yet got the topics of the others do not count as serving,
- * so that no route leads to them early; nor do those that are being removed.
+ * so that no route leads to them early; nor do those that are being removed. One that serves its history
+ * does count: for months it needs the retention of topics, and new consumer groups and users.
  */
 import {
   BROKER_PORT,
@@ -151,7 +152,7 @@ const NOT_SERVING: readonly GroupStatus['phase'][] = [
 ];
 
 export function isServingGroup({ phase, drain }: GroupStatus): boolean {
-  return drain === undefined && !NOT_SERVING.includes(phase);
+  return drain === undefined ? !NOT_SERVING.includes(phase) : drain.step === 'History';
 }
 
 /** The pod that the status of the set names as master; without one, the only pod of the group. */

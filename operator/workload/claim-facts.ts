@@ -32,6 +32,8 @@ export interface ClaimFacts {
   /** The value of its annotation; undefined for a claim that no pod of ours has used. */
   readonly owner: string | undefined;
   readonly drainedAt: string | undefined;
+  /** Absent in a copy of a claim, whose annotation names another UID. */
+  readonly tierId?: string;
   /** Whether it has the annotations that keep Argo CD from deleting it. */
   readonly isGuarded: boolean;
   readonly phase: 'Pending' | 'Bound' | 'Lost';
@@ -62,6 +64,7 @@ export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFac
     uid: metadata.uid,
     owner: marks[annotations.owner.name],
     drainedAt: marks[annotations.drainedAt.name],
+    ...tierIdOf(marks, metadata.uid),
     // Any values count, because a person may have chosen others.
     isGuarded: Object.keys(leftByArgoCd).every((name) => marks[name] !== undefined),
     phase: phase === 'Bound' || phase === 'Lost' ? phase : 'Pending',
@@ -76,6 +79,11 @@ export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFac
     createdAtMs: timeOf(metadata.creationTimestamp),
     isDeleting: metadata.deletionTimestamp !== undefined,
   };
+}
+
+function tierIdOf(marks: Readonly<Record<string, string>>, uid: string): { tierId?: string } {
+  const [tierId, markedUid] = marks[annotations.tierId.name]?.split(' ') ?? [];
+  return tierId !== undefined && markedUid === uid ? { tierId } : {};
 }
 
 /** Whether it is to be replaced by a claim of another storage class. */

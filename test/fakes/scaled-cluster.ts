@@ -10,6 +10,7 @@ import { type Outgoing, RemotingClient, signing } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import * as servers from '../../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../../simulation/mod.ts';
+import { MemoryBucket } from '../s3/memory-bucket.ts';
 import { NAME_SERVER, SERVERS } from './closed-cluster.ts';
 import { KubeContext } from './kube-context.ts';
 import { playSet } from './played-sets.ts';
@@ -33,6 +34,9 @@ export class ScaledCluster {
   readonly down = new Set<string>();
   /** For the start of brokers. The operator resets those that can change live. */
   settings: readonly string[] = [];
+  /** Further fields of the sets. With `tiering`, pods are replaced as the operator says. */
+  spec: Readonly<Record<string, unknown>> = {};
+  readonly bucket = new MemoryBucket();
   readonly #client = new RemotingClient(this.runtime);
   readonly #reconciler: Reconciler<never>;
   readonly #hosts = new Map<string, Host>();
@@ -53,7 +57,7 @@ export class ScaledCluster {
     it.settings = settings;
     return it.simulation.settle(
       it.scale(1).then(() => body(it)),
-      3_600_000,
+      36_000_000,
     );
   }
 
@@ -72,8 +76,16 @@ export class ScaledCluster {
     return (request: Outgoing) => this.#client.call(at(group), request, { timeoutMs: 5000 });
   }
 
+  fileOf(group: string): string {
+    return this.kube.find<Stored>(resources.configMaps, group)?.data['broker.conf'] ?? '';
+  }
+
+  statusOf(set = 'it'): BrokerSetStatus {
+    return this.kube.find<Stored>(resources.brokerSets, set)?.status ?? {};
+  }
+
   said(type: string, set = 'it'): string {
-    const { conditions = [] } = this.kube.find<Stored>(resources.brokerSets, set)?.status ?? {};
+    const { conditions = [] } = this.statusOf(set);
     return conditions.find((one) => one.type === type)?.message ?? '';
   }
 
@@ -103,6 +115,7 @@ export class ScaledCluster {
       drain,
       // A new POP group then skips a short queue, as it does a long one by default.
       config: { initPopOffsetByCheckMsgInMem: 'false' },
+      ...this.spec,
     };
     this.kube.put({
       apiVersion: API_VERSION,
@@ -111,6 +124,13 @@ export class ScaledCluster {
       spec,
     });
     return this.reconcile();
+  }
+
+  /** Time passes, in which the brokers do nothing. */
+  async pass(ms: number): Promise<void> {
+    for (const host of this.#hosts.values()) if (host.isRunning) host.pause(ms);
+    await sleep(this.runtime.clock, ms + 1000);
+    this.kube.nowMs = this.runtime.clock.wallMs();
   }
 
   async reconcile(rounds = ROUNDS): Promise<void> {
@@ -133,23 +153,29 @@ export class ScaledCluster {
     const { kube } = this;
     const host = this.#hosts.get(name) ?? this.simulation.host(name);
     this.#hosts.set(name, host);
-    if (spec.replicas === 0 || this.down.has(name)) {
-      kube.delete(resources.pods, `${name}-0`);
-      if (!host.isRunning) return;
+    const isDown = spec.replicas === 0 || this.down.has(name);
+    if (isDown) kube.delete(resources.pods, `${name}-0`);
+    if (host.isRunning && kube.find(resources.pods, `${name}-0`) === undefined) {
       // Offsets are saved every five seconds.
       await sleep(this.runtime.clock, 6000);
       host.kill();
-      return;
     }
-    if (host.isRunning) return;
+    if (isDown || (host.isRunning && this.spec['tiering'] === undefined)) return;
     const claim = kube.find(resources.claims, `data-${name}-0`);
     playSet(kube, name);
     if (claim !== undefined) kube.put(claim as never);
     const pod = kube.find<Stored>(resources.pods, `${name}-0`);
     kube.put({ ...pod, status: { ...pod?.status, podIP: name } } as never);
-    const file = kube.find<Stored>(resources.configMaps, name)?.data['broker.conf'] ?? '';
-    const own = file.match(/^(brokerPermission|brokerClusterName|namesrvAddr)\b.*/gm) ?? [];
-    host.start(servers.brokerProgram(host, [...own, ...servers.SMALL_FILES, ...this.settings]));
+    if (!host.isRunning) this.#start(host);
+  }
+
+  #start(host: Host): void {
+    const own =
+      this.fileOf(host.name).match(
+        /^(brokerPermission|brokerClusterName|namesrvAddr|tier\w+)\b.*/gm,
+      ) ?? [];
+    const settings = [...own, ...servers.SMALL_FILES, ...this.settings];
+    host.start(servers.brokerProgram(host, settings, undefined, this.bucket));
   }
 }
 

@@ -735,9 +735,114 @@ spec:
                       description: "Makes the Services even if `auth` refuses nobody: whoever reaches them may send, read and delete everything."
                   required:
                     - type
+                tiering:
+                  type: object
+                  description: Old messages move to a bucket, and stay there for `retentionHours`. Left out, they stay on the volumes.
+                  properties:
+                    s3:
+                      type: object
+                      description: Where the tiered messages are.
+                      properties:
+                        endpoint:
+                          type: string
+                          description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          description: It must exist.
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          description: The folder in the bucket.
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          description: us-east-1 when left out.
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          description: Where requests name the bucket; Path when left out.
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          description: A Secret with `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and perhaps `AWS_SESSION_TOKEN`.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          description: "Instead of `secretName`: keys from STS for the service account."
+                          properties:
+                            roleArn:
+                              type: string
+                              description: The role that may use the bucket.
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              description: The STS, such as `https://sts.eu-west-1.amazonaws.com`.
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              description: Of the token; sts.amazonaws.com when left out.
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          description: "Instead of `secretName`: keys from an agent for the service account."
+                          properties:
+                            endpoint:
+                              type: string
+                              description: The URL at which the agent gives keys.
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              description: Of the token; pods.eks.amazonaws.com when left out.
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    diskHours:
+                      type: integer
+                      description: How long a message stays on the volumes; 6 when left out. With 0, only until it is in the bucket.
+                      minimum: 0
+                      maximum: 8760
+                    cacheSize:
+                      type: string
+                      description: The memory of each broker for tiered messages that consumers read, from 1Mi to 1Gi; 64Mi when left out.
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    historyReplicas:
+                      type: integer
+                      description: Brokers that a removed group keeps until its messages have expired, at most `replicas`. When left out, 1 with `backup` and otherwise 2. With 0, its messages are deleted once they are read.
+                      minimum: 0
+                      maximum: 9
+                    discard:
+                      type: boolean
+                      description: Switches tiered storage off, and deletes the messages that only the bucket has. Afterwards the block can be removed.
+                  required:
+                    - s3
                 encryption:
                   type: object
-                  description: Brokers encrypt stored passwords and backups. Left out, they do not.
+                  description: Brokers encrypt stored passwords, backups and tiered messages. Left out, they do not.
                   properties:
                     secretName:
                       type: string
@@ -2867,6 +2972,10 @@ spec:
                         message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                         reason: FieldValueForbidden
                         fieldPath: .restore.s3
+                      - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                        message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                        reason: FieldValueForbidden
+                        fieldPath: .tiering.s3
                     properties:
                       name:
                         type: string
@@ -3002,9 +3111,9 @@ spec:
                                 maxLength: 32
                       retentionHours:
                         type: integer
-                        description: How long a message is kept after it was stored.
+                        description: How long a message is kept after it was stored; with `tiering`, in the bucket.
                         minimum: 1
-                        maximum: 8760
+                        maximum: 87600
                       diskWatermarks:
                         type: object
                         description: Thresholds for a volume that fills up.
@@ -3024,9 +3133,104 @@ spec:
                             description: Percent above which sends are refused.
                             minimum: 35
                             maximum: 100
+                      tiering:
+                        type: object
+                        description: Old messages move to a bucket, and stay there for `retentionHours`. Left out, they stay on the volumes.
+                        properties:
+                          s3:
+                            type: object
+                            description: Where the tiered messages are.
+                            properties:
+                              endpoint:
+                                type: string
+                                description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                description: It must exist.
+                                pattern: ^[a-z0-9][-_.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                description: The folder in the bucket.
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                description: us-east-1 when left out.
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                description: Where requests name the bucket; Path when left out.
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                description: A Secret with `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and perhaps `AWS_SESSION_TOKEN`.
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              webIdentity:
+                                type: object
+                                description: "Instead of `secretName`: keys from STS for the service account."
+                                properties:
+                                  roleArn:
+                                    type: string
+                                    description: The role that may use the bucket.
+                                    pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                                    maxLength: 2048
+                                  endpoint:
+                                    type: string
+                                    description: The STS, such as `https://sts.eu-west-1.amazonaws.com`.
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    description: Of the token; sts.amazonaws.com when left out.
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              podIdentity:
+                                type: object
+                                description: "Instead of `secretName`: keys from an agent for the service account."
+                                properties:
+                                  endpoint:
+                                    type: string
+                                    description: The URL at which the agent gives keys.
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    description: Of the token; pods.eks.amazonaws.com when left out.
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              caSecretName:
+                                type: string
+                                description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          diskHours:
+                            type: integer
+                            description: How long a message stays on the volumes; 6 when left out. With 0, only until it is in the bucket.
+                            minimum: 0
+                            maximum: 8760
+                          cacheSize:
+                            type: string
+                            description: The memory of each broker for tiered messages that consumers read, from 1Mi to 1Gi; 64Mi when left out.
+                            pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                            maxLength: 32
+                          historyReplicas:
+                            type: integer
+                            description: Brokers that a removed group keeps until its messages have expired, at most `replicas`. When left out, 1 with `backup` and otherwise 2. With 0, its messages are deleted once they are read.
+                            minimum: 0
+                            maximum: 9
+                          discard:
+                            type: boolean
+                            description: Switches tiered storage off, and deletes the messages that only the bucket has. Afterwards the block can be removed.
                       encryption:
                         type: object
-                        description: Brokers encrypt stored passwords and backups. Left out, they do not.
+                        description: Brokers encrypt stored passwords, backups and tiered messages. Left out, they do not.
                         properties:
                           secretName:
                             type: string
@@ -3738,6 +3942,10 @@ spec:
                   message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                   reason: FieldValueForbidden
                   fieldPath: .restore.s3
+                - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .tiering.s3
                 - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)"
                   message: "expected both `type: Secret` and `secretName`, or neither"
                   reason: FieldValueForbidden

@@ -2,7 +2,7 @@
  * Reasons why a group cannot be removed, and topics that have to be copied to other groups first.
  * Pure.
  */
-import type { ReasonOf } from '../../../manifest/mod.ts';
+import { type ReasonOf, writeAccessOf } from '../../../manifest/mod.ts';
 import {
   isOrdered,
   staysInPlace,
@@ -16,7 +16,7 @@ import type { ObservedGroup } from '../observed.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { findLost } from './lost-messages.ts';
 import { isOpen } from './new-groups.ts';
-import { blockersOf, showBlocker } from './unread-messages.ts';
+import { blockersOf, blockersOfPending, showBlocker } from './unread-messages.ts';
 import { findSilent, type Witness, witnessesOf } from './witnesses.ts';
 
 export interface DrainBlock {
@@ -34,8 +34,12 @@ export interface Block extends DrainBlock {
 
 const BLOCKERS_SHOWN = 5;
 
-/** The reason why `leaving` cannot be removed now. */
-export function findBlock(leaving: ObservedGroup, facts: ScalingFacts): Block | undefined {
+/** The reason why `leaving` cannot be removed now. One that `keepsHistory` may have unread messages. */
+export function findBlock(
+  leaving: ObservedGroup,
+  facts: ScalingFacts,
+  keepsHistory: boolean,
+): Block | undefined {
   const { spec, clusterName } = facts;
   const { noSubscriberTopics: unclaimed } = spec.drain;
   const { name, contents, facts: store, topics } = leaving;
@@ -56,20 +60,33 @@ export function findBlock(leaving: ObservedGroup, facts: ScalingFacts): Block | 
   if (homes.every((home) => home.topics === undefined)) {
     return stays('Unknown', 'no other group says which topics it has');
   }
-  const lasting = lastingBlockers(topics, contents, spec.drain);
+  const lasting = lastingBlockers(topicsInUse(leaving, facts), contents, spec.drain);
   const witnesses = witnessesOf(leaving, facts);
   const others = witnesses.flatMap(({ inventory }) => inventory ?? []);
   const options = { unclaimed, others, namesakes: [clusterName, name] };
-  const blockers = [...lasting, ...blockersOf(contents, store.pending, options).map(showBlocker)];
+  const unread = keepsHistory
+    ? blockersOfPending(store.pending)
+    : blockersOf(contents, store.pending, options);
+  const blockers = [...lasting, ...unread.map(showBlocker)];
   if (blockers.length === 0) {
     const doubt = findDoubt(contents, witnesses);
     return doubt === undefined ? undefined : stays('Unknown', doubt);
   }
   const shown = blockers.slice(0, BLOCKERS_SHOWN);
-  const more = blockers.length - shown.length;
-  const why = `${shown.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
-  const block = stays('NotEmpty', why, shown);
+  const block = stays('NotEmpty', listOf(shown, blockers.length - shown.length), shown);
   return { ...block, isUnread: lasting.length === 0 };
+}
+
+function listOf(shown: readonly string[], more: number): string {
+  return `${shown.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+}
+
+/** A group that serves its history gets new `Topic`s too, but no producer has written to them there. */
+function topicsInUse({ contents = [], file, topics = [] }: ObservedGroup, { spec }: ScalingFacts) {
+  if (spec.tiering === undefined || writeAccessOf(file ?? {}) === 'Open') return topics;
+  const used = contents.filter(({ queues }) => queues.some(({ offsetMax }) => offsetMax > 0));
+  const names = new Set(used.map(({ topic }) => topic));
+  return topics.filter(({ topic }) => names.has(topic));
 }
 
 function findDoubt(

@@ -5,9 +5,9 @@
 
 import { PERMISSIONS, parseDurationMs, type WriteAccess } from '../../../manifest/mod.ts';
 import { timeText } from '../../kube/mod.ts';
-import type { CopyMetadata, CopyReaders, MarkDrained, RemoveGroup, StopGroup } from '../actions.ts';
 import { approvalCommand, isApproved } from '../approvals.ts';
 import { isUnrouted, type ObservedGroup } from '../observed.ts';
+import { isDiscardDue, planDiscard } from './discarding.ts';
 import {
   type Block,
   type DrainBlock,
@@ -15,40 +15,13 @@ import {
   findGroupsToCopy,
   findTopicsToCopy,
 } from './drain-blockers.ts';
+import { type Draining, noteOf, startOf } from './drain-steps.ts';
 import { findSiteWait, isGone } from './following.ts';
+import { findHistory, planHistory } from './history.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { leavingAccess } from './new-groups.ts';
 import { findReadersToCopy } from './readers.ts';
 import { hasNeverRun, witnessesOf } from './witnesses.ts';
-
-export type DrainStep =
-  | 'Waiting'
-  | 'Checking'
-  | 'Emptying'
-  | 'WriteClosed'
-  | 'Stopping'
-  | 'TimedOut';
-
-export interface DrainNote {
-  readonly step: DrainStep;
-  readonly sinceMs: number;
-  /** When it became the group that is removed next. */
-  readonly startedMs: number;
-  readonly blockers: readonly string[];
-}
-
-export interface Draining {
-  readonly note: DrainNote | undefined;
-  readonly access?: WriteAccess;
-  readonly copy?: CopyMetadata | undefined;
-  readonly readers?: readonly CopyReaders[];
-  readonly mark?: MarkDrained | undefined;
-  readonly disruptive?: StopGroup | RemoveGroup | undefined;
-  readonly blocked?: DrainBlock | undefined;
-  readonly waiting: readonly string[];
-}
-
-export const NOT_DRAINING: Draining = { note: undefined, waiting: [] };
 
 export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   if (facts.site?.isFollowing === true || leaving.site?.role === 'standby') {
@@ -57,7 +30,13 @@ export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining
   const access = leavingAccess(leaving);
   if (access === 'Closed') return planClosed(leaving, facts);
   if (isPastChecking(leaving)) return planStop(leaving, facts);
-  const blocked = findBlock(leaving, facts);
+  // Its pods are replaced in this step, so their silence must not begin the checks again.
+  if (leaving.was?.drain?.step === 'Discarding') return planEnd(leaving, facts);
+  return planChecks(leaving, access, facts);
+}
+
+function planChecks(leaving: ObservedGroup, access: WriteAccess, facts: ScalingFacts): Draining {
+  const blocked = findBlock(leaving, facts, findHistory(leaving, facts) !== undefined);
   if (isTimedOut(leaving, blocked, facts)) return giveUp(leaving, facts);
   if (blocked?.isUnread === false) return stay(leaving, { ...facts, blocked, access });
   const copy = findTopicsToCopy(leaving, facts);
@@ -86,9 +65,15 @@ function planEmptying(
 ): Draining {
   // Under load it is never empty before it is closed.
   const access = 'ReadOnly';
-  const readers = findReadersToCopy(leaving, witnessesOf(leaving, facts), blocked === undefined);
+  const history = findHistory(leaving, facts);
+  const isEmpty = blocked === undefined && history === undefined;
+  const readers = findReadersToCopy(leaving, witnessesOf(leaving, facts), isEmpty);
   if (blocked !== undefined) return { ...stay(leaving, { ...facts, blocked, access }), readers };
-  if (readers.length === 0) return planSettle(leaving, facts);
+  if (readers.length === 0) {
+    return history === undefined
+      ? planSettle(leaving, facts)
+      : planHistory(leaving, history, facts);
+  }
   const waiting = [`${leaving.name} and the other groups exchange their readers`];
   return { note: noteOf(leaving, 'Emptying', facts), access, readers, waiting };
 }
@@ -181,7 +166,7 @@ function planSettle(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   const untilMs = sinceMs + parseDurationMs(spec.drain.settle);
   if (isClosed && nowMs >= untilMs) {
     const blocked = findMissingApproval(leaving, facts);
-    if (blocked === undefined) return stopNext(leaving, facts);
+    if (blocked === undefined) return planEnd(leaving, facts);
     return { note, access: 'ReadOnly', blocked, waiting: [blocked.message] };
   }
   const until = isClosed ? `until ${timeText(untilMs)}` : 'once its broker knows it';
@@ -190,6 +175,10 @@ function planSettle(leaving: ObservedGroup, facts: ScalingFacts): Draining {
     access: 'ReadOnly',
     waiting: [`${leaving.name} is closed for writing and has to stay empty ${until}`],
   };
+}
+
+function planEnd(leaving: ObservedGroup, facts: ScalingFacts): Draining {
+  return isDiscardDue(leaving, facts) ? planDiscard(leaving, facts) : stopNext(leaving, facts);
 }
 
 /** Notes the stop in the status; the next reconcile carries it out. */
@@ -243,21 +232,4 @@ function stopPods(
     waiting: [wait],
     ...(facts.spec.suspend && { note: noteOf(leaving, 'Checking', facts) }),
   };
-}
-
-export function noteOf(
-  group: ObservedGroup,
-  step: DrainStep,
-  facts: ScalingFacts,
-  blockers: readonly string[] = [],
-): DrainNote {
-  const { drain } = group.was ?? {};
-  const sinceMs = drain?.step === step ? Date.parse(drain.since) : facts.nowMs;
-  const startedMs = step === 'Waiting' ? sinceMs : startOf(group, facts);
-  return { step, sinceMs, startedMs, blockers };
-}
-
-function startOf({ was }: ObservedGroup, { nowMs }: ScalingFacts): number {
-  const { step, startedAt } = was?.drain ?? {};
-  return startedAt === undefined || step === 'Waiting' ? nowMs : Date.parse(startedAt);
 }

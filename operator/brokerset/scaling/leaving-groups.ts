@@ -1,24 +1,30 @@
 /** The facts that scaling is planned from, and which group is removed next. Pure. */
 import type { BrokerSetSpec } from '../../../manifest/mod.ts';
 import type { Approver } from '../approvals.ts';
-import { hasObjects, type ObservedGroup, type ObservedSite, type OtherGroup } from '../observed.ts';
-
-type Spec = Pick<BrokerSetSpec, 'drain' | 'storage' | 'suspend'>;
+import {
+  hasObjects,
+  type ObservedGroup,
+  type ObservedSite,
+  type OtherGroup,
+  servesHistory,
+} from '../observed.ts';
 
 export interface ScalingFacts {
   readonly groups: readonly ObservedGroup[];
   /** Groups of other sets of the cluster. */
   readonly otherGroups: readonly OtherGroup[];
   readonly metadata: Approver;
-  readonly spec: Spec;
+  readonly spec: BrokerSetSpec;
   readonly clusterName: string;
   readonly nowMs: number;
   readonly site?: ObservedSite | undefined;
+  readonly isDeleting?: boolean;
+  readonly skipsDrain?: boolean;
 }
 
-/** The group that is removed next: the one with the highest index that is not wanted. */
+/** The group that is removed next: the one with the highest index that is not wanted, and has no history to serve. */
 export function findLeavingGroup(groups: readonly ObservedGroup[]): ObservedGroup | undefined {
-  return groups.findLast(isLeaving);
+  return groups.findLast((group) => isLeaving(group) && !servesHistory(group));
 }
 
 export function isLeaving(group: ObservedGroup): boolean {

@@ -1,8 +1,15 @@
 /** Decides whether clients may use a group, and which topics a new group must get first. Pure. */
 
-import { type BrokerSetStatus, type WriteAccess, writeAccessOf } from '../../../manifest/mod.ts';
+import {
+  type BrokerSetSpec,
+  type BrokerSetStatus,
+  inSyncReplicas,
+  type WriteAccess,
+  writeAccessOf,
+} from '../../../manifest/mod.ts';
 import { isServing } from '../../workload/unit.ts';
 import type { ObservedGroup } from '../observed.ts';
+import { inSyncOf } from '../replication.ts';
 import { followedAccess } from './following.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { type Filling, planReturn } from './returning-groups.ts';
@@ -12,7 +19,7 @@ export function accessOf(group: ObservedGroup, facts: ScalingFacts): WriteAccess
   if (facts.site?.isFollowing === true) return followedAccess(group);
   if (!group.isWanted) return leavingAccess(group);
   if (isReturning(group)) return witnessesOf(group, facts).length > 0 ? 'Closed' : 'Open';
-  return accessUntilFilled(group, facts);
+  return awaitsBrokers(group, facts.spec) ? 'ReadOnly' : accessUntilFilled(group, facts);
 }
 
 function accessUntilFilled(group: ObservedGroup, facts: ScalingFacts): WriteAccess {
@@ -35,9 +42,15 @@ export function leavingAccess(group: ObservedGroup): WriteAccess {
   // With ephemeral storage, a pod may have messages without a claim.
   if (hasNeverRun(group) && brokers.every(({ pod }) => pod?.ip === undefined)) return 'Closed';
   if (file !== undefined) return writeAccessOf(file);
-  const step = was?.drain?.step;
-  const isClosed = step === 'Emptying' || step === 'WriteClosed' || step === 'Stopping';
-  return isClosed ? 'ReadOnly' : 'Open';
+  return CLOSED_STEPS.includes(was?.drain?.step ?? '') ? 'ReadOnly' : 'Open';
+}
+
+const CLOSED_STEPS = ['Emptying', 'History', 'WriteClosed', 'Discarding', 'Stopping'];
+
+/** A group that has served its history with few brokers takes messages when enough have joined. */
+export function awaitsBrokers(group: ObservedGroup, spec: BrokerSetSpec): boolean {
+  const isClosed = spec.tiering !== undefined && writeAccessOf(group.file ?? {}) === 'ReadOnly';
+  return isClosed && (inSyncOf(group) ?? 1) < inSyncReplicas(spec);
 }
 
 /** Whether topics can be copied from it, now or when it is up again. */

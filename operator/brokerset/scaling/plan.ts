@@ -11,15 +11,19 @@
  * consumer group that reads a topic anywhere in the cluster has read all its queues to their end, for
  * `drain.settle`. Its contents are checked with each reconcile until its pod is stopped. After that
  * its routes must be gone, its claims are marked and its objects deleted. A missing answer proves
- * nothing. One group at a time, the highest index first.
+ * nothing. One group at a time, the highest index first. For tiered storage, see `history.ts` and
+ * `discarding.ts`.
  *
  * `drain.step` in the status says how far the removal has come. It is set before a step that cannot
  * be observed from outside; if it is lost, the group is checked from the beginning.
  */
 import type { WriteAccess } from '../../../manifest/mod.ts';
 import type { CopyMetadata, CopyReaders, MarkDrained, RemoveGroup, StopGroup } from '../actions.ts';
-import { type DrainNote, NOT_DRAINING, noteOf, planDrain } from './drain.ts';
+import { type ObservedGroup, servesHistory } from '../observed.ts';
+import { planDrain } from './drain.ts';
 import type { DrainBlock } from './drain-blockers.ts';
+import { type DrainNote, NOT_DRAINING, noteOf } from './drain-steps.ts';
+import { nextHistoryNote } from './history.ts';
 import { findLeavingGroup, isLeaving, type ScalingFacts } from './leaving-groups.ts';
 import { accessOf, planFilling } from './new-groups.ts';
 
@@ -38,12 +42,12 @@ export interface ScalingPlan {
 
 export function planScaling(facts: ScalingFacts): ScalingPlan {
   const { groups } = facts;
+  if (facts.skipsDrain === true) return planWithoutDrain(facts);
   const filling = planFilling(facts);
   const leaving = findLeavingGroup(groups);
   const waitingGroups = groups.filter((group) => isLeaving(group) && group !== leaving);
   const draining = leaving === undefined ? NOT_DRAINING : planDrain(leaving, facts);
-  const notes = waitingGroups.map((group) => [group.name, noteOf(group, 'Waiting', facts)]);
-  const drains = new Map<string, DrainNote>(notes as [string, DrainNote][]);
+  const drains = new Map(waitingGroups.map((group) => [group.name, waitingNote(group, facts)]));
   if (leaving !== undefined && draining.note !== undefined) drains.set(leaving.name, draining.note);
   const access = new Map(groups.map((group) => [group.name, accessOf(group, facts)]));
   if (leaving !== undefined && draining.access !== undefined) {
@@ -58,5 +62,24 @@ export function planScaling(facts: ScalingFacts): ScalingPlan {
     drains,
     blocked: draining.blocked,
     waiting: [...filling.waiting, ...draining.waiting],
+  };
+}
+
+function waitingNote(group: ObservedGroup, facts: ScalingFacts): DrainNote {
+  return servesHistory(group) ? nextHistoryNote(group, facts) : noteOf(group, 'Waiting', facts);
+}
+
+/** All groups delete their tiered messages at once. The set then goes as a whole (`deletion.ts`). */
+function planWithoutDrain(facts: ScalingFacts): ScalingPlan {
+  const groups = facts.groups.filter(isLeaving);
+  return {
+    access: new Map(groups.map(({ name }) => [name, 'ReadOnly'])),
+    copy: undefined,
+    readers: [],
+    mark: undefined,
+    disruptive: undefined,
+    drains: new Map(groups.map((group) => [group.name, noteOf(group, 'Discarding', facts)])),
+    blocked: undefined,
+    waiting: ['the groups delete their tiered messages from the bucket'],
   };
 }

@@ -14,7 +14,14 @@ import { type BrokerSetSpec, isDledger } from '../../../manifest/mod.ts';
 import type { Replica } from '../../admin/mod.ts';
 import type { KeptData } from '../../workload/volumes/last-copies.ts';
 import { type HandOver, handOverOf } from '../masters.ts';
-import { brokerCount, type ObservedBroker, type ObservedGroup } from '../observed.ts';
+import {
+  brokerCount,
+  type ObservedBroker,
+  type ObservedGroup,
+  type ReplicaSpec,
+  servesHistory,
+  specOf,
+} from '../observed.ts';
 import { inSyncMin } from '../replication.ts';
 
 /** Done by applying the group with one pod less. */
@@ -31,7 +38,7 @@ export interface ForgetBrokers {
 }
 
 export interface ReplicaPlan {
-  /** The number of pods of each wanted group, by its name. */
+  /** The number of pods of each group that is wanted or serves its history, by its name. */
   readonly pods: ReadonlyMap<string, number>;
   readonly disruptive: HandOver | RemoveBroker | undefined;
   readonly forget: readonly ForgetBrokers[];
@@ -46,18 +53,21 @@ export interface ReplicaPlan {
   readonly waiting: readonly string[];
 }
 
-type Spec = Pick<BrokerSetSpec, 'election' | 'replicas' | 'suspend'>;
 type Kept = ReadonlyMap<string, KeptData>;
 
 export function planReplicas(
   groups: readonly ObservedGroup[],
-  spec: Spec,
+  spec: ReplicaSpec & Pick<BrokerSetSpec, 'suspend'>,
   kept: Kept = new Map(),
 ): ReplicaPlan {
-  const wanted = groups.filter(({ isWanted, foreign }) => isWanted && foreign === undefined);
+  const wanted = groups.filter(
+    (group) => (group.isWanted || servesHistory(group)) && group.foreign === undefined,
+  );
   // The brokers of a DLedger group never change, and start together.
   const plan = (group: ObservedGroup): GroupPlan =>
-    isDledger(spec) ? { group, pods: spec.replicas } : planGroup(group, spec.replicas, kept);
+    isDledger(spec)
+      ? { group, pods: spec.replicas }
+      : planGroup(group, specOf(group, spec).replicas, kept);
   const plans = spec.suspend ? [] : wanted.map(plan);
   const notYet = plans
     .filter(({ group }) => isNew(group) && staleReplicas(group) !== undefined)

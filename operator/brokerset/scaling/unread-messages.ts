@@ -64,7 +64,11 @@ function topicsOfPending({ transactions }: PendingMessages): string[] {
   ];
 }
 
-function blockersOfPending({ delayed, timed, transactions = 0 }: PendingMessages): Blocker[] {
+export function blockersOfPending({
+  delayed,
+  timed,
+  transactions = 0,
+}: PendingMessages): Blocker[] {
   const delays = Array.from(delayed, ([delay, messages]) => {
     return { messages, what: `delayed by ${delay}`, why: 'the broker delivers them then' };
   });

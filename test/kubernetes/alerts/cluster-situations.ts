@@ -105,6 +105,8 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
   // The files with its credentials are missing.
   GantryBackupOverdue: async () =>
     pass(await started(['backupEndpoint=http://s3', 'backupBucket=mq', 'backupId=one']), 30),
+  GantryTierUploadOverdue: async () => pass(await withoutBucket(), 20),
+  GantryTierFailing: async () => pass(await withoutBucket(), 15),
   GantryTenantNearLimit: async () => {
     const cluster = await started([
       'authenticationEnabled=true',
@@ -193,6 +195,15 @@ async function started(settings: readonly string[] = []): Promise<SimulatedClust
   await cluster.pass(1);
   await cluster.send();
   await cluster.pass(4);
+  return cluster;
+}
+
+/** A file of the log is full, and the files with the credentials of its bucket are missing. */
+async function withoutBucket(): Promise<SimulatedCluster> {
+  const bucket = ['tierEndpoint=http://s3', 'tierBucket=mq', 'tierId=one'];
+  const small = ['mappedFileSizeCommitLog=262144', 'maxMessageSize=65536'];
+  const cluster = await started([...bucket, ...small]);
+  for (let count = 0; count < 6; count++) await cluster.send(Buffer.alloc(60_000));
   return cluster;
 }
 

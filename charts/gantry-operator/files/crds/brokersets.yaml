@@ -281,10 +281,10 @@ spec:
                           maxLength: 32
                 retentionHours:
                   type: integer
-                  description: How long a message is kept after it was stored.
+                  description: How long a message is kept after it was stored; with `tiering`, in the bucket.
                   default: 72
                   minimum: 1
-                  maximum: 8760
+                  maximum: 87600
                 diskWatermarks:
                   type: object
                   description: Thresholds for a volume that fills up.
@@ -308,9 +308,114 @@ spec:
                       default: 90
                       minimum: 35
                       maximum: 100
+                tiering:
+                  type: object
+                  description: Old messages move to a bucket, and stay there for `retentionHours`. Left out, they stay on the volumes.
+                  properties:
+                    s3:
+                      type: object
+                      description: Where the tiered messages are.
+                      properties:
+                        endpoint:
+                          type: string
+                          description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          description: It must exist.
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          description: The folder in the bucket.
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          description: us-east-1 when left out.
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          description: Where requests name the bucket; Path when left out.
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          description: A Secret with `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and perhaps `AWS_SESSION_TOKEN`.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          description: "Instead of `secretName`: keys from STS for the service account."
+                          properties:
+                            roleArn:
+                              type: string
+                              description: The role that may use the bucket.
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              description: The STS, such as `https://sts.eu-west-1.amazonaws.com`.
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              description: Of the token; sts.amazonaws.com when left out.
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          description: "Instead of `secretName`: keys from an agent for the service account."
+                          properties:
+                            endpoint:
+                              type: string
+                              description: The URL at which the agent gives keys.
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              description: Of the token; pods.eks.amazonaws.com when left out.
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    diskHours:
+                      type: integer
+                      description: How long a message stays on the volumes; 6 when left out. With 0, only until it is in the bucket.
+                      minimum: 0
+                      maximum: 8760
+                    cacheSize:
+                      type: string
+                      description: The memory of each broker for tiered messages that consumers read, from 1Mi to 1Gi; 64Mi when left out.
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    historyReplicas:
+                      type: integer
+                      description: Brokers that a removed group keeps until its messages have expired, at most `replicas`. When left out, 1 with `backup` and otherwise 2. With 0, its messages are deleted once they are read.
+                      minimum: 0
+                      maximum: 9
+                    discard:
+                      type: boolean
+                      description: Switches tiered storage off, and deletes the messages that only the bucket has. Afterwards the block can be removed.
+                  required:
+                    - s3
                 encryption:
                   type: object
-                  description: Brokers encrypt stored passwords and backups. Left out, they do not.
+                  description: Brokers encrypt stored passwords, backups and tiered messages. Left out, they do not.
                   properties:
                     secretName:
                       type: string
@@ -1389,6 +1494,10 @@ spec:
                   message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
                   reason: FieldValueForbidden
                   fieldPath: .restore.s3
+                - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .tiering.s3
                 - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
                   message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
                   reason: FieldValueForbidden
@@ -1521,7 +1630,7 @@ spec:
                   maximum: 2147483647
                 groups:
                   type: integer
-                  description: Groups that there are.
+                  description: Groups that there are, except those that only serve their history.
                   minimum: 0
                   maximum: 2147483647
                 readyGroups:
@@ -1589,6 +1698,58 @@ spec:
                       description: Every time from this one to `lastAt` can be restored in all groups.
                       format: date-time
                       maxLength: 40
+                tiering:
+                  type: object
+                  description: The sums of the groups that use tiered storage.
+                  properties:
+                    files:
+                      type: integer
+                      description: Files of the log that have objects in the bucket.
+                      minimum: 0
+                      maximum: 9007199254740991
+                    borrowedFiles:
+                      type: integer
+                      description: Those that are still read from the folder of another cluster.
+                      minimum: 0
+                      maximum: 9007199254740991
+                    storedBytes:
+                      type: integer
+                      description: The size of the objects.
+                      minimum: 0
+                      maximum: 9007199254740991
+                    waitingBytes:
+                      type: integer
+                      description: The part of the log that is not uploaded, including the open file.
+                      minimum: 0
+                      maximum: 9007199254740991
+                    oldestWaitingAt:
+                      type: string
+                      description: When the oldest message that is not uploaded was stored.
+                      format: date-time
+                      maxLength: 40
+                    requests:
+                      type: integer
+                      description: Requests to the bucket since the master has started.
+                      minimum: 0
+                      maximum: 9007199254740991
+                    cacheHits:
+                      type: integer
+                      description: Reads of tiered messages that its cache has answered.
+                      minimum: 0
+                      maximum: 9007199254740991
+                    cacheMisses:
+                      type: integer
+                      description: Reads that had to wait for the bucket.
+                      minimum: 0
+                      maximum: 9007199254740991
+                  required:
+                    - files
+                    - borrowedFiles
+                    - storedBytes
+                    - waitingBytes
+                    - requests
+                    - cacheHits
+                    - cacheMisses
                 followed:
                   type: object
                   description: A standby has the groups of its primary. After it has taken over, they stay until `groups` or `retire` is changed.
@@ -1810,6 +1971,16 @@ spec:
                             description: When the removal began.
                             format: date-time
                             maxLength: 40
+                          checkedAt:
+                            type: string
+                            description: "In the step `History`: when its messages were last checked."
+                            format: date-time
+                            maxLength: 40
+                          expiresAt:
+                            type: string
+                            description: "In the step `History`: when its last message expires, if known."
+                            format: date-time
+                            maxLength: 40
                           blockers:
                             type: array
                             description: What keeps the group from being removed, the largest first.
@@ -1852,6 +2023,79 @@ spec:
                           - Restoring
                           - Restored
                           - Skipped
+                      tiering:
+                        type: object
+                        description: Present while its master uses tiered storage.
+                        properties:
+                          state:
+                            type: string
+                            description: "Off: its objects are being deleted, or gone."
+                            enum:
+                              - On
+                              - Off
+                          isFailing:
+                            type: boolean
+                            description: Whether the last attempt of its master has failed.
+                          folder:
+                            type: string
+                            description: Its bucket, and its folder there.
+                            maxLength: 1024
+                          files:
+                            type: integer
+                            description: Files of the log that have objects in the bucket.
+                            minimum: 0
+                            maximum: 9007199254740991
+                          borrowedFiles:
+                            type: integer
+                            description: Those that are still read from the folder of another cluster.
+                            minimum: 0
+                            maximum: 9007199254740991
+                          storedBytes:
+                            type: integer
+                            description: The size of the objects.
+                            minimum: 0
+                            maximum: 9007199254740991
+                          waitingBytes:
+                            type: integer
+                            description: The part of the log that is not uploaded, including the open file.
+                            minimum: 0
+                            maximum: 9007199254740991
+                          oldestWaitingAt:
+                            type: string
+                            description: When the oldest message that is not uploaded was stored.
+                            format: date-time
+                            maxLength: 40
+                          requests:
+                            type: integer
+                            description: Requests to the bucket since the master has started.
+                            minimum: 0
+                            maximum: 9007199254740991
+                          cacheHits:
+                            type: integer
+                            description: Reads of tiered messages that its cache has answered.
+                            minimum: 0
+                            maximum: 9007199254740991
+                          cacheMisses:
+                            type: integer
+                            description: Reads that had to wait for the bucket.
+                            minimum: 0
+                            maximum: 9007199254740991
+                          readAt:
+                            type: string
+                            description: The time of these figures. They are renewed at most once a minute.
+                            format: date-time
+                            maxLength: 40
+                        required:
+                          - state
+                          - isFailing
+                          - files
+                          - borrowedFiles
+                          - storedBytes
+                          - waitingBytes
+                          - requests
+                          - cacheHits
+                          - cacheMisses
+                          - readAt
                       siteRole:
                         type: string
                         description: "The role of this site for the group. Waiting: it was the primary, and cannot learn whether it still is."

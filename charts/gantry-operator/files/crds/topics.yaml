@@ -111,7 +111,7 @@ spec:
                   description: Whether the newest message of each key stays for ever. It can only be set when the topic is created.
                 retentionHours:
                   type: integer
-                  description: How long its messages are served; as long as those of other topics when left out. A longer time than that of the broker set keeps the whole log.
+                  description: How long its messages are served; as long as those of other topics when left out. Without `tiering`, a longer time than that of the broker set keeps the whole log.
                   minimum: 1
                   maximum: 999999
                 liteExpirationMinutes:

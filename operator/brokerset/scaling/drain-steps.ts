@@ -1,0 +1,56 @@
+/** The steps in the removal of a group, and the note in the status that says how far it is. Pure. */
+import type { WriteAccess } from '../../../manifest/mod.ts';
+import type { CopyMetadata, CopyReaders, MarkDrained, RemoveGroup, StopGroup } from '../actions.ts';
+import type { ObservedGroup } from '../observed.ts';
+import type { DrainBlock } from './drain-blockers.ts';
+import type { ScalingFacts } from './leaving-groups.ts';
+
+type DrainStep =
+  | 'Waiting'
+  | 'Checking'
+  | 'Emptying'
+  | 'History'
+  | 'WriteClosed'
+  | 'Discarding'
+  | 'Stopping'
+  | 'TimedOut';
+
+export interface DrainNote {
+  readonly step: DrainStep;
+  readonly sinceMs: number;
+  /** When it became the group that is removed next. */
+  readonly startedMs: number;
+  readonly blockers: readonly string[];
+  /** Only in the step `History`. */
+  readonly history?: { readonly checkedMs: number; readonly expiresMs: number | undefined };
+}
+
+export interface Draining {
+  readonly note: DrainNote | undefined;
+  readonly access?: WriteAccess;
+  readonly copy?: CopyMetadata | undefined;
+  readonly readers?: readonly CopyReaders[];
+  readonly mark?: MarkDrained | undefined;
+  readonly disruptive?: StopGroup | RemoveGroup | undefined;
+  readonly blocked?: DrainBlock | undefined;
+  readonly waiting: readonly string[];
+}
+
+export const NOT_DRAINING: Draining = { note: undefined, waiting: [] };
+
+export function noteOf(
+  group: ObservedGroup,
+  step: DrainStep,
+  facts: ScalingFacts,
+  blockers: readonly string[] = [],
+): DrainNote {
+  const { drain } = group.was ?? {};
+  const sinceMs = drain?.step === step ? Date.parse(drain.since) : facts.nowMs;
+  const startedMs = step === 'Waiting' ? sinceMs : startOf(group, facts);
+  return { step, sinceMs, startedMs, blockers };
+}
+
+export function startOf({ was }: ObservedGroup, { nowMs }: ScalingFacts): number {
+  const { step, startedAt } = was?.drain ?? {};
+  return startedAt === undefined || step === 'Waiting' ? nowMs : Date.parse(startedAt);
+}

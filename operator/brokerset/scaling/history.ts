@@ -1,0 +1,74 @@
+/**
+ * With tiered storage, a removed group need not be empty. Once it is closed for writing and has delivered
+ * its delayed messages, it keeps few brokers and serves its history. In this step it holds up nothing
+ * else. When its messages have expired, it is removed like any other group. Pure.
+ */
+import { PERMISSIONS } from '../../../manifest/mod.ts';
+import { storedIn } from '../../admin/mod.ts';
+import { historyReplicas, type ObservedGroup, servesHistory } from '../observed.ts';
+import { type Draining, type DrainNote, noteOf } from './drain-steps.ts';
+import type { ScalingFacts } from './leaving-groups.ts';
+
+const HOUR_MS = 3_600_000;
+/** A check asks for every queue, and a history lasts for months. */
+const CHECK_MS = 10 * 60_000;
+
+interface History {
+  /** Of its last message; undefined if the broker does not tell the time of one. */
+  readonly expiresMs: number | undefined;
+}
+
+/** Undefined if the set keeps no history, or the group is not known to have one. */
+export function findHistory(group: ObservedGroup, facts: ScalingFacts): History | undefined {
+  if (!keepsHistory(facts)) return undefined;
+  const restoredMs = Date.parse(group.file?.['retentionStartsAt'] ?? '') || 0;
+  const ends = (group.contents ?? [])
+    .filter(({ kind, isCompacted }) => kind === 'user' && isCompacted !== true)
+    .filter(({ queues }) => storedIn(queues) > 0)
+    .map(({ newestMs = Infinity, retentionHours = facts.spec.retentionHours }) => {
+      return Math.max(newestMs, restoredMs) + retentionHours * HOUR_MS;
+    });
+  const lastMs = ends.reduce((one, other) => Math.max(one, other), 0);
+  if (lastMs <= facts.nowMs) return undefined;
+  return { expiresMs: lastMs === Infinity ? undefined : lastMs };
+}
+
+/** For the group that is removed next, when only its history is left. */
+export function planHistory(group: ObservedGroup, history: History, facts: ScalingFacts): Draining {
+  const access = 'ReadOnly';
+  if (group.settings?.['brokerPermission'] === PERMISSIONS.ReadOnly) {
+    return { note: checkedNote(group, history, facts), access, waiting: [] };
+  }
+  const waiting = [`${group.name} is closed for writing once its broker knows it`];
+  return { note: noteOf(group, 'Emptying', facts), access, waiting };
+}
+
+export function isCheckDue(group: ObservedGroup, nowMs: number): boolean {
+  return servesHistory(group) && nowMs - checkedMsOf(group) >= CHECK_MS;
+}
+
+/** For a group that serves its history. `Waiting` makes it an ordinary group that is to be removed. */
+export function nextHistoryNote(group: ObservedGroup, facts: ScalingFacts): DrainNote {
+  const history = findHistory(group, facts);
+  if (history !== undefined) return checkedNote(group, history, facts);
+  if (!keepsHistory(facts) || group.contents !== undefined) return noteOf(group, 'Waiting', facts);
+  const { expiresAt } = group.was?.drain ?? {};
+  const expiresMs = expiresAt === undefined ? undefined : Date.parse(expiresAt);
+  return {
+    ...noteOf(group, 'History', facts),
+    history: { checkedMs: checkedMsOf(group), expiresMs },
+  };
+}
+
+/** A set that is being deleted must not stay for months. A standby follows the primary. */
+function keepsHistory({ isDeleting, site, spec }: ScalingFacts): boolean {
+  return isDeleting !== true && site?.isFollowing !== true && historyReplicas(spec) > 0;
+}
+
+function checkedNote(group: ObservedGroup, history: History, facts: ScalingFacts): DrainNote {
+  return { ...noteOf(group, 'History', facts), history: { ...history, checkedMs: facts.nowMs } };
+}
+
+function checkedMsOf({ was }: ObservedGroup): number {
+  return Date.parse(was?.drain?.checkedAt ?? '') || 0;
+}

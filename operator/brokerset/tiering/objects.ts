@@ -1,0 +1,39 @@
+/** What happens to the objects of a group that goes. Pure. */
+import type { BrokerSetSpec, GroupStatus, GroupTiering } from '../../../manifest/mod.ts';
+import type { Report } from '../../workload/events.ts';
+
+interface Removal {
+  /** Whether the whole set goes. */
+  readonly isDeleting: boolean;
+  readonly skipsDrain: boolean;
+}
+
+/** A master that runs with tiered storage may upload its first file at any moment. */
+export function hasTieredObjects(tiering: GroupTiering | undefined): boolean {
+  return tiering !== undefined && (tiering.state === 'On' || tiering.files > 0);
+}
+
+/** Undefined if the brokers are to delete them. */
+export function whyObjectsStay(
+  { backup, site, storage, tiering }: BrokerSetSpec,
+  { isDeleting, skipsDrain }: Removal,
+): string | undefined {
+  if (tiering === undefined) return 'the set has no `tiering`';
+  if (skipsDrain && site !== undefined) return 'the other site uses them';
+  const keepsClaims = storage.ephemeral === undefined && storage.retention.whenDeleted === 'Retain';
+  if (isDeleting && keepsClaims) return 'its kept claims need them';
+  return backup && 'its backups need them';
+}
+
+/** `why` is undefined if the brokers should have deleted them. */
+export function keptObjectsEvents(
+  groups: readonly GroupStatus[],
+  why = 'its brokers could not delete them',
+): Report[] {
+  return groups.flatMap(({ name, tiering }) => {
+    if (tiering === undefined || tiering.files === 0) return [];
+    const { folder = 'the bucket', storedBytes } = tiering;
+    const message = `${storedBytes} bytes of tiered messages of ${name} stay in ${folder}: ${why}. Delete them when nothing needs them`;
+    return [{ reason: 'ObjectsKept', action: 'RemoveGroup', message }];
+  });
+}

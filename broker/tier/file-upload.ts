@@ -20,10 +20,12 @@ import {
 import { countSlots, NOWHERE } from './index-format.ts';
 import { hashSeedOf, IndexWriter } from './index-writer.ts';
 import { type PackParts, PackWriter, type Stream } from './packs.ts';
-import { BlockFile, RecordSorter, viewed } from './record-sorter.ts';
+import { BlockFile, blocksInMemory, RecordSorter, viewed } from './record-sorter.ts';
 
 /** A run is the least that a reader fetches. Only a single record may be larger. */
 const RUN_BYTES_MAX = 256 * 1024;
+/** An upload has at least one read of the log, which is this large. The disk may have no room for it. */
+const IN_MEMORY_BYTES = 8 * 1024 * 1024;
 
 export interface FileUploadParts extends PackParts {
   readonly log: Pick<LogFiles, 'readRecords'>;
@@ -94,7 +96,9 @@ class FileUpload {
     const index = new IndexWriter({ start, indexSlots });
     const end = await this.#countAll(index);
     const queues = this.#placeQueues();
-    const blocks = new BlockFile(this.#parts.temporary);
+    const { bytesMax = Infinity } = this.#plan;
+    const blocks =
+      bytesMax <= IN_MEMORY_BYTES ? blocksInMemory() : new BlockFile(this.#parts.temporary);
     const [records, entries] = [new RecordSorter(blocks), new RecordSorter(blocks)];
     const slots = index.place(entries);
     await this.#sortAll(records, index, end);

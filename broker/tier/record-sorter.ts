@@ -23,7 +23,21 @@ interface Section extends ViewedBuffer {
   readonly blocks: Range[];
 }
 
-/** Several sorters may share it. */
+/** Several sorters may share them. */
+export type Blocks = Pick<BlockFile, 'append' | 'read'>;
+
+/** For a small sort, which then works on a full disk too. */
+export function blocksInMemory(): Blocks {
+  const blocks: Buffer[] = [];
+  return {
+    append(buffers) {
+      const block = Buffer.concat(buffers);
+      return { position: blocks.push(block) - 1, bytes: block.length };
+    },
+    read: ({ position }) => Promise.resolve(blocks[position] as Buffer),
+  };
+}
+
 export class BlockFile {
   readonly #file: OpenFile;
   #end = 0;
@@ -51,12 +65,12 @@ export class BlockFile {
 }
 
 export class RecordSorter {
-  readonly #file: BlockFile;
+  readonly #file: Blocks;
   readonly #sectionBytes: number;
   /** Has holes where a record is larger than a section. */
   readonly #sections: (Section | undefined)[] = [];
 
-  constructor(file: BlockFile, sectionBytes = SECTION_BYTES) {
+  constructor(file: Blocks, sectionBytes = SECTION_BYTES) {
     this.#file = file;
     this.#sectionBytes = sectionBytes;
   }

@@ -19,6 +19,7 @@ import type { BrokerRole } from '../role.ts';
 import type { Topics } from '../topics/topics.ts';
 import { listBorrowed } from './borrowed-files.ts';
 import type { TierCatalog } from './catalog.ts';
+import { checkDiskAsLogGrows } from './disk-checks.ts';
 import { TierFailures } from './failures.ts';
 import { History } from './history.ts';
 import { workAsMaster } from './master-work.ts';
@@ -123,6 +124,7 @@ export class Tiering {
     observeTier(metrics, runtime.clock, () => this.#state());
     if (retention.isOff) return;
     store.keepFor({ name: 'tiered storage', isFirm: true, neededFrom: () => this.#settle() });
+    checkDiskAsLogGrows(runtime.clock, store);
     store.useTier((topic, keptMs = retention.usualKeptMs) =>
       retention.isTiered(topic) ? this.#reads.open(topic, keptMs) : undefined,
     );

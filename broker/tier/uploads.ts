@@ -21,9 +21,11 @@ import type { History } from './history.ts';
 const PACK_PAGES = 512;
 /** The share of the free room that the sort may take. */
 const SORT_SHARE = 0.25;
+/** Full brokers hand their role over every ten seconds, which ends an upload. */
+const FULL_DISK_BYTES_MAX = 32 * 1024 * 1024;
 const NO_BYTES = Buffer.alloc(0);
 
-type Store = Pick<MessageStore, 'confirmOffset' | 'flushedEnd' | 'minOffset' | 'rawLog'>;
+type Store = Pick<MessageStore, 'confirmOffset' | 'flushedEnd' | 'isFull' | 'minOffset' | 'rawLog'>;
 type LogRange = Pick<TieredFile, 'start' | 'end'>;
 
 export interface UploadsParts extends Pick<FileUploadParts, 'bucket' | 'keptMsOf'> {
@@ -79,7 +81,8 @@ async function upload(parts: UploadsParts, range: LogRange, signal: AbortSignal)
   const path = `${storeFolder}/gantry-tier.tmp`;
   const temporary = runtime.disk.open(path, 'create');
   try {
-    const bytesMax = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
+    const roomBytes = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
+    const bytesMax = Math.min(roomBytes, parts.store.isFull ? FULL_DISK_BYTES_MAX : Infinity);
     const [key, log] = [keys.current, intactLog(parts, range, signal)];
     return await uploadFile(
       { bucket, keptMsOf, key, log, runtime, temporary },

@@ -1,0 +1,35 @@
+/** Only an upload frees a full disk, so an upload must need no room and little time. */
+import { expect, test } from 'vitest';
+import { isLong } from '../../test/form.ts';
+import { TIERED, TierWorld } from '../../test/s3/tier-world.ts';
+
+const MIB = 1024 * 1024;
+
+/** The sends leave no time for a periodic check of the disk. Resolves with the number of uploads. */
+async function fillAndRecover(diskBytes: number, fileBytes: number, settings: string[] = []) {
+  const world = new TierWorld();
+  for (const controller of world.controllers) controller.kill();
+  const host = world.simulation.host('small', { diskBytes });
+  const sizes = [`mappedFileSizeCommitLog=${fileBytes}`, `maxMessageSize=${fileBytes / 8}`];
+  await world.startAlone([...TIERED, ...sizes, ...settings], host);
+  world.bucket.refuses = () => true;
+  await expect(world.fill(host, 2000, 'orders', Math.floor(fileBytes / 40))).rejects.toThrow(
+    /refuses/,
+  );
+  world.bucket.refuses = () => false;
+  await world.shorten(host);
+  await world.fill(host, 3);
+  expect(await world.readAll(host)).toEqual(world.sent);
+  return Number((await world.infoOf(host)).get('tierFiles'));
+}
+
+test('a disk that has filled at once, and has no room for another file, takes messages again', async () => {
+  expect(await fillAndRecover(5 * MIB, MIB)).toBe(4);
+});
+
+if (isLong) {
+  test('a full disk is uploaded in parts, which a hand-over seldom interrupts', async () => {
+    const levels = ['diskSpaceWarningLevelRatio=35', 'diskSpaceCleanForciblyRatio=30'];
+    expect(await fillAndRecover(400 * MIB, 48 * MIB, levels)).toBeGreaterThan(2);
+  });
+}

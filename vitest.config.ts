@@ -63,7 +63,7 @@ const leftOut = byForm({
     'store/{long-run,appending/record-copier,checkpoint/write-behind,repair/index-build}.test.ts',
     'test/{closed-*,internal-records,quotas,searches-and-lists,survey,without-server-user}.test.ts',
     'test/integration/!(ali-ons|launcher|leftovers).test.ts',
-    'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
+    'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',
     'test/kubernetes/with-api-server/add-ons.test.ts',
     'test/sign-in/*.test.ts',
     'test/site-{clients,routes}.test.ts',
@@ -72,7 +72,7 @@ const leftOut = byForm({
   gate: [
     'operator/site-changes.test.ts',
     'test/integration/keycloak.test.ts',
-    'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update}.test.ts',
+    'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',
     // `make test-java` runs these.
     'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
     'test/java/{delays,promotion,verdicts}.test.ts',

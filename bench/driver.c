@@ -244,6 +244,7 @@ void report(int by_messages) {
   printf(",\"brokerCpuUs\":%.3f", units ? broker_cpu * 1e6 / units : 0);
   printf(",\"proxyCpuUs\":%.3f", units ? proxy_cpu * 1e6 / units : 0);
   printf(",\"sent\":%lu,\"answered\":%lu,\"accepted\":%lu", sent, answered, accepted);
+  if (by_messages) printf(",\"consumed\":%lu", messages);
   printf(",\"refused\":{");
   for (int code = 0, n = 0; code < CODES; code++)
     if (refusals[code]) printf("%s\"%d\":%lu", n++ ? "," : "", code, refusals[code]);

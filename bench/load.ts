@@ -39,6 +39,8 @@ export interface Load {
   readonly answered: number;
   /** Answers that report success. */
   readonly accepted: number;
+  /** Messages that consumers of the C loads have got, also before and after the measured time. */
+  readonly consumed?: number;
   readonly refused: Readonly<Record<string, number>>;
 }
 

@@ -1,0 +1,90 @@
+/** Sends to a broker with tiered storage and to one without. They take turns. */
+import { makeTopics } from '../admin.ts';
+import { BENCH_TOPIC, manyTopic } from '../frames.ts';
+import type { Load, Shape } from '../load.ts';
+import { cpuSecondsOf, settleDisk } from '../machine.ts';
+import { ratiosOf } from '../statistics.ts';
+import { BODY_BYTES, Broker, describe, MIB, type Rig } from './rig.ts';
+
+const BACKLOG_FILES = 16;
+/** The first file is closed and its upload has begun by then. */
+const WARM_SECONDS = 2;
+const FULL_SPEED = { connections: 16, depth: 16, topics: 1 };
+const STEADY = { connections: 16, ratePerSecond: 20_000, topics: 1 };
+
+type Run = (broker: Broker, seconds: number) => Promise<Load>;
+
+const alone =
+  (shape: Omit<Shape, 'seconds' | 'warmSeconds'>): Run =>
+  (broker, seconds) =>
+    broker.send({ ...shape, seconds, warmSeconds: WARM_SECONDS });
+
+const LOADS: Readonly<Record<string, Run>> = {
+  'full speed': alone(FULL_SPEED),
+  '20,000/s': alone(STEADY),
+  'full speed beside a catch-up': (broker, seconds) => broker.catchUp({ ...FULL_SPEED, seconds }),
+  '20,000/s beside a catch-up': (broker, seconds) => broker.catchUp({ ...STEADY, seconds }),
+};
+
+export async function compareSends(rig: Rig): Promise<void> {
+  const fileBytes = rig.bytes / BACKLOG_FILES;
+  const tiered = await Broker.start(rig, {
+    fileBytes,
+    endpoint: `https://127.0.0.1:${rig.s3.port}`,
+  });
+  const plain = await Broker.start(rig, { fileBytes });
+  for (const broker of [tiered, plain]) {
+    await makeTopics(broker.place.address, [BENCH_TOPIC, manyTopic(0)]);
+    await broker.fill(rig.bytes);
+    await tiered.whenRemoved();
+    await broker.catchUp({ seconds: rig.seconds });
+  }
+  for (const [name, run] of Object.entries(LOADS)) {
+    const turns = new Map([tiered, plain].map((broker) => [broker, [] as Turn[]]));
+    for (let round = 0; round < rig.rounds; round++) {
+      for (const broker of round % 2 === 0 ? [tiered, plain] : [plain, tiered]) {
+        turns.get(broker)?.push(await takeTurn(rig, broker, run));
+      }
+    }
+    console.log(`  ${name}`);
+    print(turns.get(tiered) ?? [], turns.get(plain) ?? []);
+  }
+}
+
+type Turn = Awaited<ReturnType<typeof takeTurn>>;
+
+/** A figure that does not apply is NaN. */
+async function takeTurn({ s3, seconds }: Rig, broker: Broker, run: Run) {
+  settleDisk();
+  const before = await broker.readOffsets();
+  const [brokerSeconds, s3Seconds] = [cpuSecondsOf(broker.target.pid), cpuSecondsOf(s3.pid)];
+  const load = await run(broker, seconds);
+  if (load.accepted !== load.sent) console.log('  refused sends:', load.refused);
+  const [after, endMs] = [await broker.readOffsets(), performance.now()];
+  await broker.whenUploaded();
+  const eachSend = (usedSeconds: number) => (usedSeconds * 1e6) / load.accepted;
+  const ifTiered = (value: number) => (after.waitingBytes > 0 ? value : NaN);
+  const growth = (after.waitingBytes - before.waitingBytes) / (after.end - before.end);
+  return {
+    'sends a second': load.perSecond,
+    'p99, ms': load.p99Ms,
+    'consumed MB/s':
+      load.consumed === undefined ? NaN : (load.messagesPerSecond * BODY_BYTES) / 1e6,
+    'broker, µs a send': eachSend(cpuSecondsOf(broker.target.pid) - brokerSeconds),
+    'S3 server, µs a send': ifTiered(eachSend(cpuSecondsOf(s3.pid) - s3Seconds)),
+    'uploaded during the turn, % of the sent bytes': ifTiered(100 * (1 - growth)),
+    'not uploaded at its end, MiB': ifTiered(after.waitingBytes / MIB),
+    'uploads after its end, s': ifTiered((performance.now() - endMs) / 1000),
+  };
+}
+
+function print(tiered: readonly Turn[], plain: readonly Turn[]): void {
+  for (const name of Object.keys(tiered[0] ?? {}) as (keyof Turn)[]) {
+    const [ours = [], others = []] = [tiered, plain].map((turns) =>
+      turns.map((turn) => turn[name]),
+    );
+    if (ours.every(Number.isNaN)) continue;
+    const beside = `, without ${describe(others, 1)}, ratio ${describe(ratiosOf(ours, others), 2)}`;
+    console.log(`    ${name}: ${describe(ours, 1)}${others.every(Number.isNaN) ? '' : beside}`);
+  }
+}

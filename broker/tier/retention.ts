@@ -13,6 +13,10 @@ interface RetentionParts {
   readonly topics: Pick<Topics, 'all' | 'find'>;
 }
 
+export function canBeTiered(topic: string): boolean {
+  return !isSystemTopic(topic) && !isJournalTopic(topic);
+}
+
 export class TierRetention {
   readonly #parts: RetentionParts;
   readonly #restoredMs: number | undefined;
@@ -33,7 +37,7 @@ export class TierRetention {
   }
 
   isTiered(topic: string): boolean {
-    return !this.isOff && !isSystemTopic(topic) && !isJournalTopic(topic);
+    return !this.isOff && canBeTiered(topic);
   }
 
   /** Undefined if the topic is not tiered, or was deleted. A topic whose settings are lost has its queues. */

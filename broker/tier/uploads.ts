@@ -18,7 +18,7 @@ import { type FileUploadParts, uploadFile } from './file-upload.ts';
 import type { History } from './history.ts';
 
 /** 8 MiB. */
-const PACK_PAGES = 512;
+export const PACK_PAGES = 512;
 /** The share of the free room that the sort may take. */
 const SORT_SHARE = 0.25;
 /** Full brokers hand their role over every ten seconds, which ends an upload. */
@@ -125,7 +125,10 @@ function intactLog(
   };
 }
 
-async function readLastTable({ catalog, history }: UploadsParts): Promise<QueueRows> {
+export async function readLastTable({
+  catalog,
+  history,
+}: Pick<UploadsParts, 'catalog' | 'history'>): Promise<QueueRows> {
   const files = catalog.filesInUse;
   const [first, last] = [files[0], files.at(-1)];
   if (first === undefined || last === undefined) return new Map();

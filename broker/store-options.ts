@@ -85,9 +85,14 @@ export function storeOptions(
   };
 }
 
+/** For looks at a store that is not opened. */
+export function offlineStoreOptions(config: BrokerConfig): StoreOptions {
+  return storeOptions(config, { address: Buffer.alloc(4), port: 0 }, 0);
+}
+
 /** Why a broker with these settings would refuse its store. It only reads. */
 export function findStoreMisfits(disk: Disk, config: BrokerConfig): string[] {
-  return findMisfits(disk, storeOptions(config, { address: Buffer.alloc(4), port: 0 }, 0));
+  return findMisfits(disk, offlineStoreOptions(config));
 }
 
 function multipleOf(entryBytes: number, fileBytes: number): number {

@@ -1,8 +1,9 @@
 /** Finds where a store of RocketMQ does not fit the options that would open it. It only reads. */
 import type { Disk } from '../runtime/mod.ts';
 import { isCheckpointOurs } from './checkpoint/checkpoint.ts';
-import { DledgerFolder, findDledgerMisfit, findUsedFolders } from './files/dledger-folder.ts';
+import { findDledgerMisfit } from './files/dledger-folder.ts';
 import { describeDuplicateFile } from './files/log-folders.ts';
+import { findFirstFile, logFolders } from './files/log-places.ts';
 import { foldersIn, hasOwnAbort, storeFolders } from './files/store-files.ts';
 import { indexFileBytes } from './index/index-layout.ts';
 import type { StoreOptions } from './store-options.ts';
@@ -53,22 +54,11 @@ function findDuplicateFile(disk: Disk, options: StoreOptions): string | undefine
   return undefined;
 }
 
-function logFolders(disk: Disk, options: StoreOptions): string[] {
-  const { dledgerId, moreLogFolders = [], readOnlyLogFolders = [] } = options;
-  const own = dledgerId === undefined ? [] : [new DledgerFolder(disk, options, dledgerId)];
-  const ofEntries = [...own, ...findUsedFolders(disk, options)].map(({ dataFolder }) => dataFolder);
-  return [storeFolders(options).log, ...moreLogFolders, ...readOnlyLogFolders, ...ofEntries];
-}
-
 function queueFolders(disk: Disk, options: StoreOptions): string[] {
   const { queues } = storeFolders(options);
   return foldersIn(disk, queues).flatMap((topic) =>
     foldersIn(disk, `${queues}/${topic}`).map((id) => `${queues}/${topic}/${id}`),
   );
-}
-
-function findFirstFile(disk: Disk, folder: string): string | undefined {
-  return disk.list(folder).find(({ name }) => /^\d{17,20}$/.test(name))?.name;
 }
 
 /** RocketMQ opens such files without a complaint, so they stay after a change of the options. */

@@ -12,6 +12,7 @@ export type {
 } from './compaction/transfer.ts';
 export { orEnd, syncOrEnd } from './files/fatal-sync.ts';
 export { FileRemover } from './files/file-remover.ts';
+export { FileSequence } from './files/file-sequence.ts';
 export {
   checksumTimeMs,
   JsonChecksum,
@@ -58,5 +59,6 @@ export { REPAIR_MS_MAX, type RecordSource, type WantedRecord } from './repair/lo
 export type { StoreDisk, StoreDisks } from './retention/disk-guard.ts';
 export { type DiskLevels } from './retention/disk-guard.ts';
 export type { RemovalProposal, RetentionHold } from './retention/retention.ts';
+export { StoppedStore } from './stopped-store.ts';
 export { defaultStoreOptions, type StoreOptions } from './store-options.ts';
 export type { CleanupRule } from './stored-messages.ts';

@@ -123,7 +123,7 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
   const lock = await lockStore(runtime.disk, options);
   let background: BackgroundDisk | undefined;
   try {
-    requireSupported(runtime, folder);
+    requireSupported(runtime, options);
     const missing = findMissingLog(runtime.disk, options);
     if (missing !== undefined) {
       throw new StoreError('Unreadable', `Cannot open ${folder}: ${missing}`);

@@ -1,10 +1,12 @@
 /** The command line of `gantry migrate`. Its code is loaded only when it runs. */
-import type { Command, Option } from 'commander';
+import { type Command, Option } from 'commander';
+import { needs } from '../needed-option.ts';
 
 export function addMigrate(gantry: Command, outputOption: Option): void {
-  gantry
+  const migrate = gantry
     .command('migrate')
-    .description('move a cluster of Apache RocketMQ to Gantry')
+    .description('move a cluster of Apache RocketMQ to Gantry');
+  migrate
     .command('check')
     .description('report what works, what differs and what blocks; it changes nothing')
     .option(
@@ -28,4 +30,12 @@ export function addMigrate(gantry: Command, outputOption: Option): void {
     )
     .addOption(outputOption)
     .action(async (flags) => (await import('./check.ts')).check(flags));
+  const file = new Option(
+    '-c, --config-file <file>',
+    "the broker.conf with RocketMQ's keys, and with tierEndpoint and the other options of the bucket",
+  );
+  needs(migrate.command('tiered-store'), file)
+    .description("copy the messages in RocketMQ's tiered store of a stopped broker to a bucket")
+    .option('--accept-losses', 'go on without the messages that are missing or damaged')
+    .action(async (flags) => (await import('./tiered-store.ts')).convert(flags));
 }

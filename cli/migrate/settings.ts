@@ -49,7 +49,8 @@ const POPPED = 'run `mqadmin exportPopRecord`, stop RocketMQ, and remove the fol
  * the check cannot see the store. Each has what to do about that data.
  */
 export const DATA_ELSEWHERE: Readonly<Record<string, string>> = {
-  messageStorePlugIn: 'let consumers read the messages that only the plug-in has',
+  messageStorePlugIn:
+    'run that command, or let consumers read the messages that only the plug-in has',
   popConsumerKVServiceEnable: POPPED,
   popConsumerKVServiceInit: POPPED,
   rocksdbCQDoubleWriteEnable: 'stop RocketMQ, and remove the folder consumequeue',

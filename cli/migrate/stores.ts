@@ -4,6 +4,7 @@ import {
   findStoreMisfits,
   findUnsupportedParts,
   hasRocketmqCrashed,
+  offlineStoreOptions,
 } from '../../broker/mod.ts';
 import { subscriptionGroupTable, topicConfigTable } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -31,7 +32,7 @@ export function surveyStore(
   config?: BrokerConfig,
 ): void {
   const problems = [
-    ...findUnsupportedParts(disk, folder).map(
+    ...findUnsupportedParts(disk, config ? offlineStoreOptions(config) : { folder }).map(
       ({ name, path, remedy }) => `it has ${name} (${path}), which Gantry cannot use. ${remedy}`,
     ),
     ...(config === undefined ? [] : findStoreMisfits(disk, config)),

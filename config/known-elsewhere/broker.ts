@@ -61,9 +61,12 @@ const unsupported = {
     popConsumerKVServiceInit: 'false',
     rocksdbCQDoubleWriteEnable: 'false',
   }),
-  ...atDefault('store plug-ins such as tiered storage are not here yet', {
-    messageStorePlugIn: '',
-  }),
+  ...atDefault(
+    'there are no store plug-ins; `gantry migrate tiered-store` converts the tiered one',
+    {
+      messageStorePlugIn: '',
+    },
+  ),
   ...atDefault('each broker watches the whole disk', {
     replicasPerDiskPartition: '1',
   }),

@@ -10,6 +10,7 @@ export * from './offsets.ts';
 export * from './operations.ts';
 export * from './pop.ts';
 export * from './registration.ts';
+export * from './rocketmq-tier.ts';
 export * from './route.ts';
 export * from './shared-types.ts';
 export * from './site.ts';

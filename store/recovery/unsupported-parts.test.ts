@@ -76,9 +76,17 @@ test.each([
     const { runtime } = await storeWith(['config/tieredStoreMetadata.json'], text);
     const first = `${FOLDER}/commitlog/${'0'.repeat(20)}`;
     if (!isWhole) runtime.disk.rename(first, `${first.slice(0, -4)}8192`);
-    expect(findUnsupportedParts(runtime.disk, FOLDER)).toHaveLength(parts);
+    expect(findUnsupportedParts(runtime.disk, { folder: FOLDER })).toHaveLength(parts);
   },
 );
+
+test('tiered storage does not count if the whole log is in another folder', async () => {
+  const text = '{"commitLogFileSegmentTable":{"broker-a/Waiting/0":{}}}';
+  const { disk } = (await storeWith(['config/tieredStoreMetadata.json'], text)).runtime;
+  const commitLogFolder = `${FOLDER}/elsewhere`;
+  disk.rename(`${FOLDER}/commitlog`, commitLogFolder);
+  expect(findUnsupportedParts(disk, { folder: FOLDER, commitLogFolder })).toEqual([]);
+});
 
 test('a store is accepted after a crash of RocketMQ', async () => {
   const driven = await storeWith([]);

@@ -3,15 +3,20 @@
  * a message that names it, before anything is changed, so that RocketMQ can still open it. Earlier
  * versions accepted such stores silently. These stores still open, and the unused parts are logged.
  */
-import type { Disk, Runtime } from '../../runtime/mod.ts';
+import { tierCatalogTable } from '../../protocol/bodies/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+import { type Disk, type Runtime, readBytes } from '../../runtime/mod.ts';
 import { isCheckpointOurs } from '../checkpoint/checkpoint.ts';
+import { findLogStart, type LogPlaces } from '../files/log-places.ts';
 import { StoreError } from '../files/store-error.ts';
 import { readText } from '../files/store-files.ts';
+
+export const TIERED_PART = "messages that may be only in RocketMQ's tiered store";
 
 interface UnsupportedPart {
   readonly name: string;
   /** Returns the path that shows that the store has this part. */
-  readonly find: (disk: Disk, folder: string) => string | undefined;
+  readonly find: (disk: Disk, places: LogPlaces) => string | undefined;
   readonly remedy: string;
 }
 
@@ -32,15 +37,15 @@ const unsupported: readonly UnsupportedPart[] = [
   },
   {
     name: 'transactions in RocksDB',
-    find: (disk, folder) =>
-      columnFamily('trans')(disk, folder) ?? file(`consumequeue/${HALF_QUEUES}`)(disk, folder),
+    find: (disk, places) =>
+      columnFamily('trans')(disk, places) ?? file(`consumequeue/${HALF_QUEUES}`)(disk, places),
     remedy: `Run RocketMQ with transWriteOriginTransHalfEnable=true until the earlier transactions have ended, stop it, then remove the folders rocksdbstore, index and consumequeue/${HALF_QUEUES}`,
   },
   {
-    name: 'messages that may be only in tiered storage',
+    name: TIERED_PART,
     find: findTier,
     remedy:
-      'Let consumers read them from RocketMQ, or copy them to another broker. Then stop it and remove that file',
+      'Stop RocketMQ, and convert them with `gantry migrate tiered-store`. To give them up, remove that file',
   },
   {
     name: 'configuration in RocksDB',
@@ -80,11 +85,12 @@ const unsupported: readonly UnsupportedPart[] = [
 
 export function requireSupported(
   { disk, log }: Pick<Runtime, 'disk' | 'log'>,
-  folder: string,
+  places: LogPlaces,
 ): void {
+  const { folder } = places;
   const isOurs = isCheckpointOurs(disk, `${folder}/checkpoint`);
   for (const { name, find, remedy } of unsupported) {
-    const path = find(disk, folder);
+    const path = find(disk, places);
     if (path === undefined) continue;
     if (isOurs) {
       log.warn(`The store has ${name}, which this version does not use`, { path, remedy });
@@ -98,9 +104,9 @@ export function requireSupported(
 }
 
 /** All parts whose messages or settings would not be served. It only reads. */
-export function findUnsupportedParts(disk: Disk, folder: string) {
+export function findUnsupportedParts(disk: Disk, places: LogPlaces) {
   return unsupported.flatMap(({ name, find, remedy }) => {
-    const path = find(disk, folder);
+    const path = find(disk, places);
     return path === undefined ? [] : [{ name, path, remedy }];
   });
 }
@@ -112,7 +118,7 @@ export function hasRocketmqCrashed(disk: Disk, folder: string): boolean {
 }
 
 function file(path: string): UnsupportedPart['find'] {
-  return (disk, folder) => (disk.exists(`${folder}/${path}`) ? `${folder}/${path}` : undefined);
+  return (disk, { folder }) => (disk.exists(`${folder}/${path}`) ? `${folder}/${path}` : undefined);
 }
 
 /**
@@ -120,7 +126,7 @@ function file(path: string): UnsupportedPart['find'] {
  * family with data has a table file. In it, the name of the family follows `name`, the end of a key.
  */
 function columnFamily(family: string): UnsupportedPart['find'] {
-  return (disk, folder) =>
+  return (disk, { folder }) =>
     disk
       .list(`${folder}/rocksdbstore`)
       .filter(({ name }) => name.endsWith('.sst'))
@@ -139,9 +145,24 @@ function readEnd(disk: Disk, path: string): Buffer {
   }
 }
 
-/** The list of the tier's files. While the log has its first file, it has all messages too. */
-function findTier(disk: Disk, folder: string): string | undefined {
-  const path = `${folder}/config/tieredStoreMetadata.json`;
-  if (!disk.exists(path) || disk.exists(`${folder}/commitlog/${'0'.repeat(20)}`)) return undefined;
+/** The list of the tier's files, unless the log and our own tiered files have all messages. */
+function findTier(disk: Disk, places: LogPlaces): string | undefined {
+  const path = `${places.folder}/config/tieredStoreMetadata.json`;
+  if (!disk.exists(path)) return undefined;
+  // Without its options, a log may not be found. Any catalog then counts.
+  if (readTieredEnd(disk, places.folder) >= (findLogStart(disk, places) ?? 1)) return undefined;
   return /"commitLogFileSegmentTable"\s*:\s*\{\s*"/.test(readText(disk, path)) ? path : undefined;
+}
+
+/** The log offset up to which the broker's catalog of tiered files reaches. */
+function readTieredEnd(disk: Disk, folder: string): number {
+  for (const name of ['gantry-tier.json', 'gantry-tier.json.bak']) {
+    const bytes = readBytes(disk, `${folder}/config/${name}`);
+    try {
+      if (bytes.length > 0) return tierCatalogTable.decode(bytes).files.at(-1)?.end ?? 0;
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+    }
+  }
+  return 0;
 }

@@ -244,6 +244,11 @@ export const bodySamples = [
     bodies.tierCatalogTable,
     '{"files":[{"end":90,"firstMs":5,"folder":"c/tier/one/b/0_1_ab/","indexAt":8388608,"indexSlots":1,"isEmpty":true,"keyId":"none","lastMs":6,"packPages":512,"recordBytes":70,"start":0,"tableAt":8404992,"tablePages":1,"unused":[{"end":2,"first":0,"sinceMs":8}],"uploadedMs":7}]}',
   ],
+  [
+    'rocketmqTierTable',
+    bodies.rocketmqTierTable,
+    '{"commitLogFileSegmentTable":{"b/T/0":{0:{"size":190}}},"consumeQueueFileSegmentTable":{"b/T/0":{0:{"size":40}}},"topicMetadataTable":{"T":{"reserveTime":-1}}}',
+  ],
   ['positionEntry', bodies.positionEntry, '{"at":90,"next":7,"setBack":{"from":8,"to":5}}'],
   [
     'forcedElection',

@@ -1,0 +1,114 @@
+/**
+ * Locks the store of a stopped broker and tells where its log and its queues begin. It does not open
+ * the store: the first start must still see that RocketMQ wrote it last.
+ */
+import { METADATA_JOURNAL_TOPIC, readLong } from '../protocol/mod.ts';
+import type { Disk, FolderLock } from '../runtime/mod.ts';
+import { isCheckpointOurs } from './checkpoint/checkpoint.ts';
+import { readConfiguredTopics } from './files/configured-topics.ts';
+import { FileSequence } from './files/file-sequence.ts';
+import { findLogStart } from './files/log-places.ts';
+import { StoreError } from './files/store-error.ts';
+import { hasAbort } from './files/store-files.ts';
+import { lockStore } from './files/store-lock.ts';
+import { findMisfits } from './misfits.ts';
+import { UNIT_BYTES, UnitView } from './queues/batch-unit.ts';
+import { searchQueue } from './queues/consume-queue.ts';
+import { ENTRY_BYTES, SIZE_AT } from './queues/queue-entries.ts';
+import { topicFolder } from './queues/topic-folder.ts';
+import { findUnsupportedParts, TIERED_PART } from './recovery/unsupported-parts.ts';
+import type { StoreOptions } from './store-options.ts';
+
+const QUEUE_KINDS = [
+  { name: 'consumequeue', entryBytes: ENTRY_BYTES },
+  { name: 'batchconsumequeue', entryBytes: UNIT_BYTES },
+] as const;
+
+export class StoppedStore implements Disposable {
+  readonly logStart: number;
+  readonly topics: ReturnType<typeof readConfiguredTopics>;
+  readonly #disk: Disk;
+  readonly #folder: string;
+  readonly #lock: FolderLock;
+
+  /** Rejects with a `StoreError` if the files may not say what a broker would serve. */
+  static async lock(disk: Disk, options: StoreOptions): Promise<StoppedStore> {
+    const logStart = findLogStart(disk, options);
+    if (logStart === undefined) {
+      throw new StoreError('BadOption', 'it has no log. Check the paths in the file of the broker');
+    }
+    const lock = await lockStore(disk, options);
+    try {
+      requireUsable(disk, options);
+      return new StoppedStore(disk, options.folder, logStart, lock);
+    } catch (error) {
+      lock.release();
+      throw error;
+    }
+  }
+
+  private constructor(disk: Disk, folder: string, logStart: number, lock: FolderLock) {
+    this.#disk = disk;
+    this.#folder = folder;
+    this.#lock = lock;
+    this.logStart = logStart;
+    this.topics = readConfiguredTopics(disk, folder, '');
+  }
+
+  /** Whether a start may replace the files in `config` by what the metadata journal says. */
+  get followsJournal(): boolean {
+    const isOurs = isCheckpointOurs(this.#disk, `${this.#folder}/checkpoint`);
+    return isOurs && this.hasQueues(METADATA_JOURNAL_TOPIC);
+  }
+
+  hasQueues(topic: string): boolean {
+    return QUEUE_KINDS.some(({ name }) => this.#disk.exists(this.#folderOf(name, topic)));
+  }
+
+  /** The queue offsets of the messages in the log. Both are 0 if the queue has no file. */
+  rangeOf(topic: string, queueId: number): { min: number; max: number } {
+    for (const { entryBytes, name } of QUEUE_KINDS) {
+      const folder = `${this.#folderOf(name, topic)}/${queueId}`;
+      const names = this.#disk.list(folder).filter((entry) => /^\d{20}$/.test(entry.name));
+      if (names.length === 0) continue;
+      const starts = names.map((entry) => Number(entry.name));
+      const pathOf = (start: number): string => `${folder}/${String(start).padStart(20, '0')}`;
+      using files = new FileSequence(this.#disk, starts, pathOf);
+      const entryAt = (index: number): Buffer =>
+        files.find(index * entryBytes, entryBytes) ?? Buffer.alloc(entryBytes);
+      const [first, limit] = [(starts[0] ?? 0) / entryBytes, files.findEnd() / entryBytes];
+      const max = searchQueue(first, limit, (at) => entryAt(at).readInt32BE(SIZE_AT) > 0);
+      const min = searchQueue(first, max, (at) => readLong(entryAt(at), 0) < this.logStart);
+      if (entryBytes === ENTRY_BYTES) return { min, max };
+      const { end } = unitOf(entryAt(max - 1));
+      return { min: min < max ? unitOf(entryAt(min)).first : end, max: end };
+    }
+    return { min: 0, max: 0 };
+  }
+
+  [Symbol.dispose](): void {
+    this.#lock.release();
+  }
+
+  #folderOf(kind: string, topic: string): string {
+    return topicFolder(`${this.#folder}/${kind}`, topic);
+  }
+}
+
+function requireUsable(disk: Disk, options: StoreOptions): void {
+  // The lock does not show a RocketMQ broker in another container.
+  if (hasAbort(disk, options.folder)) {
+    const reason =
+      'its broker runs, or has crashed. Stop it with SIGTERM; after a crash, start it first';
+    throw new StoreError('InUse', reason);
+  }
+  const part = findUnsupportedParts(disk, options).find(({ name }) => name !== TIERED_PART);
+  const misfit = part ? `it has ${part.name}. ${part.remedy}` : findMisfits(disk, options)[0];
+  if (misfit !== undefined) throw new StoreError('NotSupported', misfit);
+}
+
+function unitOf({ buffer, byteOffset }: Buffer): UnitView {
+  const unit = new UnitView();
+  unit.view = new DataView(buffer, byteOffset, UNIT_BYTES);
+  return unit;
+}

@@ -49,6 +49,8 @@ export interface NeedContext {
   readonly clusterName: string;
   /** The topic of the message at a log offset; undefined if there is none, or no log. */
   readonly topicAt: (logOffset: number) => string | undefined;
+  /** Like `topicAt`. Null: the message is not loaded, and the request is checked again when it is. */
+  readonly loadedTopicAt?: (logOffset: number, command: Command) => string | null | undefined;
   /** Whether pops read retry topics with names in the first format. Absent: they may. */
   readonly popsOldRetryTopics?: () => boolean;
   readonly retryOwners?: RetryOwnersPort;
@@ -70,13 +72,19 @@ type FindNames = (command: Command, context: NeedContext) => Names;
 /** Bounds the work for a name; no topic is longer. */
 const TOPIC_LENGTH_MAX = 255;
 
-const storedAt =
-  (key: string): FindNames =>
-  ({ fields }, { topicAt }) => ({ storedTopic: topicAt(Number(fields[key])) });
+const offsetInHeader = ({ fields }: Command): number => Number(fields['offset']);
 
-const withId: FindNames = ({ fields }, { topicAt }) => ({
-  storedTopic: topicAt(parseOffsetMessageId(fields['msgId'] ?? '').logOffset),
-});
+const offsetInId = ({ fields }: Command): number =>
+  parseOffsetMessageId(fields['msgId'] ?? '').logOffset;
+
+/** For a request that may name an old message. `otherwise` are its names if there is no such message. */
+const loadedAt =
+  (offsetOf: (command: Command) => number, otherwise?: (command: Command) => Names): FindNames =>
+  (command, { loadedTopicAt, topicAt }) => {
+    const storedTopic = (loadedTopicAt ?? topicAt)(offsetOf(command), command);
+    if (storedTopic === null) return {};
+    return storedTopic === undefined ? (otherwise?.(command) ?? {}) : { storedTopic };
+  };
 
 const ofLocks: FindNames = ({ body }) => {
   const { consumerGroup, mqSet } = lockRequest.decode(body);
@@ -120,15 +128,18 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
   DELETE_SUBSCRIPTION_GROUP_LIST: ({ body }) => ({
     groups: groupDeletions.decode(body).groupNameList,
   }),
-  VIEW_MESSAGE_BY_ID: storedAt('offset'),
+  VIEW_MESSAGE_BY_ID: loadedAt(offsetInHeader),
   // A compacted topic has messages that are not in the log.
-  CONSUMER_SEND_MSG_BACK: ({ fields }, { topicAt }) => {
-    const storedTopic = topicAt(Number(fields['offset']));
-    return storedTopic === undefined ? { topics: [fields['originTopic']] } : { storedTopic };
-  },
-  END_TRANSACTION: storedAt('commitLogOffset'),
-  CONSUME_MESSAGE_DIRECTLY: withId,
-  RESUME_CHECK_HALF_MESSAGE: withId,
+  CONSUMER_SEND_MSG_BACK: loadedAt(offsetInHeader, ({ fields }) => ({
+    topics: [fields['originTopic']],
+  })),
+  END_TRANSACTION: ({ fields }, { topicAt }) => ({
+    storedTopic: topicAt(Number(fields['commitLogOffset'])),
+  }),
+  CONSUME_MESSAGE_DIRECTLY: loadedAt(offsetInId),
+  RESUME_CHECK_HALF_MESSAGE: (command, { topicAt }) => ({
+    storedTopic: topicAt(offsetInId(command)),
+  }),
   GET_CONSUME_STATS: ({ fields }) => ({
     topics: (fields['topicList'] ?? '').split(';').filter((name) => name.trim() !== ''),
   }),

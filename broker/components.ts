@@ -45,6 +45,7 @@ import type { SendingParts } from './sending/parts.ts';
 import { UniqueKeys } from './sending/unique-keys.ts';
 import { LateMessages } from './static-topics/late-messages.ts';
 import { storeOptions } from './store-options.ts';
+import { NamedMessages } from './storing/named-messages.ts';
 import { Tiering } from './tier/tiering.ts';
 import { Transactions } from './transactions/transactions.ts';
 import { KeyRotation } from './users/key-rotation.ts';
@@ -87,7 +88,8 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const pulling = createPulling(base, core);
     keepLogFor(store, core, delivery);
     runWithRole(core, delivery);
-    const light = await openLight(base, core, pulling);
+    const keyUsers = createKeyUsers(base, core, pulling, options);
+    const light = await openLight(base, core, pulling, keyUsers.tiering);
     return {
       runtime,
       config,
@@ -116,7 +118,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       pulling,
       light,
       statistics: new Statistics(clock, (key) => totals(counted, key)),
-      ...createKeyUsers(base, core, pulling, options),
+      ...keyUsers,
       largeBodies: new LargeBodies(clock, noteRefusal),
     };
   } catch (error) {
@@ -150,7 +152,8 @@ function createKeyUsers(
     tiering,
     userSharing,
   };
-  return { backups, tiering, userSharing, keyRotation: new KeyRotation(named) };
+  const namedMessages = new NamedMessages({ store, tiering });
+  return { backups, tiering, namedMessages, userSharing, keyRotation: new KeyRotation(named) };
 }
 
 interface Buckets {

@@ -9,6 +9,7 @@ import { liteInfoHandlers } from './lite/info-handlers.ts';
 import { LightService } from './lite/light-service.ts';
 import type { OtherBrokers } from './other-brokers.ts';
 import type { PullHandlerParts } from './pulling/pull-request.ts';
+import type { Tiering } from './tier/tiering.ts';
 
 type AllHandlers = Handlers<typeof brokerRequests>;
 
@@ -17,6 +18,7 @@ export async function openLight(
   { runtime, store, schedule }: Base,
   { tables, group, storing, logTables, journal, lostOffsets }: Core,
   pulling: PullHandlerParts,
+  tiering: Tiering,
 ): Promise<LightService> {
   const { topics, groups, offsets, metadata } = tables;
   const { config, consumers, delivered, heldMemory, polling, quotas } = pulling;
@@ -30,6 +32,7 @@ export async function openLight(
       config,
       role,
       store,
+      tiering,
       intake: storing.intake,
       admission: storing.admission,
       topics,
@@ -46,6 +49,11 @@ export async function openLight(
     },
     { consumers, polling },
   );
+  tiering.onLightLoaded = (name) => {
+    light.pulls.onArrival(name);
+    light.pulls.wake();
+    schedule();
+  };
   role.whileMaster(light);
   role.onChange(() => light.lite.wakeAll());
   return light;

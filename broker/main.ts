@@ -135,12 +135,17 @@ export async function startBroker(
   watchStore(parts, () => schedule());
   const registration: Registration = createRegistration(parts);
   const served = addActingMaster(parts, registration, handlersOf(parts, registration, configFile));
-  const reads = new AuditedReads(runtime, parts.store, parts.tables);
+  const reads = new AuditedReads(
+    runtime,
+    { namedMessages: parts.namedMessages, store: parts.store },
+    parts.tables,
+  );
   let server: RemotingServer;
   let groupPort: GroupPort | undefined;
   try {
     await loadTables(parts);
     const guard = reads.after(guardOf(parts), config);
+    parts.namedMessages.access = guard.access;
     await replication.elections.listen?.(furtherPorts(parts, guard));
     server = await listen(parts, served, guard);
     groupPort = await serveGroup(parts, server);
@@ -251,11 +256,20 @@ function createRegistration(parts: BrokerParts): Registration {
   return registration;
 }
 
-function guardOf({ runtime, config, metrics, store, tables }: BrokerParts) {
+function guardOf({ runtime, config, metrics, namedMessages, store, tables }: BrokerParts) {
   const { clock, log } = runtime;
   const { connections, retryOwners, users } = tables;
   const machine = { clock, log, plain: plainOf(runtime) };
-  return brokerAccess({ ...machine, config, metrics, connections, retryOwners, store, users });
+  return brokerAccess({
+    ...machine,
+    config,
+    metrics,
+    connections,
+    namedMessages,
+    retryOwners,
+    store,
+    users,
+  });
 }
 
 function furtherPorts(

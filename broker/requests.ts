@@ -125,6 +125,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
   const { consumers } = clients;
   const { pop } = parts.delivery;
   const { offsetLimit } = parts.tables;
+  const { namedMessages, tiering } = parts;
   const isCatchingUp = (): boolean => parts.group.replication.isCatchingUp;
   const { role } = parts.group;
   const ordinary = offsetHandlers({
@@ -140,8 +141,8 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
   return {
     ...clientHandlers(clients),
     ...pullHandlers(pulling),
-    ...lookupHandlers({ topics, consumers, store }),
-    ...searchHandlers({ config, store }),
+    ...lookupHandlers({ topics, consumers, namedMessages, store }),
+    ...searchHandlers({ config, store, tiering }),
     ...logicalOffsetHandlers({ config, topics, otherBrokers, ordinary }),
     ...popHandlers(pop),
     ...ackHandlers(pop),
@@ -150,6 +151,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
       config,
       random: runtime.random,
       store,
+      namedMessages,
       topics,
       groups,
       metadata,
@@ -260,7 +262,14 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
   const liteLags = new LiteLags(parts.light.lite);
   return {
     ...resetHandlers({ config, topics, groups, offsets, store, pop }),
-    ...relayHandlers({ config, consumers, groups, topics, store }),
+    ...relayHandlers({
+      config,
+      consumers,
+      groups,
+      namedMessages: parts.namedMessages,
+      topics,
+      store,
+    }),
     ...coldReadHandlers({ config, groups, coldReads: parts.pulling.coldReads }),
     ...summaryHandlers({
       clock: runtime.clock,

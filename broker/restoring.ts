@@ -112,7 +112,9 @@ function requireTierOptions(config: BrokerConfig, { tierFolder }: Manifest): voi
     const reason = `its older messages are in tiered storage, under ${tierFolder}. Set tierEndpoint and the options of that bucket, or tierRetentionHours=0 to do without them`;
     throw new StoreError('Backup', reason);
   }
-  if (config.tierEndpoint === '' || tierFolderOf(config) !== tierFolder) return;
+  // A standby shares the folder of its primary.
+  if (config.startAsStandby || config.tierEndpoint === '') return;
+  if (tierFolderOf(config) !== tierFolder) return;
   throw new StoreError(
     'Backup',
     `this broker would remove the tiered messages of the original. Set another tierId than "${config.tierId}"`,

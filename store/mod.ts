@@ -51,7 +51,13 @@ export {
 export { QueueEntries } from './queues/queue-entries.ts';
 export type { StoredTopic } from './queues/stored-topic.ts';
 export type { PropertyReader } from './reading/property-reader.ts';
-export { QueueQuery, QueueRead, type ReadLimits, type ReadStatus } from './reading/queue-reader.ts';
+export {
+  isWantedRecord,
+  QueueQuery,
+  QueueRead,
+  type ReadLimits,
+  type ReadStatus,
+} from './reading/queue-reader.ts';
 export { skipRecords } from './reading/tiered-read.ts';
 export type { Boundary } from './reading/time-search.ts';
 export { findUnsupportedParts, hasRocketmqCrashed } from './recovery/unsupported-parts.ts';

@@ -19,6 +19,7 @@ import type { MessageStore } from '../../store/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { NamedMessages } from '../storing/named-messages.ts';
 import type { Topics } from '../topics/topics.ts';
 
 type Names =
@@ -32,6 +33,7 @@ export interface RelayParts {
   readonly groups: SubscriptionGroups;
   readonly topics: Topics;
   readonly store: Pick<MessageStore, 'findServedRecord'>;
+  readonly namedMessages: NamedMessages;
 }
 
 interface Relayed {
@@ -46,7 +48,7 @@ const STATUS_TIMEOUT_MS = 5000;
 const MESSAGE_ID = /^(?:[\da-fA-F]{16}|[\da-fA-F]{40})([\da-fA-F]{16})$/;
 
 export function relayHandlers(parts: RelayParts): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { config, consumers, groups, topics, store } = parts;
+  const { config, consumers, groups, namedMessages, topics, store } = parts;
   return {
     GET_CONSUMER_RUNNING_INFO: async ({ header: { consumerGroup, clientId }, command }) => {
       const member = requireMember(consumers, consumerGroup, clientId);
@@ -54,12 +56,15 @@ export function relayHandlers(parts: RelayParts): Pick<Handlers<typeof brokerReq
       return answerOf(await ask(member, relayed, TIMEOUT_MS));
     },
 
-    CONSUME_MESSAGE_DIRECTLY: async ({ header, command }) => {
+    CONSUME_MESSAGE_DIRECTLY: async (request) => {
+      const { header, command } = request;
       const { consumerGroup, clientId = '', msgId = '', topic = '' } = header;
       const member = requireMember(consumers, consumerGroup, clientId);
       const place = MESSAGE_ID.exec(msgId)?.[1];
-      const record = place && store.findServedRecord(Number.parseInt(place, 16));
-      if (record === undefined || record === '') {
+      const logOffset = place === undefined ? -1 : Number.parseInt(place, 16);
+      const find = (tiered: Buffer | undefined) => tiered ?? store.findServedRecord(logOffset);
+      const record = await namedMessages.run(request, logOffset, find);
+      if (record === undefined) {
         throw new Failure('InternalError', `can not find message by the id ${msgId}`);
       }
       const fields = {

@@ -3,7 +3,7 @@
  * store applies them, on replicas too, so they are as safe as a sent message.
  *
  * A queue without an offset is read from its oldest message. So a commit may expire with the log: all
- * messages that it covers are older than it.
+ * messages that it covers are older than it. With tiered storage, `Upkeep` writes it again.
  */
 import { Failure, LIGHT_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { inParts } from '../../runtime/mod.ts';

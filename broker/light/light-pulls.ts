@@ -3,9 +3,11 @@
 import { subscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
+  decodeRecord,
   Failure,
   isLightName,
   isOneway,
+  PropertyList,
   PULL_FLAG,
   requireReaderName,
   responseCodes,
@@ -13,7 +15,7 @@ import {
 } from '../../protocol/mod.ts';
 import { NO_ANSWER, type Request, type Response } from '../../remoting/mod.ts';
 import { FatalError } from '../../runtime/mod.ts';
-import type { LightEntry, LightQueue } from '../../store/mod.ts';
+import { isWantedRecord, type LightEntry, type LightQueue } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { Share } from '../clients/held-memory.ts';
 import { filterOf } from '../clients/subscription.ts';
@@ -28,6 +30,7 @@ import { newTopic } from '../topics/topic-config.ts';
 import type { LightOffsets } from './light-offsets.ts';
 import type { LightParts } from './parts.ts';
 import { examinedBy, type LightMessages, type LightQuery, readMessages } from './reading.ts';
+import { loadsMessages } from './tiered.ts';
 
 type Table = typeof brokerRequests;
 type PullRequest = Request<Table, PullName>;
@@ -84,7 +87,7 @@ export class LightPulls {
 
   /** `name` is that of the light queue. */
   pull(request: PullRequest, name: string): Promise<PullResponse> | typeof NO_ANSWER {
-    const { clock, lostOffsets, quotas, store } = this.#parts;
+    const { clock, lostOffsets, quotas } = this.#parts;
     const { command, connection, header } = request;
     const { commitOffset, consumerGroup, sysFlag } = header;
     const permit = this.#permit(request);
@@ -120,7 +123,7 @@ export class LightPulls {
       attempt(false);
     };
     const count = examinedBy(this.#queryOf(request, permit, name));
-    if (!store.light.loads([{ name, offset: header.queueOffset, count }], begin)) begin();
+    if (!loadsMessages(this.#parts, [{ name, offset: header.queueOffset, count }], begin)) begin();
     return promise;
   }
 
@@ -191,6 +194,14 @@ export class LightPulls {
     const byProperties = expression && recordFilter(store.properties, expression);
     const matches = ({ logOffset, size, tagsHash }: LightEntry): boolean =>
       byTags?.(tagsHash) !== false && byProperties?.(logOffset, size) !== false;
+    const matchesRecord = (record: Buffer): boolean => {
+      const properties = new PropertyList().read(decodeRecord(record).properties);
+      return isWantedRecord(
+        properties,
+        { matches: byTags, accepts: byProperties },
+        store.properties,
+      );
+    };
     const bytesMax = Math.min(config.maxTransferBytesOnMessageInMemory, connection.answerBytesMax);
     return {
       offset: header.queueOffset,
@@ -201,6 +212,7 @@ export class LightPulls {
       bytesMax: Math.min(bytesMax, header.maxMsgBytes ?? bytesMax),
       keptMs: topics.find(splitLiteQueue(name)?.[0] ?? '')?.keptMs,
       matches: (byTags ?? byProperties) && matches,
+      matchesRecord: (byTags ?? byProperties) && matchesRecord,
       endsRead: byProperties?.endsRead,
     };
   }
@@ -215,8 +227,7 @@ export class LightPulls {
     const { connection, header } = request;
     const permit = this.#permit(request);
     const queue = header.queueId === 0 ? store.light.find(name) : undefined;
-    const { minOffset, maxOffset } = queue ?? NO_ENDS;
-    const ends = { minOffset, maxOffset };
+    const ends = queue ? { minOffset: queue.servedFrom, maxOffset: queue.maxOffset } : NO_ENDS;
     const [status, read] = setBack
       ? [setBack.status, { ...NOTHING, nextOffset: setBack.to }]
       : this.#select(request, name, permit, queue && { queue, ...ends });

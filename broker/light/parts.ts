@@ -1,6 +1,5 @@
 /** What the parts for light queues and lite topics depend on. */
 import type { Clock, Log } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -14,15 +13,15 @@ import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { RateQuotas } from '../users/rate-quotas.ts';
+import type { TieredParts } from './tiered.ts';
 
-export interface LightParts {
+export interface LightParts extends TieredParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly config: BrokerConfig;
   readonly memoryBytes: number;
   readonly requireShare: RequireShare;
   readonly role: Pick<BrokerRole, 'isMaster' | 'isNew' | 'isStandby'>;
-  readonly store: MessageStore;
   readonly intake: Intake;
   readonly admission: Admission;
   readonly topics: Topics;

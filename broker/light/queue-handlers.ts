@@ -14,6 +14,7 @@ import type { LightJournal } from './light-journal.ts';
 import type { LightOffsets } from './light-offsets.ts';
 import type { LightPulls } from './light-pulls.ts';
 import type { LightParts } from './parts.ts';
+import { findEarliestTime, findOffsetByTime } from './tiered.ts';
 
 type Table = typeof brokerRequests;
 type BrokerHandlers = Partial<Handlers<Table>>;
@@ -94,7 +95,7 @@ function consumerHandlers({ journal, lightOffsets, parts, pulls }: QueueHandlerP
       const offset = (queue && lightOffsets.find(queue, group)) ?? offsets.find(name, group, 0);
       if (offset !== undefined) return { header: { offset } };
       // The group's commit may have expired, so its client must not start at the end.
-      if (setZeroIfNotFound !== false) return { header: { offset: queue?.minOffset ?? 0 } };
+      if (setZeroIfNotFound !== false) return { header: { offset: queue?.servedFrom ?? 0 } };
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
     },
 
@@ -116,7 +117,8 @@ function consumerHandlers({ journal, lightOffsets, parts, pulls }: QueueHandlerP
   } satisfies LightHandlers;
 }
 
-function lookupHandlers({ lostOffsets, store }: LightParts) {
+function lookupHandlers(parts: LightParts) {
+  const { lostOffsets, store } = parts;
   const queueOf = ({ queueId }: { readonly queueId: number }, name: string) =>
     queueId === 0 ? store.light.find(name) : undefined;
   return {
@@ -130,21 +132,21 @@ function lookupHandlers({ lostOffsets, store }: LightParts) {
       const queue = queueOf(header, topic);
       if (queue === undefined) return { header: { offset: 0 } };
       lostOffsets.noteLookup(connection, { topic, queueId: 0 }, { maySeek: true });
-      return { header: { offset: queue.minOffset } };
+      return { header: { offset: queue.servedFrom } };
     },
 
-    SEARCH_OFFSET_BY_TIMESTAMP: ({ connection, header }, topic) => {
+    SEARCH_OFFSET_BY_TIMESTAMP: async ({ connection, header }, topic) => {
       const { boundaryType = 'LOWER', timestamp } = header;
       const queue = queueOf(header, topic);
       if (queue === undefined) return { header: { offset: 0 } };
-      const offset = store.lightOffsetByTime(queue, timestamp, boundaryType);
+      const offset = await findOffsetByTime(parts, topic, timestamp, boundaryType);
       lostOffsets.noteLookup(connection, { topic, queueId: 0 }, { byTime: offset });
       return { header: { offset } };
     },
 
-    GET_EARLIEST_MSG_STORETIME: ({ header }, name) => {
-      const queue = queueOf(header, name);
-      return { header: { timestamp: (queue && store.lightStoreTimeOf(queue, 0)) ?? -1 } };
+    GET_EARLIEST_MSG_STORETIME: async ({ header }, name) => {
+      const timestamp = queueOf(header, name) && (await findEarliestTime(parts, name));
+      return { header: { timestamp: timestamp ?? -1 } };
     },
   } satisfies LightHandlers;
 }
@@ -178,20 +180,20 @@ function operatorHandlers({
       return { body: consumeStats.encode({ consumeTps: 0, offsetTable }) };
     },
 
-    INVOKE_BROKER_TO_RESET_OFFSET: ({ header: { group, offset = -1, timestamp } }, name) => {
+    INVOKE_BROKER_TO_RESET_OFFSET: async ({ header: { group, offset = -1, timestamp } }, name) => {
+      const isByTime = offset < 0 && timestamp >= 0;
+      const wanted = isByTime ? await findOffsetByTime(parts, name, timestamp, 'LOWER') : offset;
       requireGroup(parts, group);
       journal.requireWritable();
       const queue = store.light.find(name);
       if (queue === undefined) throw new Failure('TopicNotFound', `Topic ${name} does not exist`);
-      const byTime =
-        timestamp < 0 ? queue.maxOffset : store.lightOffsetByTime(queue, timestamp, 'LOWER');
-      const target = Math.min(queue.maxOffset, offset < 0 ? byTime : offset);
+      const target = wanted < 0 ? queue.maxOffset : Math.min(queue.maxOffset, wanted);
       journal.requireRoom(queue, group);
       journal.commit(name, group, target);
       const noted = restartLite(name, group) || lightOffsets.noteReset(name, group, target);
       const offsetTable = new Map([[keyOf(name), target]]);
-      const answer = { body: resetOffsets.encode({ offsetTable }) };
-      return Promise.all([journal.whenSafe({}), noted]).then(() => answer);
+      await Promise.all([journal.whenSafe({}), noted]);
+      return { body: resetOffsets.encode({ offsetTable }) };
     },
 
     DELETE_TOPIC_IN_BROKER: (_, name) => {
@@ -207,7 +209,7 @@ function operatorHandlers({
 
 export function describeQueue({ store }: LightParts, name: string) {
   const queue = store.light.find(name);
-  const { minOffset = 0, maxOffset = 0 } = queue ?? {};
+  const { servedFrom: minOffset = 0, maxOffset = 0 } = queue ?? {};
   const lastUpdateTimestamp = (queue && store.lightStoreTimeOf(queue, maxOffset - 1)) ?? 0;
   return { minOffset, maxOffset, lastUpdateTimestamp };
 }

@@ -8,6 +8,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { LightEntry, LightQueue } from '../../store/mod.ts';
 import type { LightParts } from './parts.ts';
+import { type TieredPart, tierOf } from './tiered.ts';
 
 /** A filter examines this many messages for one answer. */
 const EXAMINED_MAX = 256;
@@ -21,6 +22,8 @@ export interface LightQuery {
   /** A lite topic has the retention time of its parent. */
   readonly keptMs: number | undefined;
   readonly matches?: ((entry: LightEntry) => boolean) | undefined;
+  /** The same for a message that is not in the log. */
+  readonly matchesRecord?: ((record: Buffer) => boolean) | undefined;
   /** Of a filter by properties. */
   readonly endsRead?: (() => boolean) | undefined;
 }
@@ -50,6 +53,8 @@ export function readMessages(
   if (store.light.awaitsRepair) {
     return { records: [], offsets: [], bytes: 0, nextOffset: query.offset };
   }
+  const tier = tierOf(parts, queue, query.offset);
+  if (tier !== undefined) return selectTiered(tier.find(queue, query.offset), query);
   const offset = skipExpired(parts, queue, query);
   const entries = queue.read(offset, examinedBy(query));
   const records: Buffer[] = [];
@@ -72,6 +77,25 @@ export function readMessages(
     nextOffset = queueOffset + 1;
   }
   return { records, offsets, bytes, nextOffset };
+}
+
+/** Without `part`, the messages are being loaded, and the reader stays at its offset. */
+function selectTiered(part: TieredPart | undefined, query: LightQuery): LightMessages {
+  const records: Buffer[] = [];
+  const offsets: number[] = [];
+  let [bytes, nextOffset] = [0, query.offset];
+  for (const { offset, record } of part?.records ?? []) {
+    if (offset < query.offset) continue;
+    if (isFull(query, records.length, bytes + record.length, nextOffset > query.offset)) {
+      return { records, offsets, bytes, nextOffset };
+    }
+    nextOffset = offset + 1;
+    if (query.matchesRecord?.(record) === false) continue;
+    records.push(record);
+    offsets.push(offset);
+    bytes += record.length;
+  }
+  return { records, offsets, bytes, nextOffset: part?.end ?? nextOffset };
 }
 
 /** Consumers take the offset of a message from its properties. */

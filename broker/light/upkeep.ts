@@ -2,11 +2,15 @@
  * A master's pass over all light queues. It removes the lite topics that are idle for too long, have no
  * message left, or no parent. Other light queues stay for ever, so when their messages have expired it
  * writes their next offset to the log again: an empty replica learns of them only from there.
+ *
+ * With tiered storage, it does the same for lite topics, and for the offsets of groups that have not read
+ * on into the log.
  */
 import { isLiteQueue, splitLiteQueue } from '../../protocol/mod.ts';
 import { DiskError, endOfTurn, SlicedJob, type Slices } from '../../runtime/mod.ts';
 import type { JournalChange, LightQueue } from '../../store/mod.ts';
 import { liteExpirationOf } from '../topics/attributes.ts';
+import type { LightJournal } from './light-journal.ts';
 import type { LightParts } from './parts.ts';
 
 const MINUTE_MS = 60_000;
@@ -15,7 +19,7 @@ export class Upkeep {
   readonly #parts: LightParts;
   /** Returns false if the store refuses. */
   readonly #append: (changes: readonly JournalChange[]) => boolean;
-  readonly #mark: () => void;
+  readonly #journal: Pick<LightJournal, 'commit' | 'mark' | 'offsetOf'>;
   readonly #job: SlicedJob;
   #startMs = 0;
   /** When the last pass began, and the start of the log then. */
@@ -26,10 +30,10 @@ export class Upkeep {
   constructor(
     parts: LightParts,
     append: (changes: readonly JournalChange[]) => boolean,
-    mark: () => void,
+    journal: Pick<LightJournal, 'commit' | 'mark' | 'offsetOf'>,
   ) {
     this.#parts = parts;
-    this.#mark = mark;
+    this.#journal = journal;
     this.#append = append;
     this.#job = new SlicedJob(parts.clock);
   }
@@ -58,7 +62,7 @@ export class Upkeep {
       return;
     }
     this.#last = { ms, logStart: store.minOffset };
-    if (store.light.count > 0) this.#mark();
+    if (store.light.count > 0) this.#journal.mark();
     this.#job.start(this.#pass());
   }
 
@@ -68,9 +72,10 @@ export class Upkeep {
     const { minOffset } = store;
     if (this.#completeFrom === minOffset) return;
     for (const queues of store.light.list('')) {
-      const missing = queues.filter((queue) => !queue.isInLog && !isLiteQueue(queue.name));
-      const changes = missing.flatMap((queue) => this.#changeOf(queue));
+      const kept = queues.filter((queue) => queue.hasMessages || !isLiteQueue(queue.name));
+      const changes = kept.flatMap((queue) => this.#endOf(queue));
       if (changes.length > 0 && !this.#append(changes)) return;
+      for (const queue of kept) this.#commitAgain(queue);
       await endOfTurn(clock);
     }
     this.#completeFrom = minOffset;
@@ -80,11 +85,13 @@ export class Upkeep {
     const { log, store } = this.#parts;
     try {
       for (const queues of store.light.list('')) {
+        const leaving = queues.filter((queue) => !queue.isInLog);
         const changes = queues.flatMap((queue) => this.#changeOf(queue));
         if (changes.length > 0 && !this.#append(changes)) {
           this.#last = undefined;
           return;
         }
+        for (const queue of leaving) this.#commitAgain(queue);
         yield 'pause';
       }
     } catch (error) {
@@ -96,10 +103,29 @@ export class Upkeep {
   #changeOf(queue: LightQueue): JournalChange[] {
     const { name } = queue;
     const parent = splitLiteQueue(name)?.[0];
-    if (parent === undefined ? queue.isInLog : !this.#hasExpired(queue, parent)) return [];
-    // It has a message or a removal that is not confirmed yet.
-    if (this.#parts.store.light.nextOffset(name) !== queue.maxOffset) return [];
-    return [parent === undefined ? ['end', name, '', queue.maxOffset] : ['remove', name, '', 0]];
+    if (parent === undefined || !this.#hasExpired(queue, parent)) return this.#endOf(queue);
+    return this.#isSettled(queue) ? [['remove', name, '', 0]] : [];
+  }
+
+  #endOf(queue: LightQueue): JournalChange[] {
+    if (queue.isInLog || !this.#isSettled(queue)) return [];
+    const end = ['end', queue.name, '', queue.maxOffset] as const;
+    return [queue.hasMessages ? [...end, queue.lastStoreMs] : end];
+  }
+
+  /** False if it has a message or a removal that is not confirmed yet. */
+  #isSettled({ maxOffset, name }: LightQueue): boolean {
+    return this.#parts.store.light.nextOffset(name) === maxOffset;
+  }
+
+  /** A group without an offset would read the tiered messages again. */
+  #commitAgain(queue: LightQueue): void {
+    if (this.#parts.tiering.light === undefined || !queue.hasMessages) return;
+    for (const [group] of queue.listOffsets()) {
+      const offset = this.#journal.offsetOf(queue, group);
+      if (offset !== undefined && offset <= queue.minOffset)
+        this.#journal.commit(queue.name, group, offset);
+    }
   }
 
   #hasExpired(queue: LightQueue, parent: string): boolean {

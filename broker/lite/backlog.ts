@@ -82,7 +82,7 @@ function addUnread(
 ): void {
   const { unread } = counts;
   const countFrom = (offset: number): number =>
-    queue.maxOffset - Math.max(offset, budget.reads-- > 0 ? queue.minOffset : 0);
+    queue.maxOffset - Math.max(offset, budget.reads-- > 0 ? queue.servedFrom : 0);
   if (offsets.size === 0) counts.unclaimed += countFrom(0);
   for (const [group, offset] of offsets) {
     if (offset >= queue.maxOffset) continue;

@@ -198,7 +198,7 @@ export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
     if (lock.popTime === popMs) acknowledgeInLock(lite, queue, target, lock);
     return;
   }
-  const isNext = offset === Math.max(position, queue.minOffset);
+  const isNext = offset === Math.max(position, queue.servedFrom);
   if (isNext && wasPopped(lite, queue, target)) journal.commit(queue.name, group, offset + 1);
 }
 

@@ -167,8 +167,8 @@ type Lag = Omit<LiteGroupInfo, 'group' | 'parentTopic' | 'liteTopic'>;
 function lagInOne({ journal, parts: { store } }: LiteConsumers, group: string, name: string): Lag {
   const queue = store.light.find(name);
   if (queue === undefined) return { totalLagCount: -1, earliestUnconsumedTimestamp: NO_TIME };
-  const consumerOffset = Math.max(queue.minOffset, journal.offsetOf(queue, group) ?? 0);
-  const hasConsumed = consumerOffset > queue.minOffset;
+  const consumerOffset = Math.max(queue.servedFrom, journal.offsetOf(queue, group) ?? 0);
+  const hasConsumed = consumerOffset > queue.servedFrom;
   return {
     totalLagCount: queue.maxOffset - consumerOffset,
     earliestUnconsumedTimestamp: store.lightStoreTimeOf(queue, consumerOffset) ?? NO_TIME,

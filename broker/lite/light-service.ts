@@ -30,11 +30,7 @@ export class LightService {
     this.offsets = new LightOffsets(parts, this.journal);
     this.pulls = new LightPulls(parts, this.offsets, pulling);
     this.lite = new LiteConsumers(parts, this.journal);
-    this.#upkeep = new Upkeep(
-      parts,
-      (changes) => this.remove(changes),
-      () => this.journal.mark(),
-    );
+    this.#upkeep = new Upkeep(parts, (changes) => this.remove(changes), this.journal);
   }
 
   /** This broker has become the master. */

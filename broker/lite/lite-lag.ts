@@ -135,8 +135,9 @@ export class LiteLags {
         const isSubscribed = isWildcard || Boolean(members?.subscribersOf(liteTopic).length);
         if (committed === undefined && !isSubscribed) return [];
         const position = { queueOffset: committed ?? 0, logOffset: 0 };
+        const isInLog = readsEntry && !queue.isOnlyInTier(position.queueOffset);
         const { logOffset, queueOffset } =
-          (readsEntry && queue.read(position.queueOffset, 1)[0]) || position;
+          (isInLog && queue.read(position.queueOffset, 1)[0]) || position;
         return {
           liteTopic,
           consumerOffset: queueOffset,

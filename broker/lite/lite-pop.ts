@@ -8,6 +8,7 @@ import { type ServerConnection } from '../../remoting/mod.ts';
 import { FatalError, type Timer } from '../../runtime/mod.ts';
 import type { Share } from '../clients/held-memory.ts';
 import { readMessages } from '../light/reading.ts';
+import { loadsMessages } from '../light/tiered.ts';
 import { isSameAttempt, lockAfterPop } from '../pop/order-lock.ts';
 import { requireReadable } from '../pop/request-checks.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -180,14 +181,14 @@ export class LitePop implements WaitingPop {
   #loads(group: LiteGroup, liteTopics: readonly string[]): boolean {
     const { journal, parts } = this.#lite;
     const { light } = parts.store;
-    if (!light.hasColdMessages) return false;
+    if (!light.hasColdMessages && parts.tiering.light === undefined) return false;
     const reads = liteTopics.map((liteTopic) => {
       const name = group.prefix + liteTopic;
       const queue = light.find(name);
       const offset = (queue && journal.offsetOf(queue, group.name)) ?? 0;
       return { name, offset, count: this.#request.messagesMax };
     });
-    const isLoading = light.loads(reads, () => {
+    const isLoading = loadsMessages(parts, reads, () => {
       this.#run(liteTopics);
       this.#lite.wakeSoon();
     });

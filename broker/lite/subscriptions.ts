@@ -5,10 +5,11 @@ import {
   liteSubscriptions,
   type OffsetOption,
 } from '../../protocol/bodies/mod.ts';
-import { clientRequests, Failure, findLiteTopicProblem } from '../../protocol/mod.ts';
+import { clientRequests, Failure, findLiteTopicProblem, liteQueueOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
 import { MEMORY_PER_NAME } from '../light/parts.ts';
+import { findOffsetByTime } from '../light/tiered.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import { LiteClient, type LiteGroup } from './lite-group.ts';
 
@@ -16,6 +17,8 @@ const CLIENT_ID_LENGTH_MAX = 255;
 const CLIENTS_MAX = 100_000;
 const EVICTED_MAX = 2048;
 const POLICY = { beginning: 1, end: 2 } as const;
+
+type FoundOffsets = Awaited<ReturnType<typeof findOffsets>>;
 
 interface Member {
   readonly group: LiteGroup;
@@ -32,17 +35,55 @@ export function changeSubscriptions(
   if (changes.length === 0) {
     throw new Failure('IllegalOperation', 'Cannot change lite subscriptions: the list is empty');
   }
+  const apply = (found?: FoundOffsets) => applyChanges(lite, changes, connection, found);
+  return changes.some(beginsAtTime) ? findOffsets(lite, changes).then(apply) : apply();
+}
+
+function beginsAtTime({ action, offsetOption }: LiteSubscription): boolean {
+  return action === 'PARTIAL_ADD' && offsetOption?.type === 'TIMESTAMP';
+}
+
+/** Comes before all changes, because it may have to wait for the disk or for tiered storage. */
+async function findOffsets({ parts }: LiteConsumers, changes: readonly LiteSubscription[]) {
+  const found = new Map<LiteSubscription, Map<string, OffsetOption>>();
+  for (const change of changes.filter(beginsAtTime)) {
+    const [options, timeMs] = [new Map<string, OffsetOption>(), change.offsetOption?.value ?? 0];
+    for (const liteTopic of change.liteTopicSet) {
+      const value = await findOffsetByTime(
+        parts,
+        liteQueueOf(change.topic, liteTopic),
+        timeMs,
+        'LOWER',
+      );
+      options.set(liteTopic, { type: 'OFFSET', value });
+    }
+    found.set(change, options);
+  }
+  return found;
+}
+
+function applyChanges(
+  lite: LiteConsumers,
+  changes: readonly LiteSubscription[],
+  connection: ServerConnection,
+  found: FoundOffsets | undefined,
+) {
   if (!lite.parts.role.isMaster) lite.journal.requireWritable();
   for (const change of changes) {
     const { action, clientId, group, topic } = change;
     if ([clientId, group, topic].some((name) => name.trim() === '')) continue;
-    if (action.endsWith('ADD')) add(lite, change, connection);
+    if (action.endsWith('ADD')) add(lite, change, connection, found?.get(change));
     else remove(lite, change);
   }
   return lite.journal.hasUnsaved ? lite.journal.whenSafe({}) : {};
 }
 
-function add(lite: LiteConsumers, change: LiteSubscription, connection: ServerConnection): void {
+function add(
+  lite: LiteConsumers,
+  change: LiteSubscription,
+  connection: ServerConnection,
+  options: ReadonlyMap<string, OffsetOption> | undefined,
+): void {
   const { action, clientId, liteTopicSet, offsetOption, topic } = change;
   const settings = lite.parts.groups.find(change.group);
   if (settings?.consumeEnable !== true) {
@@ -64,8 +105,8 @@ function add(lite: LiteConsumers, change: LiteSubscription, connection: ServerCo
   requireAcceptable(lite, change, liteTopics);
   if (offsetOption !== undefined) lite.journal.requireWritable();
   const member = lite.join(change.group, topic, clientId, connection);
-  if (action === 'COMPLETE_ADD') replaceAll(lite, member, liteTopics);
-  else for (const liteTopic of liteTopics) addOne(lite, member, liteTopic, offsetOption);
+  if (action === 'COMPLETE_ADD') return replaceAll(lite, member, liteTopics);
+  for (const one of liteTopics) addOne(lite, member, one, options?.get(one) ?? offsetOption);
 }
 
 function requireAcceptable(
@@ -204,13 +245,12 @@ function setOffset(
 
 /** Undefined if the offset stays. */
 function offsetBy(
-  { journal, parts }: LiteConsumers,
+  { journal }: LiteConsumers,
   queue: LightQueue,
   group: LiteGroup,
   { type, value }: OffsetOption,
 ): number | undefined {
   if (type === 'OFFSET') return value;
-  if (type === 'TIMESTAMP') return parts.store.lightOffsetByTime(queue, value, 'LOWER');
   // As in RocketMQ it counts back from the group's offset. A new group counts from the end.
   if (type === 'TAIL_N') return (journal.offsetOf(queue, group.name) ?? queue.maxOffset) - value;
   if (value === POLICY.beginning) return 0;

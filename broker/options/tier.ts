@@ -14,7 +14,7 @@ export const tierOptions = {
     fallback: '',
     pattern: /^[a-zA-Z0-9-]{0,40}$/,
     expected: 'letters, digits and "-"',
-    doc: 'Keeps apart the tiered messages of clusters with the same name. All brokers of a cluster have the same one, also at a second site. A restored or copied cluster needs a new one.',
+    doc: 'Keeps apart the tiered messages of clusters with the same name. All brokers of a group have the same one, also at a second site. A restored or copied group needs a new one.',
   }),
   // Not live: a request to a broker must not be able to remove months of messages.
   tierRetentionHours: integer({

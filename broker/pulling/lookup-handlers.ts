@@ -5,6 +5,7 @@ import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import { type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
+import type { NamedMessages } from '../storing/named-messages.ts';
 import type { Topics } from '../topics/topics.ts';
 
 type Names = 'VIEW_MESSAGE_BY_ID' | 'QUERY_CONSUME_QUEUE';
@@ -12,20 +13,25 @@ type Names = 'VIEW_MESSAGE_BY_ID' | 'QUERY_CONSUME_QUEUE';
 export interface LookupParts {
   readonly topics: Topics;
   readonly consumers: Consumers;
+  readonly namedMessages: NamedMessages;
   readonly store: Pick<MessageStore, 'awaitsRepair' | 'findServedRecord' | 'rawLog' | 'whenLoaded'>;
 }
 
 const ENTRIES_MAX = 1000;
 
 export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { topics, store } = parts;
+  const { namedMessages, topics, store } = parts;
   return {
-    VIEW_MESSAGE_BY_ID: ({ connection, header: { offset } }) =>
-      store.whenLoaded(() => {
+    VIEW_MESSAGE_BY_ID: (request) =>
+      namedMessages.run(request, request.header.offset, (tiered) => {
+        const {
+          connection,
+          header: { offset },
+        } = request;
         // A replica compares its log with this request, and would cut off what it is not shown.
         const record = connection.isReplica
           ? store.rawLog.findRecord(offset)
-          : store.findServedRecord(offset);
+          : (tiered ?? store.findServedRecord(offset));
         if (record !== undefined) return { body: bodyOf([record], connection) };
         if (connection.isReplica && store.awaitsRepair(offset)) {
           throw new Failure(

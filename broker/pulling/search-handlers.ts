@@ -31,12 +31,30 @@ export interface SearchParts {
     | 'findRecord'
     | 'findServedRecord'
     | 'keys'
+    | 'minOffset'
     | 'missingFromIndex'
     | 'readEach'
     | 'tags'
     | 'whenLoaded'
   >;
+  /** Port to `tier/`. */
+  readonly tiering: { readonly search: TieredSearch | undefined };
 }
+
+interface TieredSearch {
+  findRecord(logOffset: number): Promise<Buffer | undefined>;
+  find(query: KeyQuery & { before: number; bytesMax: number; isTag: boolean }): Promise<Hits>;
+}
+
+interface Hits {
+  /** The newest first. */
+  readonly records: Buffer[];
+  /** The time ran out: there may be older ones. */
+  readonly isCut: boolean;
+}
+
+type TagHits = Awaited<ReturnType<MessageStore['tags']['find']>>;
+type InLog = ReturnType<typeof readNewest>;
 
 /** Maximum size of an answer, below the limit of a frame. */
 const ANSWER_BYTES_MAX = 8_388_608;
@@ -47,35 +65,64 @@ const NOT_FOUND = 'can not find message, maybe time range not correct';
 export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY_MESSAGE'> {
   const { store } = parts;
   let tagSearches = 0;
-  const findByTag = async (query: KeyQuery): Promise<readonly number[]> => {
+  const findByTag = async (query: KeyQuery): Promise<TagHits> => {
     if (tagSearches === TAG_SEARCHES_MAX) {
       const reason = `${TAG_SEARCHES_MAX} such searches are running, ask again`;
       throw new Failure('SystemBusy', `Cannot search by tag now: ${reason}`);
     }
     tagSearches++;
-    const { offsets, isCut } = await store.tags.find(query).finally(() => tagSearches--);
-    if (offsets.length > 0 || !isCut) return offsets;
-    const reason =
-      'it takes too long, and the newest messages do not have it. Give a shorter time range';
-    throw new Failure('InvalidParameter', `Cannot search for tag "${query.key}": ${reason}`);
+    return await store.tags.find(query).finally(() => tagSearches--);
   };
   return {
-    QUERY_MESSAGE: ({ connection, header }) => {
+    QUERY_MESSAGE: async ({ connection, header }) => {
       const type = requireType(header);
       const isNewestFirst = Boolean(header.lastKey || (header.indexType && type !== INDEX_TYPE.id));
-      const answer = (offsets: readonly number[], remark: string) => {
-        const records = readNewest(store, header.topic, offsets);
-        return answerOf(store, isNewestFirst ? records : records.toReversed(), remark, connection);
-      };
-      const query = (): KeyQuery => queryOf(parts, header);
-      if (type !== INDEX_TYPE.tag) {
-        return store.whenLoaded(() => answer(store.keys.find(query()), notInIndex(store)));
-      }
-      return Promise.resolve(store.whenLoaded(query))
-        .then(findByTag)
-        .then((offsets) => store.whenLoaded(() => answer(offsets, NOT_FOUND)));
+      const query = await queryOf(parts, header);
+      const isTag = type === INDEX_TYPE.tag;
+      const tagged = isTag ? await findByTag(query) : undefined;
+      const inLog = await store.whenLoaded(() =>
+        readNewest(store, header.topic, tagged?.offsets ?? store.keys.find(query)),
+      );
+      const found = { ...inLog, isCut: tagged?.isCut ?? false };
+      // A unique key names one message, so its search need not go through months of history.
+      const isDone = found.isCut || (type === INDEX_TYPE.id && found.records.length > 0);
+      const { isCut, records } = isDone
+        ? found
+        : await addTiered(parts, { ...query, isTag }, found);
+      if (isCut && records.length === 0) throw takesTooLong(isTag, query.key);
+      const remark = isTag ? NOT_FOUND : notInIndex(store);
+      return answerOf(store, isNewestFirst ? records : records.toReversed(), remark, connection);
     },
   };
+}
+
+/** Goes on in tiered storage, while the answer has room. */
+async function addTiered(
+  { tiering }: SearchParts,
+  query: KeyQuery & { readonly isTag: boolean },
+  { isFull, logStart, records }: InLog,
+): Promise<Hits> {
+  const hitsMax = query.hitsMax - records.length;
+  if (tiering.search === undefined || isFull || hitsMax <= 0) return { records, isCut: false };
+  const before = Math.min(logStart, query.before ?? logStart);
+  const bytesMax = ANSWER_BYTES_MAX - bytesOf(records);
+  const older = await tiering.search.find({ ...query, before, bytesMax, hitsMax });
+  const all = [...records, ...older.records];
+  while (all.length > 1 && bytesOf(all) > ANSWER_BYTES_MAX) all.pop();
+  return { records: all, isCut: older.isCut };
+}
+
+function bytesOf(records: readonly Buffer[]): number {
+  return records.reduce((sum, { length }) => sum + length, 0);
+}
+
+function takesTooLong(isTag: boolean, key: string): Failure {
+  const reason =
+    'it takes too long, and the newest messages do not have it. Give a shorter time range';
+  return new Failure(
+    'InvalidParameter',
+    `Cannot search for ${isTag ? 'tag' : 'key'} "${key}": ${reason}`,
+  );
 }
 
 /** The flag for unique keys wins, as in RocketMQ. */
@@ -89,7 +136,7 @@ function requireType({ _UNIQUE_KEY_QUERY: isUnique, indexType }: Header): string
   );
 }
 
-function queryOf({ config, store }: SearchParts, header: Header): KeyQuery {
+async function queryOf({ config, store, tiering }: SearchParts, header: Header): Promise<KeyQuery> {
   const query = {
     topic: header.topic,
     key: header.key,
@@ -102,7 +149,12 @@ function queryOf({ config, store }: SearchParts, header: Header): KeyQuery {
   };
   if (!header.lastKey) return query;
   const { hourMs, logOffset, messageId } = decodeLastKey(header.lastKey);
-  const last = decodeAny(store.findRecord(logOffset));
+  const isTiered = logOffset < store.minOffset;
+  const last = decodeAny(
+    await (isTiered
+      ? tiering.search?.findRecord(logOffset)
+      : store.whenLoaded(() => store.findRecord(logOffset))),
+  );
   if (last?.topic === header.topic && hasId(last, messageId)) {
     return { ...query, before: logOffset };
   }
@@ -128,7 +180,7 @@ function readNewest(store: SearchParts['store'], topic: string, offsets: readonl
     bytes += record.length;
     if (bytes <= ANSWER_BYTES_MAX || records.length === 0) records.push(record);
   });
-  return records;
+  return { records, isFull: bytes > ANSWER_BYTES_MAX, logStart: store.minOffset };
 }
 
 function decodeAny(record: Buffer | undefined): DecodedRecord | undefined {

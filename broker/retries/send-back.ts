@@ -35,6 +35,7 @@ import type { StoreResult } from '../storing/acknowledgements.ts';
 import type { Admission } from '../storing/admission.ts';
 import { reasonOf } from '../storing/append-failures.ts';
 import type { Intake } from '../storing/intake.ts';
+import type { NamedMessages } from '../storing/named-messages.ts';
 import { findNamedMessage, storeMessage } from '../storing/store-message.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import { createForGroup } from '../topics/auto-create.ts';
@@ -51,6 +52,7 @@ export interface SendBackParts {
   readonly config: BrokerConfig;
   readonly random: Random;
   readonly store: Pick<MessageStore, 'findKept' | 'findRecord' | 'isMessage'>;
+  readonly namedMessages: NamedMessages;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly metadata: SavedTables;
@@ -84,6 +86,8 @@ interface Appended {
   readonly firstTopic: string;
 }
 
+type Outcome = Appended | 'noCopy' | 'unsavedTopic';
+
 /** System flag of the retry topic of clients in unit mode. */
 const UNIT_SUBSCRIPTION = 2;
 /** Delay level of a message's first retry; each further retry uses the next level. */
@@ -107,9 +111,19 @@ export function sendBackHandlers(parts: SendBackParts): Pick<Handlers<Table>, Na
 }
 
 /** Resolves when the copy is stored safely. No message is in memory while this waits. */
-async function sendBack(parts: SendBackParts, request: SendBack, userName: string): Promise<void> {
-  parts.admission.requireOnline();
-  const outcome = appendCopy(parts, request, userName);
+function sendBack(parts: SendBackParts, request: SendBack, userName: string): Promise<void> | void {
+  return parts.namedMessages.run<void>(request, request.header.offset, (tiered) => {
+    parts.admission.requireOnline();
+    return finish(parts, request, userName, appendCopy(parts, request, userName, tiered));
+  });
+}
+
+async function finish(
+  parts: SendBackParts,
+  request: SendBack,
+  userName: string,
+  outcome: Outcome,
+): Promise<void> {
   // The topic must be on disk before its first message is stored.
   if (outcome === 'unsavedTopic') {
     await parts.metadata.saved();
@@ -128,7 +142,8 @@ function appendCopy(
   parts: SendBackParts,
   { header, command }: SendBack,
   userName: string,
-): Appended | 'noCopy' | 'unsavedTopic' {
+  tiered: Buffer | undefined,
+): Outcome {
   const { config, quotas, random, store, topics } = parts;
   const group = requireGroup(parts.groups, header.group);
   // A read-only broker takes dead letters: a POP group could not finish its messages otherwise.
@@ -139,7 +154,7 @@ function appendCopy(
   // The group has retries switched off.
   if (group.retryQueueNums <= 0) return 'noCopy';
   const retries = requireRetryTopic(topics, header, group.retryQueueNums);
-  const record = findNamedMessage(store, header.offset) ?? findKept(store, header);
+  const record = findRecord(store, header, tiered);
   // The consumer gets the newer message of its key.
   if (record === 'replaced') return 'noCopy';
   const message = requireMessage(parts, record, header);
@@ -173,6 +188,15 @@ function requireMessage(
   const message = record && messageIn(record, originMsgId);
   if (message !== undefined && !lostOffsets.isOtherMessage(message, originMsgId)) return message;
   throw new Failure('InternalError', `look message by offset failed, ${offset}`);
+}
+
+function findRecord(
+  store: SendBackParts['store'],
+  header: SendBack['header'],
+  tiered: Buffer | undefined,
+) {
+  if (tiered !== undefined) return decodeRecord(tiered);
+  return findNamedMessage(store, header.offset) ?? findKept(store, header);
 }
 
 /** A message of a compacted topic that has left the log. Its log offset does not tell its topic. */

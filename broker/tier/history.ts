@@ -17,8 +17,8 @@ import {
   type QueueRows,
   type Run,
 } from './directory.ts';
-import { PAGE_BYTES, type PackParts, type Range, readRange } from './packs.ts';
-import { isStored } from './tiered-file.ts';
+import { PAGE_BYTES, type PackParts, type Range, readPages, readRange } from './packs.ts';
+import { countPages, isStored } from './tiered-file.ts';
 
 const PROBES_MAX = 15;
 const CACHED_BYTES_MAX = 8 * 1024 * 1024;
@@ -72,11 +72,13 @@ export class History {
   }
 
   async read(file: TieredFile, range: Range): Promise<Buffer> {
-    const { bucket, keys, runtime } = this.#parts;
-    // The catalog is trusted, so a plain file needs no line in the key file.
-    const isPlain = file.keyId === NO_KEY;
-    const key = isPlain ? undefined : keys.require(file.keyId, `the tiered file ${file.folder}`);
-    return await readRange({ bucket, key, runtime }, file, range);
+    return await readRange(this.#packPartsOf(file), file, range);
+  }
+
+  /** The object as it is stored, after a check of all its pages. */
+  async readPack(file: TieredFile, pack: number): Promise<Buffer> {
+    const pages = Buffer.allocUnsafeSlow(countPages(file, pack) * PAGE_BYTES);
+    return await readPages(this.#packPartsOf(file), file, pack * file.packPages, pages);
   }
 
   async readTable(file: TieredFile): Promise<QueueRows> {
@@ -137,6 +139,13 @@ export class History {
       void this.#forget(name);
       throw error;
     }
+  }
+
+  /** The catalog is trusted, so a plain file needs no line in the key file. */
+  #packPartsOf({ folder, keyId }: TieredFile): PackParts {
+    const { bucket, keys, runtime } = this.#parts;
+    const key = keyId === NO_KEY ? undefined : keys.require(keyId, `the tiered file ${folder}`);
+    return { bucket, key, runtime };
   }
 
   #forget(name: string): Promise<Buffer> | undefined {

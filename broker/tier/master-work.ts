@@ -11,7 +11,7 @@ import { clean } from './cleaning.ts';
 import type { TierFailures } from './failures.ts';
 import type { History } from './history.ts';
 import type { TierRetention } from './retention.ts';
-import { uploadClosedFiles } from './uploads.ts';
+import { type UploadsParts, uploadClosedFiles } from './uploads.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -25,6 +25,7 @@ export interface MasterWorkParts {
   readonly journal: MetadataJournal;
   readonly catalog: TierCatalog;
   readonly keys: KeyFile;
+  readonly running: UploadsParts['running'];
   readonly bucket: Omit<Bucket, 'find'>;
   readonly history: History;
   readonly retention: TierRetention;
@@ -77,19 +78,19 @@ async function upload(parts: MasterWorkParts, signal: AbortSignal): Promise<void
   const { bucket, catalog, config, epoch, folder, history, journal, keys, retention } = parts;
   if (retention.isOff) return;
   if (!journal.isOn) await journal.writeSnapshot();
-  const { runtime, store } = parts;
+  const { running, runtime, store } = parts;
   const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
   const [{ keptMsOf }, nowMs] = [retention, () => store.expiry.nextStoreMs()];
   const places = { fileBytes, folder, storeFolder };
   await uploadClosedFiles(
-    { ...places, bucket, catalog, epoch, history, keptMsOf, keys, nowMs, runtime, store },
+    { ...places, bucket, catalog, epoch, history, keptMsOf, keys, nowMs, running, runtime, store },
     signal,
   );
 }
 
 async function copy(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {
-  const { bucket, catalog, folder, retention } = parts;
-  if (!retention.isOff) await copyBorrowed({ bucket, catalog, folder }, signal);
+  const { bucket, catalog, folder, history, retention } = parts;
+  if (!retention.isOff) await copyBorrowed({ bucket, catalog, folder, history }, signal);
 }
 
 async function cleanBucket(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {

@@ -121,12 +121,8 @@ export function attemptOf({ folder }: Pick<Stream, 'folder'>): string {
   return folder.slice(folder.lastIndexOf('/', folder.length - 2) + 1, -1);
 }
 
-export function packBytesMax({ packPages }: Stream): number {
-  return packPages * (PAGE_BYTES + Math.max(CRC_BYTES, ADDED_BYTES));
-}
-
-/** Fills `into` with pages of one pack, from the page `first` of the stream on. */
-async function readPages(parts: PackParts, stream: Stream, first: number, into: Buffer) {
+/** Fills `into` with pages of one pack, from the page `first` of the stream on. Resolves with their stored form. */
+export async function readPages(parts: PackParts, stream: Stream, first: number, into: Buffer) {
   const { bucket, key, runtime } = parts;
   const [count, stride] = [into.length / PAGE_BYTES, storedPageBytes(key)];
   const name = nameOf(stream, Math.floor(first / stream.packPages));
@@ -140,6 +136,7 @@ async function readPages(parts: PackParts, stream: Stream, first: number, into: 
     page.copy(into, index * PAGE_BYTES);
     if ((index + 1) % PAGES_IN_TURN === 0) await endOfTurn(runtime.clock);
   }
+  return stored;
 }
 
 function openPage(key: Key | undefined, place: string, stored: Buffer): Buffer | undefined {

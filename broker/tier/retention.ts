@@ -1,5 +1,5 @@
 /** Which topics are tiered, and for how long. */
-import { isJournalTopic, isSystemTopic } from '../../protocol/mod.ts';
+import { isJournalTopic, isSystemTopic, splitLiteQueue } from '../../protocol/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { parseTime } from '../options/times.ts';
@@ -59,6 +59,13 @@ export class TierRetention {
     const keptMs = this.keptMsOf(topic);
     return keptMs === undefined ? undefined : this.cutoffMs(keptMs);
   }
+
+  /** A lite topic has the time of its parent, and other light queues have the usual one. */
+  readonly lightCutoffMs = (name: string): number => {
+    const parent = splitLiteQueue(name)?.[0];
+    if (parent === undefined) return this.cutoffMs(this.usualKeptMs);
+    return this.findCutoffMs(parent) ?? Number.POSITIVE_INFINITY;
+  };
 
   readonly cutoffs = (): [topic: string, cutoffMs: number][] => {
     const { store, topics } = this.#parts;

@@ -1,5 +1,6 @@
 /** The one bucket of uploads and readers. It is opened when needed, and counts what it is asked. */
 import type { Bucket } from '../../bucket/mod.ts';
+import { Turns } from './turns.ts';
 
 /** Further requests wait in turn. There is at most one for each reader and each file of a search. */
 const REQUESTS_MAX = 64;
@@ -9,8 +10,7 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
   readonly bytes = { read: 0, write: 0 };
   readonly #open: () => Promise<Bucket>;
   #bucket: Bucket | undefined;
-  #running = 0;
-  readonly #waiting: (() => void)[] = [];
+  readonly #turns = new Turns(REQUESTS_MAX);
 
   constructor(open: () => Promise<Bucket>) {
     this.#open = open;
@@ -38,14 +38,10 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
     return this.#ask('remove', (bucket) => bucket.remove(key));
   }
 
-  async #ask<T>(verb: keyof SharedBucket['requests'], ask: (bucket: Bucket) => Promise<T>) {
-    if (this.#running++ >= REQUESTS_MAX) await new Promise<void>((go) => this.#waiting.push(go));
-    try {
+  #ask<T>(verb: keyof SharedBucket['requests'], ask: (bucket: Bucket) => Promise<T>) {
+    return this.#turns.run(async () => {
       this.requests[verb]++;
       return await ask((this.#bucket ??= await this.#open()));
-    } finally {
-      this.#running--;
-      this.#waiting.shift()?.();
-    }
+    });
   }
 }

@@ -24,6 +24,13 @@ export function allPacks(file: TieredFile): number[] {
   return packsOf(file, { position: 0, bytes: endOf(file) });
 }
 
+/** The last pack of the records is shorter than the others, and so is the last of all. */
+export function countPages(file: TieredFile, pack: number): number {
+  const position = pack * file.packPages * PAGE_BYTES;
+  const end = position < file.indexAt ? file.recordBytes : endOf(file);
+  return Math.min(file.packPages, Math.ceil((end - position) / PAGE_BYTES));
+}
+
 /** Since when no reader needs the pack; undefined while one may. */
 export function unusedSince({ unused }: TieredFile, pack: number): number | undefined {
   return unused.find(({ end, first }) => first <= pack && pack < end)?.sinceMs;

@@ -22,14 +22,19 @@ import type { TierCatalog } from './catalog.ts';
 import { checkDiskAsLogGrows } from './disk-checks.ts';
 import { TierFailures } from './failures.ts';
 import { History } from './history.ts';
+import { LightHistory } from './light-history.ts';
+import { LightReads } from './light-reads.ts';
 import { workAsMaster } from './master-work.ts';
 import { observeTier, type TierState, tierInfo } from './reporting.ts';
 import { TierRetention } from './retention.ts';
 import { SharedBucket } from './shared-bucket.ts';
 import { bytesInUse } from './tiered-file.ts';
 import { TieredReads } from './tiered-reads.ts';
+import { TieredSearch } from './tiered-search.ts';
 import { nextRange } from './uploads.ts';
 
+/** Of the cache. */
+const LIGHT_SHARE = 0.125;
 const NO_BUCKET =
   'Cannot use tiered storage: the group has tiered files, but tierEndpoint is empty. Set it, or give the files up with tierRetentionHours=0';
 
@@ -64,6 +69,12 @@ export class Tiering {
   readonly #retention: TierRetention;
   readonly #failures: TierFailures;
   readonly #reads: TieredReads;
+  /** Undefined unless messages are served from tiered storage. */
+  search: TieredSearch | undefined;
+  light: LightReads | undefined;
+  /** Port to the readers that wait for the light queue. */
+  onLightLoaded: (name: string) => void = () => undefined;
+  readonly #running: { keyId: string | undefined } = { keyId: undefined };
   readonly #stopping = new AbortController();
   #isUsed = false;
   /** Aborted when this broker is no longer the master. */
@@ -85,7 +96,7 @@ export class Tiering {
     this.#reads = new TieredReads({
       clock: runtime.clock,
       history: this.#history,
-      cacheBytes: config.tierCacheBytes,
+      cacheBytes: config.tierCacheBytes * (1 - LIGHT_SHARE),
       requireFiles: this.#requireFiles,
       cutoffMs: this.#retention.cutoffMs,
       onLoaded,
@@ -101,7 +112,8 @@ export class Tiering {
 
   /** The keys without which some tiered messages cannot be read; undefined without tiered storage. */
   get keyIds(): readonly string[] | undefined {
-    return this.#isUsed ? this.#sums.keyIds : undefined;
+    if (!this.#isUsed) return undefined;
+    return [...new Set(this.#sums.keyIds.concat(this.#running.keyId ?? []))];
   }
 
   /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. */
@@ -116,13 +128,36 @@ export class Tiering {
   }
 
   #use(): void {
-    const { catalog, metrics, runtime, store, topics } = this.#parts;
-    const retention = this.#retention;
+    const { catalog, metrics, runtime, store } = this.#parts;
     if (this.#isUsed) return;
     this.#isUsed = true;
     store.observe({ onLost: (from) => catalog.onLost(from) });
     observeTier(metrics, runtime.clock, () => this.#state());
-    if (retention.isOff) return;
+    if (!this.#retention.isOff) this.#serve();
+  }
+
+  #serve(): void {
+    const { config, runtime, store, topics } = this.#parts;
+    const [{ clock }, retention] = [runtime, this.#retention];
+    const shared = {
+      clock,
+      store,
+      requireFiles: this.#requireFiles,
+      onFailure: this.#onReadFailure,
+    };
+    this.search = new TieredSearch({
+      ...shared,
+      history: this.#history,
+      findCutoffMs: (topic) => retention.findCutoffMs(topic),
+    });
+    this.light = new LightReads({
+      ...shared,
+      history: new LightHistory(this.search),
+      cacheBytes: config.tierCacheBytes * LIGHT_SHARE,
+      cutoffMsOf: retention.lightCutoffMs,
+      onLoaded: (name) => this.onLightLoaded(name),
+    });
+    store.light.useTier(retention.lightCutoffMs);
     store.keepFor({ name: 'tiered storage', isFirm: true, neededFrom: () => this.#settle() });
     checkDiskAsLogGrows(runtime.clock, store);
     store.useTier((topic, keptMs = retention.usualKeptMs) =>
@@ -162,6 +197,7 @@ export class Tiering {
       folder: tierFolderOf(config),
       history: this.#history,
       retention: this.#retention,
+      running: this.#running,
     };
     this.#work = this.#work.then(() => workAsMaster({ ...named, ...own }, signal));
   }
@@ -180,6 +216,8 @@ export class Tiering {
     const logEnd = this.#retention.isOff ? start : store.writtenEnd;
     const timeAt = (offset: number) =>
       offset < logEnd ? store.rawLog.storeTimeAt(offset) : undefined;
+    const count = (result: 'hits' | 'misses') =>
+      this.#reads.counts[result] + (this.light?.counts[result] ?? 0);
     return {
       ...this.#sums,
       waitingBytes: Math.max(0, logEnd - start),
@@ -187,7 +225,7 @@ export class Tiering {
       dueMs: timeAt(end),
       requests: this.#bucket.requests,
       transferredBytes: this.#bucket.bytes,
-      lookups: this.#reads.counts,
+      lookups: { hits: count('hits'), misses: count('misses') },
       failures: this.#failures.count,
       failure: this.#failures.reason,
     };

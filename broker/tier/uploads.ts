@@ -34,6 +34,8 @@ export interface UploadsParts extends Pick<FileUploadParts, 'bucket' | 'keptMsOf
   readonly catalog: TierCatalog;
   readonly history: History;
   readonly keys: KeyFile;
+  /** Gets the id of the key that the running upload uses. */
+  readonly running: { keyId: string | undefined };
   /** Of the group in the bucket. */
   readonly folder: string;
   readonly fileBytes: number;
@@ -59,13 +61,17 @@ export async function uploadClosedFiles(parts: UploadsParts, signal: AbortSignal
   for (;;) {
     const range = nextRange(parts);
     if (range.end > Math.min(store.confirmOffset, store.flushedEnd)) return;
-    const file = await upload(parts, range, signal);
-    signal.throwIfAborted();
-    if (catalog.end > 0 && catalog.end < range.start) {
-      const text = 'A part of the log was removed without an upload: tiered storage lacks it';
-      runtime.log.error(text, { from: catalog.end, end: range.start });
+    try {
+      const file = await upload(parts, range, signal);
+      signal.throwIfAborted();
+      if (catalog.end > 0 && catalog.end < range.start) {
+        const text = 'A part of the log was removed without an upload: tiered storage lacks it';
+        runtime.log.error(text, { from: catalog.end, end: range.start });
+      }
+      catalog.put({ ...file, uploadedMs: parts.nowMs() });
+    } finally {
+      parts.running.keyId = undefined;
     }
-    catalog.put({ ...file, uploadedMs: parts.nowMs() });
   }
 }
 
@@ -84,6 +90,7 @@ async function upload(parts: UploadsParts, range: LogRange, signal: AbortSignal)
     const roomBytes = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
     const bytesMax = Math.min(roomBytes, parts.store.isFull ? FULL_DISK_BYTES_MAX : Infinity);
     const [key, log] = [keys.current, intactLog(parts, range, signal)];
+    parts.running.keyId = key?.id;
     return await uploadFile(
       { bucket, keptMsOf, key, log, runtime, temporary },
       { ...range, folder, packPages: PACK_PAGES, before, bytesMax },

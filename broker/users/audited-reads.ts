@@ -22,13 +22,15 @@ import type { ServerParts } from '../../remoting/mod.ts';
 import { type Address, formatAddress, type Log, type Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { topicAt } from './broker-access.ts';
+import { type AccessParts, loadedTopicAt } from './broker-access.ts';
 import type { Users } from './users.ts';
 
 interface Tables {
   readonly topics: { find(name: string): unknown };
   readonly users: Users;
 }
+
+type Messages = Pick<AccessParts, 'namedMessages' | 'store'>;
 
 const LOOKUPS = ['QUERY_MESSAGE', 'VIEW_MESSAGE_BY_ID', 'PEEK_MESSAGE'] as const;
 /** Applications consume with these, so they count only for a person or in the tools' group. */
@@ -42,11 +44,15 @@ const READS = new Map<number, { readonly request: string; readonly isLookup: boo
 const TEXT_LENGTH_MAX = 255;
 
 export class AuditedReads {
-  readonly #parts: Tables & { readonly log: Log; readonly store: MessageStore };
+  readonly #parts: Tables & Messages & { readonly log: Log };
   readonly #audit: ReadAudit<{ readonly user: string; readonly person: string | undefined }>;
 
-  constructor({ clock, log }: Runtime, store: MessageStore, { topics, users }: Tables) {
-    this.#parts = { log, store, topics, users };
+  constructor(
+    { clock, log }: Runtime,
+    { namedMessages, store }: Messages,
+    { topics, users }: Tables,
+  ) {
+    this.#parts = { log, namedMessages, store, topics, users };
     this.#audit = new ReadAudit(clock, (reader, topics) =>
       log.info('Allowed more reads', { audit: true, ...reader, topics }),
     );
@@ -77,11 +83,16 @@ export class AuditedReads {
     this.#audit.flush();
   }
 
-  #note(request: string, { fields }: Command, user: string, remote: Address): void {
+  #note(request: string, command: Command, user: string, remote: Address): void {
+    const { fields } = command;
     const { log, store, topics, users } = this.#parts;
     const { role, userType } = users.find(user) ?? {};
     const isByOffset = request === 'VIEW_MESSAGE_BY_ID';
-    const topic = shown(isByOffset ? topicAt(store, Number(fields['offset'])) : fields['topic']);
+    const named = isByOffset
+      ? loadedTopicAt(this.#parts, Number(fields['offset']), command)
+      : fields['topic'];
+    // The check of a message that must be loaded is made again.
+    const topic = shown(named ?? undefined);
     // Replicas compare their logs by offset.
     if (topic === undefined || (isByOffset && role === 'broker')) return;
     const person = shown(findNameOfPerson(fields[PERSON]));

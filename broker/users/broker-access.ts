@@ -12,6 +12,8 @@ import { NO_USER } from '../../config/mod.ts';
 import {
   brokerRequests,
   CLIENT_USER,
+  type Command,
+  decodeRecord,
   dledgerRequests,
   ENFORCES_RULES,
   Failure,
@@ -24,6 +26,7 @@ import type { ServerParts } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { NamedMessages } from '../storing/named-messages.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { Users } from './users.ts';
 
@@ -32,6 +35,7 @@ export interface AccessParts extends AuditParts {
   /** Without the TLS of calls between servers. */
   readonly plain: Runtime;
   readonly store: MessageStore;
+  readonly namedMessages: NamedMessages;
   readonly retryOwners: RetryOwnersPort;
   readonly users: Users;
   readonly connections: ConnectionQuota;
@@ -57,6 +61,8 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
   const context = {
     clusterName,
     topicAt: (logOffset: number) => topicAt(store, logOffset),
+    loadedTopicAt: (logOffset: number, command: Command) =>
+      loadedTopicAt(parts, logOffset, command),
     retryOwners: parts.retryOwners,
     hasLightQueues: config.enableLmq,
     popsOldRetryTopics: () =>
@@ -138,8 +144,20 @@ function warnWithoutServerUser({ config, log, users }: AccessParts): void {
   }
 }
 
+/** Like `topicAt`. Null: the message is not loaded, and the request is checked again when it is. */
+export function loadedTopicAt(
+  { namedMessages, store }: Pick<AccessParts, 'namedMessages' | 'store'>,
+  logOffset: number,
+  command: Command,
+): string | null | undefined {
+  if (!Number.isSafeInteger(logOffset)) return FORBIDDEN;
+  const tiered = namedMessages.findForCheck(command, logOffset);
+  if (tiered === 'later') return null;
+  return tiered === undefined ? topicAt(store, logOffset) : decodeRecord(tiered).topic;
+}
+
 /** The topic for which a stored message was sent, even while it waits in an internal one. */
-export function topicAt(store: MessageStore, logOffset: number): string | undefined {
+function topicAt(store: MessageStore, logOffset: number): string | undefined {
   if (!Number.isSafeInteger(logOffset)) return FORBIDDEN;
   const message = findMessage(store, logOffset);
   if (message === undefined) return store.findRecord(logOffset) ? FORBIDDEN : undefined;

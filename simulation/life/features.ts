@@ -20,6 +20,7 @@ import { ADMIN_REQUESTS, CLEANUP_REQUESTS, RequestModel } from './models/request
 import { ResetModel } from './models/reset-model.ts';
 import { type Stream, streams } from './models/streams.ts';
 import { TenantModel } from './models/tenant-model.ts';
+import { TIERING, TierModel } from './models/tier-model.ts';
 import { TransactionModel } from './models/transaction-model.ts';
 import { UserModel } from './models/user-model.ts';
 import { ZONES, ZoneModel } from './models/zone-model.ts';
@@ -151,6 +152,11 @@ const table = {
     settings: [WITH_SERVER_USER],
     newSettings: [ENCRYPTING],
     create: (stage, earlier) => new EncryptionModel(stage, earlier),
+  },
+  'tiered storage': {
+    oneIn: 8,
+    settings: [...TIERING, 'tierId=one'],
+    create: (stage, earlier) => new TierModel(stage, earlier),
   },
 } as const satisfies Readonly<Record<string, Feature>>;
 

@@ -28,6 +28,8 @@ export interface LifeOptions {
   readonly isAtStandby?: boolean | undefined;
   /** Beside plain messages; by default the seed draws them. */
   readonly features?: readonly FeatureName[] | undefined;
+  /** Beside those. */
+  readonly moreFeatures?: readonly FeatureName[] | undefined;
   /** The servers; by default the present ones. */
   readonly version?: Version | undefined;
   readonly earlier?: Release | undefined;
@@ -57,7 +59,10 @@ export async function liveWholeLife(
   using _ = forbidGlobals();
   const { earlier, mode = 'controllers' } = options;
   const steps = planSteps(seed, chosen, options);
-  const wanted = options.features ?? drawFeatures(seed, mode, steps);
+  const wanted = [
+    ...(options.features ?? drawFeatures(seed, mode, steps)),
+    ...(options.moreFeatures ?? []),
+  ];
   const features = featureNames.filter((name) => name === 'plain' || wanted.includes(name));
   const layout = options.hasSites ? drawLayout(seed, steps, features) : undefined;
   const cluster = createCluster(seed, layout, options);
@@ -70,6 +75,10 @@ export async function liveWholeLife(
     history.add(`features: ${features.join(', ')}`);
     await world.begin();
     for (const step of steps) {
+      if (world.isTiered && step === (steps[seed % 2] ?? steps[0])) {
+        phase = 'the log leaves the disks';
+        await leaveToTier(world);
+      }
       const names = [step.fault, step.overlap]
         .filter((name) => name !== undefined)
         .map((name) => (step.isAtStandby ? atStandby(name) : name));
@@ -110,6 +119,12 @@ function createCluster(seed: number, layout: Layout | undefined, options: LifeOp
   if (mode === 'dledger' && prng.chance(1, 4)) cluster.members = 5;
   if (layout === undefined) cluster.enter(mode);
   return cluster;
+}
+
+/** From then on, each audit reads from the bucket. */
+async function leaveToTier({ cluster, expire }: Pick<World, 'cluster' | 'expire'>): Promise<void> {
+  await cluster.heal();
+  await expire(cluster.allMachines.filter((host) => cluster.brokerOn(host) !== undefined));
 }
 
 async function meet(world: World, step: Step, name: string): Promise<void> {

@@ -18,6 +18,7 @@ const USAGE = `make lives ARGS='...'
   --fault NAME    this fault instead of drawn ones; may be repeated
   --standby       with --sites and --fault: faults of one group strike the standby
   --feature NAME  this feature instead of drawn ones; may be repeated
+  --with NAME     this feature beside the others; may be repeated
   --log           print the log of each life
   --brief         do not list the pairs that never met`;
 
@@ -72,7 +73,7 @@ function listCounts(counts: ReadonlyMap<string, number>): string {
 function parseArguments() {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
   const list = { ...text, multiple: true } as const;
-  const lists = { mode: list, fault: list, feature: list };
+  const lists = { mode: list, fault: list, feature: list, with: list };
   const texts = { seeds: text, seconds: text, servers: text, earlier: text };
   const { values } = parseArgs({
     options: { ...lists, ...texts, log: flag, brief: flag, sites: flag, standby: flag },
@@ -101,6 +102,7 @@ async function readArguments() {
       hasSites: values.sites,
       isAtStandby: values.standby,
       features: requireKnown('feature', values.feature, featureNames),
+      moreFeatures: requireKnown('with', values.with, featureNames),
       version: (await load(values.servers))?.version,
       earlier: await load(values.earlier),
       onLine: values.log === true ? console.log : undefined,

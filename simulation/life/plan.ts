@@ -60,7 +60,10 @@ export function drawSteps(seed: number, first: ModeName, hasEarlier: boolean): S
 
 export function drawFeatures(seed: number, mode: ModeName, steps: readonly Step[]): FeatureName[] {
   const invited = steps.flatMap(({ fault }) => faults[fault].invites ?? []);
+  const rollsBack = steps.some(({ fault }) => fault === ROLLBACK);
   const drawn = featuresOf(mode).filter((name) => {
+    // An earlier version cannot read the bucket.
+    if (rollsBack && name === 'tiered storage') return false;
     // With a stream for each, a new row does not change the others.
     const prng = new Prng(seed).stream(`${name} in ${mode}`);
     const isInvited = prng.chance(1, 2) && invited.includes(name);

@@ -41,6 +41,8 @@ export class World {
   readonly models = new Map<FeatureName, Model>();
   /** Whether the log has a reason to stay beyond the retention time. */
   holdsLog: boolean;
+  /** No message expires then, and no topic holds the log. */
+  readonly isTiered: boolean;
   wasClockAhead = false;
   readonly #auditors = new Map<Model, GroupClient>();
   readonly #filler: GroupClient;
@@ -51,7 +53,8 @@ export class World {
     if (names.some((name) => features[name].isClosed)) cluster.requireUsers();
     this.stage = new Stage(cluster);
     this.stage.trustsTimeouts = names.includes('timeouts taken for success');
-    this.holdsLog = names.some((name) => features[name].holdsLog);
+    this.isTiered = names.includes('tiered storage');
+    this.holdsLog = !this.isTiered && names.some((name) => features[name].holdsLog);
     this.#filler = this.stage.connect();
     // No life lasts until this hour, in any time zone.
     const never = new Date(this.stage.runtime.clock.wallMs() - 2 * HOUR_MS).getHours();
@@ -171,7 +174,7 @@ export class World {
   readonly age = (): Promise<void> =>
     this.quietly(async () => {
       await this.fill(1);
-      for (const model of this.models.values()) model.onExpiry?.();
+      if (!this.isTiered) for (const model of this.models.values()) model.onExpiry?.();
       await this.cluster.skip(HOUR_MS + HOLD_MS);
     });
 

@@ -9,6 +9,8 @@ export interface LightQueueParts {
   readonly state: LightState;
   readonly pending: PendingChanges;
   readonly logStart: () => number;
+  /** With a tier: the queue's messages from before this time have expired there. */
+  tierCutoffMs: ((name: string) => number) | undefined;
 }
 
 export class LightQueue {
@@ -38,23 +40,36 @@ export class LightQueue {
   /** The first offset whose message is still in the log; `maxOffset` if none is. It may read files. */
   get minOffset(): number {
     const { logStart, state } = this.#parts;
-    if (logStart() === 0 && this.hasMessages) return 0;
+    if (logStart() === 0 && this.#hasMessagesInLog) return 0;
     const oldest = state.lowest(this.#number, { queueOffset: 0, entry: state.firstLive });
     return oldest?.queueOffset ?? this.maxOffset;
   }
 
+  /** No message before this offset is left. With a tier, the first one may come later. */
+  get servedFrom(): number {
+    return this.#isInTier ? 0 : this.minOffset;
+  }
+
   get hasMessages(): boolean {
-    return this.#head >= this.#parts.state.firstLive;
+    return this.#hasMessagesInLog || this.#isInTier;
   }
 
   /** Whether a broker that has only the log would know this queue. */
   get isInLog(): boolean {
-    return this.hasMessages || -this.#head > this.#parts.logStart();
+    return this.#hasMessagesInLog || -this.#head > this.#parts.logStart();
   }
 
   /** The store time of the newest message, rounded up to a second; 0 if it is not known. */
   get lastStoreMs(): number {
     return 1000 * (this.#page.seconds[this.#slot] as number);
+  }
+
+  /** Whether only the tier can have the message. Cheap for the newest ones. */
+  isOnlyInTier(offset: number): boolean {
+    if (this.#parts.tierCutoffMs === undefined || offset < 0 || offset >= this.maxOffset)
+      return false;
+    if (this.read(offset, 1)[0]?.queueOffset === offset) return false;
+    return offset < this.minOffset && this.#isInTier;
   }
 
   /** The group's offset in the log, confirmed or not. */
@@ -88,6 +103,15 @@ export class LightQueue {
     const later = state.lowest(this.#number, { queueOffset: 0, entry })?.queueOffset;
     const offset = later ?? this.maxOffset;
     return boundary === 'LOWER' ? offset : Math.max(this.minOffset, offset - 1);
+  }
+
+  get #hasMessagesInLog(): boolean {
+    return this.#head >= this.#parts.state.firstLive;
+  }
+
+  get #isInTier(): boolean {
+    const { tierCutoffMs } = this.#parts;
+    return tierCutoffMs !== undefined && this.lastStoreMs > tierCutoffMs(this.name);
   }
 
   get #head(): number {

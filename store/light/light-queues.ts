@@ -50,7 +50,7 @@ export class LightQueues {
     this.files = new LightFiles(parts);
     const { state } = this.files;
     const pending = new PendingChanges();
-    this.#queueParts = { state, pending, logStart: () => segments.start };
+    this.#queueParts = { state, pending, logStart: () => segments.start, tierCutoffMs: undefined };
     this.feed = this.#newFeed(pending);
   }
 
@@ -66,6 +66,11 @@ export class LightQueues {
   /** Whether `loads` can have anything to do. */
   get hasColdMessages(): boolean {
     return this.#coldEnd > this.#parts.segments.start;
+  }
+
+  /** From now on, a queue has messages until its last one is older than `cutoffMs` of its name. */
+  useTier(cutoffMs: (name: string) => number): void {
+    this.#queueParts.tierCutoffMs = cutoffMs;
   }
 
   /** After recovery. */
@@ -114,7 +119,7 @@ export class LightQueues {
     if (state.renumberedEnd <= this.#parts.segments.start) return commit;
     const [kind, name, group, offset] = commit;
     const queue = this.find(name);
-    if (queue === undefined || offset > queue.maxOffset) return commit;
+    if (queue === undefined || offset > queue.maxOffset || offset < queue.minOffset) return commit;
     return [kind, name, group, offset, queue.read(offset, 1)[0]?.logOffset ?? state.end];
   }
 
@@ -195,7 +200,8 @@ export class LightQueues {
       return ranges.length > 0 && cold.loads(ranges, done);
     };
     const readEntries = (): void => {
-      entries = this.find(name)?.read(offset, count) ?? [];
+      const queue = this.find(name);
+      entries = queue === undefined || queue.isOnlyInTier(offset) ? [] : queue.read(offset, count);
     };
     return cold.delays(readEntries, () => loadsMessages() || done()) || loadsMessages();
   }

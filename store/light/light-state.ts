@@ -66,7 +66,7 @@ export class LightState {
     const { kind, name, group, offset, position, record } = change;
     this.unsavedFrom = Math.min(this.unsavedFrom, record.logOffset);
     if (kind === 'message') this.#addMessage(change);
-    else if (kind === 'end') this.setEnd(name, offset, record.logOffset);
+    else if (kind === 'end') this.setEnd(name, offset, record.logOffset, position);
     else if (kind === 'removeGroup') table.removeGroup(group);
     else if (kind === 'removeAll') this.#removeAll(Buffer.from(name));
     else {
@@ -83,11 +83,12 @@ export class LightState {
   }
 
   /** The queue's next offset is at least `offset`. `logOffset` is 0 if no record says so. */
-  setEnd(name: string, offset: number, logOffset: number): void {
+  setEnd(name: string, offset: number, logOffset: number, lastStoreMs = 0): void {
     const queue = this.#require(name);
-    const { heads, nextOffsets } = this.table.change(queue);
+    const { heads, nextOffsets, seconds } = this.table.change(queue);
     const slot = queue & SLOT_MASK;
     nextOffsets[slot] = Math.max(offset, nextOffsets[slot] as number);
+    seconds[slot] = Math.max(Math.ceil(lastStoreMs / 1000), seconds[slot] as number);
     if ((heads[slot] as number) < this.firstLive) heads[slot] = -logOffset;
   }
 

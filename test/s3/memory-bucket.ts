@@ -3,6 +3,21 @@ import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 
 const PAGE_OBJECTS = 3;
+const SLOW_MS = 400;
+/** After this time, the effect of a request arrives that its client has given up. */
+const LATE_MS = 3000;
+
+/** Each kind does nothing to a request for which it has no meaning. */
+export const BUCKET_FAULTS = [
+  'refused',
+  'slow',
+  'unanswered',
+  'late',
+  'cut',
+  'changed',
+  'hidden',
+] as const;
+export type BucketFault = (typeof BUCKET_FAULTS)[number];
 
 export class MemoryBucket {
   readonly objects = new Map<string, { bytes: Buffer; writtenMs: number }>();
@@ -10,6 +25,7 @@ export class MemoryBucket {
   readonly writes: { readonly by: string; readonly key: string; readonly bytes: number }[] = [];
   /** Requests for which this is true fail. */
   refuses: (verb: keyof Bucket, key: string) => boolean = () => false;
+  faultOf: (key: string) => BucketFault | undefined = () => undefined;
 
   keys(part = ''): string[] {
     return [...this.objects.keys()].filter((key) => key.includes(part)).sort();
@@ -18,13 +34,23 @@ export class MemoryBucket {
   /** Each request takes a millisecond of `clock`, so a killed process makes no more. */
   openedBy(by: string, clock: Clock, signal?: AbortSignal): Bucket {
     const { objects, writes } = this;
-    const pass = async (verb: keyof Bucket, key: string): Promise<void> => {
-      await sleep(clock, 1, signal);
-      if (this.refuses(verb, key)) throw new BucketError(`Cannot ${verb}: the bucket is away`);
+    const pass = async (verb: keyof Bucket, key: string): Promise<BucketFault | undefined> => {
+      const fault = this.faultOf(key);
+      await sleep(clock, fault === 'slow' ? SLOW_MS : 1, signal);
+      if (fault !== 'refused' && !this.refuses(verb, key)) return fault;
+      throw new BucketError(`Cannot ${verb}: the bucket is away`);
+    };
+    const change = async (verb: keyof Bucket, key: string, apply: () => void): Promise<void> => {
+      const fault = await pass(verb, key);
+      if (fault === 'late') clock.after(LATE_MS, apply);
+      else apply();
+      if (fault === 'late' || fault === 'unanswered')
+        throw new BucketError(`Cannot ${verb}: no answer`);
     };
     return {
       async *list(prefix) {
-        await pass('list', prefix);
+        if ((await pass('list', prefix)) === 'cut')
+          throw new BucketError('Cannot list: the answer is cut');
         const all = [...objects]
           .filter(([key]) => key.startsWith(prefix))
           .map(([key, { bytes, writtenMs }]) => ({ key, bytes: bytes.length, writtenMs }));
@@ -35,18 +61,27 @@ export class MemoryBucket {
         return objects.get(key)?.bytes;
       },
       async findPart(key, position, bytes) {
-        await pass('findPart', key);
-        return objects.get(key)?.bytes.subarray(position, position + bytes);
+        const fault = await pass('findPart', key);
+        const part = objects.get(key)?.bytes.subarray(position, position + bytes);
+        return part && spoiled(part, fault);
       },
-      async write(key, bytes) {
-        await pass('write', key);
-        objects.set(key, { bytes: Buffer.from(bytes), writtenMs: clock.wallMs() });
-        writes.push({ by, key, bytes: bytes.length });
+      write(key, bytes) {
+        const copy = Buffer.from(bytes);
+        return change('write', key, () => {
+          objects.set(key, { bytes: copy, writtenMs: clock.wallMs() });
+          writes.push({ by, key, bytes: copy.length });
+        });
       },
-      async remove(key) {
-        await pass('remove', key);
-        objects.delete(key);
-      },
+      remove: (key) => change('remove', key, () => void objects.delete(key)),
     };
   }
+}
+
+function spoiled(part: Buffer, fault: BucketFault | undefined): Buffer | undefined {
+  const middle = Math.floor(part.length / 2);
+  if (fault === 'hidden') return undefined;
+  if (fault === 'cut') return part.subarray(0, middle);
+  return fault === 'changed'
+    ? Buffer.from(part).fill(~(part[middle] ?? 0) & 0xff, middle, middle + 1)
+    : part;
 }

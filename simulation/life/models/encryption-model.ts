@@ -91,11 +91,14 @@ export class EncryptionModel implements Model {
     }
   }
 
-  /** Only the keys that the last backup names, and that of the next one. */
+  /** Only the keys that the last backup names, and that of the next one. Tiered files need the present ones. */
   #linesToRestore(): string[] {
     if (this.#wasRolledBack) return [...this.#all, 'none'];
     const last = this.#stage.cluster.bucket?.keys('/backups/').at(-1) ?? '';
-    return this.#all.filter((line) => line === this.#lines[0] || last.includes(idOf(line)));
+    const tierKeys = this.#stage.cluster.bucket?.keys('/tier/').length
+      ? this.#lines
+      : this.#lines.slice(0, 1);
+    return this.#all.filter((line) => tierKeys.includes(line) || last.includes(idOf(line)));
   }
 
   async #createUsers(client: GroupClient): Promise<never> {
@@ -149,7 +152,11 @@ export class EncryptionModel implements Model {
   #findNeeded(): string[] {
     const pages = this.#pages();
     const isFree = (line: string): boolean =>
-      pages.every((page) => shows(page, 'needed', `key="${idOf(line)}",data="passwords"`, 0));
+      pages.every(
+        (page) =>
+          shows(page, 'needed', `key="${idOf(line)}",data="passwords"`, 0) &&
+          !shows(page, 'needed', `key="${idOf(line)}",data="tier"`, 1),
+      );
     return this.#lines.filter((line, at) => at === 0 || !isFree(line));
   }
 

@@ -1,0 +1,94 @@
+/**
+ * Loads the message that a request names by its log offset, from a cold disk or from tiered storage.
+ *
+ * Access rules depend on the topic of that message, and their check cannot wait. So the check leaves
+ * out a message that is not loaded, and is made again here, in the same step as the request's work.
+ * A stranger fails the first check, and so makes the broker load nothing.
+ */
+import { type Command, Failure } from '../../protocol/mod.ts';
+import type { ServerConnection, ServerParts } from '../../remoting/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+
+interface NamedMessageParts {
+  readonly store: Pick<MessageStore, 'findServedRecord' | 'minOffset' | 'whenLoaded'>;
+  /** Port to `tier/`. */
+  readonly tiering: {
+    readonly search: { findRecord(logOffset: number): Promise<Buffer | undefined> } | undefined;
+  };
+}
+
+interface Naming {
+  readonly command: Command;
+  readonly connection: ServerConnection;
+}
+
+/** `tiered` is undefined if the store has the message, or if there is none. */
+type Work<T> = (tiered: Buffer | undefined) => T | Promise<T>;
+
+export class NamedMessages {
+  /** The check of the broker's ports, if there is one. */
+  access: ServerParts['access'];
+  readonly #parts: NamedMessageParts;
+  readonly #unchecked = new WeakSet<Command>();
+  #checking: { readonly tiered: Buffer | undefined } | undefined;
+
+  constructor(parts: NamedMessageParts) {
+    this.#parts = parts;
+  }
+
+  /** For the access check. After `later`, the handler of the request must use `run`. */
+  findForCheck(command: Command, logOffset: number): Buffer | 'later' | undefined {
+    if (this.#checking !== undefined) return this.#checking.tiered;
+    const loading = this.#isTiered(logOffset) || this.#loadCold(logOffset);
+    if (loading === undefined) return undefined;
+    this.#unchecked.add(command);
+    return 'later';
+  }
+
+  /** Calls `work` at once if nothing must be loaded. */
+  run<T>(request: Naming, logOffset: number, work: Work<T>): T | Promise<T> {
+    const goOn = (tiered: Buffer | undefined) => {
+      this.#requireAccess(request, tiered);
+      return work(tiered);
+    };
+    const later = (tiered?: Buffer) => request.connection.goOn(true, () => goOn(tiered));
+    // A replica compares logs, also while the bucket is away.
+    if (request.connection.isReplica) return goOn(undefined);
+    if (this.#isTiered(logOffset)) return this.#findTiered(logOffset).then(later);
+    // The file may have left the disk meanwhile.
+    const loaded = this.#loadCold(logOffset)?.then(() => this.#findTiered(logOffset));
+    return loaded?.then(later) ?? goOn(undefined);
+  }
+
+  #isTiered(logOffset: number): boolean {
+    const { store, tiering } = this.#parts;
+    return tiering.search !== undefined && logOffset >= 0 && logOffset < store.minOffset;
+  }
+
+  async #findTiered(logOffset: number): Promise<Buffer | undefined> {
+    return this.#isTiered(logOffset)
+      ? await this.#parts.tiering.search?.findRecord(logOffset)
+      : undefined;
+  }
+
+  /** Never rejects: the work meets an error of the disk again. */
+  #loadCold(logOffset: number): Promise<unknown> | undefined {
+    const { store } = this.#parts;
+    const found = store.whenLoaded(() => store.findServedRecord(logOffset));
+    return found instanceof Promise ? found.catch(() => undefined) : undefined;
+  }
+
+  #requireAccess({ command, connection }: Naming, tiered: Buffer | undefined): void {
+    if (tiered === undefined && !this.#unchecked.has(command)) return;
+    this.#checking = { tiered };
+    try {
+      const refusal = this.access?.(command, connection);
+      if (refusal instanceof Promise)
+        throw new Failure('SystemBusy', 'Cannot check the caller now: ask again');
+      if (refusal !== undefined) throw refusal;
+    } finally {
+      this.#checking = undefined;
+    }
+    this.#unchecked.delete(command);
+  }
+}

@@ -90,8 +90,8 @@ export class RawLog {
     return this.#parts.repair.log.check(offset, bytes);
   }
 
-  listLost(from: number, end: number): { from: number; end: number }[] {
-    return this.#parts.repair.log.listLost(from, end);
+  findDamage(from: number, end: number): { from: number; end: number } | undefined {
+    return this.#parts.repair.log.findDamage(from, end);
   }
 
   /** Of the record, or the entry of a DLedger log, that begins at `offset`. */

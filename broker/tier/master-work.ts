@@ -25,6 +25,7 @@ export interface MasterWorkParts {
   readonly journal: MetadataJournal;
   readonly catalog: TierCatalog;
   readonly keys: KeyFile;
+  readonly intactLog: UploadsParts['intactLog'];
   readonly running: UploadsParts['running'];
   readonly bucket: Omit<Bucket, 'find'>;
   readonly history: History;
@@ -78,12 +79,25 @@ async function upload(parts: MasterWorkParts, signal: AbortSignal): Promise<void
   const { bucket, catalog, config, epoch, folder, history, journal, keys, retention } = parts;
   if (retention.isOff) return;
   if (!journal.isOn) await journal.writeSnapshot();
-  const { running, runtime, store } = parts;
+  const { intactLog, running, runtime, store } = parts;
   const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
   const [{ keptMsOf }, nowMs] = [retention, () => store.expiry.nextStoreMs()];
   const places = { fileBytes, folder, storeFolder };
   await uploadClosedFiles(
-    { ...places, bucket, catalog, epoch, history, keptMsOf, keys, nowMs, running, runtime, store },
+    {
+      ...places,
+      bucket,
+      catalog,
+      epoch,
+      history,
+      keptMsOf,
+      keys,
+      intactLog,
+      nowMs,
+      running,
+      runtime,
+      store,
+    },
     signal,
   );
 }

@@ -58,7 +58,10 @@ test('a search by tag keeps to its time range, and goes on page by page', async 
     page = await search({ ...red, maxNum: 3, lastKey });
     const last = records[Number(page.at(-1)?.slice(1))];
     if (last === undefined) continue;
-    lastKey = encodeLastKey({ ...red, topic: 'orders' }, { ...last, messageId: `id${last.queueOffset}` });
+    lastKey = encodeLastKey(
+      { ...red, topic: 'orders' },
+      { ...last, messageId: `id${last.queueOffset}` },
+    );
   }
   expect(found).toEqual(names(...upTo(8, 3).reverse()));
 });
@@ -115,7 +118,10 @@ test('a light queue is read, filtered and searched by time in the tier', async (
   expect(await readRoom(world, host, { subscription: 'red' })).toEqual(names(0, 6, 12, 18));
   const place = { topic: ROOM, queueId: 0 };
   for (const [number, { storeTimestamp: timestamp }] of records.entries()) {
-    const { fields } = await world.call(host, 'SEARCH_OFFSET_BY_TIMESTAMP', { ...place, timestamp });
+    const { fields } = await world.call(host, 'SEARCH_OFFSET_BY_TIMESTAMP', {
+      ...place,
+      timestamp,
+    });
     expect(Number(fields['offset'])).toBe(Math.ceil(number / 2));
   }
   const { fields } = await world.call(host, 'GET_EARLIEST_MSG_STORETIME', place);

@@ -22,6 +22,7 @@ import type { TierCatalog } from './catalog.ts';
 import { checkDiskAsLogGrows } from './disk-checks.ts';
 import { TierFailures } from './failures.ts';
 import { History } from './history.ts';
+import { IntactLog } from './intact-log.ts';
 import { LightHistory } from './light-history.ts';
 import { LightReads } from './light-reads.ts';
 import { workAsMaster } from './master-work.ts';
@@ -74,7 +75,8 @@ export class Tiering {
   light: LightReads | undefined;
   /** Port to the readers that wait for the light queue. */
   onLightLoaded: (name: string) => void = () => undefined;
-  readonly #running: { keyId: string | undefined } = { keyId: undefined };
+  readonly #running: { keyId?: string | undefined } = {};
+  readonly #intactLog: IntactLog;
   readonly #stopping = new AbortController();
   #isUsed = false;
   /** Aborted when this broker is no longer the master. */
@@ -88,6 +90,7 @@ export class Tiering {
     const { catalog, config, keys, onLoaded, open, role, runtime, store, topics } = parts;
     this.#parts = parts;
     this.#failures = new TierFailures(runtime);
+    this.#intactLog = new IntactLog({ runtime, store, fileBytes: config.mappedFileSizeCommitLog });
     this.#retention = new TierRetention({ config, store, topics });
     this.#bucket = new SharedBucket(
       () => open?.(this.#stopping.signal) ?? Promise.reject(new BucketError(NO_BUCKET)),
@@ -103,10 +106,11 @@ export class Tiering {
       onFailure: this.#onReadFailure,
     });
     catalog.onChange = () => {
-      this.#use();
-      store.topic(METADATA_JOURNAL_TOPIC).usesReserve = true;
+      // A start may apply entries and then their removal.
+      if (!this.#isUsed) runtime.clock.endOfTurn(() => this.#useIfNeeded());
+      else store.topic(METADATA_JOURNAL_TOPIC).usesReserve = true;
     };
-    if (config.tierEndpoint !== '' || catalog.files.length > 0) this.#use();
+    this.#useIfNeeded();
     role.whileMaster({ start: () => this.#lead(), stop: () => this.#term?.abort() });
   }
 
@@ -127,9 +131,9 @@ export class Tiering {
     await this.#work;
   }
 
-  #use(): void {
-    const { catalog, metrics, runtime, store } = this.#parts;
-    if (this.#isUsed) return;
+  #useIfNeeded(): void {
+    const { catalog, config, metrics, runtime, store } = this.#parts;
+    if (this.#isUsed || (config.tierEndpoint === '' && catalog.files.length === 0)) return;
     this.#isUsed = true;
     store.observe({ onLost: (from) => catalog.onLost(from) });
     observeTier(metrics, runtime.clock, () => this.#state());
@@ -185,6 +189,7 @@ export class Tiering {
   };
 
   #lead(): void {
+    this.#useIfNeeded();
     if (!this.#isUsed) return;
     const { catalog, config, epoch, journal, keys, oldestBackupMs, runtime, store } = this.#parts;
     const { signal } = (this.#term = new AbortController());
@@ -197,6 +202,7 @@ export class Tiering {
       folder: tierFolderOf(config),
       history: this.#history,
       retention: this.#retention,
+      intactLog: this.#intactLog,
       running: this.#running,
     };
     this.#work = this.#work.then(() => workAsMaster({ ...named, ...own }, signal));

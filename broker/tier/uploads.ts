@@ -10,12 +10,12 @@ import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { type MessageStore, StoreError } from '../../store/mod.ts';
 import { offsetName } from '../backup/catalog.ts';
-import { LogFiles } from '../backup/log-files.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import type { TierCatalog } from './catalog.ts';
 import type { QueueRows } from './directory.ts';
 import { type FileUploadParts, uploadFile } from './file-upload.ts';
 import type { History } from './history.ts';
+import type { IntactLog } from './intact-log.ts';
 
 /** 8 MiB. */
 export const PACK_PAGES = 512;
@@ -23,9 +23,8 @@ export const PACK_PAGES = 512;
 const SORT_SHARE = 0.25;
 /** Full brokers hand their role over every ten seconds, which ends an upload. */
 const FULL_DISK_BYTES_MAX = 32 * 1024 * 1024;
-const NO_BYTES = Buffer.alloc(0);
 
-type Store = Pick<MessageStore, 'confirmOffset' | 'flushedEnd' | 'isFull' | 'minOffset' | 'rawLog'>;
+type Store = Pick<MessageStore, 'confirmOffset' | 'flushedEnd' | 'isFull' | 'minOffset'>;
 type LogRange = Pick<TieredFile, 'start' | 'end'>;
 
 export interface UploadsParts extends Pick<FileUploadParts, 'bucket' | 'keptMsOf'> {
@@ -34,8 +33,9 @@ export interface UploadsParts extends Pick<FileUploadParts, 'bucket' | 'keptMsOf
   readonly catalog: TierCatalog;
   readonly history: History;
   readonly keys: KeyFile;
+  readonly intactLog: IntactLog;
   /** Gets the id of the key that the running upload uses. */
-  readonly running: { keyId: string | undefined };
+  readonly running: { keyId?: string | undefined };
   /** Of the group in the bucket. */
   readonly folder: string;
   readonly fileBytes: number;
@@ -89,7 +89,7 @@ async function upload(parts: UploadsParts, range: LogRange, signal: AbortSignal)
   try {
     const roomBytes = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
     const bytesMax = Math.min(roomBytes, parts.store.isFull ? FULL_DISK_BYTES_MAX : Infinity);
-    const [key, log] = [keys.current, intactLog(parts, range, signal)];
+    const [key, log] = [keys.current, parts.intactLog.open(range.start, signal)];
     parts.running.keyId = key?.id;
     return await uploadFile(
       { bucket, keptMsOf, key, log, runtime, temporary },
@@ -99,37 +99,6 @@ async function upload(parts: UploadsParts, range: LogRange, signal: AbortSignal)
     temporary.close();
     await runtime.disk.remove(path);
   }
-}
-
-/** Leaves out what the store has given up. Other damage fails the attempt, and begins its repair. */
-function intactLog(
-  parts: UploadsParts,
-  range: LogRange,
-  signal: AbortSignal,
-): FileUploadParts['log'] {
-  const { fileBytes, runtime, store } = parts;
-  const lost = store.rawLog.listLost(range.start, range.end);
-  const files = new LogFiles({
-    runtime,
-    fileBytes,
-    pathOf: (start) => {
-      signal.throwIfAborted();
-      return store.rawLog.pathOf(start);
-    },
-    onDamage: (offset, bytes) => {
-      if (!signal.aborted) store.rawLog.check(offset, bytes);
-      return true;
-    },
-  });
-  return {
-    readRecords(start, end) {
-      const next = lost.find((one) => one.end > start);
-      if (next === undefined || next.from > start) {
-        return files.readRecords(start, Math.min(end, next?.from ?? end));
-      }
-      return Promise.resolve({ bytes: NO_BYTES, end: Math.min(end, next.end) });
-    },
-  };
 }
 
 export async function readLastTable({

@@ -92,10 +92,13 @@ export class LogRepair {
     return [...this.#failures].reduce(add, 0);
   }
 
-  /** The damaged parts within a range of which no broker had a copy, in the order of the log. */
-  listLost(from: number, end: number): { from: number; end: number }[] {
-    const all = Array.from(this.#failures, ([start, stop]) => ({ from: start, end: stop }));
-    return all.filter((it) => it.from < end && from < it.end).sort((a, b) => a.from - b.from);
+  /** The first damaged part with a byte in [from, end). It ends where intact records go on. */
+  findDamage(from: number, end: number): { from: number; end: number } | undefined {
+    const { segments } = this.#parts.log;
+    const at = this.#damage.findIntactEnd(from, end);
+    if (at >= end) return undefined;
+    const fileEnd = segments.startFor(at) + segments.fileBytes;
+    return { from: at, end: this.#damage.findAfter(at, fileEnd)?.start ?? fileEnd };
   }
 
   /** Returns false if these bytes are intact or lost. Otherwise wait, and read them again. */

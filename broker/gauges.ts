@@ -164,9 +164,10 @@ function observeLag(parts: BrokerParts): void {
   const shown = (value: (lag: Lag) => number | undefined) =>
     function* () {
       for (const lag of lags.all()) {
-        const found = lag && value(lag);
-        if (lag === undefined || found === undefined) yield undefined;
-        else yield { labels: lag.labels, value: found };
+        const isPause = lag === undefined || lag instanceof Promise;
+        const found = isPause ? undefined : value(lag);
+        if (isPause) yield lag;
+        else yield found === undefined ? undefined : { labels: lag.labels, value: found };
       }
     };
   /** Metrics about delivery are shown only for groups with members. */

@@ -81,7 +81,7 @@ export const brokerMetrics = {
     lag,
   ),
   rocketmq_consumer_lag_latency_milliseconds: gauge(
-    'Age of the oldest message that a group has not yet committed, including groups without members.',
+    'Age of the oldest message that a group has not yet committed, including groups without members. Until a tiered message has been looked up, it counts as being as old as the oldest message on the disk.',
     lag,
   ),
   rocketmq_consumer_inflight_messages: gauge('Messages delivered and not yet committed.', lag),

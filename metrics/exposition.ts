@@ -43,7 +43,8 @@ export function exposition(metrics: MetricsRegistry): Exposition {
       }
       const page = new PageBuffer();
       page.addText(await registry.metrics());
-      for (const _ of writeMetrics(metrics, page, PART_SERIES)) {
+      for (const load of writeMetrics(metrics, page, PART_SERIES)) {
+        if (load !== undefined) await load;
         yield page.length < WRITE_BYTES ? NOTHING : page.take();
       }
       yield page.take();

@@ -17,6 +17,8 @@ export interface Observed<Label extends string> {
   readonly value: number;
 }
 
+export type Pause = undefined | Promise<void>;
+
 /** One series at the moment at which it is read. */
 export interface Reading {
   readonly labels: Readonly<Record<string, string>>;
@@ -25,9 +27,10 @@ export interface Reading {
 
 /**
  * Returns the values of a scrape. A scrape can pause only between two items, so long work that
- * gives no value must yield `undefined` now and then.
+ * gives no value must yield `undefined` now and then. A scrape over the network waits for a promise,
+ * which must not reject; other readers ask for the next item at once.
  */
-type Collector<Label extends string> = () => Iterable<Observed<Label> | undefined>;
+type Collector<Label extends string> = () => Iterable<Observed<Label> | Pause>;
 
 interface SeriesOf {
   counter: CounterSeries;
@@ -133,14 +136,14 @@ export class Instrument<Label extends string, Series extends SeriesOf[Kind]> {
     }
   }
 
-  /** All counted and observed series, and `undefined` for work that gave none. */
-  *steps(): Generator<Reading | undefined> {
+  /** All counted and observed series, and a pause for work that gave none. */
+  *steps(): Generator<Reading | Pause> {
     for (const { labels, series } of this.read()) {
       yield { labels, value: series instanceof HistogramSeries ? series : series.value };
     }
     let left = this.#seriesMax;
     for (const observed of this.#observe?.() ?? []) {
-      if (observed !== undefined && left-- === 0) return;
+      if (isSeries(observed) && left-- === 0) return;
       yield observed;
     }
   }
@@ -150,4 +153,8 @@ export class Instrument<Label extends string, Series extends SeriesOf[Kind]> {
     for (const label of this.row.labels) key += `${labels[label]}\u0000`;
     return key;
   }
+}
+
+export function isSeries<T extends object>(step: T | Pause): step is T {
+  return step !== undefined && !(step instanceof Promise);
 }

@@ -17,7 +17,7 @@ export async function printPage(
   pause: () => Promise<void>,
 ): Promise<string> {
   const page = new PageBuffer();
-  for (const _ of writeMetrics(registry, page, PART_SERIES)) await pause();
+  for (const load of writeMetrics(registry, page, PART_SERIES)) await (load ?? pause());
   return page.take().toString();
 }
 

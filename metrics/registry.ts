@@ -2,7 +2,7 @@
  * All metrics of one process or simulated node, and their common labels. Holds only numbers;
  * `exposition.ts` formats them.
  */
-import { Instrument, type Meter, type Reading } from './meter.ts';
+import { Instrument, isSeries, type Meter, type Pause, type Reading } from './meter.ts';
 import type { Kind, Rows } from './rows.ts';
 
 /** One line of `/metrics`; `suffix` distinguishes the lines of a histogram. */
@@ -18,8 +18,8 @@ export interface Family {
   readonly doc: string;
   readonly labels: readonly string[];
   readonly samples: () => Iterable<Sample>;
-  /** The series, and `undefined` for work that gave none, after which a scrape may pause. */
-  readonly steps: () => Iterable<Reading | undefined>;
+  /** The series, and a pause for work that gave none. */
+  readonly steps: () => Iterable<Reading | Pause>;
 }
 
 export class MetricsRegistry {
@@ -40,7 +40,7 @@ export class MetricsRegistry {
       const { name, row } = instrument;
       if (this.#families.has(name)) throw new TypeError(`Metric "${name}" is declared twice`);
       const steps = () => instrument.steps();
-      const samples = () => [...steps()].flatMap((reading) => (reading ? samplesOf(reading) : []));
+      const samples = () => [...steps()].flatMap((step) => (isSeries(step) ? samplesOf(step) : []));
       const labels = row.kind === 'histogram' ? [...row.labels, 'le'] : row.labels;
       this.#families.set(name, { name, kind: row.kind, doc: row.doc, labels, samples, steps });
     }

@@ -1,6 +1,6 @@
 /** Our series in the text format of Prometheus. */
 
-import type { Reading } from './meter.ts';
+import type { Pause, Reading } from './meter.ts';
 import { escaped, FixedText, type PageBuffer } from './page-buffer.ts';
 import type { Family, MetricsRegistry } from './registry.ts';
 import type { HistogramSeries } from './series.ts';
@@ -22,15 +22,16 @@ export function* writeMetrics(
   registry: MetricsRegistry,
   page: PageBuffer,
   partSeries = 1,
-): Generator<void, void> {
+): Generator<Pause, void> {
   let count = 0;
   for (const family of registry.families()) {
     const { name, kind, doc } = family;
     const lines = new FamilyLines(family, registry.labels, page);
     page.addText(`\n# HELP ${name} ${doc.replaceAll('\\', '\\\\')}\n# TYPE ${name} ${kind}\n`);
     for (const reading of family.steps()) {
-      if (reading !== undefined) lines.write(reading);
-      if (++count % partSeries === 0) yield;
+      if (reading instanceof Promise) yield reading;
+      else if (reading !== undefined) lines.write(reading);
+      if (++count % partSeries === 0) yield undefined;
     }
   }
 }

@@ -39,6 +39,7 @@ export { Holders } from './limits/holders.ts';
 export { Lanes } from './limits/lanes.ts';
 export { Shares } from './limits/shares.ts';
 export type { Facts, Log } from './log.ts';
+export { andThen, awaiting } from './maybe-promise.ts';
 export {
   type Address,
   type Connection,

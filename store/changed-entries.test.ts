@@ -152,7 +152,8 @@ test.each([0, MESSAGES - 1])('a changed entry %i does not hold the log', async (
   store.rawLog.repairFrom(() => Promise.resolve(undefined));
   store.setCleanup('orders', { isCompacted: false, keptMs: 1 });
   const { neededFrom } = Reflect.get(store, 'topicRetentions') as TopicRetentions;
-  for (let round = 0; round < 2; round++) {
+  // The start of the queue is searched in the background, so it shows one round later.
+  for (let round = 0; round < 3; round++) {
     neededFrom();
     await driven.pass(1100);
   }

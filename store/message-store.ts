@@ -359,7 +359,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       confirmOffset: this.confirmOffset,
       flushedEnd: log.flushedEnd,
       dispatchBehindBytes: Math.max(0, this.#confirmOffset - dispatch.end),
-      earliestStoreTimestamp: this.rawLog.findFirstStoreTime(),
+      earliestStoreTimestamp: this.firstStoreTime.findExact(),
       diskRatio: guard.ratio,
       cleanFailures: this.retention.failures,
       isWritable: this.isWritable,

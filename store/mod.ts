@@ -10,6 +10,7 @@ export type {
   Offer as CompactedOffer,
   OfferSource,
 } from './compaction/transfer.ts';
+export { LOADING, type LoadingReader } from './files/cold-files.ts';
 export { orEnd, syncOrEnd } from './files/fatal-sync.ts';
 export { FileRemover } from './files/file-remover.ts';
 export { FileSequence } from './files/file-sequence.ts';

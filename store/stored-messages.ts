@@ -22,14 +22,16 @@ import type { StoreParts } from './opening.ts';
 import type { ConsumeQueue, TopicTier } from './queues/consume-queue.ts';
 import type { StoredTopic } from './queues/stored-topic.ts';
 import { ColdReader } from './reading/cold-reader.ts';
+import { FirstStoreTime } from './reading/first-store-time.ts';
 import { KeySearch } from './reading/key-search.ts';
 import { LogWalk } from './reading/log-walk.ts';
 import { PropertyReader } from './reading/property-reader.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
 import { SpanReader } from './reading/span-reader.ts';
+import { StoreTimes } from './reading/store-times.ts';
 import { TagSearch } from './reading/tag-search.ts';
 import { findTier, readTiered } from './reading/tiered-read.ts';
-import { type Boundary, offsetByTime, timeAt } from './reading/time-search.ts';
+import { type Boundary, offsetByTime } from './reading/time-search.ts';
 import { TopicRetentions } from './reading/topic-retention.ts';
 import { REPAIR_MS_MAX } from './repair/log-repair.ts';
 import { isPadding } from './repair/padding.ts';
@@ -50,6 +52,7 @@ export class StoredMessages {
   readonly properties: PropertyReader;
   readonly keys: KeySearch;
   readonly tags: TagSearch;
+  readonly times: StoreTimes;
   readonly light: Omit<LightQueues, 'close' | 'feed' | 'files' | 'start'>;
   /** Loads what `read` needs in the background. */
   readonly coldReader: ColdReader;
@@ -57,6 +60,7 @@ export class StoredMessages {
   readonly compactedTransfer: CompactedTransfer;
   readonly expiry: StoreParts['expiry'];
   protected readonly parts: StoreParts;
+  protected readonly firstStoreTime: FirstStoreTime;
   protected readonly topicRetentions: TopicRetentions;
   readonly #reader: QueueReader;
   readonly #spans: SpanReader;
@@ -80,14 +84,13 @@ export class StoredMessages {
     this.#reader = new QueueReader(options.readLimits);
     this.#spans = new SpanReader(log, parts.repair.log);
     this.expiry = parts.expiry;
-    this.coldReader = new ColdReader(parts);
+    this.coldReader = new ColdReader(parts, (query, result) => this.read(query, result));
     this.logWalk = new LogWalk(parts);
     this.compactedTransfer = new CompactedTransfer(parts);
-    this.topicRetentions = new TopicRetentions({
-      ...parts,
-      clock: parts.runtime.clock,
-      storeTimeOf,
-    });
+    const firstStoreTime = (this.firstStoreTime = new FirstStoreTime(parts));
+    const withTimes = { ...parts, clock: parts.runtime.clock, firstStoreTime, storeTimeOf };
+    this.times = new StoreTimes(withTimes);
+    this.topicRetentions = new TopicRetentions(withTimes);
   }
 
   // Topics and queues
@@ -188,10 +191,15 @@ export class StoredMessages {
     return compacted && findCompacted(compacted, offset);
   }
 
+  /** The tier, if it alone can have the message. */
+  tierOf(queue: ConsumeQueue, offset: number): TopicTier | undefined {
+    return findTier(queue, offset, this.parts.log.minOffset);
+  }
+
   /** Like `findCompacted`, and also for a message that only the tier can have. */
   findOutsideLog(queue: ConsumeQueue, offset: number): Buffer | 'damaged' | 'loading' | undefined {
     if (queue.topic.cleanup?.tier === undefined) return this.findCompacted(queue, offset);
-    const tier = this.#findTier(queue, offset);
+    const tier = this.tierOf(queue, offset);
     const found = tier?.find(queue, offset, false);
     if (found === undefined) return tier && 'loading';
     if (found.records.length === 0) return undefined;
@@ -324,27 +332,9 @@ export class StoredMessages {
     return this.parts.repair.log.request(offset);
   }
 
-  /** Only among the messages in the log; see `tieredOffsetByTime`. */
+  /** Only among the messages in the log; see `times.search`. */
   offsetByTime(queue: ConsumeQueue, timeMs: number, boundary: Boundary): QueueOffset {
     return offsetByTime(queue, timeMs, boundary, this.parts.repair.log.storeTimeOf);
-  }
-
-  /** Undefined if `offsetByTime` has the answer. Rejects like the tier. */
-  tieredOffsetByTime(
-    queue: ConsumeQueue,
-    timeMs: number,
-    boundary: Boundary,
-  ): Promise<number> | undefined {
-    const tier = queue.topic.cleanup?.tier;
-    if (tier === undefined) return undefined;
-    queue.correctMin(this.parts.log.minOffset);
-    const fromMs = boundary === 'LOWER' ? timeMs : timeMs + 1;
-    const inLog = this.offsetByTime(queue, fromMs, 'LOWER');
-    if (inLog > queue.minOffset || inLog === 0) return undefined;
-    return tier.findByTime(queue, fromMs).then((found = inLog) => {
-      const first = Math.min(found, inLog);
-      return boundary === 'LOWER' ? first : Math.max(queue.servedFrom, first - 1);
-    });
   }
 
   lightOffsetByTime(queue: LightQueue, timeMs: number, boundary: Boundary): number {
@@ -357,14 +347,10 @@ export class StoredMessages {
     return entry && this.parts.repair.log.storeTimeOf(entry.logOffset);
   }
 
-  /** Store time of the message at `offset` of the queue; undefined if there is none. */
+  /** Like `times.find`. A tiered message whose time is not known yet gets the latest possible time. */
   storeTimeOf(queue: ConsumeQueue, offset: number): number | undefined {
-    if (this.parts.compaction.has(queue.topic.name) && offset >= 0 && offset < queue.maxOffset) {
-      return timeAt(queue, offset, this.parts.repair.log.storeTimeOf) || undefined;
-    }
-    return offset >= queue.minOffset
-      ? this.parts.repair.log.storeTimeOf(queue.logOffsetOf(offset))
-      : undefined;
+    const found = this.times.find(queue, offset);
+    return found === 'tiered' ? this.times.tieredUntilMs : found;
   }
 
   /**
@@ -383,20 +369,12 @@ export class StoredMessages {
     this.parts.cold.stop();
     this.coldReader.stop();
     this.tags.stop();
-  }
-
-  /** The queue may not know yet that the log has become shorter. */
-  #findTier(queue: ConsumeQueue, offset: number): TopicTier | undefined {
-    if (queue.topic.cleanup?.tier === undefined) return undefined;
-    const { minOffset } = this.parts.log;
-    const isListed = offset >= queue.minOffset && offset < queue.maxOffset;
-    if (isListed && queue.isGone(offset, minOffset)) queue.correctMin(minOffset);
-    return findTier(queue, offset);
+    this.times.stop();
   }
 
   #readsOutsideLog(queue: ConsumeQueue, query: QueueQuery, result: QueueRead): boolean {
     const compacted = compactedOf(queue);
-    const tier = this.#findTier(queue, query.offset);
+    const tier = this.tierOf(queue, query.offset);
     if (compacted === undefined && tier === undefined) return false;
     const parts = { limits: this.parts.options.readLimits, properties: this.properties };
     if (tier !== undefined) readTiered(tier, query, result, parts);

@@ -34,7 +34,11 @@ test('the progress of all groups takes a few hundred reads of the log a turn', a
     consumers: { find: none },
     pop: { hasPopped: () => false, findProgress: none },
     statistics: { rate: none },
-    store: { storeTimeOf: () => turns.work++ },
+    store: {
+      storeTimeOf: () => turns.work++,
+      readEach: Array.from,
+      whenLoaded: (read: () => unknown) => read(),
+    },
     largeBodies: new LargeBodies(turns.clock),
   } as never);
   const { work, body } = await answerOf(turns, () =>

@@ -9,6 +9,7 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, isRetryTopic } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
+import { andThen } from '../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
 import { offsetsIn } from '../pop/message-bits.ts';
 import { lockedUntilMs, unackedOf } from '../pop/order-lock.ts';
@@ -38,20 +39,24 @@ export function popStateHandlers({
         const stage = queue && findStage(pop.parts, queue, queueOffset);
         return { body: popGroupState.encode({ queues: [], recentDeliveries: 0, stage }) };
       }
-      return { body: popGroupState.encode(groupState({ pop, statistics }, consumerGroup)) };
+      const found = pop.parts.store.times.whenFound(() =>
+        groupState({ pop, statistics }, consumerGroup),
+      );
+      return andThen(found, (state) => ({ body: popGroupState.encode(state) }));
     },
   };
 }
 
 function groupState({ pop, statistics }: PopStateParts, group: string): PopGroupState {
   const suffix = `@${group}`;
-  const queues: PopQueueState[] = [];
+  const popped: GroupQueue[] = [];
   let recentDeliveries = 0;
   for (const [reader, own] of pop.state?.byReader ?? []) {
     if (!reader.endsWith(suffix)) continue;
     recentDeliveries += statistics.recentSum('GROUP_GET_NUMS', reader);
-    for (const queue of own.values()) queues.push(...stateOf(pop.parts, queue));
+    for (const queue of own.values()) popped.push(queue);
   }
+  const queues = pop.parts.store.readEach(popped, (queue) => stateOf(pop.parts, queue)).flat();
   return { queues, recentDeliveries };
 }
 

@@ -21,7 +21,7 @@ export interface ResetParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
-  readonly store: Pick<MessageStore, 'offsetByTime' | 'tieredOffsetByTime'>;
+  readonly store: Pick<MessageStore, 'readEach' | 'times' | 'whenLoaded'>;
   readonly pop: Pick<PopService, 'restart'>;
 }
 
@@ -38,25 +38,16 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
       if (groups.peek(group) === undefined) {
         throw new Failure('GroupNotFound', `Group ${group} does not exist`);
       }
-      const { readQueueNums } = topic.config;
-      if (queueId >= readQueueNums) {
-        throw new Failure(
-          'InvalidParameter',
-          `queueId is ${queueId}, expected less than ${readQueueNums}`,
-        );
-      }
-      if (readQueueNums === 0) throw new Failure('InternalError', 'No queues to reset.');
-      const ids = queueId >= 0 ? [queueId] : Array.from({ length: readQueueNums }, (_, id) => id);
-      const queues = ids.map((id) => topic.stored.queue(id));
+      const ids = requireQueueIds(topic, queueId);
+      const opened = store.whenLoaded(() => store.readEach(ids, (id) => topic.stored.queue(id)));
+      const queues = opened instanceof Promise ? await whenFound(parts, topic, opened) : opened;
       // Check all queues before changing the first. An offset can only be set for one queue; for
       // all queues the time is used.
-      const found = queues.map((queue) =>
+      const found =
         queueId >= 0 && offset !== -1
-          ? requireWithin(queue, offset)
-          : findByTime(store, queue, timestamp),
-      );
-      const isKnown = found.every((one) => typeof one === 'number');
-      const targets = isKnown ? found : await whenFound(parts, topic, found);
+          ? store.whenLoaded(() => queues.map((queue) => requireWithin(queue, offset)))
+          : findByTime(store, queues, timestamp);
+      const targets = found instanceof Promise ? await whenFound(parts, topic, found) : found;
       const offsetTable = new Map<MessageQueue, number>();
       for (const [index, queue] of queues.entries()) {
         const target = targets[index] as number;
@@ -104,21 +95,28 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
   };
 }
 
-function findByTime(store: ResetParts['store'], queue: ConsumeQueue, timeMs: number) {
-  if (timeMs < 0) return queue.maxOffset;
-  return (
-    store.tieredOffsetByTime(queue, timeMs, 'LOWER') ?? store.offsetByTime(queue, timeMs, 'LOWER')
-  );
+/** All readable ones for a negative `queueId`. */
+function requireQueueIds({ config: { readQueueNums } }: Topic, queueId: number): number[] {
+  if (queueId >= readQueueNums) {
+    throw new Failure(
+      'InvalidParameter',
+      `queueId is ${queueId}, expected less than ${readQueueNums}`,
+    );
+  }
+  if (readQueueNums === 0) throw new Failure('InternalError', 'No queues to reset.');
+  return queueId >= 0 ? [queueId] : Array.from({ length: readQueueNums }, (_, id) => id);
 }
 
-/** For searches in tiered storage, during which the topic may be deleted. */
-async function whenFound(
-  { topics }: ResetParts,
-  topic: Topic,
-  searches: readonly (number | Promise<number>)[],
-): Promise<number[]> {
-  const offsets = await Promise.all(searches.map((one) => Promise.resolve(one)));
-  if (topics.find(topic.name) === topic) return offsets;
+function findByTime(store: ResetParts['store'], queues: readonly ConsumeQueue[], timeMs: number) {
+  return timeMs < 0
+    ? queues.map(({ maxOffset }) => maxOffset)
+    : store.times.search(queues, timeMs, 'LOWER');
+}
+
+/** The topic may be deleted while a request waits for the disk or the bucket. */
+async function whenFound<T>({ topics }: ResetParts, topic: Topic, search: Promise<T>): Promise<T> {
+  const found = await search;
+  if (topics.find(topic.name) === topic) return found;
   throw new Failure('TopicNotFound', `Topic ${topic.name} does not exist`);
 }
 

@@ -8,11 +8,12 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
+import { andThen, awaiting } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { LargeBodies } from '../metadata/large-bodies.ts';
+import type { BodyPart, LargeBodies } from '../metadata/large-bodies.ts';
 import {
   isSubscribed,
   type Progress,
@@ -36,7 +37,7 @@ export interface StatsParts extends ProgressParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
-  readonly store: Pick<MessageStore, 'storeTimeOf'>;
+  readonly store: Pick<MessageStore, 'readEach' | 'storeTimeOf' | 'times' | 'whenLoaded'>;
   readonly wallMs: () => number;
   readonly statistics: Statistics;
   readonly largeBodies: LargeBodies;
@@ -52,40 +53,45 @@ const QUEUES_PER_STEP = 256;
 export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerRequests>, Names> {
   const { topics, store, statistics, largeBodies } = parts;
   return {
-    GET_TOPIC_STATS_INFO: ({ header: { topic } }) => {
-      const queues = queuesOf(requireTopic(topics, topic)).map((queue) => {
-        const { servedFrom: minOffset, maxOffset } = queue;
-        const lastUpdateTimestamp = store.storeTimeOf(queue, maxOffset - 1) ?? 0;
-        return [keyOf(parts, queue), { minOffset, maxOffset, lastUpdateTimestamp }] as const;
-      });
-      const topicPutTps = statistics.rate('TOPIC_PUT_NUMS', topic, 'minute')?.perSecond ?? 0;
-      return { body: topicStatsTable.encode({ offsetTable: new Map(queues), topicPutTps }) };
-    },
+    GET_TOPIC_STATS_INFO: ({ header: { topic } }) =>
+      store.times.whenFound(() => {
+        const queues = store.readEach(queuesOf(requireTopic(topics, topic)), (queue) => {
+          const { servedFrom: minOffset, maxOffset } = queue;
+          const lastUpdateTimestamp = store.storeTimeOf(queue, maxOffset - 1) ?? 0;
+          return [keyOf(parts, queue), { minOffset, maxOffset, lastUpdateTimestamp }] as const;
+        });
+        const topicPutTps = statistics.rate('TOPIC_PUT_NUMS', topic, 'minute')?.perSecond ?? 0;
+        return { body: topicStatsTable.encode({ offsetTable: new Map(queues), topicPutTps }) };
+      }),
 
     GET_CONSUME_STATS: ({ header: { consumerGroup, topic, topicList, lo } }) => {
       const listed = (topicList ?? '').split(';').filter((name) => name.trim() !== '');
       const isListed = listed.length > 0;
       const one = topic === undefined ? undefined : [topic];
-      const progress = progressOf(parts, consumerGroup, isListed ? listed : one, isListed);
       const offsetOf = lo === false ? committedOffset : reportedOffset;
-      return { body: consumeStats.encode(statsOf(parts, consumerGroup, [...progress], offsetOf)) };
+      const found = store.times.whenFound(() => {
+        const progress = progressOf(parts, consumerGroup, isListed ? listed : one, isListed);
+        return statsOf(parts, consumerGroup, progress, offsetOf);
+      });
+      return andThen(found, (stats) => ({ body: consumeStats.encode(stats) }));
     },
 
     GET_BROKER_CONSUME_STATS: async ({ header: { isOrder = false } }) => ({
       body: await largeBodies.join(statsOfAllGroups(parts, isOrder)),
     }),
 
-    QUERY_CONSUME_TIME_SPAN: ({ header: { topic, group } }) => {
-      const found = requireTopic(topics, topic);
-      const consumeTimeSpanSet = queuesOf(found).map((queue) => timeSpan(parts, queue, group));
-      return { body: consumeTimeSpans.encode({ consumeTimeSpanSet }) };
-    },
+    QUERY_CONSUME_TIME_SPAN: ({ header: { topic, group } }) =>
+      store.times.whenFound(() => {
+        const queues = queuesOf(requireTopic(topics, topic));
+        const consumeTimeSpanSet = store.readEach(queues, (queue) => timeSpan(parts, queue, group));
+        return { body: consumeTimeSpans.encode({ consumeTimeSpanSet }) };
+      }),
   };
 }
 
 /** All groups, including those that have consumed nothing, with one entry per topic. */
-function* statsOfAllGroups(parts: StatsParts, isOrder: boolean): Generator<Buffer | 'pause'> {
-  const { topics, groups, offsets, address: brokerAddr } = parts;
+function* statsOfAllGroups(parts: StatsParts, isOrder: boolean): Generator<BodyPart> {
+  const { topics, groups, offsets, store, address: brokerAddr } = parts;
   const byGroup: Map<string, ConsumeStats[]>[] = [];
   let [totalDiff, totalInflightDiff, queueCount] = [0, 0, 0];
   // A copy, because groups may be created during the pauses.
@@ -95,9 +101,11 @@ function* statsOfAllGroups(parts: StatsParts, isOrder: boolean): Generator<Buffe
     byGroup.push(new Map([[group, stats]]));
     for (const topic of offsets.topicsOf(group)) {
       if (isOrder && topics.find(topic)?.config.order !== true) continue;
-      const progress = [...progressOf(parts, group, [topic])];
-      if (progress.length > 0) stats.push(statsOf(parts, group, progress));
-      for (const { brokerOffset, consumerOffset, pullOffset } of progress) {
+      // This list does not wait for tiered storage.
+      const read = () => statsOf(parts, group, progressOf(parts, group, [topic]));
+      const found = yield* awaiting(store.whenLoaded(read));
+      if (found.offsetTable.size > 0) stats.push(found);
+      for (const { brokerOffset, consumerOffset, pullOffset = 0 } of found.offsetTable.values()) {
         totalDiff += brokerOffset - consumerOffset;
         totalInflightDiff += pullOffset - consumerOffset;
         if (++queueCount % QUEUES_PER_STEP === 0) yield 'pause';
@@ -112,12 +120,12 @@ function* statsOfAllGroups(parts: StatsParts, isOrder: boolean): Generator<Buffe
  * The progress of a group in each queue of the topics that it has offsets for and still subscribes
  * to.
  */
-function* progressOf(
+function progressOf(
   parts: StatsParts,
   group: string,
   wanted?: readonly string[],
   isListed = false,
-): Generator<Progress> {
+): Progress[] {
   const connected = parts.consumers.find(group);
   const ofAny = connected && topicsOfMembers(connected);
   // RocketMQ counts only the topics of the last heartbeat. But POP members may each have their own.
@@ -127,12 +135,12 @@ function* progressOf(
       (ofAny?.has(topic) === true && parts.pop.hasPopped(topic, group)),
   };
   const hasTopics = (connected?.subscriptions.size ?? 0) > 0;
-  for (const name of wanted ?? parts.offsets.topicsOf(group)) {
+  const progressInTopic = (name: string): Progress[] => {
     const topic = parts.topics.find(name);
     const isDropped = hasTopics && !isSubscribed(subscribed, group, name);
-    if (topic === undefined || (isDropped && !isListed)) continue;
-    yield* progressIn(parts, topic, group);
-  }
+    return topic === undefined || (isDropped && !isListed) ? [] : progressIn(parts, topic, group);
+  };
+  return parts.store.readEach(wanted ?? parts.offsets.topicsOf(group), progressInTopic).flat();
 }
 
 function statsOf(
@@ -146,12 +154,15 @@ function statsOf(
   return {
     consumeTps: rates.reduce((total, rate) => total + rate, 0),
     offsetTable: new Map(
-      progress.map((its) => {
+      parts.store.readEach(progress, (its) => {
         const { brokerOffset, queue } = its;
         const lastTimestamp = parts.store.storeTimeOf(queue, its.consumerOffset - 1) ?? 0;
         const consumerOffset = offsetOf(parts, queue, group, its);
         const pullOffset = Math.max(consumerOffset, its.pullOffset);
-        return [keyOf(parts, queue), { brokerOffset, consumerOffset, pullOffset, lastTimestamp }];
+        return [
+          keyOf(parts, queue),
+          { brokerOffset, consumerOffset, pullOffset, lastTimestamp },
+        ] as const;
       }),
     ),
   };

@@ -50,7 +50,7 @@ export function summaryHandlers(
       running++;
       try {
         while (page.addSlice()) {
-          await sleep(clock, PAUSE_MS);
+          await (page.load ?? sleep(clock, PAUSE_MS));
           // A broker that stops closes its connections before its store.
           if (connection.closed) throw new Failure('ServiceNotAvailable', CLOSED);
         }
@@ -72,6 +72,8 @@ class Page {
   #bytes = 0;
   readonly steps: Steps;
   isLast = false;
+  /** What the last slice waits for. */
+  load: Promise<void> | undefined;
 
   constructor(clock: Clock, steps: Steps) {
     this.#clock = clock;
@@ -86,6 +88,8 @@ class Page {
     for (let count = 0; count < SLICE_STEPS && !this.isLast; count++) {
       const { done = false, value } = this.steps.next();
       this.isLast = done;
+      this.load = value instanceof Promise ? value : undefined;
+      if (value instanceof Promise) break;
       if (value) found[typeof value[1] === 'number' ? 'topics' : 'groups'].push(value);
       if (this.#clock.monotonicMs() >= endMs) break;
     }

@@ -1,13 +1,14 @@
 /**
  * The rows of a broker's summary: first all topics, then all groups. They are made while they are
- * read, in steps of a few microseconds, from the live tables; a step never waits.
+ * read, in steps of a few microseconds, from the live tables. A step that needs the disk yields a
+ * promise instead of waiting.
  *
  * The age of a group's oldest message needs reads from the store. It is remembered until one of the
  * group's offsets moves, and a summary makes at most `READS_MAX` reads; further ages are unknown.
  */
 import type { GroupSummaryEntry, TopicSummaryEntry } from '../../protocol/bodies/mod.ts';
 import { groupsOfRetries, isRetryTopic, isSystemGroup } from '../../protocol/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import { awaiting, type Clock, inParts } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore, StoredTopic } from '../../store/mod.ts';
 import { type ConsumerGroup, type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
@@ -19,6 +20,9 @@ import type { Topics } from '../topics/topics.ts';
 import type { Statistics } from './statistics.ts';
 
 const READS_MAX = 20_000;
+/** A wait for the disk counts as this many reads. */
+const READS_A_WAIT = 10;
+const QUEUES_A_STEP = 32;
 /** A new member may begin at the end of a topic, and needs some time to commit its first offset. */
 const STARTING_MS = 20_000;
 const HOUR_MS = 3_600_000;
@@ -33,7 +37,10 @@ export interface SummaryParts extends ProgressParts {
   readonly statistics: Statistics;
   /** Port to lite consumers: the lag of a group that has a parent topic. */
   readonly liteLag: (group: string) => Generator<undefined, LiteLag | undefined>;
-  readonly store: Pick<MessageStore, 'storedQueueIds' | 'storeTimeOf' | 'topicNames'>;
+  readonly store: Pick<
+    MessageStore,
+    'readEach' | 'storedQueueIds' | 'tierOf' | 'times' | 'topicNames' | 'whenLoaded'
+  >;
 }
 
 interface LiteLag {
@@ -42,11 +49,14 @@ interface LiteLag {
   readonly oldest: readonly { readonly earliestUnconsumedTimestamp: number }[];
 }
 
-/** A row, or `undefined` for a step that has not finished one. */
-export type SummaryStep = TopicSummaryEntry | GroupSummaryEntry | undefined;
+/** A step that has not finished a row. A promise must resolve before the next one. */
+type Pause = undefined | Promise<void>;
+export type SummaryStep = TopicSummaryEntry | GroupSummaryEntry | Pause;
 
 /** The first message of a queue that a group has not finished. */
 type Waiting = readonly [queue: ConsumeQueue, offset: number, topic: StoredTopic];
+
+type StoreTime = ReturnType<MessageStore['times']['find']>;
 
 export class SummaryRows {
   readonly #parts: SummaryParts;
@@ -74,7 +84,7 @@ export class SummaryRows {
     }
   }
 
-  *#topicRow(topic: Topic): Generator<undefined, TopicSummaryEntry> {
+  *#topicRow(topic: Topic): Generator<Pause, TopicSummaryEntry> {
     const { delivered, store } = this.#parts;
     const { config, messagesIn, name, queuesMax } = topic;
     const messages = store.topicNames.has(name) ? yield* this.#countMessages(topic.stored) : 0;
@@ -112,21 +122,23 @@ export class SummaryRows {
   }
 
   /** An open queue costs memory, so those that have never had a message stay closed. */
-  *#countMessages(stored: StoredTopic): Generator<undefined, number> {
+  *#countMessages(stored: StoredTopic): Generator<Pause, number> {
+    const { store } = this.#parts;
     if (!this.#opened.has(stored)) {
-      for (const queueId of this.#parts.store.storedQueueIds(stored.name)) {
+      for (const queueId of yield* awaiting(
+        store.whenLoaded(() => store.storedQueueIds(stored.name)),
+      )) {
         if (stored.isRemoved) return 0;
         stored.queue(queueId);
         yield undefined;
       }
       this.#opened.add(stored);
     }
-    let messages = 0;
-    for (const { servedFrom, maxOffset } of stored.openQueues()) messages += maxOffset - servedFrom;
-    return messages;
+    const count = () => store.readEach(stored.openQueues(), (it) => it.maxOffset - it.servedFrom);
+    return (yield* awaiting(store.whenLoaded(count))).reduce((sum, one) => sum + one, 0);
   }
 
-  *#withLiteLag(group: string, budget: { reads: number }): Generator<undefined, SummaryStep> {
+  *#withLiteLag(group: string, budget: { reads: number }): Generator<Pause, SummaryStep> {
     const lite = yield* this.#parts.liteLag(group);
     const row = yield* this.#groupRow(group, lite?.parent, budget);
     if (lite === undefined || row === undefined) return row;
@@ -143,7 +155,7 @@ export class SummaryRows {
     group: string,
     parent: string | undefined,
     budget: { reads: number },
-  ): Generator<undefined, GroupSummaryEntry | undefined> {
+  ): Generator<Pause, GroupSummaryEntry | undefined> {
     const { consumers, delivered, groups, offsets, topics } = this.#parts;
     const connected = consumers.find(group);
     const names: string[] = [];
@@ -216,7 +228,7 @@ export class SummaryRows {
     group: string,
     waiting: readonly Waiting[],
     budget: { reads: number },
-  ): Generator<undefined, number | null> {
+  ): Generator<Pause, number | null> {
     const { clock, store } = this.#parts;
     if (waiting.length === 0) {
       this.#oldest.delete(group);
@@ -227,18 +239,43 @@ export class SummaryRows {
     if (known?.hash === hash) return Math.max(0, clock.wallMs() - known.storedMs);
     if (budget.reads <= 0) return null;
     budget.reads -= waiting.length + 1;
-    // All queues share one log, so only the message that comes first in it has to be read.
-    let first: Waiting | undefined;
-    let firstLogOffset = Number.POSITIVE_INFINITY;
-    for (const one of waiting) {
-      const logOffset = isStored(one) ? one[0].logOffsetOf(one[1]) : -1;
-      if (logOffset >= 0 && logOffset < firstLogOffset) [first, firstLogOffset] = [one, logOffset];
+    const found = yield* this.#listOldestTimes(waiting, budget);
+    const times = found.map((it) => (it === 'tiered' ? store.times.tieredUntilMs : it));
+    const storedMs = times.reduce<number>((oldest, it) => Math.min(oldest, it ?? oldest), Infinity);
+    if (!Number.isFinite(storedMs)) return null;
+    if (!found.includes('tiered')) this.#oldest.set(group, { hash, storedMs });
+    return Math.max(0, clock.wallMs() - storedMs);
+  }
+
+  *#listOldestTimes(
+    waiting: readonly Waiting[],
+    budget: { reads: number },
+  ): Generator<Pause, StoreTime[]> {
+    const times: StoreTime[] = [];
+    for (const some of inParts(waiting, QUEUES_A_STEP)) {
+      const found = this.#parts.store.whenLoaded(() => this.#findOldestTimes(some));
+      if (found instanceof Promise) budget.reads -= READS_A_WAIT;
+      times.push(...(yield* awaiting(found)));
       yield undefined;
     }
-    const storedMs = first && isStored(first) ? store.storeTimeOf(first[0], first[1]) : undefined;
-    if (storedMs === undefined) return null;
-    this.#oldest.set(group, { hash, storedMs });
-    return Math.max(0, clock.wallMs() - storedMs);
+    return times;
+  }
+
+  /** All queues share one log, so only the message that comes first in it has to be read. */
+  #findOldestTimes(waiting: readonly Waiting[]): StoreTime[] {
+    const { store } = this.#parts;
+    const places = store.readEach(waiting, (one) => {
+      const [queue, offset] = one;
+      if (!isStored(one)) return { one, logOffset: -1, isTiered: false };
+      const isTiered = store.tierOf(queue, offset) !== undefined;
+      return { one, isTiered, logOffset: isTiered ? -1 : queue.logOffsetOf(offset) };
+    });
+    const tiered = places.filter(({ isTiered }) => isTiered);
+    const inLog = places
+      .filter((it) => it.logOffset >= 0)
+      .sort((a, b) => a.logOffset - b.logOffset);
+    const oldest = tiered.length > 0 ? tiered : inLog.slice(0, 1);
+    return oldest.map(({ one: [queue, offset] }) => store.times.find(queue, offset));
   }
 
   #rate(statistic: string, key: string): number {

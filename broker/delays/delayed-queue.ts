@@ -15,7 +15,13 @@ import {
   type Log,
   type Timer,
 } from '../../runtime/mod.ts';
-import { type MessageStore, QueueEntries } from '../../store/mod.ts';
+import {
+  type ConsumeQueue,
+  LOADING,
+  type LoadingReader,
+  type MessageStore,
+  QueueEntries,
+} from '../../store/mod.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { findRealQueue } from '../storing/real-queue.ts';
@@ -33,7 +39,7 @@ export interface DelayedQueueParts {
   readonly internalErrors: InternalErrors;
   readonly store: Pick<
     MessageStore,
-    'appendedEnd' | 'findRecord' | 'isIntact' | 'minOffset' | 'writtenEnd'
+    'appendedEnd' | 'coldReader' | 'findRecord' | 'isIntact' | 'minOffset' | 'writtenEnd'
   >;
   readonly topics: Topics;
   readonly intake: Intake;
@@ -60,6 +66,7 @@ export class DelayedQueue {
   readonly #elapsed: ElapsedDelay;
   readonly #entry = new QueueEntries();
   readonly #reader: MessageReader;
+  readonly #ifLoaded: LoadingReader;
   /** Offset of the next message to deliver. */
   #next: number;
   /** Number of copies that the log has not confirmed yet. */
@@ -73,6 +80,7 @@ export class DelayedQueue {
     const { clock, delayTopic, progress } = parts;
     this.#parts = parts;
     this.#reader = new MessageReader(parts.store);
+    this.#ifLoaded = parts.store.coldReader.openReader(() => this.#isStopped || this.#sleep(0));
     this.#level = level;
     this.#elapsed = new ElapsedDelay(clock, () => delayTopic.delayMs(level));
     // If the queue ends before the saved offset, continue at its end. Otherwise new messages would
@@ -109,6 +117,10 @@ export class DelayedQueue {
     this.#nowMs = clock.wallMs();
     const logEndMax = store.appendedEnd + COPIES_PER_TURN.bytes;
     const queue = delayTopic.queueOf(this.#level);
+    if (!queue.isInMemory(this.#next) && this.#loadsEntries(queue)) {
+      this.#sleep(SLEEP_MS_MAX);
+      return;
+    }
     // The oldest messages may have expired.
     this.#next = firstWaiting(store, queue, this.#next);
     for (let count = 0; this.#next < queue.maxOffset; count++) {
@@ -127,6 +139,18 @@ export class DelayedQueue {
         return;
       }
     }
+  }
+
+  /** Those that one turn may need. */
+  #loadsEntries(queue: ConsumeQueue): boolean {
+    const read = (): void => {
+      const first = queue.isRemoved
+        ? queue.maxOffset
+        : firstWaiting(this.#parts.store, queue, this.#next);
+      queue.logOffsetOf(first);
+      queue.logOffsetOf(Math.min(first + COPIES_PER_TURN.messages, queue.maxOffset - 1));
+    };
+    return this.#ifLoaded(read) === LOADING;
   }
 
   /** Delivers the message at `logOffset`; returns 0, or how long it must wait. */
@@ -154,9 +178,8 @@ export class DelayedQueue {
     if (escaped.isAwaited) return RETRY_MS;
     if (escaped.hasDelayed(this.#level, offset, logOffset)) return this.#skip();
     const entryMs = Number(this.#entry.tagsCode(0));
-    const message = this.#find(offset, logOffset);
-    const waitMs = message === undefined ? 0 : this.#waitMsOf(message, entryMs);
-    if (waitMs > 0) return waitMs;
+    const message = this.#findDue(offset, logOffset, entryMs);
+    if (typeof message === 'number') return message;
     const destination = message && route(this.#reader.properties);
     if (message === undefined || destination === undefined) {
       if (!this.#isIntact(offset)) return RETRY_MS;
@@ -179,6 +202,24 @@ export class DelayedQueue {
       this.#onResult(offset, result === 'lost' && !this.#isStillInLog(logEnd)),
     );
     return 0;
+  }
+
+  /** The message, or how long it must wait. */
+  #findDue(offset: number, logOffset: number, entryMs: number): RecordView | undefined | number {
+    const message = this.#parts.store.coldReader.isCold(logOffset)
+      ? this.#findIfLoaded(offset, logOffset)
+      : this.#find(offset, logOffset);
+    if (message === LOADING) return SLEEP_MS_MAX;
+    const waitMs = message === undefined ? 0 : this.#waitMsOf(message, entryMs);
+    return waitMs > 0 ? waitMs : message;
+  }
+
+  #findIfLoaded(offset: number, logOffset: number) {
+    const { delayTopic, store } = this.#parts;
+    return this.#ifLoaded(
+      () => this.#find(offset, logOffset),
+      () => store.coldReader.requireMessages(delayTopic.queueOf(this.#level), offset),
+    );
   }
 
   /** Undefined also if a changed entry leads to another message. */

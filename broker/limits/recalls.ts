@@ -26,7 +26,7 @@ export function freesTimer(
     .filter((offset) => offset < logOffset)
     .flatMap((offset) => findTimed(store, offset, slotMs) ?? [])
     .filter((one) => one.key === key && one.topic === topic && one.outMs === outMs)
-    .filter((one) => !one.isRepeated && slotOf(one, slotMs) >= firstMs);
+    .filter((one) => !one.isRepeated && slotOf(one) >= firstMs);
   return earlier.length > 0 && earlier.every(({ recalls }) => recalls === undefined);
 }
 

@@ -15,7 +15,8 @@ import type { Runtime } from '../../runtime/mod.ts';
 import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
-import { ROLL_SLOTS, requestedMs, slotOf } from '../timers/timed-message.ts';
+import { type RollConfig, rollMsOf, wantedRollMs } from '../timers/rolling.ts';
+import { requestedMs, slotOf } from '../timers/timed-message.ts';
 import type { Account, Accounts } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import { freesTimer } from './recalls.ts';
@@ -35,7 +36,7 @@ const ROUNDING = 1 / 128;
 
 export interface WaitingParts {
   readonly runtime: Pick<Runtime, 'clock'>;
-  readonly config: Pick<BrokerConfig, 'enableLmq' | 'fileReservedTime' | 'timerPrecisionMs'>;
+  readonly config: RollConfig & Pick<BrokerConfig, 'enableLmq'>;
   readonly accounts: Accounts;
   readonly store: MessageStore;
   readonly shares: { readonly isShared: boolean };
@@ -88,7 +89,7 @@ export function rollsToCome(
   storedMs: number,
 ): number {
   const outMs = Number(properties.get(PROPERTY.TIMER_OUT_MS) ?? requestedMs(properties, storedMs));
-  const windowMs = ROLL_SLOTS * config.timerPrecisionMs;
+  const windowMs = wantedRollMs(config);
   const keptCount = 1 + Math.ceil((config.fileReservedTime * HOUR_MS) / windowMs);
   return outMs > storedMs ? Math.min(Math.floor((outMs - storedMs) / windowMs), keptCount) : 0;
 }
@@ -183,10 +184,12 @@ export class WaitingMessages {
     if (queue.topic.name === SCHEDULE_TOPIC) return roundUp(offset, first);
     const { config, store } = this.#parts;
     const slotMs = config.timerPrecisionMs;
-    const outMs = Number(this.#propertiesAt(index)?.get(PROPERTY.TIMER_OUT_MS));
-    if (!(outMs >= first * slotMs)) return -1;
+    const properties = this.#propertiesAt(index);
+    const outMs = Number(properties?.get(PROPERTY.TIMER_OUT_MS));
+    if (properties === undefined || !(outMs >= first * slotMs)) return -1;
+    const rollMs = rollMsOf(properties, slotMs);
     const storedMs = store.storeTimeOf(queue, offset) ?? outMs;
-    return roundUp(Math.floor(slotOf({ outMs, storedMs }, slotMs) / slotMs), first);
+    return roundUp(Math.floor(slotOf({ outMs, rollMs, storedMs }) / slotMs), first);
   }
 
   #add(queue: ConsumeQueue, place: number, offset: number, index: number): void {

@@ -7,7 +7,7 @@
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
-import { assert, type Clock } from '../../runtime/mod.ts';
+import { assert, type Clock, DiskError } from '../../runtime/mod.ts';
 
 /** A body that waits holds a snapshot of its table, about a mebibyte. */
 const WAITING_MAX = 64;
@@ -21,16 +21,22 @@ const LATE_MS = 1000;
 const STEPS_A_TURN_IF_LATE = 16;
 const PARTS_COPIED_A_STEP = 32;
 
+/** A `pause` ends a step of work that has no part yet. A promise must resolve before the next step. */
+export type BodyPart = Buffer | 'pause' | Promise<void>;
+
 interface Unfinished {
-  readonly steps: Iterator<void, Buffer>;
+  readonly steps: Iterator<Promise<void> | undefined, Buffer>;
   readonly beginMs: number;
   readonly resolve: (body: Buffer) => void;
+  readonly reject: (error: unknown) => void;
 }
 
 export class LargeBodies {
   readonly #clock: Clock;
   readonly #noteRefusal: NoteRefusal | undefined;
   readonly #waiting: Unfinished[] = [];
+  /** Bodies that have left the queue until a promise resolves. */
+  #away = 0;
 
   /** Without `noteRefusal` the bodies are the broker's own, and none is refused. */
   constructor(clock: Clock, noteRefusal?: NoteRefusal) {
@@ -39,29 +45,41 @@ export class LargeBodies {
   }
 
   /**
-   * Resolves with all parts in one buffer. A body of one part does not wait for others. A `pause`
-   * ends a step of work that has no part yet. Throws a `Failure` if too many wait.
+   * Resolves with all parts in one buffer. A body of one part does not wait for others. Throws
+   * a `Failure` if too many wait.
    */
-  join(parts: Iterable<Buffer | 'pause'>): Promise<Buffer> {
-    const { promise, resolve } = Promise.withResolvers<Buffer>();
-    const body = { steps: joinInSteps(parts), beginMs: this.#clock.monotonicMs(), resolve };
-    if (!advance(body, STEPS_A_TURN)) this.#enqueue(body);
+  join(parts: Iterable<BodyPart>): Promise<Buffer> {
+    const { promise, reject, resolve } = Promise.withResolvers<Buffer>();
+    const body = { steps: joinInSteps(parts), beginMs: this.#clock.monotonicMs(), reject, resolve };
+    const outcome = advance(body, STEPS_A_TURN);
+    if (outcome === 'ended') return promise;
+    if (this.#waiting.length + this.#away >= WAITING_MAX && this.#noteRefusal !== undefined) {
+      this.#noteRefusal('largeLists', { allowed: WAITING_MAX });
+      throw new Failure('SystemBusy', `Cannot make the list now: ${WAITING_MAX} large ones wait`);
+    }
+    if (outcome === undefined) this.#enqueue(body);
+    else void this.#enqueueAfter(outcome, body);
     return promise;
   }
 
   #enqueue(body: Unfinished): void {
-    if (this.#waiting.length >= WAITING_MAX && this.#noteRefusal !== undefined) {
-      this.#noteRefusal('largeLists', { allowed: WAITING_MAX });
-      throw new Failure('SystemBusy', `Cannot make the list now: ${WAITING_MAX} large ones wait`);
-    }
     if (this.#waiting.push(body) === 1) this.#clock.endOfTurn(() => this.#continue());
+  }
+
+  async #enqueueAfter(promise: Promise<void>, body: Unfinished): Promise<void> {
+    this.#away++;
+    await promise;
+    this.#away--;
+    this.#enqueue(body);
   }
 
   #continue(): void {
     const [oldest] = this.#waiting;
     assert(oldest !== undefined, 'a body that waits');
     const isLate = this.#clock.monotonicMs() - oldest.beginMs > LATE_MS;
-    if (advance(oldest, isLate ? STEPS_A_TURN_IF_LATE : STEPS_A_TURN)) this.#waiting.shift();
+    const outcome = advance(oldest, isLate ? STEPS_A_TURN_IF_LATE : STEPS_A_TURN);
+    if (outcome !== undefined) this.#waiting.shift();
+    if (outcome instanceof Promise) void this.#enqueueAfter(outcome, oldest);
     if (this.#waiting.length > 0) this.#clock.endOfTurn(() => this.#continue());
   }
 }
@@ -79,11 +97,11 @@ function* pairsOf<K, V>(keys: readonly K[], values: readonly V[]): Generator<rea
 }
 
 /** Even the copy into one buffer takes too long for one turn, because its memory is new. */
-function* joinInSteps(parts: Iterable<Buffer | 'pause'>): Generator<void, Buffer> {
+function* joinInSteps(parts: Iterable<BodyPart>): Generator<Promise<void> | undefined, Buffer> {
   const made: Buffer[] = [];
   for (const part of parts) {
-    if (part !== 'pause') made.push(part);
-    yield;
+    if (Buffer.isBuffer(part)) made.push(part);
+    yield part instanceof Promise ? part : undefined;
   }
   const body = Buffer.allocUnsafe(made.reduce((bytes, { length }) => bytes + length, 0));
   let at = 0;
@@ -94,13 +112,18 @@ function* joinInSteps(parts: Iterable<Buffer | 'pause'>): Generator<void, Buffer
   return body;
 }
 
-/** Returns true if the body is finished. */
-function advance({ steps, resolve }: Unfinished, count: number): boolean {
-  for (let left = count; left > 0; left--) {
-    const step = steps.next();
-    if (step.done !== true) continue;
-    resolve(step.value);
-    return true;
+/** Returns undefined if the body can go on in the next turn. */
+function advance({ reject, resolve, steps }: Unfinished, count: number) {
+  try {
+    for (let left = count; left > 0; left--) {
+      const step = steps.next();
+      if (step.done === true) resolve(step.value);
+      if (step.value !== undefined) return step.done === true ? 'ended' : step.value;
+    }
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    reject(error);
+    return 'ended';
   }
-  return false;
 }

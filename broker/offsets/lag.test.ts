@@ -116,7 +116,13 @@ test('a group that leaves in the middle of a scrape is shown once', () =>
     const family = [...world.broker.registry.families()].find(({ name }) => name === LAG);
     const topics: string[] = [];
     for (const step of family?.steps() ?? []) {
-      if (step === undefined || topics.push(step.labels['topic'] ?? '') > 1) continue;
+      if (
+        step === undefined ||
+        step instanceof Promise ||
+        topics.push(step.labels['topic'] ?? '') > 1
+      ) {
+        continue;
+      }
       await world.ask('UNREGISTER_CLIENT', { clientID: 'c', consumerGroup: group });
     }
     expect(topics).toEqual(['orders']);

@@ -6,17 +6,23 @@
  * crashes. Bounds: at most `WITHOUT_MEMBERS_MAX` pairs of such a group and a topic, most recently
  * left groups first; and at most `READS_MAX` reads of the log per measurement to find the age of
  * their messages. A store time is read once, so groups that do not move cost no reads.
+ *
+ * A scrape waits for the disk, but not for tiered storage. Until the time of a tiered message is known,
+ * the message counts as being as old as the first one in the log.
  */
 import { isRetryTopic, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { isSubscribed, type ProgressParts, progressIn } from './progress.ts';
 
 const WITHOUT_MEMBERS_MAX = 20_000;
 const READS_MAX = 5000;
+/** So many lags are measured together, and share their waits for the disk. */
+const LAGS_A_STEP = 32;
 const REMEMBERED_MAX = 100_000;
 /** An offset and a queue id fit into one safe integer. */
 const [OFFSETS, QUEUE_IDS] = [2 ** 36, 2 ** 17];
@@ -40,16 +46,25 @@ export interface LagParts extends ProgressParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
-  readonly store: Pick<MessageStore, 'storeTimeOf'>;
+  readonly store: Pick<MessageStore, 'readEach' | 'times' | 'whenLoaded'>;
 }
 
-/** A lag, or `undefined` when the measurement turns to the next group, which may have none. */
-type Step = Lag | undefined;
+interface Reader {
+  readonly group: string;
+  readonly topic: Topic;
+  readonly hasMembers: boolean;
+}
+
+/** `undefined` when the measurement turns to the next group, which may have no lag. */
+type Step = Reader | undefined;
 
 /** One measurement, which goes on as far as somebody reads it. */
 interface Measurement {
   readonly lags: Lag[];
   readonly rest: Iterator<Step, void>;
+  /** The readers whose lags come next, and the load that they wait for. */
+  next: Reader[];
+  load: Promise<void> | undefined;
   /** The time of its latest step. */
   atMs: number;
   /** Number of groups without members that were omitted because there are too many. */
@@ -66,19 +81,23 @@ export class Lags {
     this.#times = new StoreTimes(parts.store);
   }
 
-  /** Each lag is measured when it is first read, so that a scrape may pause between any two steps. */
-  *all(): Generator<Step, void> {
+  /**
+   * Each lag is measured when it is first read, so that a scrape may pause between any two steps. A
+   * caller that does not wait for a promise blocks instead.
+   */
+  *all(): Generator<Lag | undefined | Promise<void>, void> {
     const measurement = this.#current();
     const { lags } = measurement;
     for (let at = 0; at < lags.length || this.#measureNext(measurement); ) {
-      yield at < lags.length ? lags[at++] : undefined;
+      if (at < lags.length) yield lags[at++];
+      else yield* pausesOf(measurement);
     }
   }
 
   /** The number is known at the end of the measurement. Yields after each step until then. */
-  *countGroupsLeftOut(): Generator<undefined, number> {
+  *countGroupsLeftOut(): Generator<undefined | Promise<void>, number> {
     const measurement = this.#current();
-    while (this.#measureNext(measurement)) yield undefined;
+    while (this.#measureNext(measurement)) yield* pausesOf(measurement);
     return measurement.groupsLeftOut;
   }
 
@@ -89,6 +108,8 @@ export class Lags {
     const measurement: Measurement = {
       lags: [],
       rest: this.#measure(() => measurement.groupsLeftOut++),
+      next: [],
+      load: undefined,
       atMs,
       groupsLeftOut: 0,
     };
@@ -98,11 +119,33 @@ export class Lags {
 
   /** Returns false if there are no more. */
   #measureNext(measurement: Measurement): boolean {
-    const { done, value } = measurement.rest.next();
-    if (done === true) return false;
-    if (value !== undefined) measurement.lags.push(value);
-    measurement.atMs = this.#parts.clock.monotonicMs();
+    const { clock } = this.#parts;
+    const { load, next } = measurement;
+    if (load === undefined) {
+      const { done = false, value } = measurement.rest.next();
+      if (done && next.length === 0) return false;
+      measurement.atMs = clock.monotonicMs();
+      if (value) next.push(value);
+      if (!done && next.length < LAGS_A_STEP) return true;
+    }
+    this.#measureAll(measurement);
     return true;
+  }
+
+  /** After a load, the store times are remembered. If it has failed, the error comes now. */
+  #measureAll(measurement: Measurement): void {
+    const { clock, store } = this.#parts;
+    const { load, next } = measurement;
+    const measure = (): Lag[] => {
+      const readers = next.filter(({ topic }) => !topic.stored.isRemoved);
+      return store.readEach(readers, (reader) => this.#lagOf(reader));
+    };
+    const found = load === undefined ? store.whenLoaded(measure) : measure();
+    measurement.atMs = clock.monotonicMs();
+    measurement.load = found instanceof Promise ? found.then(ignore, ignore) : undefined;
+    if (found instanceof Promise) return;
+    measurement.lags.push(...found);
+    measurement.next = [];
   }
 
   *#measure(leaveOut: () => void): Generator<Step, void> {
@@ -120,7 +163,7 @@ export class Lags {
           ? topics
           : topics.filter((topic) => isSubscribed(subscriptions, name, topic));
       yield undefined;
-      yield* this.#lagsOf(name, wanted, true);
+      yield* this.#readersOf(name, wanted, true);
     }
     yield* this.#withoutMembers(measured, leaveOut);
   }
@@ -141,40 +184,52 @@ export class Lags {
         leaveOut();
         continue;
       }
-      for (const lag of this.#lagsOf(group, topics, false)) {
+      for (const reader of this.#readersOf(group, topics, false)) {
         count++;
-        yield lag;
+        yield reader;
       }
     }
   }
 
-  *#lagsOf(group: string, topics: readonly string[], hasMembers: boolean): Generator<Lag> {
-    const { clock } = this.#parts;
+  *#readersOf(group: string, topics: readonly string[], hasMembers: boolean): Generator<Reader> {
     for (const name of topics) {
       const topic = this.#parts.topics.find(name);
-      if (topic === undefined) continue;
-      let messages = 0;
-      let inflight = 0;
-      const nowMs = clock.wallMs();
-      const [uncommitted, undelivered] = [new Oldest(nowMs), new Oldest(nowMs)];
-      for (const progress of progressIn(this.#parts, topic, group)) {
-        const { brokerOffset, consumerOffset, oldestOffset, pullOffset, queue } = progress;
-        messages += brokerOffset - consumerOffset;
-        inflight += pullOffset - consumerOffset;
-        uncommitted.see(this.#times.find(queue, oldestOffset, hasMembers));
-        if (hasMembers) undelivered.see(this.#times.find(queue, pullOffset, true));
-      }
-      const [latencyMs, queueingMs] = [uncommitted.ageMs, undelivered.ageMs];
-      const labels = {
-        consumer_group: group,
-        topic: name,
-        is_retry: String(isRetryTopic(name)),
-        is_system: String(isSystemTopic(name) || isSystemGroup(group)),
-      };
-      yield { labels, hasMembers, messages, inflight, latencyMs, queueingMs };
+      if (topic !== undefined) yield { group, topic, hasMembers };
     }
   }
+
+  #lagOf({ group, hasMembers, topic }: Reader): Lag {
+    const { clock, store } = this.#parts;
+    let messages = 0;
+    let inflight = 0;
+    const nowMs = clock.wallMs();
+    const [uncommitted, undelivered] = [new Oldest(nowMs), new Oldest(nowMs)];
+    store.readEach(progressIn(this.#parts, topic, group), (progress) => {
+      const { brokerOffset, consumerOffset, oldestOffset, pullOffset, queue } = progress;
+      messages += brokerOffset - consumerOffset;
+      inflight += pullOffset - consumerOffset;
+      uncommitted.see(this.#times.find(queue, oldestOffset, hasMembers));
+      if (hasMembers) undelivered.see(this.#times.find(queue, pullOffset, true));
+    });
+    const [latencyMs, queueingMs] = [uncommitted.ageMs, undelivered.ageMs];
+    const labels = {
+      consumer_group: group,
+      topic: topic.name,
+      is_retry: String(isRetryTopic(topic.name)),
+      is_system: String(isSystemTopic(topic.name) || isSystemGroup(group)),
+    };
+    return { labels, hasMembers, messages, inflight, latencyMs, queueingMs };
+  }
 }
+
+/** Another scrape may begin the next load while this one waits. */
+function* pausesOf(measurement: Measurement): Generator<undefined | Promise<void>> {
+  let load: Promise<void> | undefined;
+  do yield (load = measurement.load);
+  while (measurement.load !== undefined && measurement.load !== load);
+}
+
+function ignore(): void {}
 
 /** The names of both lists without repetitions. Neither list repeats a name of its own. */
 function* eachOnce(few: readonly string[], many: readonly string[]): Generator<string> {
@@ -235,10 +290,16 @@ class StoreTimes {
     const position = (at % OFFSETS) * QUEUE_IDS + queue.queueId;
     const known = this.#known.get(queue.topic)?.get(position);
     if (known !== undefined) return known;
-    const older = this.#older.get(queue.topic)?.get(position);
-    if (older === undefined && !isUrgent && this.#readsLeft-- <= 0) return undefined;
-    const time = older ?? this.#store.storeTimeOf(queue, at);
-    if (time !== undefined) this.#remember(queue, position, time);
+    const time = this.#older.get(queue.topic)?.get(position) ?? this.#read(queue, at, isUrgent);
+    if (time === 'tiered') return this.#store.times.tieredUntilMs;
+    if (typeof time === 'number') this.#remember(queue, position, time);
+    return time;
+  }
+
+  #read(queue: ConsumeQueue, offset: number, isUrgent: boolean) {
+    if (!isUrgent && this.#readsLeft <= 0) return undefined;
+    const time = this.#store.times.find(queue, offset);
+    if (!isUrgent && time !== 'tiered') this.#readsLeft--;
     return time ?? 'none';
   }
 

@@ -1,12 +1,14 @@
 /** Requests about offsets: those committed by groups, and the ends of queues. */
 import { type brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
+import { andThen } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 import { answerToCommit, type LostOffsets } from './lost-offsets.ts';
 import type { OffsetLimit } from './offset-limit.ts';
+import { isYoung } from './progress.ts';
 
 export interface OffsetParts {
   readonly role: { leavesToMaster(queue: ConsumeQueue, offset: number): boolean };
@@ -17,7 +19,7 @@ export interface OffsetParts {
   readonly lostOffsets: LostOffsets;
   /** Whether this is a replica that is still copying offsets. */
   readonly isCatchingUp: () => boolean;
-  readonly store: Pick<MessageStore, 'offsetByTime' | 'storeTimeOf' | 'tieredOffsetByTime'>;
+  readonly store: Pick<MessageStore, 'times' | 'whenLoaded'>;
 }
 
 type Names =
@@ -34,38 +36,11 @@ interface QueueFields {
 }
 
 export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { topics, offsets, lostOffsets, store } = parts;
-
-  /** The requested queue. Like in RocketMQ, a queue that does not exist counts as empty. */
-  const queueOf = ({ topic, queueId }: QueueFields) => {
-    const found = topics.find(topic);
-    return found !== undefined && queueId >= 0 && queueId < found.queuesMax
-      ? found.stored.queue(queueId)
-      : undefined;
-  };
-
-  /** A slave cannot know that of a queue whose messages it has removed. */
-  const isEmpty = (queue: ConsumeQueue): boolean =>
-    queue.servedFrom === queue.maxOffset && !parts.role.leavesToMaster(queue, 0);
+  const { offsets, lostOffsets, store } = parts;
 
   return {
-    QUERY_CONSUMER_OFFSET: ({ header }) => {
-      const { consumerGroup, topic, queueId, setZeroIfNotFound } = header;
-      const committed = offsets.find(topic, consumerGroup, queueId);
-      if (committed !== undefined && committed >= 0) return { header: { offset: committed } };
-      // A client would repeat the whole queue, or start at its end and skip messages.
-      if (parts.isCatchingUp()) {
-        throw new Failure('ServiceNotAvailable', 'This broker is catching up: ask the master');
-      }
-      // If a group has no offset for a queue whose first message still exists, it starts there.
-      // So it does in an empty queue: a client that asked for the end later would skip the messages
-      // that come in between. Otherwise the client decides where to start.
-      const queue = setZeroIfNotFound === false ? undefined : queueOf(header);
-      if (queue !== undefined && (isYoung(queue) || isEmpty(queue))) {
-        return { header: { offset: Math.max(0, queue.servedFrom) } };
-      }
-      throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
-    },
+    QUERY_CONSUMER_OFFSET: ({ header }) =>
+      store.whenLoaded(() => ({ header: { offset: requireOffset(parts, header) } })),
 
     UPDATE_CONSUMER_OFFSET: ({ command, header, connection }) => {
       lostOffsets.noteClient(connection, command.fields);
@@ -80,45 +55,78 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
 
     SEARCH_OFFSET_BY_TIMESTAMP: ({ command, header, connection }) => {
       lostOffsets.noteClient(connection, command.fields);
-      const queue = queueOf(header);
+      const queue = findQueue(parts, header);
       if (queue === undefined) return { header: { offset: 0 } };
-      const answer = (offset: number) => {
+      const found = store.times.search([queue], header.timestamp, header.boundaryType ?? 'LOWER');
+      return andThen(found, ([offset = 0]) => {
         lostOffsets.noteLookup(connection, header, { byTime: offset });
         return { header: { offset } };
-      };
-      const search = [queue, header.timestamp, header.boundaryType ?? 'LOWER'] as const;
-      return (
-        store.tieredOffsetByTime(...search)?.then(answer) ?? answer(store.offsetByTime(...search))
-      );
+      });
     },
 
     GET_MAX_OFFSET: ({ command, header, connection }) => {
       lostOffsets.noteClient(connection, command.fields);
-      const offset = queueOf(header)?.maxOffset ?? 0;
+      const offset = findQueue(parts, header)?.maxOffset ?? 0;
       if (offset > 0) lostOffsets.noteLookup(connection, header, { end: offset });
       return { header: { offset } };
     },
 
     GET_MIN_OFFSET: ({ command, header, connection }) => {
       lostOffsets.noteClient(connection, command.fields);
-      const queue = queueOf(header);
+      const queue = findQueue(parts, header);
       if (queue !== undefined) lostOffsets.noteLookup(connection, header, { maySeek: true });
       // As in RocketMQ, a queue for batches has no beginning before its first message.
       const isNew = queue?.topic.hasBatches === true && queue.maxOffset === 0;
-      return { header: { offset: isNew ? -1 : (queue?.servedFrom ?? 0) } };
+      return store.whenLoaded(() => ({
+        header: { offset: isNew ? -1 : (queue?.servedFrom ?? 0) },
+      }));
     },
 
     GET_EARLIEST_MSG_STORETIME: ({ header }) => {
-      const queue = queueOf(header);
-      const timestamp = queue && store.storeTimeOf(queue, queue.servedFrom);
-      return { header: { timestamp: timestamp ?? -1 } };
+      const found = store.times.whenFound(() => {
+        const queue = findQueue(parts, header);
+        return queue && store.times.find(queue, queue.servedFrom);
+      });
+      return andThen(found, (timestamp = -1) => {
+        if (timestamp !== 'tiered') return { header: { timestamp } };
+        throw new Failure('SystemBusy', 'Cannot search tiered storage now: ask again');
+      });
     },
   };
 }
 
-/** Tiered messages do not count, so that a new group does not begin with months of them. */
-function isYoung(queue: ConsumeQueue): boolean {
-  return queue.servedFrom <= 0 && (queue.topic.cleanup?.tier === undefined || queue.minOffset <= 0);
+/** Like in RocketMQ, a queue that does not exist counts as empty. */
+function findQueue({ topics }: OffsetParts, { topic, queueId }: QueueFields) {
+  const found = topics.find(topic);
+  return found !== undefined && queueId >= 0 && queueId < found.queuesMax
+    ? found.stored.queue(queueId)
+    : undefined;
+}
+
+function requireOffset(
+  parts: OffsetParts,
+  header: RequestHeader<typeof brokerRequests, 'QUERY_CONSUMER_OFFSET'>,
+): number {
+  const { consumerGroup, topic, queueId, setZeroIfNotFound } = header;
+  const committed = parts.offsets.find(topic, consumerGroup, queueId);
+  if (committed !== undefined && committed >= 0) return committed;
+  // A client would repeat the whole queue, or start at its end and skip messages.
+  if (parts.isCatchingUp()) {
+    throw new Failure('ServiceNotAvailable', 'This broker is catching up: ask the master');
+  }
+  // If a group has no offset for a queue whose first message still exists, it starts there.
+  // So it does in an empty queue: a client that asked for the end later would skip the messages
+  // that come in between. Otherwise the client decides where to start.
+  const queue = setZeroIfNotFound === false ? undefined : findQueue(parts, header);
+  if (queue !== undefined && (isYoung(queue) || isEmpty(parts, queue))) {
+    return Math.max(0, queue.servedFrom);
+  }
+  throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
+}
+
+/** A slave cannot know that of a queue whose messages it has removed. */
+function isEmpty({ role }: OffsetParts, queue: ConsumeQueue): boolean {
+  return queue.servedFrom === queue.maxOffset && !role.leavesToMaster(queue, 0);
 }
 
 function requireValidCommit(

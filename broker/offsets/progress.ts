@@ -81,3 +81,11 @@ export function progressIn(
   }
   return all;
 }
+
+/**
+ * Whether the queue still has its first message. Tiered messages do not count, so that a new group
+ * does not begin with months of them.
+ */
+export function isYoung(queue: ConsumeQueue): boolean {
+  return queue.servedFrom <= 0 && (queue.topic.cleanup?.tier === undefined || queue.minOffset <= 0);
+}

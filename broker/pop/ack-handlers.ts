@@ -15,6 +15,7 @@ import {
   realTopicOf,
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
+import { type ConsumeQueue, LOADING } from '../../store/mod.ts';
 import { bitsOf } from './message-bits.ts';
 import { lockAfterAck, lockAfterChange, offsetsOf, unackedOf } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
@@ -91,8 +92,8 @@ function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Ta
   if (queueId < 0 || queueId >= queuesMax) {
     throw new Failure('IllegalMessage', `queueId is ${queueId}, expected 0 to ${queuesMax - 1}`);
   }
-  const { minOffset: logStart, servedFrom, maxOffset } = stored.queue(queueId);
-  const minOffset = Math.min(logStart, servedFrom);
+  const { maxOffset } = stored.queue(queueId);
+  const minOffset = findStart(parts, stored.queue(queueId), offset);
   const last = 'invisibleTime' in header ? maxOffset - 1 : maxOffset;
   if (offset < minOffset || offset > last) {
     throw new Failure(
@@ -110,6 +111,18 @@ function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Ta
     );
   }
   return { queue, startOffset, popMs, reviveQueueId };
+}
+
+/** Too low if that makes no difference for `offset`, or if the disk must be read first. */
+function findStart(parts: PopParts, queue: ConsumeQueue, offset: number): number {
+  const isInLog = queue.isInMemory(queue.maxOffset) && offset >= queue.minOffset;
+  return isInLog && offset < queue.maxOffset ? 0 : loadStart(parts, queue);
+}
+
+function loadStart({ store }: PopParts, queue: ConsumeQueue): number {
+  const ifLoaded = store.coldReader.openReader(() => undefined);
+  const start = ifLoaded(() => Math.min(queue.minOffset, queue.servedFrom));
+  return start === LOADING ? 0 : start;
 }
 
 /** A client that does not know the second format of retry topics names the topic that it has popped. */

@@ -133,7 +133,7 @@ export class Journal {
   *writeImported(): Slices {
     const { added, changed, moved } = this.#state.unsaved;
     if (added.size + changed.size + moved.size < ITEMS_PER_RECORD) return;
-    this.keep(this.#parts.store.appendedEnd);
+    this.#keep(this.#parts.store.appendedEnd);
     const header = { from: this.#from, neededFrom: this.neededFrom, notesEnd: -1 };
     for (const unsaved of [added, changed, moved] as Set<Item>[]) {
       for (const items of inParts(unsaved, ITEMS_PER_RECORD)) {
@@ -145,21 +145,20 @@ export class Journal {
     this.write();
   }
 
-  /** Protects the message at `logOffset` from retention while it is in flight. */
-  keep(logOffset: number): void {
-    this.neededFrom = Math.min(this.neededFrom, logOffset);
-    this.#neededAfterRewrite = Math.min(this.#neededAfterRewrite, logOffset);
+  /** Protects the message at `logOffset` from retention while it is in flight, unless a tier keeps it. */
+  keepMessage({ topic }: ConsumeQueue, logOffset: number): void {
+    if (topic.cleanup?.tier === undefined) this.#keep(logOffset);
   }
 
   keepInflight({ topic, queueId, oldestOffset }: GroupQueue): void {
     if (oldestOffset === Number.POSITIVE_INFINITY) return;
     const queue = this.#parts.topics.find(topic)?.stored.queue(queueId);
-    if (queue !== undefined) this.keep(logOffsetFrom(queue, oldestOffset));
+    if (queue !== undefined) this.keepMessage(queue, logOffsetFrom(queue, oldestOffset));
   }
 
   /**
    * Begins to write the whole state again if the journal has become long or old. What changes in a
-   * pause is written after `from`, and what is popped then is kept by `keep`. So the rewrite misses
+   * pause is written after `from`, and what is popped then is kept by `keepMessage`. So the rewrite misses
    * nothing. It has no effect if it is given up before all queues are listed.
    */
   *shorten(): Slices {
@@ -187,6 +186,11 @@ export class Journal {
     schedule();
   }
 
+  #keep(logOffset: number): void {
+    this.neededFrom = Math.min(this.neededFrom, logOffset);
+    this.#neededAfterRewrite = Math.min(this.#neededAfterRewrite, logOffset);
+  }
+
   #noteRewrite(items: number): void {
     this.#rewrittenMs = this.#parts.clock.monotonicMs();
     this.#changesLeft = REWRITE_CHANGES + 3 * items;
@@ -206,7 +210,7 @@ export class Journal {
     const rewrite = this.#rewrite;
     const items = this.#itemsToWrite();
     this.#changesLeft -= Math.max(1, items.length);
-    this.keep(store.appendedEnd);
+    this.#keep(store.appendedEnd);
     let first = 0;
     const before = { from: this.#from, neededFrom: this.neededFrom, notesEnd: this.notesEnd };
     for (; first + ITEMS_PER_RECORD < items.length; first += ITEMS_PER_RECORD) {

@@ -45,7 +45,7 @@ export function take(
   const starts: string[] = [];
   const lists: string[] = [];
   const counts: string[] = [];
-  const bodies = batches.map(({ queue, startOffset, nextOffset, records }) => {
+  const bodies = batches.map(({ queue, stored, startOffset, nextOffset, records }) => {
     const { queueId } = queue;
     const retry = retryFlagOf(queue.topic);
     const offsets = queueOffsetsOf(records);
@@ -58,7 +58,7 @@ export function take(
       state.add(queue, popped);
       state.move(queue, nextOffset);
     }
-    journal.keep(readLong(records, RECORD.logOffset));
+    journal.keepMessage(stored, readLong(records, RECORD.logOffset));
     delivered.pulled(queue.topic, group, { messages: offsets.length, bytes: records.length });
     parts.quotas.count(topic, options.userName, offsets.length, records.length);
     starts.push(`${retry} ${queueId} ${startOffset}`);

@@ -4,7 +4,6 @@ import { type brokerRequests, isOneway, responseCodes } from '../../protocol/mod
 import { type Handlers, NO_ANSWER, type Request, type Response } from '../../remoting/mod.ts';
 import { FatalError } from '../../runtime/mod.ts';
 import { POP_MESSAGES_MAX } from './message-bits.ts';
-import type { PopParts } from './parts.ts';
 import type { Poll } from './polls.ts';
 import { type PopAnswer, type PopOptions, queueOffsetsOf, take } from './pop-answer.ts';
 import type { PopService } from './pop-service.ts';
@@ -19,8 +18,7 @@ import {
   requireWithin,
   waitMsOf,
 } from './request-checks.ts';
-import { type ReadOptions, Selection } from './selection.ts';
-import type { ServedSession } from './session.ts';
+import { type Loading, type ReadOptions, Selection } from './selection.ts';
 import { PopState } from './state.ts';
 
 type Table = typeof brokerRequests;
@@ -28,17 +26,30 @@ type Names = 'POP_MESSAGE' | 'PEEK_MESSAGE' | 'NOTIFICATION' | 'POLLING_INFO' | 
 
 /** A request that may wait for messages. */
 interface Search<T> {
+  /** That of its last selection. */
+  loading: Loading | undefined;
   /** The answer, or the milliseconds until the next search. */
-  find(session: ServedSession): Promise<T> | number;
+  find(): T | Promise<T> | number;
   nothing(isFull: boolean): T;
 }
 
+interface Polling extends Pick<Request<Table, Names>, 'connection'> {
+  readonly name: string;
+  readonly header: Addressed & {
+    readonly pollTime: number;
+    readonly bornTime?: number | undefined;
+    readonly exp?: string | undefined;
+    readonly expType?: string | undefined;
+  };
+}
+
+/** Even a request that does not want to wait for new messages waits this long for a load. */
+const LOAD_WAIT_MS = 1000;
 const INIT_MODE_MIN = 0;
 /** If more than this is waiting to be sent to a client, each of its pops gets only one message. */
 const UNSENT_BYTES_MAX = 4_194_304;
 
 export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
-  const { parts } = pop;
   return {
     POP_MESSAGE: (request) => {
       if (isOneway(request.command)) return NO_ANSWER;
@@ -50,48 +61,17 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
     },
 
     NOTIFICATION: (request) =>
-      pop.serve(request.connection, () => {
-        const { header } = request;
-        const { exp, expType } = header;
-        const isFiltered = parts.config.useMessageFilterForNotification && Boolean(expType);
-        const options = {
-          ...peekOptions(parts, header, 1),
-          filter: isFiltered ? requireFilter(parts, exp, expType) : NO_FILTER,
-          filteredMax: parts.config.maxMessageFilterNumForNotification,
-          isOrdered: header.order === true,
-          attemptId: attemptOf(header),
-        };
-        return poll<Response<Table, 'NOTIFICATION'>>(pop, request, {
-          find: ({ state }) => {
-            const { batches, againMs } = new Selection(parts, state, options);
-            // A search that has given up would give up at the same place again.
-            return batches.length === 0 && againMs > 0
-              ? againMs
-              : Promise.resolve({ header: { hasMsg: true, pollingFull: false } });
-          },
-          nothing: (pollingFull) => ({ header: { hasMsg: false, pollingFull } }),
-        });
-      }),
+      pop.serve(request.connection, () => poll(pop, request, notificationSearch(pop, request))),
 
-    PEEK_MESSAGE: ({ header, connection: { userName } }) => {
-      const options = peekOptions(parts, header, header.maxMsgNums);
-      parts.quotas.requireCredit(options.topic, userName);
-      const { batches, rest } = new Selection(parts, pop.state ?? new PopState(), options);
-      for (const { records } of batches) {
-        parts.quotas.count(options.topic, userName, queueOffsetsOf(records).length, records.length);
-      }
-      const fields = { popTime: 0, invisibleTime: 0, reviveQid: 0, restNum: rest };
-      return batches.length === 0
-        ? { code: responseCodes.PULL_NOT_FOUND, remark: 'NO_MESSAGE_IN_QUEUE', header: fields }
-        : {
-            remark: 'FOUND',
-            header: fields,
-            body: Buffer.concat(batches.map(({ records }) => records)),
-          };
-    },
+    PEEK_MESSAGE: (request) =>
+      poll(
+        pop,
+        { ...request, header: { ...request.header, pollTime: 0 } },
+        peekSearch(pop, request),
+      ),
 
     POLLING_INFO: ({ header }) => {
-      const { topic, group, queueId } = peekOptions(parts, header, 1);
+      const { topic, group, queueId } = peekOptions(pop, header, 1);
       return { header: { pollingNum: pop.polls.count(topic.name, group, queueId) } };
     },
 
@@ -109,9 +89,8 @@ function popSearch(
   requireInTime(parts, header);
   requireWithin('maxMsgNums', maxMsgNums, 1, POP_MESSAGES_MAX);
   requireInvisibleTime(parts, invisibleTime);
-  const { topic } = peekOptions(parts, header, 1);
+  const { isNew, topic } = peekOptions(pop, header, 1);
   parts.quotas.requireCredit(topic, userName);
-  const isNew = pop.state?.findQueues(topic.name, group) === undefined;
   if (isNew) parts.offsetLimit.requireRoomForTopic(topic.name, group);
   const options: PopOptions = {
     topic,
@@ -123,14 +102,18 @@ function popSearch(
     isOrdered: header.order === true,
     attemptId: attemptOf(header),
     isPeek: false,
+    isNew,
     bytesMax: () => connection.answerBytesMax,
     invisibleMs: invisibleTime,
     userName,
   };
   let restNum = 0;
   return {
-    find: (session) => {
-      const selection = new Selection(parts, session.state, options);
+    loading: undefined,
+    find() {
+      const session = pop.requireSession();
+      const selection = new Selection(pop, session.state, options, this.loading);
+      this.loading = selection.loading;
       if (selection.batches.length > 0) {
         const answer = session.answers.whenSafe(take(parts, session, options, selection));
         return connection.countUntil(answer, selection.bytes);
@@ -154,25 +137,87 @@ function popSearch(
   };
 }
 
+function notificationSearch(
+  pop: PopService,
+  { header }: Request<Table, 'NOTIFICATION'>,
+): Search<Response<Table, 'NOTIFICATION'>> {
+  const { parts } = pop;
+  const { exp, expType } = header;
+  const isFiltered = parts.config.useMessageFilterForNotification && Boolean(expType);
+  const options = {
+    ...peekOptions(pop, header, 1),
+    filter: isFiltered ? requireFilter(parts, exp, expType) : NO_FILTER,
+    filteredMax: parts.config.maxMessageFilterNumForNotification,
+    isOrdered: header.order === true,
+    attemptId: attemptOf(header),
+  };
+  return {
+    loading: undefined,
+    find() {
+      const { state } = pop.requireSession();
+      const { againMs, batches, loading } = new Selection(pop, state, options, this.loading);
+      this.loading = loading;
+      // A search that has given up would give up at the same place again.
+      return batches.length === 0 && againMs > 0
+        ? againMs
+        : Promise.resolve({ header: { hasMsg: true, pollingFull: false } });
+    },
+    nothing: (pollingFull) => ({ header: { hasMsg: false, pollingFull } }),
+  };
+}
+
+function peekSearch(
+  pop: PopService,
+  { header, connection: { userName } }: Request<Table, 'PEEK_MESSAGE'>,
+): Search<Response<Table, 'PEEK_MESSAGE'>> {
+  const { quotas } = pop.parts;
+  const options = peekOptions(pop, header, header.maxMsgNums);
+  quotas.requireCredit(options.topic, userName);
+  const fields = { popTime: 0, invisibleTime: 0, reviveQid: 0, restNum: 0 };
+  return {
+    loading: undefined,
+    find() {
+      const selection = new Selection(pop, pop.state ?? new PopState(), options, this.loading);
+      const bodies = selection.batches.map(({ records }) => records);
+      this.loading = selection.loading;
+      fields.restNum = selection.rest;
+      for (const records of bodies) {
+        quotas.count(options.topic, userName, queueOffsetsOf(records).length, records.length);
+      }
+      if (bodies.length === 0) return selection.againMs;
+      return { remark: 'FOUND', header: fields, body: Buffer.concat(bodies) };
+    },
+    nothing: () => ({
+      code: responseCodes.PULL_NOT_FOUND,
+      remark: 'NO_MESSAGE_IN_QUEUE',
+      header: fields,
+    }),
+  };
+}
+
 /** Answers with what `search` finds now, or as soon as it finds something. */
 function poll<T>(
   pop: PopService,
-  { name, header, connection }: Request<Table, 'POP_MESSAGE'> | Request<Table, 'NOTIFICATION'>,
+  { name, header, connection }: Polling,
   search: Search<T>,
 ): T | Promise<T> {
   if (connection.closed) return search.nothing(false);
-  const first = search.find(pop.requireSession());
+  const first = search.find();
   if (typeof first !== 'number') return first;
-  const waitMs = waitMsOf(pop.parts, header);
+  const pollMs = waitMsOf(pop.parts, header);
+  const waitMs = search.loading === undefined ? pollMs : Math.max(pollMs, LOAD_WAIT_MS);
   if (waitMs <= 0) return search.nothing(false);
   const { promise, resolve, reject } = Promise.withResolvers<T>();
   const { topic, consumerGroup: group, queueId, order = false } = header;
+  const { clock } = pop.parts;
+  const pollEndMs = waitMs > pollMs ? clock.monotonicMs() + pollMs : Number.POSITIVE_INFINITY;
   const attempt: Poll['attempt'] = () => {
     try {
       requireReadable(pop.parts, header, 'waiting');
-      const found = connection.closed ? search.nothing(false) : search.find(pop.requireSession());
-      if (typeof found === 'number') return found;
-      resolve(found);
+      const found = connection.closed ? search.nothing(false) : search.find();
+      if (typeof found !== 'number') resolve(found);
+      else if (search.loading !== undefined || clock.monotonicMs() < pollEndMs) return found;
+      else resolve(search.nothing(false));
     } catch (error) {
       if (error instanceof FatalError) throw error;
       reject(error);
@@ -181,7 +226,7 @@ function poll<T>(
   };
   const { exp = '', expType } = header;
   // A pop moves its group past the messages that its filter refuses. A notification does not.
-  const kind = `${name} ${queueId} ${order}${name === 'NOTIFICATION' ? ` ${expType} ${exp}` : ''}`;
+  const kind = `${name} ${queueId} ${order} ${waitMs > pollMs}${name === 'NOTIFICATION' ? ` ${expType} ${exp}` : ''}`;
   const filterLength = exp.length;
   const isSql = expType === 'SQL92';
   const byTags = filterLength > '*'.length ? 'tags' : 'none';
@@ -196,9 +241,9 @@ function poll<T>(
 }
 
 /** Checks a new request, which may create its group. */
-function peekOptions(parts: PopParts, header: Addressed, messagesMax: number): ReadOptions {
+function peekOptions(pop: PopService, header: Addressed, messagesMax: number): ReadOptions {
   const { consumerGroup: group, queueId } = header;
-  const topic = requireReadable(parts, header, 'new');
+  const topic = requireReadable(pop.parts, header, 'new');
   return {
     topic,
     group,
@@ -209,5 +254,6 @@ function peekOptions(parts: PopParts, header: Addressed, messagesMax: number): R
     isOrdered: false,
     attemptId: undefined,
     isPeek: true,
+    isNew: !pop.hasPopped(topic.name, group),
   };
 }

@@ -1,6 +1,7 @@
 /** Where a group pops next in the queues of a topic, and where a new group begins. */
 import { isRetryTopic } from '../../protocol/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
+import { isYoung } from '../offsets/progress.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { PopParts } from './parts.ts';
 import type { GroupQueue, PopState } from './state.ts';
@@ -44,11 +45,17 @@ export function positionsIn(
   return queues;
 }
 
+/** The reads that `positionsIn` makes for a new group. It changes nothing. */
+export function readStarts(parts: PopParts, { startsAtEnd, topic }: Reader): void {
+  const queueIds = Array.from({ length: topic.config.readQueueNums }, (_, queueId) => queueId);
+  parts.store.readEach(queueIds, (id) => firstOffset(parts, topic.stored.queue(id), startsAtEnd));
+}
+
 /** RocketMQ's rule for skipping: all of a young queue, otherwise from its last message on. */
 function firstOffset(parts: PopParts, queue: ConsumeQueue, skips: boolean): number {
   const { config, role, store } = parts;
   if (!skips) return role.leavesToMaster(queue, 0) ? 0 : queue.servedFrom;
-  if (config.initPopOffsetByCheckMsgInMem && queue.servedFrom === 0) {
+  if (config.initPopOffsetByCheckMsgInMem && isYoung(queue)) {
     const read = new QueueRead();
     store.read(Object.assign(new QueueQuery(), { queue, messagesMax: 1 }), read);
     if (!read.isFarBehind) return 0;

@@ -7,6 +7,7 @@ import { formatProperties, PROPERTY, reviveTopic } from '../../protocol/mod.ts';
 import { ownRecord } from '../journal/own-records.ts';
 import { storeMessage } from '../storing/store-message.ts';
 import { timerTopic } from '../timers/delivery.ts';
+import { setRollTime } from '../timers/rolling.ts';
 import { outOf } from '../timers/timed-message.ts';
 import { offsetsIn } from './message-bits.ts';
 import type { PopParts } from './parts.ts';
@@ -30,7 +31,7 @@ export function storeNote(parts: PopParts, checkpoint: Checkpoint): boolean {
   const leadMs = tag === 'ck' ? CHECKPOINT_LEAD_MS : 0;
   // Overdue notes pass through the timer too, so that none overtakes its checkpoint.
   const dueMs = Math.max(visibleMsOf(checkpoint) - leadMs, clock.wallMs() + 1);
-  const properties = new Map([
+  const properties = new Map<string, string>([
     [PROPERTY.TAGS, tag],
     [PROPERTY.UNIQUE_KEY, [t, q, ao, c, pt, config.brokerName, kind].join('@')],
     [PROPERTY.TIMER_DELIVER_MS, String(dueMs)],
@@ -38,6 +39,7 @@ export function storeNote(parts: PopParts, checkpoint: Checkpoint): boolean {
     [PROPERTY.REAL_TOPIC, reviveTopic(config.brokerClusterName)],
     [PROPERTY.REAL_QUEUE_ID, String(checkpoint.reviveQueueId)],
   ]);
+  setRollTime(properties, config, clock.wallMs());
   const note = ownRecord(
     parts,
     timerTopic(topics),

@@ -1,6 +1,9 @@
 /**
  * Copies messages whose invisible time has passed to their group's retry topic. The copy is in the log
  * before the journal says that the message is done, so a crash can repeat it but not lose it.
+ *
+ * It waits for the load of a cold message, so retries keep their order. A tier that fails or is slow
+ * only delays its own messages, and is asked for one of them at a time.
  */
 import {
   isDerivedTopic,
@@ -8,7 +11,12 @@ import {
   PROPERTY,
   type RecordView,
 } from '../../protocol/mod.ts';
-import type { AppendStatus } from '../../store/mod.ts';
+import {
+  type AppendStatus,
+  type ConsumeQueue,
+  LOADING,
+  type LoadingReader,
+} from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -23,21 +31,35 @@ const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 const ROOM_MS = 5000;
 const REPAIR_MS = 5000;
 const TOPICS_PER_SAVE = 1000;
+/** How long all messages wait for a load of the tier, and how long a failed load is not repeated. */
+const TIER_MS = 1000;
+
+/** `wait`: no message can go on now. `tiered`: other messages may pass this one. */
+type Outcome = 'done' | 'wait' | 'tiered';
 
 export class Revive {
   readonly #parts: PopParts;
   readonly #state: PopState;
   readonly #reader: MessageReader;
+  readonly #ifLoaded: LoadingReader;
+  readonly #onLoaded: () => void;
+  #isTierLoading = false;
+  /** `TIER_MS` after the start of the running load, or after a failure. */
+  #tierUntilMs = 0;
 
-  constructor(parts: PopParts, state: PopState) {
+  /** `onLoaded` is called when `run` may be able to go on. */
+  constructor(parts: PopParts, state: PopState, onLoaded: () => void) {
     this.#parts = parts;
     this.#state = state;
     this.#reader = new MessageReader(parts.store);
+    this.#onLoaded = onLoaded;
+    this.#ifLoaded = parts.store.coldReader.openReader(onLoaded);
   }
 
   /** Does one turn's share of what is due. False if it has to wait for the store. */
   run(): boolean {
-    const { clock, diskShares, store } = this.#parts;
+    const { clock, diskShares, random, store } = this.#parts;
+    if (this.#isTierLoading && clock.monotonicMs() < this.#tierUntilMs) return false;
     const nowMs = clock.wallMs();
     const logEnd = store.appendedEnd + COPIES_PER_TURN.bytes;
     const countMax = copiesOfTurn(this.#parts.intake);
@@ -48,17 +70,23 @@ export class Revive {
         this.#state.postponeFirst(nowMs + ROOM_MS);
         continue;
       }
-      const index = checkpoint.offsets.findIndex((_, at) => (checkpoint.acked & (1 << at)) === 0);
-      if (!store.isWritable || !this.#attempt(checkpoint, checkpoint.offsets[index] as number)) {
-        return false;
-      }
-      this.#state.ack(checkpoint, 1 << index);
+      const outcome = store.isWritable ? this.#reviveFirst(checkpoint) : 'wait';
+      if (outcome === 'wait') return false;
+      // In a fixed order, one damaged object would always come before the messages of the others.
+      if (outcome === 'tiered') this.#state.postponeFirst(nowMs + TIER_MS + random.below(TIER_MS));
     }
     return true;
   }
 
+  #reviveFirst(checkpoint: Checkpoint): Outcome {
+    const index = checkpoint.offsets.findIndex((_, at) => (checkpoint.acked & (1 << at)) === 0);
+    const outcome = this.#attempt(checkpoint, checkpoint.offsets[index] as number);
+    if (outcome === 'done') this.#state.ack(checkpoint, 1 << index);
+    return outcome;
+  }
+
   /** The next master would meet a bug too, so it only postpones the message. */
-  #attempt(checkpoint: Checkpoint, offset: number): boolean {
+  #attempt(checkpoint: Checkpoint, offset: number): Outcome {
     try {
       return this.#revive(checkpoint, offset);
     } catch (error) {
@@ -68,24 +96,65 @@ export class Revive {
     }
   }
 
-  #revive(checkpoint: Checkpoint, offset: number): boolean {
+  #revive(checkpoint: Checkpoint, offset: number): Outcome {
     const { store, topics } = this.#parts;
     const queue = topics.find(checkpoint.queue.topic)?.stored.queue(checkpoint.queue.queueId);
-    if (queue === undefined) return true;
+    if (queue === undefined) return 'done';
+    const found = store.coldReader.isWarm(queue, offset)
+      ? this.#find(queue, offset)
+      : this.#findIfLoaded(queue, offset);
+    if (found === LOADING) return 'wait';
+    if (found === 'loading') return this.#waitForTier(queue, offset);
+    if (found === 'damaged') return this.#postpone(checkpoint, offset);
+    return found === 'replaced' || this.#copy(checkpoint, offset, found) ? 'done' : 'wait';
+  }
+
+  #findIfLoaded(queue: ConsumeQueue, offset: number) {
+    return this.#ifLoaded(
+      () => this.#find(queue, offset),
+      () => this.#parts.store.coldReader.requireMessages(queue, offset),
+    );
+  }
+
+  /** Undefined if the message is gone. `replaced`: by a newer message of its key. */
+  #find(
+    queue: ConsumeQueue,
+    offset: number,
+  ): RecordView | undefined | 'damaged' | 'loading' | 'replaced' {
+    const { store } = this.#parts;
+    if (queue.isRemoved) return undefined;
+    if (this.#isTierLate && store.tierOf(queue, offset) !== undefined) return 'loading';
     const kept = store.findOutsideLog(queue, offset);
-    if (kept instanceof Buffer) return this.#copy(checkpoint, offset, this.#reader.read(kept));
-    if (kept !== undefined) return this.#postpone(checkpoint, offset);
-    // A newer message of its key has replaced it.
-    if (offset < (queue.topic.cleanup?.keptEnd?.(queue) ?? 0)) return true;
-    if (offset < queue.minOffset || offset >= queue.maxOffset) {
-      return this.#copy(checkpoint, offset, undefined);
-    }
-    if (!store.isIntact(queue, offset)) return this.#postpone(checkpoint, offset);
-    return this.#copy(checkpoint, offset, this.#reader.find(queue.logOffsetOf(offset)));
+    if (kept !== undefined) return typeof kept === 'string' ? kept : this.#reader.read(kept);
+    if (offset < (queue.topic.cleanup?.keptEnd?.(queue) ?? 0)) return 'replaced';
+    return this.#findInLog(queue, offset);
+  }
+
+  #findInLog(queue: ConsumeQueue, offset: number): RecordView | undefined | 'damaged' {
+    const { store } = this.#parts;
+    if (offset < queue.minOffset || offset >= queue.maxOffset) return undefined;
+    return store.isIntact(queue, offset) ? this.#reader.find(queue.logOffsetOf(offset)) : 'damaged';
+  }
+
+  get #isTierLate(): boolean {
+    return this.#isTierLoading || this.#parts.clock.monotonicMs() < this.#tierUntilMs;
+  }
+
+  #waitForTier(queue: ConsumeQueue, offset: number): Outcome {
+    const { clock, store } = this.#parts;
+    if (this.#isTierLate) return 'tiered';
+    const done = (): void => {
+      this.#isTierLoading = false;
+      this.#tierUntilMs = 0;
+      this.#onLoaded();
+    };
+    this.#tierUntilMs = clock.monotonicMs() + TIER_MS;
+    this.#isTierLoading = store.tierOf(queue, offset)?.loads(queue, offset, done) === true;
+    return this.#isTierLoading ? 'wait' : 'tiered';
   }
 
   /** The message waits in a new checkpoint, so that other messages need not wait. */
-  #postpone(checkpoint: Checkpoint, offset: number): true {
+  #postpone(checkpoint: Checkpoint, offset: number): Outcome {
     const nowMs = this.#parts.clock.wallMs();
     const popMs = unusedPopMs([{ queue: checkpoint.queue, startOffset: offset }], nowMs);
     this.#state.add(checkpoint.queue, {
@@ -95,7 +164,7 @@ export class Revive {
       invisibleMs: REPAIR_MS,
       offsets: [offset],
     });
-    return true;
+    return 'done';
   }
 
   #copy(checkpoint: Checkpoint, offset: number, record: RecordView | undefined): boolean {

@@ -2,15 +2,20 @@
  * Selects the messages for a pop or a peek from the queues of a topic and of its retry topics. It takes
  * nothing, so a read that fails leaves no message in flight. It only moves positions past messages
  * that the filter refuses or that are no longer in the master's log.
+ *
+ * It never waits for the disk or the bucket. It starts a load instead, whose end wakes the polls of the
+ * group. At first such a selection is empty, so that loads change neither priorities nor the share of
+ * each queue. After `PATIENCE_MS` the other queues are served.
  */
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { PROPERTY, realTopicOf } from '../../protocol/mod.ts';
-import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
+import { type ConsumeQueue, LOADING, QueueQuery, QueueRead } from '../../store/mod.ts';
 import { recordFilter } from '../filters/record-filter.ts';
 import type { Topic } from '../topics/topic.ts';
 import { isSameAttempt, lockedUntilMs } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
-import { positionsIn, type Reader } from './positions.ts';
+import type { Polls } from './polls.ts';
+import { positionsIn, type Reader, readStarts } from './positions.ts';
 import { type Filter, NO_FILTER } from './request-checks.ts';
 import { GroupQueue, type PopState } from './state.ts';
 
@@ -27,11 +32,26 @@ export interface ReadOptions extends Reader {
   readonly bytesMax?: () => number;
   /** If set, the state does not change at all. */
   readonly isPeek: boolean;
+  /** Whether the group may have no positions yet. */
+  readonly isNew: boolean;
+}
+
+/** A request that has met a load passes this to its next selection. */
+export interface Loading {
+  /** The next selection tries the queues in the same order. */
+  readonly seed: number;
+  readonly sinceMs: number;
+}
+
+interface Selecting {
+  readonly parts: PopParts;
+  readonly polls: Pick<Polls, 'wakeGroup'>;
 }
 
 /** The selected messages of one queue. */
 export interface Batch {
   readonly queue: GroupQueue;
+  readonly stored: ConsumeQueue;
   readonly startOffset: number;
   readonly nextOffset: number;
   readonly records: Buffer;
@@ -57,6 +77,8 @@ const CHECKPOINTS_RESERVE = 25_000;
  * Delay before the next search of a queue that is in repair, or has too many messages in flight.
  */
 const AGAIN_MS = 100;
+const PATIENCE_MS = 500;
+const SEEDS = 2 ** 30;
 
 export class Selection {
   readonly batches: Batch[] = [];
@@ -66,26 +88,70 @@ export class Selection {
   bytes = 0;
   /** Milliseconds until messages may become available without a new arrival. */
   againMs: number = Number.POSITIVE_INFINITY;
+  /** Set if a queue may have messages for it that are being loaded. */
+  loading: Loading | undefined;
   readonly #parts: PopParts;
+  readonly #polls: Selecting['polls'];
+  readonly #before: Loading | undefined;
+  readonly #seed: number;
+  #draws = 0;
   readonly #state: PopState;
   readonly #options: ReadOptions;
   readonly #isByPriority: boolean;
   /** A read has left messages behind, which outrank those of the remaining queues. */
   #isCut = false;
+  #isIncomplete = false;
   #messages = 0;
   #misses = 0;
 
-  constructor(parts: PopParts, state: PopState, options: ReadOptions) {
+  constructor(
+    { parts, polls }: Selecting,
+    state: PopState,
+    options: ReadOptions,
+    before?: Loading,
+  ) {
     this.#parts = parts;
+    this.#polls = polls;
     this.#state = state;
     this.#options = options;
-    this.#isByPriority = drawsPriority(parts, options);
+    this.#before = before;
+    this.#seed = before?.seed ?? parts.random.below(SEEDS);
+    this.#isByPriority = this.#drawsPriority();
+    if (!options.isNew || !this.#loadsStarts()) this.#selectAll();
+    if (this.#isIncomplete) this.batches.length = 0;
+  }
+
+  /** The other pops of a group with a `priority.factor` below 100 keep low priorities from starving. */
+  #drawsPriority(): boolean {
+    const { group, isOrdered, topic } = this.#options;
+    if (isOrdered || topic.config.attributes.get('message.type') !== 'PRIORITY') return false;
+    return this.#drawBelow(100) < groupAttribute(this.#parts.groups.peek(group), 'priority.factor');
+  }
+
+  /** A random number that depends only on the seed and on the number of draws before it. */
+  #drawBelow(end: number): number {
+    let mixed = Math.imul(this.#seed ^ Math.imul(++this.#draws, 0x9e37_79b1), 0x85eb_ca6b);
+    mixed = Math.imul(mixed ^ (mixed >>> 15), 0xc2b2_ae35);
+    return ((mixed ^ (mixed >>> 16)) >>> 0) % end;
+  }
+
+  #loadsStarts(): boolean {
+    const [parts, polls, options] = [this.#parts, this.#polls, this.#options];
+    const wake = (): void => polls.wakeGroup(options.topic.name, options.group);
+    const ifLoaded = parts.store.coldReader.openReader(wake);
+    if (ifLoaded(() => readStarts(parts, options)) !== LOADING) return false;
+    this.#noteLoading();
+    return true;
+  }
+
+  #selectAll(): void {
+    const options = this.#options;
     const { filteredMax = Number.POSITIVE_INFINITY } = options;
     for (const topic of this.#topics()) {
       const filter = topic === options.topic ? options.filter : this.#filterOfRetries(topic);
       for (const queue of this.#queuesOf(topic)) {
         const stored = topic.stored.queue(queue.queueId);
-        const isFiltered = stored.maxOffset - (queue.next ?? stored.minOffset) < filteredMax;
+        const isFiltered = stored.maxOffset - (queue.next ?? stored.servedFrom) < filteredMax;
         const next = this.#select(queue, stored, isFiltered ? filter : NO_FILTER);
         this.rest += Math.max(0, stored.maxOffset - next);
       }
@@ -94,7 +160,7 @@ export class Selection {
 
   /** Ordered pops fill no retry topic, but their group may have popped without order before. */
   #topics(): Topic[] {
-    const { config, random, retryOwners, topics } = this.#parts;
+    const { config, retryOwners, topics } = this.#parts;
     const { group, topic } = this.#options;
     const readsV1 = !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1;
     const retriesFirst = this.#isByPriority
@@ -105,7 +171,7 @@ export class Selection {
       const retries = topics.find(realTopicOf(topic.name, group, version));
       if (retries === undefined || retries === topic || retries.stored.hasBatches) continue;
       if (version === 1 && !retryOwners.mayUse(retries.name, group)) continue;
-      if (random.below(100) < retriesFirst) all.unshift(retries);
+      if (this.#drawBelow(100) < retriesFirst) all.unshift(retries);
       else all.push(retries);
     }
     return all;
@@ -131,7 +197,7 @@ export class Selection {
     if (queueId >= 0 && topic === this.#options.topic) return all.slice(queueId, queueId + 1);
     if (this.#isByPriority) return this.#parts.config.priorityOrderAsc ? all.reverse() : all;
     const repeated = isOrdered ? all.filter(({ lock }) => isSameAttempt(lock, attemptId)) : [];
-    if (all.length > 1) all.push(...all.splice(0, this.#parts.random.below(all.length)));
+    if (all.length > 1) all.push(...all.splice(0, this.#drawBelow(all.length)));
     return repeated.length === 0 ? all : [...new Set([...repeated, ...all])];
   }
 
@@ -157,7 +223,7 @@ export class Selection {
     query.bytesMax = this.#bytesMax;
     query.matches = filter.matches;
     query.accepts = filter.accepts;
-    const records = this.#findMatch(stored) ? this.#copy(stored) : undefined;
+    const records = this.#findMatch(queue, stored) ? this.#copy(stored) : undefined;
     const startOffset = query.offset;
     if (records === undefined) {
       if (this.#messages > 0) this.#noteEnd(stored, startOffset);
@@ -165,11 +231,11 @@ export class Selection {
       return startOffset;
     }
     const { nextOffset } = read;
-    this.batches.push({ queue, startOffset, nextOffset, records });
+    this.batches.push({ queue, stored, startOffset, nextOffset, records });
     this.#noteEnd(stored, nextOffset);
     this.#messages += read.messages;
     this.bytes += read.bytes;
-    if (read.isFarBehind) this.#readAhead();
+    if (read.isFarBehind && read.spans > 0) this.#readAhead();
     return nextOffset;
   }
 
@@ -211,9 +277,11 @@ export class Selection {
   }
 
   /** Advances `query.offset` until `read` has messages. */
-  #findMatch(stored: ConsumeQueue): boolean {
+  #findMatch(queue: GroupQueue, stored: ConsumeQueue): boolean {
+    const { store } = this.#parts;
     do {
-      this.#parts.store.read(query, read);
+      if (store.coldReader.isWarm(stored, query.offset)) store.read(query, read);
+      else if (this.#loadsOrReads(queue, stored)) return false;
       if (read.messages > 0) return true;
       if (read.status === 'OFFSET_FOUND_NULL') {
         this.#retryAfter(AGAIN_MS);
@@ -224,6 +292,27 @@ export class Selection {
     } while (++this.#misses < MISSES_MAX);
     this.#retryAfter(0);
     return false;
+  }
+
+  #loadsOrReads(queue: GroupQueue, stored: ConsumeQueue): boolean {
+    const [{ clock, store }, polls] = [this.#parts, this.#polls];
+    if (queue.loadingSinceMs === undefined) {
+      if (!store.coldReader.loadsOrReads(query, read, wakerOf(queue, polls))) return false;
+      queue.loadingSinceMs = clock.monotonicMs();
+    }
+    const sinceMs = Math.min(queue.loadingSinceMs, this.#noteLoading().sinceMs);
+    const leftMs = sinceMs + PATIENCE_MS - clock.monotonicMs();
+    if (leftMs <= 0) return true;
+    this.#isIncomplete = true;
+    this.#retryAfter(leftMs);
+    // So further queues are loaded only if this one will not fill the answer.
+    this.#messages += Math.min(query.messagesMax, stored.maxOffset - query.offset);
+    return true;
+  }
+
+  #noteLoading(): Loading {
+    this.loading ??= this.#before ?? { seed: this.#seed, sinceMs: this.#parts.clock.monotonicMs() };
+    return this.loading;
   }
 
   #copy(stored: ConsumeQueue): Buffer | undefined {
@@ -243,10 +332,12 @@ export class Selection {
   /** Has the following messages read from disk in the background, for the next pop. */
   #readAhead(): void {
     const { store } = this.#parts;
-    query.offset = read.nextOffset;
-    query.accepts = undefined;
-    store.read(query, read);
-    if (read.messages > 0) store.readAhead(read, () => undefined);
+    const next = Object.assign(new QueueQuery(), query, {
+      offset: read.nextOffset,
+      accepts: undefined,
+    });
+    const ifLoaded = store.coldReader.openReader(ignore);
+    if (ifLoaded(() => store.read(next, read)) !== LOADING) store.readAhead(read, ignore);
   }
 
   #retryAfter(delayMs: number): void {
@@ -254,11 +345,12 @@ export class Selection {
   }
 }
 
-/** The other pops of a group with a `priority.factor` below 100 keep low priorities from starving. */
-function drawsPriority(
-  { groups, random }: PopParts,
-  { group, isOrdered, topic }: ReadOptions,
-): boolean {
-  if (isOrdered || topic.config.attributes.get('message.type') !== 'PRIORITY') return false;
-  return random.below(100) < groupAttribute(groups.peek(group), 'priority.factor');
+/** Outside of the class, so that a waiting load keeps no selected records in memory. */
+function wakerOf(queue: GroupQueue, polls: Selecting['polls']): () => void {
+  return () => {
+    queue.loadingSinceMs = undefined;
+    polls.wakeGroup(queue.topic, queue.group);
+  };
 }
+
+function ignore(): void {}

@@ -39,7 +39,7 @@ export type Steps = Generator<'wait' | 'pause' | void>;
 /** What requests need of a session. */
 export interface ServedSession {
   readonly state: PopState;
-  readonly journal: Pick<Journal, 'hasUnsaved' | 'keep'>;
+  readonly journal: Pick<Journal, 'hasUnsaved' | 'keepMessage'>;
   readonly answers: Pick<Answers, 'whenSafe'>;
 }
 
@@ -68,7 +68,7 @@ export class Session implements ServedSession {
     this.#parts = parts;
     this.journal = new Journal(parts, this.state);
     this.#export = new Export(parts, this.state, this.journal);
-    this.#revive = new Revive(parts, this.state);
+    this.#revive = new Revive(parts, this.state, () => this.#reviveSoon());
     this.#following = new SlicedJob(parts.clock);
     this.#shortening = new SlicedJob(parts.clock);
     this.#exporting = new SlicedJob(parts.clock);
@@ -165,6 +165,12 @@ export class Session implements ServedSession {
     const waitMs = Math.min(this.#reviveMs - clock.wallMs(), CHECK_MS);
     this.#reviveTimer =
       waitMs > 0 ? clock.after(waitMs, this.#onRevive) : continueSoon(clock, this.#onRevive);
+  }
+
+  #reviveSoon(): void {
+    if (this.#isStopped) return;
+    this.#reviveTimer?.cancel();
+    this.#reviveTimer = continueSoon(this.#parts.clock, this.#onRevive);
   }
 
   readonly #onExport = (): void => {

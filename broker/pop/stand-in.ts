@@ -12,7 +12,7 @@ const COMMIT_MS = 50;
 
 export class StandIn implements ServedSession {
   readonly state: PopState = new PopState();
-  readonly journal: ServedSession['journal'] = { hasUnsaved: false, keep: () => undefined };
+  readonly journal: ServedSession['journal'] = { hasUnsaved: false, keepMessage: () => undefined };
   readonly answers: ServedSession['answers'] = { whenSafe: (answer) => Promise.resolve(answer) };
   readonly #parts: Pick<PopParts, 'clock' | 'offsets'>;
   readonly #timer: Timer;

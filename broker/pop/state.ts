@@ -53,6 +53,8 @@ export class GroupQueue {
   inflight = 0;
   /** Like that of a checkpoint, for `next` and `lock`. */
   readAt = 0;
+  /** While its next messages are loaded: when that began, by the monotonic clock. */
+  loadingSinceMs: number | undefined = undefined;
 
   constructor(topic: string, group: string, queueId: number) {
     this.topic = topic;

@@ -74,8 +74,11 @@ test('pulls of a backlog, also with a filter by properties', async () => {
     expect(await pullAll(world, { topic: 'c' })).toBeGreaterThanOrEqual(MESSAGES);
     expect(waitsOf(world)).toEqual([]);
 
-    // The check can fail: a search by time reads on the event loop.
-    await world.ask('SEARCH_OFFSET_BY_TIMESTAMP', { topic: 'b', queueId: 0, timestamp: 1 });
+    // The check can fail.
+    const { store } = await world.restart();
+    world.pageCache.evict();
+    waitsOf(world);
+    store.findRecord(0);
     expect(waitsOf(world)).not.toEqual([]);
   });
 });

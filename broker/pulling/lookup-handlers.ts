@@ -2,11 +2,13 @@
 import { consumeQueueAnswer } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, WITHHELD_RECORD } from '../../protocol/mod.ts';
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
-import { type MessageStore, QueueEntries } from '../../store/mod.ts';
+import { andThen } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
 import type { NamedMessages } from '../storing/named-messages.ts';
 import type { Topics } from '../topics/topics.ts';
+import { listEntries } from './queue-entries.ts';
 
 type Names = 'VIEW_MESSAGE_BY_ID' | 'QUERY_CONSUME_QUEUE';
 
@@ -16,8 +18,6 @@ export interface LookupParts {
   readonly namedMessages: NamedMessages;
   readonly store: Pick<MessageStore, 'awaitsRepair' | 'findServedRecord' | 'rawLog' | 'whenLoaded'>;
 }
-
-const ENTRIES_MAX = 1000;
 
 export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerRequests>, Names> {
   const { namedMessages, topics, store } = parts;
@@ -46,31 +46,17 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
         );
       }),
 
-    QUERY_CONSUME_QUEUE: ({ header }) =>
-      store.whenLoaded(() => {
-        const { topic: name = '', queueId, index, count, consumerGroup } = header;
-        const topic = topics.find(name);
-        if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax) {
-          throw new Failure('InternalError', `${queueId}@${name} is not exist!`);
-        }
-        const queue = topic.stored.queue(queueId);
-        const first = Math.max(index, queue.minOffset);
-        const run = new QueueEntries();
-        queue.entries(first, Math.min(Math.max(count, 0), ENTRIES_MAX), run);
-        const queueData = Array.from({ length: run.count }, (_, entry) => ({
-          physicOffset: run.logOffset(entry),
-          physicSize: run.size(entry),
-          tagsCode: run.tagsCode(entry),
-          eval: false,
-        }));
-        const answer = {
-          minQueueIndex: queue.minOffset,
-          maxQueueIndex: queue.maxOffset,
-          queueData,
-        };
-        const filter = consumerGroup === undefined ? {} : filterIn(parts, consumerGroup, name);
-        return { body: consumeQueueAnswer.encode({ ...answer, ...filter }) };
-      }),
+    QUERY_CONSUME_QUEUE: ({ header }) => {
+      const { topic: name = '', queueId, consumerGroup } = header;
+      const topic = topics.find(name);
+      if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax) {
+        throw new Failure('InternalError', `${queueId}@${name} is not exist!`);
+      }
+      const filter = consumerGroup === undefined ? {} : filterIn(parts, consumerGroup, name);
+      return andThen(listEntries(store, topic.stored, header), (answer) => ({
+        body: consumeQueueAnswer.encode({ ...answer, ...filter }),
+      }));
+    },
   };
 }
 

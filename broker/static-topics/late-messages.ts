@@ -11,6 +11,7 @@ import {
   brokerRequests,
   DELAY_PROPERTIES,
   type DecodedRecord,
+  decodeRecord,
   Failure,
   formatProperties,
   PROPERTY,
@@ -24,8 +25,7 @@ import {
   NetworkError,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
-import { type ConsumeQueue, QueueEntries } from '../../store/mod.ts';
+import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { OtherBrokers } from '../other-brokers.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -41,7 +41,7 @@ export interface LateMessagesParts {
   readonly mappings: QueueMappings;
   readonly otherBrokers: OtherBrokers;
   readonly offsets: Pick<ConsumerOffsets, 'commit' | 'find'>;
-  readonly store: Pick<MessageStore, 'findRecord' | 'isIntact'>;
+  readonly store: Pick<MessageStore, 'findOutsideLog' | 'findRecord' | 'isIntact' | 'tierOf'>;
 }
 
 /** A group of the system: tools do not show it. */
@@ -130,17 +130,25 @@ export class LateMessages {
     readonly queue: ConsumeQueue;
     readonly done: number | undefined;
   }): Promise<void> {
-    const entry = new QueueEntries();
-    for (let offset = Math.max(done, queue.minOffset); offset < queue.maxOffset; offset++) {
+    const first = Math.max(done, queue.topic.cleanup?.tier ? queue.servedFrom : queue.minOffset);
+    for (let offset = first; offset < queue.maxOffset; offset++) {
       // This broker may have become a replica meanwhile.
       if (this.#timer === undefined) return;
-      if (!this.#parts.store.isIntact(queue, offset)) return;
-      queue.entries(offset, 1, entry);
-      const isMessage = entry.count === 1 && entry.isMessage(0);
-      const message = isMessage ? findMessage(this.#parts.store, entry.logOffset(0)) : undefined;
+      const message = this.#find(queue, offset);
+      if (message === 'later') return;
       if (message !== undefined) await this.#send(id, message);
       this.#commit(queue, offset + 1);
     }
+  }
+
+  #find(queue: ConsumeQueue, offset: number): DecodedRecord | undefined | 'later' {
+    const { store } = this.#parts;
+    if (store.tierOf(queue, offset) !== undefined) {
+      const found = store.findOutsideLog(queue, offset);
+      return typeof found === 'string' ? 'later' : found && decodeRecord(found);
+    }
+    if (offset < queue.minOffset) return undefined;
+    return store.isIntact(queue, offset) ? findMessage(store, queue.logOffsetOf(offset)) : 'later';
   }
 
   async #send(queueId: number, message: DecodedRecord): Promise<void> {

@@ -15,7 +15,8 @@ import {
   type TopicTier,
 } from '../../store/mod.ts';
 import { queueKey, type Run, topicKey } from './directory.ts';
-import type { History } from './history.ts';
+import type { History, Wanted } from './history.ts';
+import { TieredTimes } from './tiered-times.ts';
 
 const FIRST_PART_BYTES = 256 * 1024;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
@@ -55,6 +56,8 @@ type Waiting = (() => void)[];
 interface QueueState {
   readonly queue: ConsumeQueue;
   readonly key: string;
+  /** Another one after the topic was created again. */
+  readonly id: number;
   readonly keptMs: number;
   readonly parts: Set<Part>;
   /** Who waits for each load, by its first offset. Undefined in the pause after a failure. */
@@ -73,16 +76,19 @@ export class TieredReads {
   #cachedBytes = 0;
   /** The queues that have or load a part. They share the cache. */
   readonly #readers = new Set<QueueState>();
+  readonly #times: TieredTimes;
   #searches = 0;
+  #lastId = 0;
 
   constructor(parts: TieredReadsParts) {
     this.#parts = parts;
+    this.#times = new TieredTimes(parts.clock, parts.onFailure);
   }
 
   open(topic: string, keptMs: number): TopicTier {
     const states = new WeakMap<ConsumeQueue, QueueState>();
     const stateOf = (queue: ConsumeQueue): QueueState => {
-      const state = states.get(queue) ?? newState(queue, topicKey(topic), keptMs);
+      const state = states.get(queue) ?? newState(queue, topicKey(topic), keptMs, ++this.#lastId);
       states.set(queue, state);
       return state;
     };
@@ -96,6 +102,7 @@ export class TieredReads {
           this.#parts.onFailure(error);
           throw new Failure('SystemBusy', 'Cannot search tiered storage now: ask again');
         }),
+      timeOf: (queue, offset) => this.#timeOf(stateOf(queue), offset),
       forget: (queue) => void states.delete(queue),
     };
   }
@@ -133,7 +140,7 @@ export class TieredReads {
       void this.#loadIfMissing(state, part.end);
     }
     const fromMs = this.#parts.cutoffMs(state.keptMs);
-    return { records: recordsFrom(part, offset, fromMs), end: part.end };
+    return { records: skipIn(part, offset, fromMs).rest, end: part.end };
   }
 
   #loadIfMissing(state: QueueState, offset: number): Waiting | undefined {
@@ -190,6 +197,24 @@ export class TieredReads {
     return skipRecords(await history.read(found.file, run), 0, fromMs).first ?? run.end;
   }
 
+  /** A reader that moves has its messages in the cache, so mostly only those that stand still cost requests. */
+  #timeOf(state: QueueState, offset: number): number | undefined | Promise<void> {
+    const fromMs = this.#parts.cutoffMs(state.keptMs);
+    const part = findPart(state, offset);
+    const search = () => this.#searchTime({ key: state.key, offset, fromMs });
+    const cachedMs = part && skipIn(part, offset, fromMs).storeMs;
+    return cachedMs ?? this.#times.timeOf(`${state.id} ${offset}`, fromMs, search);
+  }
+
+  async #searchTime(wanted: Wanted): Promise<number | undefined> {
+    const { history, requireFiles } = this.#parts;
+    const found = await history.findRuns(requireFiles(), wanted);
+    if (found === undefined) return undefined;
+    const [[run], { fromMs, offset }] = [found.runs, wanted];
+    if (Math.max(offset, run.first) === run.end - 1) return run.lastMs;
+    return skipRecords(await history.read(found.file, run), offset, fromMs).storeMs ?? run.lastMs;
+  }
+
   #keep(state: QueueState, part: Part): void {
     for (const [oldest, owner] of this.#cache) {
       if (this.#cachedBytes + bytesOf(part) <= this.#parts.cacheBytes) break;
@@ -218,10 +243,10 @@ export class TieredReads {
   }
 }
 
-function newState(queue: ConsumeQueue, ofTopic: string, keptMs: number): QueueState {
+function newState(queue: ConsumeQueue, ofTopic: string, keptMs: number, id: number): QueueState {
   const unknown = { start: 0, startMs: Number.NEGATIVE_INFINITY, isSearched: false };
   const key = queueKey(ofTopic, queue.queueId);
-  return { ...unknown, queue, key, keptMs, parts: new Set(), loads: new Map() };
+  return { ...unknown, queue, key, id, keptMs, parts: new Set(), loads: new Map() };
 }
 
 function findPart({ parts }: QueueState, offset: number): Part | undefined {
@@ -229,10 +254,10 @@ function findPart({ parts }: QueueState, offset: number): Part | undefined {
   return undefined;
 }
 
-function recordsFrom({ records, runs }: Part, offset: number, fromMs: number): Buffer {
+function skipIn({ records, runs }: Part, offset: number, fromMs: number) {
   const run = runs.find(({ end }) => end > offset);
   const skippedBytes = (run?.position ?? 0) - (runs[0]?.position ?? 0);
-  return skipRecords(records.subarray(skippedBytes), offset, fromMs).rest;
+  return skipRecords(records.subarray(skippedBytes), offset, fromMs);
 }
 
 function bytesOf({ records }: Part): number {

@@ -10,7 +10,12 @@ import {
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import { DiskError, type Runtime } from '../../runtime/mod.ts';
-import type { AppendStatus, MessageStore } from '../../store/mod.ts';
+import {
+  type AppendStatus,
+  LOADING,
+  type LoadingReader,
+  type MessageStore,
+} from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
@@ -21,16 +26,19 @@ import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
 import { mayEscape } from './due-walk.ts';
 import type { OpenSlot } from './open-slot.ts';
+import { type RollConfig, setRollTime } from './rolling.ts';
 import { POSTPONED_MS, readOrPostpone, readTimed, type TimedMessage } from './timed-message.ts';
 import type { TimerCounts } from './timer-counts.ts';
 
 export interface DeliveryParts {
   readonly runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>;
-  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findRecord'>;
+  readonly store: Pick<MessageStore, 'awaitsRepair' | 'coldReader' | 'findRecord'>;
+  readonly config: RollConfig;
+  /** Called when a message that was to be delivered `later` has been read from the disk. */
+  readonly onLoaded: () => void;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;
-  readonly precisionMs: number;
   /** Port to the acting master: what a slave has delivered through other groups. */
   readonly escaped: {
     readonly isAwaited: boolean;
@@ -44,20 +52,25 @@ export type Outcome = 'delivered' | 'stored again' | 'recalled' | 'lost' | 'late
 /** The statuses after which the same message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 
-type Slot = Pick<OpenSlot, 'startMs' | 'isRecalled'>;
+/** With a cold message, so many of the next ones are loaded. */
+const MESSAGES_AHEAD = 128;
+
+type Slot = Pick<OpenSlot, 'due' | 'startMs' | 'isRecalled'>;
 
 export class Delivery {
   readonly #parts: DeliveryParts;
   readonly #reading: Parameters<typeof readOrPostpone>[0];
   readonly #reader: MessageReader;
+  readonly #ifLoaded: LoadingReader;
 
   constructor(parts: DeliveryParts) {
     this.#parts = parts;
     this.#reading = {
       internalErrors: parts.runtime.internalErrors,
-      precisionMs: parts.precisionMs,
+      precisionMs: parts.config.timerPrecisionMs,
     };
     this.#reader = new MessageReader(parts.store);
+    this.#ifLoaded = parts.store.coldReader.openReader(parts.onLoaded);
   }
 
   get copiesOfTurn(): number {
@@ -92,16 +105,28 @@ export class Delivery {
   }
 
   #deliverAt(logOffset: number, slot: Slot): Outcome {
-    const { escaped, precisionMs, runtime } = this.#parts;
+    const { escaped, runtime, store } = this.#parts;
     if (escaped.isAwaited) return 'later';
-    const record = this.#reader.find(logOffset);
-    if (record === undefined) {
-      if (this.#parts.store.awaitsRepair(logOffset)) return 'later';
-      runtime.log.warn('Lost a timed message: the log was cleaned before its time', { logOffset });
-      return 'lost';
-    }
+    const record = store.coldReader.isCold(logOffset)
+      ? this.#findIfLoaded(logOffset, slot)
+      : this.#reader.find(logOffset);
+    if (record === LOADING) return 'later';
+    if (record !== undefined) return this.#deliverRecord(record, slot);
+    if (store.awaitsRepair(logOffset)) return 'later';
+    runtime.log.warn('Lost a timed message: the log was cleaned before its time', { logOffset });
+    return 'lost';
+  }
+
+  #findIfLoaded(logOffset: number, { due }: Slot) {
+    return this.#ifLoaded(
+      () => this.#reader.find(logOffset),
+      () => this.#parts.store.coldReader.requireRecords(due.listFirst(MESSAGES_AHEAD)),
+    );
+  }
+
+  #deliverRecord(record: DecodedRecord, slot: Slot): Outcome {
     const properties = this.#reader.properties;
-    const timed = readTimed(record, properties, precisionMs);
+    const timed = readTimed(record, properties, this.#reading.precisionMs);
     if (timed === undefined) return 'damaged';
     const isEarlier = slot.startMs < timed.outMs;
     const isRecalled = timed.recalls !== undefined || slot.isRecalled(timed.topic, properties);
@@ -115,8 +140,8 @@ export class Delivery {
   }
 
   #deliver(record: DecodedRecord, properties: PropertyList, timed: TimedMessage): Outcome {
-    const { escaped, precisionMs, runtime, topics } = this.#parts;
-    if (escaped.hasTimed(timed.dueMs, record.logOffset) && mayEscape(timed, precisionMs)) {
+    const { escaped, runtime, topics } = this.#parts;
+    if (escaped.hasTimed(timed.dueMs, record.logOffset) && mayEscape(timed)) {
       return 'delivered';
     }
     const real = findRealQueue(properties);
@@ -129,6 +154,7 @@ export class Delivery {
     const { name, queueId } = real;
     const topic = topics.forDelivery(name);
     if (topic.unsupported !== undefined) return this.#postpone(record, properties);
+    properties.delete(PROPERTY.TIMER_ROLL_MS);
     properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(timed.storedMs));
     properties.set(PROPERTY.TIMER_DEQUEUE_MS, String(runtime.clock.wallMs()));
     return this.#store(record, { topic, queueId, properties: properties.bytes() }, 'delivered');
@@ -143,6 +169,7 @@ export class Delivery {
   #storeAgain(record: DecodedRecord, properties: PropertyList): Outcome {
     const times = Number(properties.get(PROPERTY.TIMER_ROLL_TIMES) ?? 0) + 1;
     properties.set(PROPERTY.TIMER_ROLL_TIMES, String(times));
+    setRollTime(properties, this.#parts.config, this.#parts.runtime.clock.wallMs());
     const topic = timerTopic(this.#parts.topics);
     const destination = { topic, queueId: 0, properties: properties.bytes() };
     return this.#store(record, destination, 'stored again');

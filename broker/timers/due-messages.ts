@@ -62,6 +62,16 @@ export class DueMessages {
     this.#put(at, dueMs, logOffset);
   }
 
+  /** The log offsets of the first `count` messages, which stay. */
+  listFirst(count: number): number[] {
+    const first: [dueMs: number, logOffset: number][] = [];
+    for (; first.length < count && this.#count > 0; this.removeFirst()) {
+      first.push([this.firstMs, this.firstOffset]);
+    }
+    for (const [dueMs, logOffset] of first) this.add(dueMs, logOffset);
+    return first.map(([, logOffset]) => logOffset);
+  }
+
   clear(): void {
     this.#count = 0;
     this.#numbers = new Float64Array(2 * 64);

@@ -17,8 +17,8 @@ const UNITS_AT_ONCE = 2048;
  * Only a master can store a message again for a further wait. The notes of POP, which go to a system
  * topic, mean nothing to another group.
  */
-export function mayEscape(timed: TimedMessage, precisionMs: number): boolean {
-  return slotOf(timed, precisionMs) === timed.outMs && !isSystemTopic(timed.topic);
+export function mayEscape(timed: TimedMessage): boolean {
+  return slotOf(timed) === timed.outMs && !isSystemTopic(timed.topic);
 }
 
 export class DueWalk {
@@ -74,6 +74,6 @@ export class DueWalk {
     if (timed === undefined) return true;
     const isRecalled =
       timed.recalls !== undefined || this.#slot.isRecalled(timed.topic, properties);
-    return !isRecalled && mayEscape(timed, this.#precisionMs);
+    return !isRecalled && mayEscape(timed);
   }
 }

@@ -15,12 +15,7 @@ import {
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import { type InternalErrors } from '../../runtime/mod.ts';
-
-/**
- * A message that is due later than this many slots after it was stored waits in an earlier slot, and
- * is then stored again. So it is never older than the log, which keeps messages for three days.
- */
-export const ROLL_SLOTS = 172_800;
+import { rollMsOf } from './rolling.ts';
 
 /** A message that this broker cannot deliver waits for this long each time. */
 export const POSTPONED_MS = 3_600_000;
@@ -31,6 +26,8 @@ export interface TimedMessage {
   readonly dueMs: number;
   /** The start of the slot in which it was stored. */
   readonly storedMs: number;
+  /** The longest wait before it is stored again. */
+  readonly rollMs: number;
   /** Set if this message is a recall: the `recallKey` of the recalled message. */
   readonly recalls: string | undefined;
   /** Whether it repeats another recall, for a release of RocketMQ that reads only this form. */
@@ -90,6 +87,7 @@ export function readTimed(
     outMs,
     dueMs: askedMs > outMs && askedMs < endMs ? askedMs : endMs,
     storedMs: Math.floor(storeTimestamp / precisionMs) * precisionMs,
+    rollMs: rollMsOf(properties, precisionMs),
     recalls: recalled === undefined ? undefined : readRecallKey(topic, recalled),
     isRepeated: recalled !== undefined && properties.has(PROPERTY.RECALL_REPEATED),
     topic,
@@ -120,6 +118,7 @@ function postponedTimed({ storeTimestamp }: DecodedRecord, precisionMs: number):
     outMs: outOf(dueMs, precisionMs),
     dueMs,
     storedMs: outOf(storeTimestamp, precisionMs),
+    rollMs: Number.POSITIVE_INFINITY,
     recalls: undefined,
     isRepeated: false,
     topic: TIMER_TOPIC,
@@ -131,13 +130,13 @@ function postponedTimed({ storeTimestamp }: DecodedRecord, precisionMs: number):
  * The slot in which a message waits first. Depends on nothing but the record, so that all brokers of
  * a group agree on it.
  */
-export function slotOf(
-  { outMs, storedMs }: Pick<TimedMessage, 'outMs' | 'storedMs'>,
-  precisionMs: number,
-): number {
-  const windowMs = ROLL_SLOTS * precisionMs;
-  const beyondMs = outMs - storedMs - windowMs;
+export function slotOf({
+  outMs,
+  rollMs,
+  storedMs,
+}: Pick<TimedMessage, 'outMs' | 'rollMs' | 'storedMs'>): number {
+  const beyondMs = outMs - storedMs - rollMs;
   if (beyondMs < 0) return outMs;
   // The last wait should not be short.
-  return storedMs + (beyondMs < windowMs / 3 ? windowMs / 2 : windowMs);
+  return storedMs + (beyondMs < rollMs / 3 ? rollMs / 2 : rollMs);
 }

@@ -234,15 +234,15 @@ export class TimerIndex {
 
   /** False if its slot on the wheel may still have messages of the former turn. */
   #hasSlot(timed: TimedMessage): boolean {
-    const { delivered, precisionMs, wheel } = this.#parts;
-    return slotOf(timed, precisionMs) - delivered().readMs < wheel.spanMs;
+    const { delivered, wheel } = this.#parts;
+    return slotOf(timed) - delivered().readMs < wheel.spanMs;
   }
 
   /** Returns the slot, or undefined if the message was delivered already. */
   #add(timed: TimedMessage, logOffset: number, size: number): number | undefined {
     const { delivered, precisionMs, timerCounts, timerLog, wheel } = this.#parts;
     const { queueOffset, readMs } = delivered();
-    const firstMs = slotOf(timed, precisionMs);
+    const firstMs = slotOf(timed);
     if (firstMs < readMs && this.next < queueOffset) return undefined;
     // Its slot may be delivered before it got there.
     const slotMs = Math.max(firstMs, readMs);

@@ -9,6 +9,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { Destination, Target } from '../delays/delay-topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { timerTopic } from './delivery.ts';
+import { setRollTime } from './rolling.ts';
 import { type OwnersPort, SlotShares } from './slot-shares.ts';
 import { outOf, requestedMs, timeRequest } from './timed-message.ts';
 
@@ -96,6 +97,7 @@ export class TimerTopic {
       .set(PROPERTY.TIMER_OUT_MS, String(outMs))
       .set(PROPERTY.REAL_TOPIC, topic.name)
       .set(PROPERTY.REAL_QUEUE_ID, String(queueId));
+    setRollTime(properties, config, nowMs);
     return {
       topic: timerTopic(topics),
       queueId: 0,

@@ -324,7 +324,7 @@ test('a slot ends at or after the time, and is never longer than the log keeps m
           precisionMs,
         );
         expect(timed?.dueMs).toBe(storeTimestamp + delayMs);
-        const slotMs = slotOf(timed as never, precisionMs);
+        const slotMs = slotOf(timed as never);
         expect(slotMs % precisionMs).toBe(0);
         expect(slotMs).toBeLessThanOrEqual(outMs);
         expect(slotMs - storeTimestamp).toBeLessThanOrEqual(172_800 * precisionMs);

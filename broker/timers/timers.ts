@@ -167,7 +167,7 @@ export class Timers {
       timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: createDelivery(parts, precisionMs),
+      delivery: createDelivery(parts, () => this.#arm(0)),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;
@@ -491,7 +491,7 @@ export class Timers {
   }
 }
 
-function createDelivery(parts: TimersParts, precisionMs: number): Delivery {
-  const { escaped, intake, runtime, store, timerCounts, topics } = parts;
-  return new Delivery({ runtime, store, topics, intake, timerCounts, precisionMs, escaped });
+function createDelivery(parts: TimersParts, onLoaded: () => void): Delivery {
+  const { config, escaped, intake, runtime, store, timerCounts, topics } = parts;
+  return new Delivery({ config, runtime, store, topics, intake, timerCounts, escaped, onLoaded });
 }

@@ -58,6 +58,8 @@ export const PROPERTY = {
   TIMER_ENQUEUE_MS: 'TIMER_ENQUEUE_MS',
   TIMER_DEQUEUE_MS: 'TIMER_DEQUEUE_MS',
   TIMER_ROLL_TIMES: 'TIMER_ROLL_TIMES',
+  /** Not in RocketMQ: the waiting message is stored again after this many milliseconds. */
+  TIMER_ROLL_MS: 'GANTRY_TIMER_ROLL_MS',
   TIMER_OUT_MS: 'TIMER_OUT_MS',
   TIMER_DELETE_UNIQUE_KEY: 'TIMER_DEL_UNIQKEY',
   /** Not in RocketMQ: marks the one of the two messages of a recall that is not counted. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FileRange } from '../../runtime/mod.ts';
-import { ColdFiles } from './cold-files.ts';
+import { ColdFiles, LOADING } from './cold-files.ts';
 
 function coldFiles() {
   const loads: { count: number; done: () => void }[] = [];
@@ -12,13 +12,13 @@ function coldFiles() {
   return {
     cold,
     /** Returns `position`. */
-    read(position: number): number {
-      if (cold.isTrying) cold.require([{ path: 'file', position, bytes: 1 }]);
+    read: (position: number): number => {
+      if (cold.isTrying) cold.require([{ path: `file ${position}`, position, bytes: 1 }]);
       else blocked++;
       return position;
     },
     /** Ends all loads; returns how many ranges each had, and how many reads have blocked. */
-    finish() {
+    finish: () => {
       for (const { done } of loads) done();
       return { loads: loads.map(({ count }) => count), blocked };
     },
@@ -38,6 +38,18 @@ test('the data of several items is loaded together, and once', async () => {
   const all = cold.whenLoaded(() => cold.readEach([1, 2, 2, 3], (at) => read(10 * read(at))));
   expect(finish()).toEqual({ loads: [3, 3], blocked: 0 });
   expect(await all).toEqual([10, 20, 20, 30]);
+});
+
+test('a reader has one load at a time, which brings the data ahead too', () => {
+  const { cold, finish, read } = coldFiles();
+  const found: unknown[] = [];
+  const ifLoaded = cold.openReader(() => found.push(ifLoaded(() => read(1) + read(2))));
+  for (const position of [1, 3]) {
+    const first = () => read(position);
+    found.push(ifLoaded(first, () => read(2)));
+  }
+  expect(finish()).toEqual({ loads: [2], blocked: 0 });
+  expect(found).toEqual([LOADING, LOADING, 3]);
 });
 
 test('an error after a load rejects the result', async () => {

@@ -7,7 +7,13 @@
  * Bounds: one batch of loads runs at a time. Beyond `WAITING_MAX` callers, or after `ATTEMPTS_MAX`
  * attempts, the caller goes on and blocks.
  */
-import { type BackgroundDisk, type Clock, DiskError, type FileRange } from '../../runtime/mod.ts';
+import {
+  type BackgroundDisk,
+  type Clock,
+  DiskError,
+  FatalError,
+  type FileRange,
+} from '../../runtime/mod.ts';
 import { StoreError } from './store-error.ts';
 
 /** The system is assumed to keep data for this long after its last use. */
@@ -22,6 +28,12 @@ const MISSING_MAX = 1024;
 const BLOCK_BYTES = 16 * 1024;
 /** Ends an attempt. One object for all, because making an error takes microseconds. */
 const NOT_LOADED = new Error('The data must be loaded first');
+
+/** The result of a read that must be repeated. */
+export const LOADING: unique symbol = Symbol('loading');
+
+/** `ColdFiles.ifLoaded` for one caller, which has one load at a time. */
+export type LoadingReader = <T>(read: () => T, ahead?: () => void) => T | typeof LOADING;
 
 interface Caller {
   readonly ranges: readonly FileRange[];
@@ -68,6 +80,42 @@ export class ColdFiles {
       }
     };
     return this.#loadsMissing(progress, again) ? promise : read();
+  }
+
+  /**
+   * The result of `read` if nothing is cold. Otherwise `done` is called when it is worth asking again.
+   * A load also brings what `ahead` would read.
+   */
+  ifLoaded<T>(read: () => T, done: () => void, ahead?: () => void): T | typeof LOADING {
+    const first = this.#attempt(read);
+    if (first !== NOT_LOADED) return first as T;
+    const progress = newProgress();
+    const readAll = () => this.readEach(ahead ? [read, ahead] : [read], (one) => one());
+    const loadsMore = (): boolean => {
+      try {
+        if (this.#attempt(readAll, progress) !== NOT_LOADED) return false;
+      } catch (error) {
+        if (error instanceof FatalError) throw error;
+        // The caller meets the error in its own read.
+        return false;
+      }
+      return this.#loadsMissing(progress, () => loadsMore() || done());
+    };
+    return loadsMore() ? LOADING : read();
+  }
+
+  /** Until `done`, the reader returns `LOADING` without another attempt. */
+  openReader(done: () => void): LoadingReader {
+    let isLoading = false;
+    const onLoaded = (): void => {
+      isLoading = false;
+      done();
+    };
+    return (read, ahead) => {
+      const found = isLoading ? LOADING : this.ifLoaded(read, onLoaded, ahead);
+      isLoading = found === LOADING;
+      return found;
+    };
   }
 
   /**
@@ -162,7 +210,7 @@ export class ColdFiles {
   #loadsMissing(progress: Progress, done: () => void): boolean {
     const missing = this.#missing;
     if (++progress.attempts > ATTEMPTS_MAX) return false;
-    return this.loads(missing, () => {
+    return this.loads(joinAdjacent(missing), () => {
       if (this.#known.size >= KNOWN_MAX) this.#known.clear();
       for (const key of missing.map(keyOf)) {
         this.#known.set(key, this.#clock.monotonicMs());
@@ -174,9 +222,10 @@ export class ColdFiles {
 
   /** Returns whether the range is loaded. */
   #use(key: string, nowMs: number): boolean {
-    const isKnown = (this.#known.get(key) ?? NaN) > nowMs - CACHED_MS;
-    if (isKnown) this.#known.set(key, nowMs);
-    return isKnown || this.#progress?.loaded.has(key) === true;
+    const isRecent = (this.#known.get(key) ?? NaN) > nowMs - CACHED_MS;
+    const isLoaded = isRecent || this.#progress?.loaded.has(key) === true;
+    if (isLoaded) this.#known.set(key, nowMs);
+    return isLoaded;
   }
 
   #loadNext(): void {
@@ -199,8 +248,20 @@ export function folderRange(path: string): FileRange {
   return { path, position: 0, bytes: 0 };
 }
 
-function keyOf({ path, position }: FileRange): string {
-  return `${position}${path}`;
+/** Small blocks and larger ranges may begin at the same position. */
+function keyOf({ bytes, path, position }: FileRange): string {
+  return `${bytes === BLOCK_BYTES ? -1 - position : position}${path}`;
+}
+
+function joinAdjacent(ranges: readonly FileRange[]): FileRange[] {
+  const joined: FileRange[] = [];
+  for (const range of ranges) {
+    const last = joined.at(-1);
+    const follows = last?.path === range.path && last.position + last.bytes === range.position;
+    if (follows) joined[joined.length - 1] = { ...last, bytes: last.bytes + range.bytes };
+    else joined.push(range);
+  }
+  return joined;
 }
 
 function newProgress(): Progress {

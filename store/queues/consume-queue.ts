@@ -16,6 +16,8 @@ export interface TopicCleanup {
   /** See the getters of `ConsumeQueue`. */
   servedFrom(queue: ConsumeQueue): number;
   wholeFrom(queue: ConsumeQueue): number;
+  /** Whether a read of new messages needs no file now, not even for `servedFrom`. */
+  knowsStart?(queue: ConsumeQueue): boolean;
   /** Called before the queue begins again at offset 0. */
   onRestart(queue: ConsumeQueue): void;
   /** Only if old messages are in files of their own: the offset from which the log serves the queue. */
@@ -42,6 +44,11 @@ export interface TopicTier {
   loads(queue: ConsumeQueue, offset: number, done: () => void): boolean;
   /** The first message that was stored at `timeMs` or later, if it has one. Rejects if it cannot tell. */
   findByTime(queue: ConsumeQueue, timeMs: number): Promise<number | undefined>;
+  /**
+   * The store time of the first message from `offset` on, if it has one. A promise: it is not known yet,
+   * and may be known when that resolves.
+   */
+  timeOf(queue: ConsumeQueue, offset: number): number | undefined | Promise<void>;
   forget(queue: ConsumeQueue): void;
 }
 

@@ -323,7 +323,9 @@ export class Queues implements Unchecked {
   }
 
   readonly #open = (topic: StoredTopic, queueId: number): ConsumeQueue => {
-    if (this.#deps.extents.find(topic.name, queueId) === undefined) this.#requireFolder(topic.name);
+    if (this.#deps.extents.find(topic.name, queueId) === undefined) {
+      this.#requireFolder(topic.name, `/${queueId}`);
+    }
     return this.#table.add((reference) => {
       const identity = { topic, queueId, reference };
       const queue = topic.hasBatches ? this.#makeBatch(identity) : this.#makeSimple(identity);
@@ -332,11 +334,11 @@ export class Queues implements Unchecked {
     });
   };
 
-  /** Ends an attempt of `ColdFiles` unless the names in the topic's folder are loaded. */
-  #requireFolder(name: string): void {
+  /** Ends an attempt of `ColdFiles` unless the names in the topic's folder, or one `below` it, are loaded. */
+  #requireFolder(name: string, below = ''): void {
     const { cold } = this.#memory;
     const folder = this.#folderOf(name);
-    if (cold.isTrying && this.#oldFolders.has(folder)) cold.require([folderRange(folder)]);
+    if (cold.isTrying && this.#oldFolders.has(folder)) cold.require([folderRange(folder + below)]);
   }
 
   #makeSimple(identity: QueueIdentity): ConsumeQueue {

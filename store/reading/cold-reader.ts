@@ -2,16 +2,19 @@
  * Loads what a consumer is about to read, in the background: the entries of its queue, the messages
  * that its filter examines, and those that it gets.
  *
- * Each method returns false if the read can go on at once; otherwise it calls `done` when it can.
+ * Each method named `loads…` returns false if the read can go on at once; otherwise it calls `done` when it can.
  */
-import type { Clock, FileRange } from '../../runtime/mod.ts';
-import type { ColdFiles } from '../files/cold-files.ts';
+import { type Clock, DiskError, type FileRange } from '../../runtime/mod.ts';
+import { type ColdFiles, LOADING, type LoadingReader } from '../files/cold-files.ts';
 import type { OpenFiles } from '../files/open-files.ts';
+import type { Segments } from '../files/segments.ts';
+import { StoreError } from '../files/store-error.ts';
+import { BLOCK_BYTES } from '../log/block-cache.ts';
 import type { ColdLog } from '../log/cold-log.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
-import { type QueueQuery, QueueRead, type ReadLimits } from './queue-reader.ts';
+import { QueueQuery, QueueRead, type ReadLimits } from './queue-reader.ts';
 import { PART_BYTES, ReadAhead } from './read-ahead.ts';
 import { SharedScan } from './shared-scan.ts';
 import { findTier } from './tiered-read.ts';
@@ -20,6 +23,12 @@ import { findTier } from './tiered-read.ts';
 const FILTERED_PARTS_MAX = 32;
 /** Messages that are further apart on average are loaded one by one, if they may still be cached. */
 const SPARSE_BYTES = 64 * 1024;
+/** A reader that has to wait gets up to this many messages with one load. */
+const MESSAGES_AHEAD = 128;
+/** Most records are smaller. */
+const USUAL_RECORD_BYTES = 4096;
+
+type Read = (query: QueueQuery, result: QueueRead) => void;
 
 export interface ColdReaderParts {
   readonly runtime: { readonly clock: Clock };
@@ -32,16 +41,67 @@ export interface ColdReaderParts {
 
 export class ColdReader {
   readonly #parts: ColdReaderParts;
+  readonly #read: Read;
   readonly #readAhead: ReadAhead;
   readonly #scan: SharedScan;
   readonly #run = new QueueEntries();
   readonly #examined = new QueueRead();
 
-  constructor(parts: ColdReaderParts) {
+  constructor(parts: ColdReaderParts, read: Read) {
     const { cold, files, log, options, runtime } = parts;
     this.#parts = parts;
+    this.#read = read;
     this.#readAhead = new ReadAhead(log.segments, files, () => options.readsAhead, cold);
     this.#scan = new SharedScan(runtime.clock, log.prefetcher);
+  }
+
+  /** Whether the messages from `offset` on can be read without a load. Allocates nothing. */
+  isWarm(queue: ConsumeQueue, offset: number): boolean {
+    if (!this.#hasEntries(queue, offset)) return false;
+    queue.entries(offset, 1, this.#run);
+    return this.#run.count === 0 || !this.isCold(this.#run.logOffset(0));
+  }
+
+  /** Whether the record may have to be loaded, from the disk or from a tier. */
+  isCold(logOffset: number): boolean {
+    return logOffset < this.#parts.coldLog.end || logOffset < this.#parts.log.minOffset;
+  }
+
+  /**
+   * For a reader that begins anew after `done`, perhaps at another offset. If it returns false, it has
+   * filled `result`, and `copy` needs no disk. Until `done`, it may overwrite `result` between turns.
+   */
+  loadsOrReads(asked: QueueQuery, result: QueueRead, done: () => void): boolean {
+    const query = Object.assign(new QueueQuery(), asked);
+    const [{ offset }, queue] = [query, query.queue as ConsumeQueue];
+    const read = (): void => {
+      if (query.accepts !== undefined) {
+        query.entriesMax = this.requireMessages(queue, offset, this.#filteredEntries);
+      }
+      this.#read(query, result);
+      result.isCold = this.#requireForCopy(result);
+    };
+    const ahead = query.matches ? undefined : () => this.#requireAhead(queue, offset);
+    if (this.#parts.cold.ifLoaded(read, done, ahead) === LOADING) return true;
+    return result.status === 'OFFSET_FOUND_NULL' && this.#loadsTier(queue, offset, done);
+  }
+
+  /** See `ColdFiles`. The next two methods are for its reads. */
+  openReader(done: () => void): LoadingReader {
+    return this.#parts.cold.openReader(done);
+  }
+
+  /** Ends the attempt unless some messages from `offset` on are loaded. Returns their number. */
+  requireMessages(queue: ConsumeQueue, offset: number, count = MESSAGES_AHEAD): number {
+    const listed = this.#listNext(queue, offset, count);
+    this.#requireSpans(this.#examined);
+    return listed;
+  }
+
+  /** The same for records by their log offsets. Of a large one, it loads only the beginning. */
+  requireRecords(logOffsets: Iterable<number>): void {
+    const { cold, coldLog } = this.#parts;
+    cold.readEach(logOffsets, (offset) => coldLog.require(offset, USUAL_RECORD_BYTES));
   }
 
   loadsEntries(query: QueueQuery, done: () => void): boolean {
@@ -118,17 +178,78 @@ export class ColdReader {
     return log.writtenEnd - options.readLimits.memoryBytes;
   }
 
-  /** Such a queue may have to search its start, or have its messages in files of its own. */
+  #hasEntries(queue: ConsumeQueue, offset: number): boolean {
+    const { cleanup } = queue.topic;
+    return (
+      queue.isInMemory(offset) && (cleanup === undefined || cleanup.knowsStart?.(queue) === true)
+    );
+  }
+
   #loadsWithCleanup(queue: ConsumeQueue, { offset }: QueueQuery, done: () => void): boolean {
-    const tier = findTier(queue, offset);
-    if (tier !== undefined) return tier.loads(queue, offset, done);
-    if (queue.topic.cleanup?.tier !== undefined && queue.isInMemory(offset)) return false;
+    return this.#hasEntries(queue, offset)
+      ? this.#loadsTier(queue, offset, done)
+      : this.#loadsStart(queue, offset, done);
+  }
+
+  /** Such a queue may have to search its start, or have its messages in files of its own. */
+  #loadsStart(queue: ConsumeQueue, offset: number, done: () => void): boolean {
+    const { cold, log } = this.#parts;
     const read = (): void => {
-      if (queue.isRemoved || offset < queue.servedFrom) return;
+      if (queue.isRemoved || findTier(queue, offset, log.minOffset) || offset < queue.servedFrom) {
+        return;
+      }
       queue.topic.cleanup?.readKept?.(queue, offset);
       this.#readEntries(queue, offset, this.#filteredEntries);
     };
-    return this.#parts.cold.delays(read, done);
+    const loadsTier = (): boolean => this.#loadsTier(queue, offset, done);
+    return cold.delays(read, () => loadsTier() || done()) || loadsTier();
+  }
+
+  /** The reader meets an error of the disk in its own read. */
+  #loadsTier(queue: ConsumeQueue, offset: number, done: () => void): boolean {
+    try {
+      const tier = queue.isRemoved ? undefined : findTier(queue, offset, this.#parts.log.minOffset);
+      return tier?.loads(queue, offset, done) === true;
+    } catch (error) {
+      if (error instanceof DiskError || error instanceof StoreError) return false;
+      throw error;
+    }
+  }
+
+  #requireAhead(queue: ConsumeQueue, offset: number): void {
+    this.#listNext(queue, offset, MESSAGES_AHEAD);
+    this.#requireForCopy(this.#examined);
+  }
+
+  /** Like `#listCold`, for any offset. Returns how many messages the list covers. */
+  #listNext(queue: ConsumeQueue, offset: number, count: number): number {
+    this.#examined.clear();
+    if (queue.isRemoved || offset < queue.minOffset || offset >= queue.maxOffset) return count;
+    return this.#listCold(queue, offset, Math.min(queue.maxOffset, offset + count)) - offset;
+  }
+
+  /**
+   * Like `#requireSpans`. But messages that are close to each other get the whole blocks of the cache,
+   * which also starts the prefetcher.
+   */
+  #requireForCopy(read: QueueRead): boolean {
+    const { cold, coldLog, log } = this.#parts;
+    const start = read.starts[0] as number;
+    if (read.spans === 0 || start >= coldLog.end || !cold.isTrying) return false;
+    if (log.prefetcher.hasPassed(start, endOf(read))) return false;
+    if (isSparse(read)) return this.#requireSpans(read);
+    const end = Math.min(endOf(read), coldLog.end, log.tailStart);
+    if (start < end) cold.require(listBlocks(log.segments, start, end));
+    return false;
+  }
+
+  /** Ends the attempt unless the spans are loaded. Returns whether any of them is cold. */
+  #requireSpans({ lengths, spans, starts }: QueueRead): boolean {
+    const { cold, coldLog } = this.#parts;
+    if (spans === 0 || (starts[0] as number) >= coldLog.end) return false;
+    const require = (span: number) =>
+      coldLog.require(starts[span] as number, lengths[span] as number);
+    return cold.readEach(starts.slice(0, spans).keys(), require).includes(true);
   }
 
   #readEntries(queue: ConsumeQueue, offset: number, entries: number): void {
@@ -165,13 +286,29 @@ export class ColdReader {
     const { isFarBehind, lengths, spans, starts } = read;
     const [start, end] = [starts[0] as number, endOf(read)];
     if (log.prefetcher.hasPassed(start, end)) return false;
-    const isSparse = read.messages === 1 || end - start - read.bytes > spans * SPARSE_BYTES;
-    if (isFarBehind || !isSparse) return this.#readAhead.begin(read, done);
+    if (isFarBehind || !isSparse(read)) return this.#readAhead.begin(read, done);
     const ranges = starts
       .slice(0, spans)
       .map((at, span) => log.segments.rangeAt(at, lengths[span] as number));
     return cold.loads(ranges, done);
   }
+}
+
+/** The whole blocks that have these bytes. A file may end within a block. */
+function listBlocks(segments: Segments, start: number, end: number): FileRange[] {
+  const ranges: FileRange[] = [];
+  const blocksEnd = Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES;
+  for (let at = start - (start % BLOCK_BYTES); at < blocksEnd; ) {
+    const range = segments.rangeAt(at, BLOCK_BYTES - (at % BLOCK_BYTES));
+    if (segments.has(at)) ranges.push(range);
+    at += range.bytes;
+  }
+  return ranges;
+}
+
+function isSparse(read: QueueRead): boolean {
+  const gapBytes = endOf(read) - (read.starts[0] as number) - read.bytes;
+  return read.messages === 1 || gapBytes > read.spans * SPARSE_BYTES;
 }
 
 function endOf({ lengths, spans, starts }: QueueRead): number {

@@ -82,6 +82,8 @@ export class QueueRead {
   readonly lengths: number[] = [];
   /** The consumer is so far behind that it should rather read from a replica. */
   isFarBehind = false;
+  /** Only its spans were loaded from the disk, so a copy must read no whole blocks. */
+  isCold = false;
   /** The messages themselves, if they are not from the log. The read has no spans then. */
   records: Buffer | undefined = undefined;
 
@@ -97,6 +99,7 @@ export class QueueRead {
     this.bytes = 0;
     this.spans = 0;
     this.isFarBehind = false;
+    this.isCold = false;
     this.records = undefined;
   }
 

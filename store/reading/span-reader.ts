@@ -49,7 +49,8 @@ export class SpanReader {
     for (let span = 0; span < spans; span++) {
       const start = starts[span] as number;
       const end = at + (lengths[span] as number);
-      const isFromFiles = this.#log.copyRun(start, end - at, into, at);
+      if (read.isCold && this.#log.copy(into.subarray(at, end), start) < end - at) return false;
+      const isFromFiles = read.isCold || this.#log.copyRun(start, end - at, into, at);
       if (isFromFiles && !areRecords(read, this.#views.of(into), at, end, start)) return false;
       const mustVerify = this.#repair.shouldVerifyPull(start);
       if (mustVerify && !this.#repair.verify(into.subarray(at, end), start, read.topic)) {

@@ -8,6 +8,7 @@ import { queueOffset } from '../log/offsets.ts';
 import { isBatch } from '../log/record-layout.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { ConsumeQueue, TopicTier } from '../queues/consume-queue.ts';
+import { QueueEntries } from '../queues/queue-entries.ts';
 import type { PropertyReader } from './property-reader.ts';
 import {
   isWantedRecord,
@@ -19,16 +20,27 @@ import {
 const record = new ScannedRecord();
 record.verifies = false;
 const properties = new PropertyList();
+const entry = new QueueEntries();
 
 export interface TieredReadParts {
   readonly limits: ReadLimits;
   readonly properties: PropertyReader;
 }
 
-/** The tier, if it alone can have the message. */
-export function findTier(queue: ConsumeQueue, offset: number): TopicTier | undefined {
+/** The tier, if it alone can have the message. The log begins at `logMin`. */
+export function findTier(
+  queue: ConsumeQueue,
+  offset: number,
+  logMin: number,
+): TopicTier | undefined {
   const tier = queue.topic.cleanup?.tier;
-  return tier && offset < queue.minOffset && offset >= queue.servedFrom ? tier : undefined;
+  if (tier === undefined) return undefined;
+  if (offset >= queue.minOffset) {
+    // The queue may not know yet that the log has become shorter. A single entry would not be cached.
+    queue.entries(offset, 2, entry);
+    if (entry.count > 0 && entry.isGone(0, logMin)) queue.correctMin(logMin);
+  }
+  return offset < queue.minOffset && offset >= queue.servedFrom ? tier : undefined;
 }
 
 export function readTiered(
@@ -55,10 +67,14 @@ export function skipRecords(records: Buffer, offset: number, fromMs: number) {
   const view = viewOf(records);
   for (let at = 0; record.read(records, view, at, records.length) > 0; at += record.size) {
     if (record.storeTimestamp >= fromMs && record.queueOffset + countMessages(record) > offset) {
-      return { rest: records.subarray(at), first: record.queueOffset };
+      return {
+        rest: records.subarray(at),
+        first: record.queueOffset,
+        storeMs: record.storeTimestamp,
+      };
     }
   }
-  return { rest: records.subarray(records.length), first: undefined };
+  return { rest: records.subarray(records.length), first: undefined, storeMs: undefined };
 }
 
 /** Returns the offset of the first record that it has not examined, if there is one. */

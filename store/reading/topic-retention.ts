@@ -7,17 +7,26 @@
  */
 import { MalformedFrame, RecordView } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
 import { type ExpiryClock, JUMP_MS } from '../log/expiry-clock.ts';
 import type { ConsumeQueue, TopicCleanup, TopicTier } from '../queues/consume-queue.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
+import type { FirstStoreTime } from './first-store-time.ts';
 import { firstStoredAt, type StoreTimeOf } from './time-search.ts';
 
 /** The start of a queue is searched again at most this often. */
 const VALID_MS = 1000;
+/**
+ * A caller that cannot wait for the disk gets the former start while the new one is loaded, if it is
+ * not older than this. Readers wait for the new one before they begin.
+ */
+const FORMER_MS = 60_000;
 
 export interface TopicRetentionParts {
   readonly clock: Clock;
+  readonly cold: ColdFiles;
+  readonly firstStoreTime: FirstStoreTime;
   readonly expiry: ExpiryClock;
   readonly queues: Queues;
   readonly log: { readonly minOffset: number };
@@ -80,12 +89,19 @@ export class TopicRetentions {
   }
 }
 
+interface Start {
+  readonly offset: number;
+  readonly foundMs: number;
+  readonly oldestMs: number;
+  isRenewed?: true;
+}
+
 class TopicRetention implements TopicCleanup {
   readonly #parts: TopicRetentionParts;
   /** Infinite if the topic has no time of its own. */
   readonly keptMs: number;
   readonly tier: TopicTier | undefined;
-  readonly #starts = new Map<ConsumeQueue, { offset: number; foundMs: number; oldestMs: number }>();
+  readonly #starts = new Map<ConsumeQueue, Start>();
 
   constructor(parts: TopicRetentionParts, keptMs: number, tier: TopicTier | undefined) {
     this.#parts = parts;
@@ -94,7 +110,7 @@ class TopicRetention implements TopicCleanup {
   }
 
   servedFrom(queue: ConsumeQueue): number {
-    const first = Number.isFinite(this.keptMs) ? this.#firstInLog(queue) : queue.minOffset;
+    const first = this.#mayHideLog ? this.#firstInLog(queue) : queue.minOffset;
     if (this.tier === undefined) return first;
     // Messages that have just left the log look expired there.
     if (first > queue.minOffset) queue.correctMin(this.#parts.log.minOffset);
@@ -103,19 +119,48 @@ class TopicRetention implements TopicCleanup {
     return start < minOffset ? start : Math.max(first, minOffset);
   }
 
+  knowsStart(queue: ConsumeQueue): boolean {
+    return !this.#mayHideLog || this.#ageOfStart(queue) < VALID_MS;
+  }
+
+  /** Whether the log may have messages that have expired in this topic. */
+  get #mayHideLog(): boolean {
+    const { expiry, firstStoreTime } = this.#parts;
+    return (
+      Number.isFinite(this.keptMs) &&
+      (firstStoreTime.find() ?? -Infinity) < expiry.cutoffMs(this.keptMs)
+    );
+  }
+
+  #ageOfStart(queue: ConsumeQueue): number {
+    return this.#parts.clock.monotonicMs() - (this.#starts.get(queue)?.foundMs ?? -Infinity);
+  }
+
   #firstInLog(queue: ConsumeQueue): number {
+    const ageMs = this.#ageOfStart(queue);
+    if (ageMs >= (this.#parts.cold.isTrying ? VALID_MS : FORMER_MS)) this.#search(queue);
+    else if (ageMs >= VALID_MS) this.#searchSoon(queue);
+    const { offset } = this.#starts.get(queue) as Start;
+    return Math.min(Math.max(offset, queue.minOffset), queue.maxOffset);
+  }
+
+  #searchSoon(queue: ConsumeQueue): void {
+    const start = this.#starts.get(queue) as Start;
+    if (start.isRenewed) return;
+    start.isRenewed = true;
+    this.#parts.cold.delays(
+      () => this.#search(queue),
+      () => undefined,
+    );
+  }
+
+  #search(queue: ConsumeQueue): void {
     const { clock, expiry, storeTimeOf } = this.#parts;
-    const nowMs = clock.monotonicMs();
-    let start = this.#starts.get(queue);
-    if (start === undefined || nowMs - start.foundMs >= VALID_MS) {
-      const oldestMs = expiry.cutoffMs(this.keptMs);
-      // What another time has hidden comes back.
-      if (start !== undefined && oldestMs < start.oldestMs - JUMP_MS) start = undefined;
-      const offset = firstStoredAt(queue, oldestMs, storeTimeOf, start?.offset);
-      start = { offset, foundMs: nowMs, oldestMs };
-      this.#starts.set(queue, start);
-    }
-    return Math.min(Math.max(start.offset, queue.minOffset), queue.maxOffset);
+    const [former, oldestMs] = [this.#starts.get(queue), expiry.cutoffMs(this.keptMs)];
+    // What another time has hidden comes back.
+    const isLikely = former !== undefined && oldestMs >= former.oldestMs - JUMP_MS;
+    const offset = firstStoredAt(queue, oldestMs, storeTimeOf, isLikely ? former.offset : -1);
+    this.#starts.set(queue, { offset, foundMs: clock.monotonicMs(), oldestMs });
   }
 
   wholeFrom(queue: ConsumeQueue): number {

@@ -58,7 +58,11 @@ export class BackupWorld extends Cluster {
 
   /** Time passes for a broker without controllers. */
   age(host: Host, byMs: number): void {
-    age(host, (this.#alone.get(host) as Broker).store, byMs);
+    age(host, this.aloneOn(host).store, byMs);
+  }
+
+  aloneOn(host: Host): Broker {
+    return this.#alone.get(host) as Broker;
   }
 
   newHost(): Host {

@@ -26,17 +26,19 @@ export class MemoryBucket {
   /** Requests for which this is true fail. */
   refuses: (verb: keyof Bucket, key: string) => boolean = () => false;
   faultOf: (key: string) => BucketFault | undefined = () => undefined;
+  /** How long each request takes. */
+  requestMs = 1;
 
   keys(part = ''): string[] {
     return [...this.objects.keys()].filter((key) => key.includes(part)).sort();
   }
 
-  /** Each request takes a millisecond of `clock`, so a killed process makes no more. */
+  /** Each request takes time on `clock`, so a killed process makes no more. */
   openedBy(by: string, clock: Clock, signal?: AbortSignal): Bucket {
     const { objects, writes } = this;
     const pass = async (verb: keyof Bucket, key: string): Promise<BucketFault | undefined> => {
       const fault = this.faultOf(key);
-      await sleep(clock, fault === 'slow' ? SLOW_MS : 1, signal);
+      await sleep(clock, fault === 'slow' ? SLOW_MS : this.requestMs, signal);
       if (fault !== 'refused' && !this.refuses(verb, key)) return fault;
       throw new BucketError(`Cannot ${verb}: the bucket is away`);
     };

@@ -1,0 +1,52 @@
+/**
+ * A message with a long wait is stored again on its way, so that it does not keep an old file of the
+ * log. Usually that happens every two days. With tiered storage the disk has room for only
+ * `fileReservedTime`, so the master writes a shorter time into the message. Replicas follow the message,
+ * whatever their own options are.
+ */
+import { PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+
+const HOUR_MS = 3_600_000;
+/** RocketMQ's number. */
+const ROLL_SLOTS = 172_800;
+
+export type RollConfig = Pick<
+  BrokerConfig,
+  'fileReservedTime' | 'tierEndpoint' | 'timerPrecisionMs'
+>;
+
+interface Properties extends Pick<PropertyLookup, 'get'> {
+  set(name: string, value: string): unknown;
+  delete(name: string): unknown;
+}
+
+/** The time after which this broker wants a waiting message to be stored again. */
+export function wantedRollMs({
+  fileReservedTime,
+  tierEndpoint,
+  timerPrecisionMs,
+}: RollConfig): number {
+  return fitRollMs(tierEndpoint === '' ? Infinity : fileReservedTime * HOUR_MS, timerPrecisionMs);
+}
+
+/** Call it before a message with `TIMER_OUT_MS` is stored in the timer topic. */
+export function setRollTime(properties: Properties, config: RollConfig, nowMs: number): void {
+  const rollMs = wantedRollMs(config);
+  const isNeeded =
+    rollMs < ROLL_SLOTS * config.timerPrecisionMs &&
+    Number(properties.get(PROPERTY.TIMER_OUT_MS)) - nowMs >= rollMs;
+  if (isNeeded) properties.set(PROPERTY.TIMER_ROLL_MS, String(rollMs));
+  else properties.delete(PROPERTY.TIMER_ROLL_MS);
+}
+
+/** The time that applies to a stored message. */
+export function rollMsOf(properties: PropertyLookup, precisionMs: number): number {
+  return fitRollMs(Number(properties.get(PROPERTY.TIMER_ROLL_MS)) || Infinity, precisionMs);
+}
+
+/** An even number of slots, because a message may wait for half of it. */
+function fitRollMs(wantedMs: number, precisionMs: number): number {
+  const pairs = Math.floor(Math.max(wantedMs, HOUR_MS) / (2 * precisionMs));
+  return Math.min(2 * pairs, ROLL_SLOTS) * precisionMs;
+}

@@ -1,0 +1,25 @@
+/** For results that come at once, unless something must be loaded first. */
+
+/** Like `then`, but at once if `value` is no promise. So a request that need not wait keeps its order. */
+export function andThen<T, R>(
+  value: T | Promise<T>,
+  use: (value: T) => R | Promise<R>,
+): R | Promise<R> {
+  return value instanceof Promise ? value.then(use) : use(value);
+}
+
+/** `await` for a generator. Its driver gets a promise that never rejects, and must wait for it. */
+export function* awaiting<T>(value: T | Promise<T>): Generator<Promise<void>, T> {
+  if (!(value instanceof Promise)) return value;
+  const outcome: { take?: () => T } = {};
+  const settled = value.then(
+    (result) => void (outcome.take = () => result),
+    (error: unknown) => {
+      outcome.take = () => {
+        throw error;
+      };
+    },
+  );
+  while (outcome.take === undefined) yield settled;
+  return outcome.take();
+}

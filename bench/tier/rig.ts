@@ -15,6 +15,8 @@ export const NETWORK = `${NET}.58`;
 const GET_BROKER_RUNTIME_INFO = 28;
 /** A little more than a record has besides its body. */
 const RECORD_OVERHEAD_BYTES = 300;
+/** More frequent checks of the disk would show in the CPU time. */
+const REMOVING = { ...NO_LOCAL_HISTORY, cleanResourceInterval: 1000 };
 const POLL_MS = 50;
 const WAIT_MS_MAX = 600_000;
 
@@ -54,7 +56,7 @@ export class Broker implements AsyncDisposable {
 
   static async start(rig: Rig, { endpoint, fileBytes, options }: BrokerPlan): Promise<Broker> {
     const number = ++brokerCount;
-    const tier = endpoint && { ...NO_LOCAL_HISTORY, ...tierOptions(rig.s3, endpoint) };
+    const tier = endpoint && { ...REMOVING, ...tierOptions(rig.s3, endpoint) };
     const own = { mappedFileSizeCommitLog: fileBytes, brokerName: `broker-${number}` };
     const place = {
       address: `${NETWORK}.${number}:10911`,

@@ -178,16 +178,18 @@ class FileUpload {
       if (record.read(buffer, view, at, buffer.length) <= 0) return buffer.length;
       const topic = this.#topicOf(record);
       at += record.headerBytes;
-      if (topic.keptMs !== undefined && hasQueueOffset(record.sysFlag))
+      if (topic.keptMs !== undefined && hasQueueOffset(record.sysFlag)) {
         visit(record, topic, part, at);
+      }
       at += record.size;
     }
     return at;
   }
 
   #topicOf(record: ScannedRecord): SortedTopic {
-    if (this.#lastTopic !== undefined && record.hasTopic(this.#lastTopic.name))
+    if (this.#lastTopic !== undefined && record.hasTopic(this.#lastTopic.name)) {
       return this.#lastTopic;
+    }
     const name = record.buffer.toString('utf8', record.topicStart, record.topicEnd);
     let topic = this.#topics.get(name);
     if (topic === undefined) {

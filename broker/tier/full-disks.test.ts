@@ -6,7 +6,7 @@ import { TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 const MIB = 1024 * 1024;
 
 /** The sends leave no time for a periodic check of the disk. Resolves with the number of uploads. */
-async function fillAndRecover(diskBytes: number, fileBytes: number, settings: string[] = []) {
+async function fillAndRecover(diskBytes: number, fileBytes: number, settings: string[]) {
   const world = new TierWorld();
   for (const controller of world.controllers) controller.kill();
   const host = world.simulation.host('small', { diskBytes });
@@ -23,13 +23,16 @@ async function fillAndRecover(diskBytes: number, fileBytes: number, settings: st
   return Number((await world.infoOf(host)).get('tierFiles'));
 }
 
-test('a disk that has filled at once, and has no room for another file, takes messages again', async () => {
-  expect(await fillAndRecover(5 * MIB, MIB)).toBe(4);
-});
+const LEVELS = ['diskSpaceWarningLevelRatio=35', 'diskSpaceCleanForciblyRatio=30'];
+const DISKS = [
+  { what: 'no room to sort a file', diskMiB: 5, fileMiB: 1, settings: [], uploads: 4 },
+  // Three files, each in two parts, which a hand-over seldom interrupts.
+  { what: 'large files', diskMiB: 400, fileMiB: 48, settings: LEVELS, uploads: 6 },
+];
 
-if (isLong) {
-  test('a full disk is uploaded in parts, which a hand-over seldom interrupts', async () => {
-    const levels = ['diskSpaceWarningLevelRatio=35', 'diskSpaceCleanForciblyRatio=30'];
-    expect(await fillAndRecover(400 * MIB, 48 * MIB, levels)).toBeGreaterThan(2);
-  });
-}
+test.each(isLong ? DISKS : DISKS.slice(0, 1))(
+  'a disk that has filled at once takes messages again, with $what',
+  async ({ diskMiB, fileMiB, settings, uploads }) => {
+    expect(await fillAndRecover(diskMiB * MIB, fileMiB * MIB, settings)).toBe(uploads);
+  },
+);

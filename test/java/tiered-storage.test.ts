@@ -3,6 +3,7 @@
  * server behind a faulty proxy. The Java client and the gRPC client for Go read them back, while the
  * master dies twice. The last master has a new disk, which has had only the newest messages.
  */
+import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -117,7 +118,7 @@ class Group implements AsyncDisposable {
   async start(address: string, on: 'new disk' | 'same disk'): Promise<void> {
     const kept = on === 'same disk' ? this.#members.get(address)?.disk : undefined;
     const disk = kept ?? this.#stack.use(await SmallDisk.make(DISK_BYTES));
-    expect(disk.mounted, 'the right to mount a tmpfs').toBe(true);
+    assert.ok(disk.mounted, 'Expected the right to mount a tmpfs');
     const place = { address, folder: disk.path, nameServer: NAME_SERVER };
     const broker = this.#stack.use(await startBroker({ ...place, options: { ...this.#options } }));
     this.#members.set(address, { disk, broker });
@@ -133,7 +134,7 @@ class Group implements AsyncDisposable {
   async killMaster(then: 'new disk' | 'same disk'): Promise<string> {
     const address = await this.master();
     await this.#members.get(address)?.broker.process.stop('SIGKILL');
-    expect(await waitForMaster(CONTROLLER, 'broker-a', 1)).not.toBe(address);
+    assert.notEqual(await waitForMaster(CONTROLLER, 'broker-a', 1), address);
     await this.start(address, then);
     await this.master();
     return address;

@@ -152,6 +152,7 @@ function createKeyUsers(
     tiering,
     userSharing,
   };
+  core.lostOffsets.tieredEnds = tiering.pastEnds;
   const namedMessages = new NamedMessages({ store, tiering });
   return { backups, tiering, namedMessages, userSharing, keyRotation: new KeyRotation(named) };
 }

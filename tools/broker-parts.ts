@@ -28,6 +28,7 @@ export const brokerParts = {
     tenants: ['metadata', 'config.ts'],
     users: ['keys', 'metadata', 'config.ts', 'metrics.ts', 'storing', 'tenants'],
     limits: [
+      'options',
       'storing',
       'metadata',
       'config.ts',
@@ -38,7 +39,7 @@ export const brokerParts = {
       'delays',
       'timers',
     ],
-    offsets: ['metadata', 'topics', 'clients'],
+    offsets: ['options', 'metadata', 'topics', 'clients'],
     delays: ['metadata', 'topics', 'storing'],
     'static-topics': ['metadata', 'config.ts', 'topics', 'other-brokers.ts', 'storing', 'offsets'],
     timers: ['metadata', 'config.ts', 'metrics.ts', 'topics', 'storing', 'delays'],
@@ -79,6 +80,7 @@ export const brokerParts = {
       'timers',
     ],
     pulling: [
+      'storing',
       'users',
       'config.ts',
       'role.ts',

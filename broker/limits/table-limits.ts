@@ -5,6 +5,7 @@
  * A group brings its retry and dead-letter topics, each with one queue, so a broker can always create
  * them. In return, the group counts until they are deleted too.
  */
+
 import {
   Failure,
   isDerivedTopic,
@@ -14,6 +15,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { QueueLocks } from '../clients/queue-locks.ts';
 import type { SubscriptionGroups, WantedGroup } from '../clients/subscription-groups.ts';
+import { isTiering, type RetentionOptions, usualRetentionHours } from '../options/tier.ts';
 import type { Topics, WantedTopic } from '../topics/topics.ts';
 import type { Accounts, Use } from './accounts.ts';
 import { ClusterNames, type Key } from './cluster-names.ts';
@@ -23,7 +25,7 @@ const HOUR_MS = 3_600_000;
 const FORBIDDEN_MAX = 64;
 
 export interface TableLimitParts {
-  readonly config: { readonly fileReservedTime: number };
+  readonly config: RetentionOptions;
   readonly accounts: Accounts;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
@@ -134,13 +136,16 @@ export class TableLimits {
     const { accounts, config } = this.#parts;
     const tenant = accounts.findOwner(name)?.topics.tenant;
     const maxMs = Math.max(
-      config.fileReservedTime * HOUR_MS,
+      usualRetentionHours(config) * HOUR_MS,
       this.names.amountOf(`keptMs ${name}`),
     );
     if (tenant === undefined || keptMs <= maxMs) return;
+    const reason = isTiering(config)
+      ? 'That is tierRetentionHours'
+      : 'More than fileReservedTime would keep the messages of all tenants';
     throw new Failure(
       'NoPermission',
-      `Cannot set topic ${name} of tenant ${tenant}: retention.hours is ${keptMs / HOUR_MS}, limit is ${maxMs / HOUR_MS}. More than fileReservedTime would keep the messages of all tenants`,
+      `Cannot set topic ${name} of tenant ${tenant}: retention.hours is ${keptMs / HOUR_MS}, limit is ${maxMs / HOUR_MS}. ${reason}`,
     );
   }
 

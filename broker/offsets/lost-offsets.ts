@@ -25,16 +25,19 @@ import type { ServerConnection } from '../../remoting/mod.ts';
 import { type Clock, type Log, SampledWarning, type Timer } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
+import { type RetentionOptions, usualRetentionHours } from '../options/tier.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 import type { GroupQueue, Queue } from './group-queue.ts';
 import { lossAfter, type Takeover } from './loss-watch.ts';
-import { QueueEnds } from './queue-ends.ts';
+import { QueueEnds, type TieredEnds } from './queue-ends.ts';
 import { type Lookups, type PullAnswer, ReaderChecks, type SetBack } from './reader-checks.ts';
 import { SavedCommits } from './saved-commits.ts';
 import { TrustedGroups } from './trusted-groups.ts';
 
 const HOUR_MS = 3_600_000;
+/** The checks slow pulls down, so they do not last for months. */
+const TIERED_WATCH_HOURS_MAX = 72;
 const TICK_MS = 10_000;
 /** The limit of each table is one entry for this much memory. An entry needs about a tenth of it. */
 const MEMORY_PER_ENTRY = 4096;
@@ -45,9 +48,9 @@ const LIMITED_COMMIT =
 export interface LostOffsetsParts {
   readonly clock: Clock;
   readonly log: Log;
-  readonly config: { readonly fileReservedTime: number };
+  readonly config: RetentionOptions;
   readonly memoryBytes: number;
-  readonly store: Pick<MessageStore, 'light' | 'writtenEnd'>;
+  readonly store: Pick<MessageStore, 'light' | 'minOffset' | 'writtenEnd'>;
   readonly topics: Pick<Topics, 'find'>;
   readonly consumers: Pick<Consumers, 'find'>;
   readonly offsets: ConsumerOffsets;
@@ -67,6 +70,8 @@ interface Checks {
 }
 
 export class LostOffsets {
+  /** Port to `tier/`. */
+  tieredEnds: TieredEnds | undefined;
   readonly #parts: LostOffsetsParts;
   readonly #warning: SampledWarning;
   #checks: Checks | undefined;
@@ -91,7 +96,8 @@ export class LostOffsets {
   start(): void {
     const { clock, config, offsets, replication } = this.#parts;
     const { lossTables } = offsets;
-    const retentionMs = config.fileReservedTime * HOUR_MS;
+    const tieredHours = Math.min(TIERED_WATCH_HOURS_MAX, usualRetentionHours(config));
+    const retentionMs = Math.max(config.fileReservedTime, tieredHours) * HOUR_MS;
     const entry = lossAfter(lossTables.last, replication, clock.wallMs(), retentionMs);
     this.#save(entry);
     if (entry.watch === undefined) return;
@@ -107,6 +113,7 @@ export class LostOffsets {
   stop(): void {
     this.#timer?.cancel();
     this.#checks?.commits.stop();
+    this.tieredEnds?.prepare();
     this.#checks = undefined;
   }
 
@@ -197,7 +204,8 @@ export class LostOffsets {
     const { clock, consumers, memoryBytes, offsets, replication, store, topics } = this.#parts;
     const warning = this.#warning;
     const entriesMax = memoryBytes / MEMORY_PER_ENTRY;
-    const ends = new QueueEnds({ store, topics }, logEnd);
+    const ends = new QueueEnds({ store, topics, tiered: this.tieredEnds }, logEnd);
+    ends.prepare();
     const commits = new SavedCommits({ clock, topics, offsets, warning });
     const readers = new ReaderChecks({
       clock,
@@ -216,9 +224,10 @@ export class LostOffsets {
     return { watch, ends, commits, readers, groups };
   }
 
-  #tick({ readers, watch }: Checks, endMs: number): void {
+  #tick({ ends, readers, watch }: Checks, endMs: number): void {
     const { clock, offsets } = this.#parts;
     readers.forgetClosed();
+    ends.prepare();
     // Messages expire by the wall clock.
     if (watch.isPromotion ? clock.wallMs() < watch.untilMs : clock.monotonicMs() < endMs) return;
     this.#save({ generation: offsets.lossTables.last.generation });

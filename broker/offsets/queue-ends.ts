@@ -3,8 +3,15 @@ import { firstFrom, type MessageStore, searchQueue } from '../../store/mod.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Queue } from './group-queue.ts';
 
+/** See `tier/past-ends.ts`. */
+export interface TieredEnds {
+  prepare(logOffset?: number): void;
+  find(topic: string, queueId: number): number | undefined;
+}
+
 interface QueueEndsParts {
-  readonly store: Pick<MessageStore, 'light'>;
+  readonly tiered: TieredEnds | undefined;
+  readonly store: Pick<MessageStore, 'light' | 'minOffset'>;
   readonly topics: Pick<Topics, 'find'>;
 }
 
@@ -17,6 +24,11 @@ export class QueueEnds {
     this.#logEnd = logEnd;
   }
 
+  /** Call it from time to time: the loss may leave the disk. */
+  prepare(): void {
+    if (this.#hasLeftDisk) this.#parts.tiered?.prepare(this.#logEnd);
+  }
+
   /**
    * The next offset of the queue at the loss. It is too low until that much of the log is confirmed,
    * which causes only repeats. Throws `DiskError`.
@@ -25,7 +37,11 @@ export class QueueEnds {
     const { store, topics } = this.#parts;
     const logEnd = this.#logEnd;
     const queue = topics.find(topic)?.stored.queue(queueId);
-    if (queue !== undefined) return firstFrom(queue, queue.minOffset, logEnd);
+    if (queue !== undefined) {
+      const isTiered = this.#hasLeftDisk && queue.topic.cleanup?.tier !== undefined;
+      const tiered = isTiered ? this.#parts.tiered?.find(topic, queueId) : undefined;
+      return Math.min(tiered ?? Infinity, firstFrom(queue, queue.minOffset, logEnd));
+    }
     const light = store.light.find(topic);
     if (light === undefined) return 0;
     const isBefore = (at: number): boolean => (light.read(at, 1)[0]?.logOffset ?? logEnd) < logEnd;
@@ -35,5 +51,9 @@ export class QueueEnds {
   now({ topic, queueId }: Queue): number {
     const { store, topics } = this.#parts;
     return topics.find(topic)?.stored.queue(queueId).nextOffset ?? store.light.nextOffset(topic);
+  }
+
+  get #hasLeftDisk(): boolean {
+    return this.#parts.store.minOffset > this.#logEnd;
   }
 }

@@ -4,6 +4,12 @@ import { bucketOptions } from './backups.ts';
 
 const MIB = 1024 * 1024;
 
+export interface RetentionOptions {
+  readonly fileReservedTime: number;
+  readonly tierEndpoint: string;
+  readonly tierRetentionHours: number;
+}
+
 export const tierOptions = {
   tierEndpoint: text({
     fallback: '',
@@ -32,10 +38,13 @@ export const tierOptions = {
   }),
 };
 
-export function isTiering(
-  config: Readonly<{ tierEndpoint: string; tierRetentionHours: number }>,
-): boolean {
+export function isTiering(config: RetentionOptions): boolean {
   return config.tierEndpoint !== '' && config.tierRetentionHours > 0;
+}
+
+/** For how long the messages of a topic without `retention.hours` can be read. */
+export function usualRetentionHours(config: RetentionOptions): number {
+  return Math.max(config.fileReservedTime, isTiering(config) ? config.tierRetentionHours : 0);
 }
 
 export function checkTier(config: Readonly<Record<'tierEndpoint' | 'tierId', string>>): string[] {

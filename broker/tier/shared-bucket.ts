@@ -1,4 +1,4 @@
-/** The one bucket of uploads and readers. It is opened when needed, and counts what it is asked. */
+/** The one bucket of uploads and readers. It counts what it is asked. */
 import type { Bucket } from '../../bucket/mod.ts';
 import { Turns } from './turns.ts';
 
@@ -9,15 +9,23 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
   readonly requests = { list: 0, read: 0, write: 0, remove: 0 };
   readonly bytes = { read: 0, write: 0 };
   readonly #open: () => Promise<Bucket>;
-  #bucket: Bucket | undefined;
+  #bucket: Promise<Bucket> | undefined;
   readonly #turns = new Turns(REQUESTS_MAX);
 
   constructor(open: () => Promise<Bucket>) {
     this.#open = open;
   }
 
+  /** After a failure, the next request tries again. */
+  open(): Promise<Bucket> {
+    return (this.#bucket ??= this.#open().catch((error: unknown) => {
+      this.#bucket = undefined;
+      throw error;
+    }));
+  }
+
   async *list(prefix: string): ReturnType<Bucket['list']> {
-    for await (const page of (this.#bucket ??= await this.#open()).list(prefix)) {
+    for await (const page of (await this.open()).list(prefix)) {
       this.requests.list++;
       yield page;
     }
@@ -41,7 +49,7 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
   #ask<T>(verb: keyof SharedBucket['requests'], ask: (bucket: Bucket) => Promise<T>) {
     return this.#turns.run(async () => {
       this.requests[verb]++;
-      return await ask((this.#bucket ??= await this.#open()));
+      return await ask(await this.open());
     });
   }
 }

@@ -26,6 +26,7 @@ import { IntactLog } from './intact-log.ts';
 import { LightHistory } from './light-history.ts';
 import { LightReads } from './light-reads.ts';
 import { workAsMaster } from './master-work.ts';
+import { PastEnds } from './past-ends.ts';
 import { observeTier, type TierState, tierInfo } from './reporting.ts';
 import { TierRetention } from './retention.ts';
 import { SharedBucket } from './shared-bucket.ts';
@@ -73,6 +74,7 @@ export class Tiering {
   /** Undefined unless messages are served from tiered storage. */
   search: TieredSearch | undefined;
   light: LightReads | undefined;
+  readonly pastEnds: PastEnds;
   /** Port to the readers that wait for the light queue. */
   onLightLoaded: (name: string) => void = () => undefined;
   readonly #running: { keyId?: string | undefined } = {};
@@ -96,6 +98,11 @@ export class Tiering {
       () => open?.(this.#stopping.signal) ?? Promise.reject(new BucketError(NO_BUCKET)),
     );
     this.#history = new History({ runtime, keys, bucket: this.#bucket });
+    this.pastEnds = new PastEnds({
+      history: this.#history,
+      requireFiles: this.#requireFiles,
+      onFailure: this.#onReadFailure,
+    });
     this.#reads = new TieredReads({
       clock: runtime.clock,
       history: this.#history,
@@ -143,24 +150,32 @@ export class Tiering {
   #serve(): void {
     const { config, runtime, store, topics } = this.#parts;
     const [{ clock }, retention] = [runtime, this.#retention];
-    const shared = {
-      clock,
-      store,
-      requireFiles: this.#requireFiles,
-      onFailure: this.#onReadFailure,
-    };
+    const [history, onFailure, requireFiles] = [
+      this.#history,
+      this.#onReadFailure,
+      this.#requireFiles,
+    ];
+    const findCutoffMs = (topic: string) => retention.findCutoffMs(topic);
     this.search = new TieredSearch({
-      ...shared,
-      history: this.#history,
-      findCutoffMs: (topic) => retention.findCutoffMs(topic),
+      clock,
+      findCutoffMs,
+      history,
+      onFailure,
+      requireFiles,
+      store,
     });
     this.light = new LightReads({
-      ...shared,
+      clock,
+      store,
+      requireFiles,
+      onFailure,
       history: new LightHistory(this.search),
       cacheBytes: config.tierCacheBytes * LIGHT_SHARE,
       cutoffMsOf: retention.lightCutoffMs,
       onLoaded: (name) => this.onLightLoaded(name),
     });
+    // The first reader need not wait until the client's libraries are loaded.
+    this.#bucket.open().catch(onFailure);
     store.light.useTier(retention.lightCutoffMs);
     store.keepFor({ name: 'tiered storage', isFirm: true, neededFrom: () => this.#settle() });
     checkDiskAsLogGrows(runtime.clock, store);

@@ -10,6 +10,7 @@ import {
 import type { InternalErrors, Log, Timer } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { DiskShares } from '../limits/disk-shares.ts';
+import { usualRetentionHours } from '../options/tier.ts';
 import { parseTime } from '../options/times.ts';
 import { findMessage, type WholeMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -131,7 +132,7 @@ export class CheckRounds {
     // The producer of a restored transaction has not been asked since the backup.
     const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
     const bornMs = Math.max(Number(message.bornTimestamp), restoredMs);
-    const hasExpired = bornMs < store.expiry.cutoffMs(config.fileReservedTime * HOUR_MS);
+    const hasExpired = bornMs < store.expiry.cutoffMs(usualRetentionHours(config) * HOUR_MS);
     if (checks >= config.transactionCheckMax || hasExpired) {
       log.warn('Gave up a transaction that its producer never decided', {
         ...factsOf(half),

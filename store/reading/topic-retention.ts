@@ -49,7 +49,11 @@ export class TopicRetentions {
     if (keptMs !== undefined || tier !== undefined) {
       topic.cleanup = new TopicRetention(this.#parts, keptMs ?? Number.POSITIVE_INFINITY, tier);
       this.#topics.add(topic);
-    } else if (this.#topics.delete(topic)) topic.cleanup = undefined;
+      return;
+    }
+    this.#topics.delete(topic);
+    // A replica may have copied the topic's compacted files before it learns of the setting.
+    if (topic.cleanup instanceof TopicRetention) topic.cleanup = undefined;
   }
 
   hasExpired(record: Buffer): boolean {

@@ -1,0 +1,47 @@
+/**
+ * Tells where queues ended at one log offset that has left the disk. After a promotion, consumers'
+ * offsets are compared with these ends for days. It holds the table of one file.
+ */
+import type { TieredFile } from '../../protocol/bodies/mod.ts';
+import { type QueueRows, queueKey, topicKey } from './directory.ts';
+import type { History } from './history.ts';
+
+interface PastEndsParts {
+  readonly history: Pick<History, 'readTable'>;
+  /** Throws a `BucketError` while this broker may not know all of them. */
+  readonly requireFiles: () => readonly TieredFile[];
+  readonly onFailure: (error: unknown) => void;
+}
+
+export class PastEnds {
+  readonly #parts: PastEndsParts;
+  #table: { readonly logOffset: number; rows?: QueueRows | undefined } | undefined;
+
+  constructor(parts: PastEndsParts) {
+    this.#parts = parts;
+  }
+
+  /** Begins to load, unless it has. Without `logOffset` it frees the table. */
+  prepare(logOffset?: number): void {
+    if (this.#table?.logOffset === logOffset) return;
+    this.#table = logOffset === undefined ? undefined : { logOffset };
+    if (this.#table !== undefined) void this.#load(this.#table);
+  }
+
+  /** It may be too low by the messages of one file. Undefined until `prepare` has succeeded. */
+  find(topic: string, queueId: number): number | undefined {
+    const rows = this.#table?.rows;
+    return rows && (rows.get(queueKey(topicKey(topic), queueId))?.end ?? 0);
+  }
+
+  async #load(table: { readonly logOffset: number; rows?: QueueRows | undefined }): Promise<void> {
+    const { history, onFailure, requireFiles } = this.#parts;
+    try {
+      const file = requireFiles().findLast(({ end }) => end <= table.logOffset);
+      table.rows = file === undefined ? new Map() : await history.readTable(file);
+    } catch (error) {
+      onFailure(error);
+      if (this.#table === table) this.#table = undefined;
+    }
+  }
+}

@@ -47,6 +47,7 @@ import { LateMessages } from './static-topics/late-messages.ts';
 import { storeOptions } from './store-options.ts';
 import { NamedMessages } from './storing/named-messages.ts';
 import { Tiering } from './tier/tiering.ts';
+import type { OpenUploads } from './tier/upload-job.ts';
 import { Transactions } from './transactions/transactions.ts';
 import { KeyRotation } from './users/key-rotation.ts';
 import { UserSharing } from './users/user-sharing.ts';
@@ -59,6 +60,7 @@ export interface PartsOptions extends CorePorts {
   readonly schedule: () => void;
   /** Absent for parts that take no backups. */
   readonly openBucket?: OpenBucket;
+  readonly openUploads?: OpenUploads | undefined;
   readonly version?: string | undefined;
 }
 
@@ -131,7 +133,7 @@ function createKeyUsers(
   base: Base,
   core: Core,
   pulling: PullHandlerParts,
-  { openBucket }: PartsOptions,
+  { openBucket, openUploads }: PartsOptions,
 ) {
   const { runtime, metrics, store, schedule } = base;
   const { group, journal } = core;
@@ -139,7 +141,7 @@ function createKeyUsers(
   const userSharing = createUserSharing(base, core);
   const backups =
     openBucket && createBackups(base, { group, journal, users, userSharing }, openBucket);
-  const tiering = createTiering(base, core, pulling, { backups, openBucket });
+  const tiering = createTiering(base, core, pulling, { backups, openBucket, openUploads });
   const named = {
     runtime,
     metrics,
@@ -158,6 +160,7 @@ function createKeyUsers(
 }
 
 interface Buckets {
+  readonly openUploads: OpenUploads | undefined;
   readonly openBucket: OpenBucket | undefined;
   readonly backups: { readonly oldestMs: number } | undefined;
 }
@@ -166,7 +169,7 @@ function createTiering(
   { config, metrics, runtime, schedule, store }: Base,
   { group, journal, tables }: Core,
   { polling }: PullHandlerParts,
-  { backups, openBucket }: Buckets,
+  { backups, openBucket, openUploads }: Buckets,
 ): Tiering {
   const open = config.tierEndpoint === '' ? undefined : openBucket;
   return new Tiering({
@@ -181,6 +184,7 @@ function createTiering(
     role: group.role,
     epoch: () => Math.max(0, group.replication.core.epoch),
     oldestBackupMs: () => backups?.oldestMs ?? Number.POSITIVE_INFINITY,
+    runUpload: open && openUploads?.(runtime.clock, bucketOf(config, 'tier')),
     open: open && ((signal) => open(bucketOf(config, 'tier'), signal)),
     onLoaded: (queue) => {
       polling.onArrival(queue);

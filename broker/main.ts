@@ -53,6 +53,7 @@ import { withAccounts } from './shares.ts';
 import type { Site } from './site/site.ts';
 import { Surroundings } from './site/surroundings.ts';
 import { withStoredNames } from './stored-names.ts';
+import type { OpenUploads } from './tier/upload-job.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 import { AuditedReads } from './users/audited-reads.ts';
 import { brokerAccess } from './users/broker-access.ts';
@@ -69,6 +70,8 @@ export interface BrokerOptions {
   readonly labels?: Readonly<Record<string, string>>;
   /** For backups and a restore; S3 if absent. */
   readonly openBucket?: OpenBucket;
+  /** If absent, uploads to tiered storage run on the broker's own thread. */
+  readonly openUploads?: OpenUploads;
   /** The version of Gantry, for tools. */
   readonly version?: string;
 }
@@ -119,6 +122,7 @@ export async function startBroker(
   const parts: BrokerParts = await openParts(runtime, config, {
     registry,
     openBucket,
+    openUploads: options.openUploads,
     version: options.version,
     dropTopic: (name) => dropTopic(parts, name),
     schedule: () => schedule(),

@@ -15,7 +15,10 @@ export interface Bucket {
   list(prefix: string): AsyncIterable<readonly ListedObject[]>;
   /** Undefined if there is no such object. */
   find(key: string): Promise<Buffer | undefined>;
-  /** Like `find`, for a range that begins inside the object. It has fewer bytes if the object ends. */
+  /**
+   * Like `find`, for a range that begins inside the object. It has fewer bytes if the object ends.
+   * The caller may change them.
+   */
   findPart(key: string, position: number, bytes: number): Promise<Buffer | undefined>;
   /** `bytes` belongs to the caller again when it has settled. */
   write(key: string, bytes: Buffer): Promise<void>;

@@ -41,7 +41,7 @@ export async function countRequests(rig: Rig): Promise<void> {
 }
 
 export async function catchUp(rig: Rig): Promise<void> {
-  using proxy = await FaultyProxy.start(rig.s3, { delayMs: DELAY_MS });
+  using proxy = await FaultyProxy.start(rig.s3, { delayMs: DELAY_MS, remembers: true });
   const fileBytes = rig.bytes / CATCH_UP_FILES;
   await using broker = await Broker.start(rig, { fileBytes, endpoint: proxy.endpoint });
   await makeTopics(broker.place.address, [BENCH_TOPIC]);
@@ -52,16 +52,18 @@ export async function catchUp(rig: Rig): Promise<void> {
   for (let round = 0; round < rig.rounds; round++) firstMs.push(await timeFirstMessage(broker));
   console.log(`  first message after a restart, ms: ${describe(firstMs)}`);
   const pids = { broker: broker.target.pid, proxy: process.pid, 'S3 server': rig.s3.pid };
-  for (let round = 0; round <= rig.rounds; round++) {
+  for (let round = 0; round <= 2 * rig.rounds; round++) {
+    proxy.isFromMemory = round % 2 === 1;
     const [gets, before] = [proxy.requests['GET'] ?? 0, Object.values(pids).map(cpuSecondsOf)];
     const { consumed, messagesPerSecond } = await broker.catchUp({ seconds: 600 });
     if (consumed !== stored) throw new Error(`Read ${consumed} messages, expected ${stored}`);
     const cpu = Object.entries(pids).map(([name, pid], index) => {
       return `${name} ${(((cpuSecondsOf(pid) - (before[index] ?? 0)) * 1e6) / stored).toFixed(1)}`;
     });
+    const source = proxy.isFromMemory ? 'from the memory of the proxy' : 'from the S3 server';
     const rate = `${((messagesPerSecond * BODY_BYTES) / 1e6).toFixed(0)} MB/s`;
     const facts = `${(proxy.requests['GET'] ?? 0) - gets} GETs, µs a message: ${cpu.join(', ')}`;
-    console.log(`  ${round === 0 ? 'cold process' : `round ${round}`}: ${rate}, ${facts}`);
+    console.log(`  ${round === 0 ? 'cold process' : source}: ${rate}, ${facts}`);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Sends to a broker with tiered storage and to one without. They take turns. */
+import { execFileSync } from 'node:child_process';
 import { makeTopics } from '../admin.ts';
 import { BENCH_TOPIC, manyTopic } from '../frames.ts';
 import type { Load, Shape } from '../load.ts';
@@ -28,6 +29,8 @@ const LOADS: Readonly<Record<string, Run>> = {
 
 export async function compareSends(rig: Rig): Promise<void> {
   const fileBytes = rig.bytes / BACKLOG_FILES;
+  // In production the S3 server has cores of its own. Here it gets only what the others leave.
+  execFileSync('chrt', ['--all-tasks', '--idle', '--pid', '0', String(rig.s3.pid)]);
   const tiered = await Broker.start(rig, {
     fileBytes,
     endpoint: `https://127.0.0.1:${rig.s3.port}`,

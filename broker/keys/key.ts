@@ -38,6 +38,11 @@ export class Key {
     this.id = this.#derive('id', KEY_ID_LENGTH / 2).toString('hex');
   }
 
+  /** For the same key on another thread. It is a copy, so it shares its memory with nothing else. */
+  get secret(): Uint8Array {
+    return Uint8Array.from(this.#secret);
+  }
+
   /** A checksum of plain text would let its reader test guesses of that text. */
   hide(sum: string): string {
     return createHmac('sha256', this.#derive('sums', KEY_BYTES)).update(sum).digest('hex');

@@ -6,7 +6,7 @@
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { endOfTurn } from '../../runtime/mod.ts';
-import { NO_KEY } from '../keys/key.ts';
+import { type Key, NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import {
   decodePage,
@@ -77,8 +77,8 @@ export class History {
 
   /** The object as it is stored, after a check of all its pages. */
   async readPack(file: TieredFile, pack: number): Promise<Buffer> {
-    const pages = Buffer.allocUnsafeSlow(countPages(file, pack) * PAGE_BYTES);
-    return await readPages(this.#packPartsOf(file), file, pack * file.packPages, pages);
+    const pages = { first: pack * file.packPages, count: countPages(file, pack) };
+    return await readPages(this.#packPartsOf(file), file, pages, () => undefined);
   }
 
   async readTable(file: TieredFile): Promise<QueueRows> {
@@ -141,11 +141,9 @@ export class History {
     }
   }
 
-  /** The catalog is trusted, so a plain file needs no line in the key file. */
-  #packPartsOf({ folder, keyId }: TieredFile): PackParts {
+  #packPartsOf(file: TieredFile): PackParts {
     const { bucket, keys, runtime } = this.#parts;
-    const key = keyId === NO_KEY ? undefined : keys.require(keyId, `the tiered file ${folder}`);
-    return { bucket, key, runtime };
+    return { bucket, key: keyOf(keys, file), runtime };
   }
 
   #forget(name: string): Promise<Buffer> | undefined {
@@ -154,6 +152,11 @@ export class History {
     this.#cachedBytes -= cached?.bytes ?? 0;
     return cached?.read;
   }
+}
+
+/** The catalog is trusted, so a plain file needs no line in the key file. Throws `StoreError`. */
+export function keyOf(keys: HistoryParts['keys'], { folder, keyId }: TieredFile): Key | undefined {
+  return keyId === NO_KEY ? undefined : keys.require(keyId, `the tiered file ${folder}`);
 }
 
 /** Indexes from `low` on and before `high`, at even distances. */

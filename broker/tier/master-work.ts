@@ -4,14 +4,13 @@ import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
-import type { KeyFile } from '../keys/key-file.ts';
 import { copyBorrowed } from './borrowed-files.ts';
 import type { TierCatalog } from './catalog.ts';
 import { clean } from './cleaning.ts';
 import type { TierFailures } from './failures.ts';
 import type { History } from './history.ts';
 import type { TierRetention } from './retention.ts';
-import { type UploadsParts, uploadClosedFiles } from './uploads.ts';
+import type { Uploads } from './uploads.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -24,9 +23,7 @@ export interface MasterWorkParts {
   readonly store: MessageStore;
   readonly journal: MetadataJournal;
   readonly catalog: TierCatalog;
-  readonly keys: KeyFile;
-  readonly intactLog: UploadsParts['intactLog'];
-  readonly running: UploadsParts['running'];
+  readonly uploads: Uploads;
   readonly bucket: Omit<Bucket, 'find'>;
   readonly history: History;
   readonly retention: TierRetention;
@@ -75,31 +72,10 @@ export async function workAsMaster(parts: MasterWorkParts, signal: AbortSignal):
   await Promise.all(Object.entries(JOBS).map(repeat));
 }
 
-async function upload(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {
-  const { bucket, catalog, config, epoch, folder, history, journal, keys, retention } = parts;
+async function upload({ journal, retention, uploads }: MasterWorkParts, signal: AbortSignal) {
   if (retention.isOff) return;
   if (!journal.isOn) await journal.writeSnapshot();
-  const { intactLog, running, runtime, store } = parts;
-  const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
-  const [{ keptMsOf }, nowMs] = [retention, () => store.expiry.nextStoreMs()];
-  const places = { fileBytes, folder, storeFolder };
-  await uploadClosedFiles(
-    {
-      ...places,
-      bucket,
-      catalog,
-      epoch,
-      history,
-      keptMsOf,
-      keys,
-      intactLog,
-      nowMs,
-      running,
-      runtime,
-      store,
-    },
-    signal,
-  );
+  await uploads.uploadClosedFiles(signal);
 }
 
 async function copy(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {

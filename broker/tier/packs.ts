@@ -92,15 +92,17 @@ export async function readRange(parts: PackParts, stream: Stream, range: Range):
   const { packPages } = stream;
   const firstPage = Math.floor(range.position / PAGE_BYTES);
   const endPage = Math.ceil((range.position + range.bytes) / PAGE_BYTES);
-  const pages = Buffer.allocUnsafeSlow((endPage - firstPage) * PAGE_BYTES);
-  await Promise.all(
-    packsOf(stream, range).map((pack) => {
-      const from = Math.max(firstPage, pack * packPages);
-      const end = Math.min(endPage, (pack + 1) * packPages);
-      const into = pages.subarray((from - firstPage) * PAGE_BYTES, (end - firstPage) * PAGE_BYTES);
-      return readPages(parts, stream, from, into);
-    }),
-  );
+  const read = async (pack: number): Promise<Buffer> => {
+    const first = Math.max(firstPage, pack * packPages);
+    const count = Math.min(endPage, (pack + 1) * packPages) - first;
+    // The pages move together in the same memory, which spares the garbage collector.
+    const stored = await readPages(parts, stream, { first, count }, (page, index, memory) =>
+      page.copy(memory, index * PAGE_BYTES),
+    );
+    return stored.subarray(0, count * PAGE_BYTES);
+  };
+  const all = await Promise.all(packsOf(stream, range).map(read));
+  const pages = all.length === 1 ? (all[0] as Buffer) : Buffer.concat(all);
   const skipped = range.position % PAGE_BYTES;
   return pages.subarray(skipped, skipped + range.bytes);
 }
@@ -121,10 +123,14 @@ export function attemptOf({ folder }: Pick<Stream, 'folder'>): string {
   return folder.slice(folder.lastIndexOf('/', folder.length - 2) + 1, -1);
 }
 
-/** Fills `into` with pages of one pack, from the page `first` of the stream on. Resolves with their stored form. */
-export async function readPages(parts: PackParts, stream: Stream, first: number, into: Buffer) {
-  const { bucket, key, runtime } = parts;
-  const [count, stride] = [into.length / PAGE_BYTES, storedPageBytes(key)];
+/** Reads and checks pages of one pack. Resolves with their stored form, unless `visit` changes that. */
+export async function readPages(
+  { bucket, key, runtime }: PackParts,
+  stream: Stream,
+  { count, first }: { readonly first: number; readonly count: number },
+  visit: (page: Buffer, index: number, stored: Buffer) => void,
+): Promise<Buffer> {
+  const stride = storedPageBytes(key);
   const name = nameOf(stream, Math.floor(first / stream.packPages));
   const stored = await bucket.findPart(name, (first % stream.packPages) * stride, count * stride);
   if (stored === undefined) throw unusable(name, 'missing');
@@ -133,7 +139,7 @@ export async function readPages(parts: PackParts, stream: Stream, first: number,
     const bytes = stored.subarray(index * stride, (index + 1) * stride);
     const page = openPage(key, placeOf(stream, first + index), bytes);
     if (page === undefined) throw unusable(name, 'damaged');
-    page.copy(into, index * PAGE_BYTES);
+    visit(page, index, stored);
     if ((index + 1) % PAGES_IN_TURN === 0) await endOfTurn(runtime.clock);
   }
   return stored;

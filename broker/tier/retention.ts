@@ -67,12 +67,17 @@ export class TierRetention {
     return this.findCutoffMs(parent) ?? Number.POSITIVE_INFINITY;
   };
 
-  readonly cutoffs = (): [topic: string, cutoffMs: number][] => {
+  /** Of all tiered topics. */
+  listKeptMs(): Map<string, number> {
     const { store, topics } = this.#parts;
-    const names = new Set([...store.topicNames, ...Array.from(topics.all(), (it) => it.name)]);
-    return [...names].flatMap((name) => {
-      const cutoffMs = this.findCutoffMs(name);
-      return cutoffMs === undefined ? [] : [[name, cutoffMs]];
-    });
-  };
+    const all = new Map<string, number>();
+    for (const name of [...store.topicNames, ...Array.from(topics.all(), (it) => it.name)]) {
+      const keptMs = this.keptMsOf(name);
+      if (keptMs !== undefined) all.set(name, keptMs);
+    }
+    return all;
+  }
+
+  readonly cutoffs = (): [topic: string, cutoffMs: number][] =>
+    Array.from(this.listKeptMs(), ([topic, keptMs]) => [topic, this.cutoffMs(keptMs)]);
 }

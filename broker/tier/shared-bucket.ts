@@ -24,6 +24,14 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
     }));
   }
 
+  /** Adds what an upload has asked of a bucket of its own. */
+  count({ bytes, requests }: Pick<SharedBucket, 'bytes' | 'requests'>): void {
+    for (const verb of ['read', 'write'] as const) {
+      this.requests[verb] += requests[verb];
+      this.bytes[verb] += bytes[verb];
+    }
+  }
+
   async *list(prefix: string): ReturnType<Bucket['list']> {
     for await (const page of (await this.open()).list(prefix)) {
       this.requests.list++;

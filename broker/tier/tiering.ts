@@ -22,7 +22,6 @@ import type { TierCatalog } from './catalog.ts';
 import { checkDiskAsLogGrows } from './disk-checks.ts';
 import { TierFailures } from './failures.ts';
 import { History } from './history.ts';
-import { IntactLog } from './intact-log.ts';
 import { LightHistory } from './light-history.ts';
 import { LightReads } from './light-reads.ts';
 import { workAsMaster } from './master-work.ts';
@@ -33,7 +32,8 @@ import { SharedBucket } from './shared-bucket.ts';
 import { bytesInUse } from './tiered-file.ts';
 import { TieredReads } from './tiered-reads.ts';
 import { TieredSearch } from './tiered-search.ts';
-import { nextRange } from './uploads.ts';
+import { type RunUpload, runUpload } from './upload-job.ts';
+import { Uploads } from './uploads.ts';
 
 /** Of the cache. */
 const LIGHT_SHARE = 0.125;
@@ -55,6 +55,8 @@ export interface TieringParts {
   readonly oldestBackupMs: () => number;
   /** Undefined if the options name no bucket. */
   readonly open: ((signal: AbortSignal) => Promise<Bucket>) | undefined;
+  /** Undefined if uploads run on the broker's own thread. */
+  readonly runUpload: RunUpload | undefined;
   /** Port to the readers that wait for the queue. */
   readonly onLoaded: (queue: ConsumeQueue) => void;
 }
@@ -77,8 +79,7 @@ export class Tiering {
   readonly pastEnds: PastEnds;
   /** Port to the readers that wait for the light queue. */
   onLightLoaded: (name: string) => void = () => undefined;
-  readonly #running: { keyId?: string | undefined } = {};
-  readonly #intactLog: IntactLog;
+  readonly #uploads: Uploads;
   readonly #stopping = new AbortController();
   #isUsed = false;
   /** Aborted when this broker is no longer the master. */
@@ -92,11 +93,24 @@ export class Tiering {
     const { catalog, config, keys, onLoaded, open, role, runtime, store, topics } = parts;
     this.#parts = parts;
     this.#failures = new TierFailures(runtime);
-    this.#intactLog = new IntactLog({ runtime, store, fileBytes: config.mappedFileSizeCommitLog });
     this.#retention = new TierRetention({ config, store, topics });
     this.#bucket = new SharedBucket(
       () => open?.(this.#stopping.signal) ?? Promise.reject(new BucketError(NO_BUCKET)),
     );
+    const runHere: RunUpload = (job, signal) =>
+      runUpload(runtime, () => this.#bucket.open(), job, signal);
+    this.#uploads = new Uploads({
+      runtime,
+      config,
+      store,
+      catalog,
+      keys,
+      retention: this.#retention,
+      bucket: this.#bucket,
+      run: parts.runUpload ?? runHere,
+      folder: tierFolderOf(config),
+      epoch: parts.epoch,
+    });
     this.#history = new History({ runtime, keys, bucket: this.#bucket });
     this.pastEnds = new PastEnds({
       history: this.#history,
@@ -124,7 +138,7 @@ export class Tiering {
   /** The keys without which some tiered messages cannot be read; undefined without tiered storage. */
   get keyIds(): readonly string[] | undefined {
     if (!this.#isUsed) return undefined;
-    return [...new Set(this.#sums.keyIds.concat(this.#running.keyId ?? []))];
+    return [...new Set(this.#sums.keyIds.concat(this.#uploads.keyId ?? []))];
   }
 
   /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. */
@@ -206,19 +220,18 @@ export class Tiering {
   #lead(): void {
     this.#useIfNeeded();
     if (!this.#isUsed) return;
-    const { catalog, config, epoch, journal, keys, oldestBackupMs, runtime, store } = this.#parts;
+    const { catalog, config, epoch, journal, oldestBackupMs, runtime, store } = this.#parts;
     const { signal } = (this.#term = new AbortController());
     // A crash may have left the catalog of a log that has been cut since.
     catalog.dropAfter(store.writtenEnd);
-    const named = { catalog, config, epoch, journal, keys, oldestBackupMs, runtime, store };
+    const named = { catalog, config, epoch, journal, oldestBackupMs, runtime, store };
     const own = {
       bucket: this.#bucket,
       failures: this.#failures,
       folder: tierFolderOf(config),
       history: this.#history,
       retention: this.#retention,
-      intactLog: this.#intactLog,
-      running: this.#running,
+      uploads: this.#uploads,
     };
     this.#work = this.#work.then(() => workAsMaster({ ...named, ...own }, signal));
   }
@@ -232,8 +245,8 @@ export class Tiering {
   }
 
   #state(): TierState {
-    const { catalog, config, store } = this.#parts;
-    const { end, start } = nextRange({ catalog, store, fileBytes: config.mappedFileSizeCommitLog });
+    const { store } = this.#parts;
+    const { end, start } = this.#uploads.next;
     const logEnd = this.#retention.isOff ? start : store.writtenEnd;
     const timeAt = (offset: number) =>
       offset < logEnd ? store.rawLog.storeTimeAt(offset) : undefined;

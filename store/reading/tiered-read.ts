@@ -82,19 +82,25 @@ function select(records: Buffer, query: QueueQuery, result: QueueRead, parts: Ti
   const [view, taken] = [viewOf(records), [] as Buffer[]];
   const messagesMax = Math.min(query.messagesMax, parts.limits.messagesInMemory);
   const bytesMax = Math.min(query.bytesMax, parts.limits.bytesInMemory);
-  let [at, bytes, messages] = [0, 0, 0];
+  // Records that lie side by side are taken as one piece, and then need no copy.
+  let [at, bytes, messages, pieceStart] = [0, 0, 0, 0];
   for (; record.read(records, view, at, records.length) > 0; at += record.size) {
     const count = countMessages(record);
     const isFull =
       messages > 0 && (messages + count > messagesMax || bytes + record.size > bytesMax);
     if (isFull || (at > 0 && hasFilteredEnough(query, at, parts.limits))) break;
-    if (!isWanted(query, parts.properties)) continue;
+    if (!isWanted(query, parts.properties)) {
+      if (at > pieceStart) taken.push(records.subarray(pieceStart, at));
+      pieceStart = at + record.size;
+      continue;
+    }
     if (messages === 0) result.firstOffset = record.queueOffset;
-    taken.push(records.subarray(at, at + record.size));
     bytes += record.size;
     messages += count;
   }
-  result.setRecords(taken);
+  if (at > pieceStart) taken.push(records.subarray(pieceStart, at));
+  result.records = taken.length === 1 ? taken[0] : Buffer.concat(taken);
+  result.bytes = bytes;
   result.messages = messages;
   return at < records.length ? record.queueOffset : undefined;
 }

@@ -21,12 +21,17 @@ export interface ProxyPlan {
   /** Of all requests. */
   readonly percent?: Readonly<Record<Fault, number>>;
   readonly seed?: number;
+  /** It keeps a copy of each written object, for `isFromMemory`. */
+  readonly remembers?: boolean;
 }
 
 export class FaultyProxy implements Disposable {
   /** By method, with those that it has spoiled. */
   readonly requests: Record<string, number> = {};
   readonly faults: Record<Fault, number> = { error: 0, throttling: 0, cut: 0 };
+  /** Ranges are served from the copies, so the S3 server takes no processor time from a client. */
+  isFromMemory = false;
+  readonly #copies = new Map<string | undefined, Buffer>();
   readonly #s3: Seaweed;
   readonly #plan: ProxyPlan;
   readonly #random: Prng;
@@ -66,11 +71,22 @@ export class FaultyProxy implements Disposable {
     const keptShare = this.#random.below(1000) / 1000;
     if (fault !== undefined) this.faults[fault]++;
     const timer = setTimeout(() => {
-      if (fault === undefined) this.#pass(request, response, (answer) => answer.pipe(response));
+      if (this.isFromMemory && method === 'GET' && this.#copies.has(request.url))
+        this.#serveCopy(request, response);
+      else if (fault === undefined)
+        this.#pass(request, response, (answer) => answer.pipe(response));
       else if (fault === 'cut') this.#pass(request, response, cutter(response, keptShare));
       else refuse(request, response, REFUSALS[fault]);
     }, this.#plan.delayMs);
     response.on('close', () => clearTimeout(timer));
+  }
+
+  #serveCopy({ headers, url }: IncomingMessage, response: ServerResponse): void {
+    const whole = this.#copies.get(url) as Buffer;
+    const [first = 0, last = 0] = (headers.range?.match(/\d+/g) ?? []).map(Number);
+    const part = whole.subarray(first, last + 1);
+    const range = `bytes ${first}-${first + part.length - 1}/${whole.length}`;
+    response.writeHead(206, { 'content-range': range, 'content-length': part.length }).end(part);
   }
 
   /** The header `host` stays, because it is signed. */
@@ -90,6 +106,10 @@ export class FaultyProxy implements Disposable {
     });
     response.on('close', () => outgoing.destroy());
     request.pipe(outgoing);
+    if (this.#plan.remembers !== true || request.method !== 'PUT') return;
+    const chunks: Buffer[] = [];
+    request.on('data', (chunk: Buffer) => chunks.push(chunk));
+    request.on('end', () => this.#copies.set(request.url, Buffer.concat(chunks)));
   }
 }
 

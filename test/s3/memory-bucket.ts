@@ -65,7 +65,7 @@ export class MemoryBucket {
       async findPart(key, position, bytes) {
         const fault = await pass('findPart', key);
         const part = objects.get(key)?.bytes.subarray(position, position + bytes);
-        return part && spoiled(part, fault);
+        return part && spoiled(Buffer.from(part), fault);
       },
       write(key, bytes) {
         const copy = Buffer.from(bytes);
@@ -83,7 +83,5 @@ function spoiled(part: Buffer, fault: BucketFault | undefined): Buffer | undefin
   const middle = Math.floor(part.length / 2);
   if (fault === 'hidden') return undefined;
   if (fault === 'cut') return part.subarray(0, middle);
-  return fault === 'changed'
-    ? Buffer.from(part).fill(~(part[middle] ?? 0) & 0xff, middle, middle + 1)
-    : part;
+  return fault === 'changed' ? part.fill(~(part[middle] ?? 0) & 0xff, middle, middle + 1) : part;
 }

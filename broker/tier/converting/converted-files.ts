@@ -16,7 +16,8 @@ import { TierCatalog } from '../catalog.ts';
 import type { QueueRows } from '../directory.ts';
 import { type FileUploadParts, uploadFile } from '../file-upload.ts';
 import { History } from '../history.ts';
-import { PACK_PAGES, readLastTable } from '../uploads.ts';
+import { readLastTable } from '../upload-job.ts';
+import { PACK_PAGES } from '../uploads.ts';
 
 const ATTEMPT = /_0_[\da-f]{16}\/$/;
 const NO_LOG = { appendedEnd: 0, confirmOffset: 0, flushedEnd: 0 };
@@ -84,7 +85,7 @@ export class ConvertedFiles implements AsyncDisposable {
 
   /** Where each queue ends in the catalog. */
   readLastTable(): Promise<QueueRows> {
-    return readLastTable({ catalog: this.#catalog, history: this.#history });
+    return readLastTable(this.#history, this.#catalog.filesInUse);
   }
 
   async add(log: ConvertedLog): Promise<void> {

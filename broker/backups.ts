@@ -34,6 +34,8 @@ interface Sources {
 interface Group {
   readonly group: ReplicaGroup;
   readonly journal: MetadataJournal;
+  /** Port to the light queues: a restore learns of those without messages in the log only from it. */
+  readonly light: { prepareReplica(): Promise<void> };
   readonly users: Users;
   readonly userSharing: {
     readonly keyIds: readonly string[];
@@ -44,7 +46,7 @@ interface Group {
 /** Undefined if the broker takes no backups. */
 export function createBackups(
   sources: Sources,
-  { group, journal, users, userSharing }: Group,
+  { group, journal, light, users, userSharing }: Group,
   open: OpenBucket,
 ): ScheduledBackups | undefined {
   const { runtime, config, store, metrics } = sources;
@@ -61,7 +63,7 @@ export function createBackups(
     open: async (signal) =>
       encryptedBucket(runtime, await open(bucketOf(config, 'backup'), signal), keys.file),
     isChosen: () => isChosen(group),
-    take: takeFrom(sources, { group, journal, users, userSharing }, keys),
+    take: takeFrom(sources, { group, journal, light, users, userSharing }, keys),
   });
   store.keepFor({ name: 'the next backup', neededFrom: () => backups.neededFrom() });
   observeBackups(metrics, runtime.clock, backups);
@@ -106,7 +108,7 @@ function isChosen({ replication }: ReplicaGroup): Promise<boolean> {
 
 function takeFrom(
   { runtime, config, store, metrics }: Sources,
-  { group, journal, users, userSharing }: Group,
+  { group, journal, light, users, userSharing }: Group,
   keys: BackupKeys,
 ): ScheduleParts['take'] {
   const { role, replication } = group;
@@ -114,9 +116,11 @@ function takeFrom(
   let writtenBytes = 0;
   metrics.gantry_backup_written_bytes_total.observe(() => [{ labels: {}, value: writtenBytes }]);
   const onWritten = (bytes: number): void => void (writtenBytes += bytes);
-  const askForSnapshot = async (): Promise<number | undefined> =>
-    (await (role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot()))
-      ?.snapshotEnd;
+  const askForSnapshot = async (): Promise<number | undefined> => {
+    if (role.isMaster) await light.prepareReplica();
+    const asked = role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot();
+    return (await asked)?.snapshotEnd;
+  };
   return async (bucket, backups, signal) => {
     const [keyIdsBefore, last] = [users.keyIds, backups.at(-1)];
     const before = last ?? (await keys.findLastOfCluster(bucket, originOf(config)));

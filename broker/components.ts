@@ -30,6 +30,7 @@ import { openLight } from './light-queues.ts';
 import { StoreCounts } from './limits/counts.ts';
 import { observeUse, useHandlers } from './limits/shown-use.ts';
 import { UseSharing } from './limits/use-sharing.ts';
+import type { LightService } from './lite/light-service.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
 import { PopService } from './pop/pop-service.ts';
@@ -90,8 +91,13 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const pulling = createPulling(base, core);
     keepLogFor(store, core, delivery);
     runWithRole(core, delivery);
-    const keyUsers = createKeyUsers(base, core, pulling, options);
-    const light = await openLight(base, core, pulling, keyUsers.tiering);
+    const keyUsers = createKeyUsers(
+      base,
+      core,
+      { pulling, light: { prepareReplica: () => light.prepareReplica() } },
+      options,
+    );
+    const light: LightService = await openLight(base, core, pulling, keyUsers.tiering);
     return {
       runtime,
       config,
@@ -132,7 +138,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
 function createKeyUsers(
   base: Base,
   core: Core,
-  pulling: PullHandlerParts,
+  { light, pulling }: { light: Pick<LightService, 'prepareReplica'>; pulling: PullHandlerParts },
   { openBucket, openUploads }: PartsOptions,
 ) {
   const { runtime, metrics, store, schedule } = base;
@@ -140,7 +146,7 @@ function createKeyUsers(
   const { users } = core.tables;
   const userSharing = createUserSharing(base, core);
   const backups =
-    openBucket && createBackups(base, { group, journal, users, userSharing }, openBucket);
+    openBucket && createBackups(base, { group, journal, light, users, userSharing }, openBucket);
   const tiering = createTiering(base, core, pulling, { backups, openBucket, openUploads });
   const named = {
     runtime,

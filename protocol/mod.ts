@@ -106,6 +106,7 @@ export { findIp, formatIp, type Host, hostBytes, parseIp } from './messages/host
 export { inflateInTurn } from './messages/inflation.ts';
 export * from './messages/light-names.ts';
 export {
+  mayBeMadeWithin,
   offsetMessageId,
   offsetMessageIds,
   parseOffsetMessageId,

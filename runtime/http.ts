@@ -11,6 +11,7 @@
  */
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Clock } from './clock.ts';
+import { freeBuffer } from './free-buffer.ts';
 import {
   type Destination,
   HttpConnections,
@@ -193,7 +194,7 @@ class Exchange {
   }
 }
 
-/** A body of a known length is copied as it arrives, so that no turn copies all of it. */
+/** A body of a known length is copied as it arrives, so that no turn copies all of it. It takes its chunks over. */
 class Body {
   length = 0;
   readonly #expected: Buffer<ArrayBuffer>;
@@ -204,9 +205,11 @@ class Body {
   }
 
   add(chunk: Buffer): void {
-    if (this.#expected.length === 0) this.#more.push(chunk);
-    else chunk.copy(this.#expected, this.length);
+    const at = this.length;
     this.length += chunk.length;
+    if (this.#expected.length === 0) return void this.#more.push(chunk);
+    chunk.copy(this.#expected, at);
+    freeBuffer(chunk);
   }
 
   whole(): Buffer<ArrayBuffer> {

@@ -186,7 +186,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   append(input: Append, output: Appended): void {
     this.parts.copier.register();
     if (this.parts.log.stagedBytes > STAGED_BYTES_MAX) this.#writeStaged();
-    const hasRoom = this.isWritable || (input.topic?.usesReserve === true && this.hasReserve);
+    const hasRoom = this.isWritable || (this.parts.guard.mayUseReserve(input) && this.hasReserve);
     if (!hasRoom) output.status = this.#isFenced ? 'fenced' : 'notWritable';
     else if (this.parts.repair.skipped.holdsAppends) output.status = 'busy';
     else this.parts.appender.append(input, output);

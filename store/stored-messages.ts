@@ -204,7 +204,7 @@ export class StoredMessages {
     if (found === undefined) return tier && 'loading';
     if (found.records.length === 0) return undefined;
     const record = found.records.subarray(0, found.records.readInt32BE(0));
-    return decodeRecord(record).queueOffset <= offset ? record : undefined;
+    return decodeRecord(record).queueOffset <= offset ? Buffer.from(record) : undefined;
   }
 
   /** The message of a compacted topic that has left the log, by the log offset that a read gave it. */

@@ -75,7 +75,8 @@ export class LogTables {
     this.#answers.unshift(answers);
     const neededFrom = table.neededFrom?.bind(table);
     const { isOpenEnded } = table;
-    if (neededFrom !== undefined) this.#parts.store.keepFor({ name, neededFrom, isOpenEnded });
+    if (neededFrom === undefined) return answers;
+    this.#parts.store.keepFor({ name, neededFrom, isOpenEnded, endsByItself: !isOpenEnded });
     return answers;
   }
 

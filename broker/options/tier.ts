@@ -2,6 +2,8 @@
 import { integer, text } from '../../config/mod.ts';
 import { bucketOptions } from './backups.ts';
 
+/** No default, because a broker that has lost the option would remove months of messages. */
+const NOT_SET = -1;
 const MIB = 1024 * 1024;
 
 export interface RetentionOptions {
@@ -24,11 +26,11 @@ export const tierOptions = {
   }),
   // Not live: a request to a broker must not be able to remove months of messages.
   tierRetentionHours: integer({
-    fallback: 72,
-    min: 0,
+    fallback: NOT_SET,
+    min: NOT_SET,
     max: 876_000,
     outside: 'refused',
-    doc: 'For how long the messages of a topic without `retention.hours` stay in tiered storage; at least for `fileReservedTime`. 0 switches tiered storage off and removes all its messages; without `tierEndpoint`, their objects stay in the bucket.',
+    doc: 'For how long the messages of a topic without `retention.hours` stay in tiered storage; at least for `fileReservedTime`. It must be set with `tierEndpoint`. 0 switches tiered storage off and removes all its messages; without `tierEndpoint`, their objects stay in the bucket.',
   }),
   tierCacheBytes: integer({
     fallback: 64 * MIB,
@@ -47,8 +49,13 @@ export function usualRetentionHours(config: RetentionOptions): number {
   return Math.max(config.fileReservedTime, isTiering(config) ? config.tierRetentionHours : 0);
 }
 
-export function checkTier(config: Readonly<Record<'tierEndpoint' | 'tierId', string>>): string[] {
-  return config.tierEndpoint !== '' && config.tierId === ''
-    ? ['tierId is empty; expected a word that no other cluster of this name has used']
-    : [];
+export function checkTier(config: RetentionOptions & { readonly tierId: string }): string[] {
+  if (config.tierEndpoint === '') return [];
+  const problems = [
+    config.tierId === '' &&
+      'tierId is empty; expected a word that no other cluster of this name has used',
+    config.tierRetentionHours === NOT_SET &&
+      'tierRetentionHours is not set; expected the hours for which messages stay in tiered storage',
+  ];
+  return problems.filter((problem) => problem !== false);
 }

@@ -43,8 +43,10 @@ export interface SearchParts {
 
 interface TieredSearch {
   findRecord(logOffset: number): Promise<Buffer | undefined>;
-  find(query: KeyQuery & { before: number; bytesMax: number; isTag: boolean }): Promise<Hits>;
+  find(query: KeyQuery & Kind & { before: number; bytesMax: number }): Promise<Hits>;
 }
+
+type Kind = Readonly<Record<'isTag' | 'isUnique', boolean>>;
 
 interface Hits {
   /** The newest first. */
@@ -78,19 +80,20 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
       const type = requireType(header);
       const isNewestFirst = Boolean(header.lastKey || (header.indexType && type !== INDEX_TYPE.id));
       const query = await queryOf(parts, header);
-      const isTag = type === INDEX_TYPE.tag;
+      const [isTag, isUnique] = [type === INDEX_TYPE.tag, type === INDEX_TYPE.id];
       const tagged = isTag ? await findByTag(query) : undefined;
       const inLog = await store.whenLoaded(() =>
         readNewest(store, header.topic, tagged?.offsets ?? store.keys.find(query)),
       );
       const found = { ...inLog, isCut: tagged?.isCut ?? false };
       // A unique key names one message, so its search need not go through months of history.
-      const isDone = found.isCut || (type === INDEX_TYPE.id && found.records.length > 0);
+      const isDone = found.isCut || (isUnique && found.records.length > 0);
       const { isCut, records } = isDone
         ? found
-        : await addTiered(parts, { ...query, isTag }, found);
-      if (isCut && records.length === 0) throw takesTooLong(isTag, query.key);
-      const remark = isTag ? NOT_FOUND : notInIndex(store);
+        : await addTiered(parts, { ...query, isTag, isUnique }, found);
+      // Clients ask all groups for an id, and an error of one would hide the answer of another.
+      if (isCut && records.length === 0 && !isUnique) throw takesTooLong(isTag, query.key);
+      const remark = remarkOf(store, { isCut, isTag });
       return answerOf(store, isNewestFirst ? records : records.toReversed(), remark, connection);
     },
   };
@@ -99,7 +102,7 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
 /** Goes on in tiered storage, while the answer has room. */
 async function addTiered(
   { tiering }: SearchParts,
-  query: KeyQuery & { readonly isTag: boolean },
+  query: KeyQuery & Kind,
   { isFull, logStart, records }: InLog,
 ): Promise<Hits> {
   const hitsMax = query.hitsMax - records.length;
@@ -206,10 +209,15 @@ function answerOf(
   return { header, code: responseCodes.QUERY_NOT_FOUND, remark };
 }
 
-/** While the index is rebuilt, the answer must not suggest that the message does not exist. */
-function notInIndex({ missingFromIndex }: SearchParts['store']): string {
+/** After an incomplete search, the answer must not suggest that the message does not exist. */
+function remarkOf(
+  { missingFromIndex }: SearchParts['store'],
+  { isCut, isTag }: Record<'isCut' | 'isTag', boolean>,
+): string {
+  if (isCut)
+    return 'can not find message: a search of all tiered messages takes too long. Give a shorter time range';
   const missingMib = Math.ceil(missingFromIndex / 1_048_576);
-  return missingMib === 0
+  return missingMib === 0 || isTag
     ? NOT_FOUND
     : `can not find message yet: the message index is being built, it lacks ${missingMib} MiB of the log. Ask again later`;
 }

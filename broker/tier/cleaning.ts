@@ -9,7 +9,7 @@
 import type { Bucket } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import type { TierCatalog } from './catalog.ts';
-import { type QueueRow, topicKey, topicKeyOf } from './directory.ts';
+import { type QueueRow, type QueueRows, queueIdOf, topicKey, topicKeyOf } from './directory.ts';
 import type { History } from './history.ts';
 import { attemptOf, packsOf } from './packs.ts';
 import {
@@ -33,6 +33,8 @@ export interface CleaningParts {
   readonly nowMs: () => number;
   /** Each topic with the time before which its messages have expired. */
   readonly cutoffs: () => Iterable<[topic: string, cutoffMs: number]>;
+  /** The next offset of the queue. */
+  readonly endOf: (topic: string, queueId: number) => number | Promise<number>;
   /** A backup may need the objects that became unused at this time or later. */
   readonly oldestBackupMs: () => number;
   /** Resolves when no election can undo the changes of the catalog. */
@@ -81,15 +83,27 @@ async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<u
 }
 
 /** Chooses those of a file's packs that have messages. `last` knows which topic has a name now. */
-function keptPacksAt({ cutoffs, history }: CleaningParts, last: TieredFile | undefined) {
-  const byKey = new Map(Array.from(cutoffs(), ([topic, cutoffMs]) => [topicKey(topic), cutoffMs]));
-  const earliestMs = [...byKey.values()].reduce((a, b) => Math.min(a, b), Infinity);
-  let newest: ReturnType<History['readTable']> | undefined;
+function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFile | undefined) {
+  const byKey = new Map(
+    Array.from(cutoffs(), ([name, cutoffMs]) => [topicKey(name), { name, cutoffMs }]),
+  );
+  const earliestMs = [...byKey.values()].reduce((ms, it) => Math.min(ms, it.cutoffMs), Infinity);
+  const readPresent = async (file: TieredFile): Promise<QueueRows> => {
+    const rows = await history.readTable(file);
+    for (const [key, { end }] of rows) {
+      const name = byKey.get(topicKeyOf(key))?.name;
+      // A shorter queue belongs to a new topic, of which nothing is uploaded yet.
+      if (name === undefined || (await endOf(name, queueIdOf(key))) < end) rows.delete(key);
+    }
+    return rows;
+  };
+  let newest: Promise<QueueRows> | undefined;
   return async (file: TieredFile, packs: readonly number[]): Promise<number[]> => {
     if (packs.length === 0 || file.lastMs < earliestMs) return [];
-    const present = await (newest ??= history.readTable(last ?? file));
+    const present = await (newest ??= readPresent(last ?? file));
     const isKept = ([key, { bornAt, lastMs }]: [string, QueueRow]): boolean =>
-      lastMs >= (byKey.get(topicKeyOf(key)) ?? Infinity) && present.get(key)?.bornAt === bornAt;
+      lastMs >= (byKey.get(topicKeyOf(key))?.cutoffMs ?? Infinity) &&
+      present.get(key)?.bornAt === bornAt;
     const rows = [...(await history.readTable(file))].filter(isKept);
     const kept = new Set(rows.flatMap(([, row]) => packsOf(file, row)));
     return packs.filter((pack) => kept.has(pack));

@@ -69,9 +69,12 @@ export function topicKeyOf(key: string): string {
   return key.slice(0, 2 * TOPIC_KEY_BYTES);
 }
 
+export function queueIdOf(key: string): number {
+  return Number.parseInt(key.slice(2 * TOPIC_KEY_BYTES), 16);
+}
+
 export function pageOf(key: string, pages: number): number {
-  const queueId = Number.parseInt(key.slice(2 * TOPIC_KEY_BYTES), 16);
-  return (Number.parseInt(key.slice(0, 8), 16) + Math.floor(queueId / NEIGHBOURS)) % pages;
+  return (Number.parseInt(key.slice(0, 8), 16) + Math.floor(queueIdOf(key) / NEIGHBOURS)) % pages;
 }
 
 export function encodeRuns(runs: readonly Run[]): Buffer {

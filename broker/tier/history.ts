@@ -17,7 +17,14 @@ import {
   type QueueRows,
   type Run,
 } from './directory.ts';
-import { PAGE_BYTES, type PackParts, type Range, readPages, readRange } from './packs.ts';
+import {
+  PAGE_BYTES,
+  type PackParts,
+  type Range,
+  readPages,
+  readRange,
+  UnusableObject,
+} from './packs.ts';
 import { countPages, isStored } from './tiered-file.ts';
 
 const PROBES_MAX = 15;
@@ -52,7 +59,30 @@ export class History {
     this.#parts = parts;
   }
 
-  async findRuns(all: readonly TieredFile[], wanted: Wanted): Promise<FoundRuns | undefined> {
+  /** A file whose directory is unusable fails only the searches that it may have the answer to. */
+  async findRuns(files: readonly TieredFile[], wanted: Wanted): Promise<FoundRuns | undefined> {
+    try {
+      return await this.#findRuns(files, wanted);
+    } catch (error) {
+      const at = files.findIndex(
+        ({ folder }) => error instanceof UnusableObject && error.key.startsWith(folder),
+      );
+      const [unusable, later] = [files[at], files.slice(at + 1)];
+      if (unusable === undefined || later.length === 0) throw error;
+      const after = await this.findRuns(later, wanted);
+      if (
+        after === undefined ||
+        after.runs[0].first <= wanted.offset ||
+        unusable.lastMs < wanted.fromMs
+      )
+        return after;
+      const before = await this.findRuns([...files.slice(0, at), ...later.slice(-1)], wanted);
+      if (before !== undefined && before.file.start < unusable.start) return before;
+      throw error;
+    }
+  }
+
+  async #findRuns(all: readonly TieredFile[], wanted: Wanted): Promise<FoundRuns | undefined> {
     const { fromMs, near = 0 } = wanted;
     let files = near === 0 ? all : all.filter(({ start }) => start >= near);
     for (let { offset } = wanted; ; ) {

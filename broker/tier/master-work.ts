@@ -86,14 +86,16 @@ async function copy(parts: MasterWorkParts, signal: AbortSignal): Promise<void> 
 async function cleanBucket(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {
   const { bucket, catalog, config, epoch, folder, history, journal, retention, store } = parts;
   const { cutoffs, isOff } = retention;
-  if (isOff && config.tierEndpoint === '') {
-    for (const file of catalog.files) catalog.remove(file);
+  if (config.tierEndpoint === '') {
+    for (const file of isOff ? catalog.files : []) catalog.remove(file);
     return;
   }
   const times = { nowMs: () => store.expiry.nextStoreMs(), oldestBackupMs: parts.oldestBackupMs };
   const whenSafe = () => journal.safe();
+  const endOf = (topic: string, queueId: number) =>
+    store.whenLoaded(() => store.topic(topic).queue(queueId).nextOffset);
   await clean(
-    { ...times, bucket, catalog, cutoffs, epoch, folder, history, isOff, whenSafe },
+    { ...times, bucket, catalog, cutoffs, endOf, epoch, folder, history, isOff, whenSafe },
     signal,
   );
 }

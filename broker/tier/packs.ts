@@ -28,6 +28,16 @@ export interface Range {
   readonly bytes: number;
 }
 
+/** The bucket has answered, and lacks these bytes. Other objects may be intact. */
+export class UnusableObject extends BucketError {
+  readonly key: string;
+
+  constructor(key: string, state: 'damaged' | 'missing' | 'too short') {
+    super(`Cannot read tiered messages: the object ${key} is ${state}`);
+    this.key = key;
+  }
+}
+
 /** Holds one pack in memory. After a failure it must not be used again. */
 export class PackWriter {
   /** Where the next byte goes. */
@@ -133,12 +143,12 @@ export async function readPages(
   const stride = storedPageBytes(key);
   const name = nameOf(stream, Math.floor(first / stream.packPages));
   const stored = await bucket.findPart(name, (first % stream.packPages) * stride, count * stride);
-  if (stored === undefined) throw unusable(name, 'missing');
-  if (stored.length !== count * stride) throw unusable(name, 'too short');
+  if (stored === undefined) throw new UnusableObject(name, 'missing');
+  if (stored.length !== count * stride) throw new UnusableObject(name, 'too short');
   for (let index = 0; index < count; index++) {
     const bytes = stored.subarray(index * stride, (index + 1) * stride);
     const page = openPage(key, placeOf(stream, first + index), bytes);
-    if (page === undefined) throw unusable(name, 'damaged');
+    if (page === undefined) throw new UnusableObject(name, 'damaged');
     visit(page, index, stored);
     if ((index + 1) % PAGES_IN_TURN === 0) await endOfTurn(runtime.clock);
   }
@@ -166,8 +176,4 @@ function placeOf(stream: Stream, page: number): string {
 function sumOf(place: string, page: Buffer): number {
   const name = Buffer.from(place);
   return crc32(page, 0, page.length) ^ crc32(name, 0, name.length);
-}
-
-function unusable(name: string, state: string): BucketError {
-  return new BucketError(`Cannot read tiered messages: the object ${name} is ${state}`);
 }

@@ -41,6 +41,7 @@ export function blocksInMemory(): Blocks {
 export class BlockFile {
   readonly #file: OpenFile;
   #end = 0;
+  #memory = Buffer.allocUnsafeSlow(BLOCK_BYTES);
 
   constructor(file: OpenFile) {
     this.#file = file;
@@ -53,8 +54,10 @@ export class BlockFile {
     return { position: this.#end - bytes, bytes };
   }
 
+  /** The result is valid until the next read. */
   read({ bytes, position }: Range): Promise<Buffer> {
-    const block = Buffer.allocUnsafe(bytes);
+    if (this.#memory.length < bytes) this.#memory = Buffer.allocUnsafeSlow(bytes);
+    const block = this.#memory.subarray(0, bytes);
     return new Promise((resolve, reject) => {
       this.#file.readLater(block, position, (error, count) => {
         if (error === undefined && count === bytes) resolve(block);

@@ -2,6 +2,7 @@
 import { isJournalTopic, isSystemTopic, splitLiteQueue } from '../../protocol/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import { isTiering, usualRetentionHours } from '../options/tier.ts';
 import { parseTime } from '../options/times.ts';
 import type { Topics } from '../topics/topics.ts';
 
@@ -30,10 +31,10 @@ export class TierRetention {
     return this.#parts.config.tierRetentionHours === 0;
   }
 
-  /** For topics without a time of their own. */
+  /** For topics without a time of their own. A broker without the options lets nothing expire. */
   get usualKeptMs(): number {
-    const { fileReservedTime, tierRetentionHours } = this.#parts.config;
-    return Math.max(fileReservedTime, tierRetentionHours) * HOUR_MS;
+    const { config } = this.#parts;
+    return isTiering(config) ? usualRetentionHours(config) * HOUR_MS : Number.POSITIVE_INFINITY;
   }
 
   isTiered(topic: string): boolean {

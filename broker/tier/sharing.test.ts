@@ -76,18 +76,12 @@ test('a restore needs the bucket and an id of its own, unless it does without th
 
 test('switching off removes all objects, and the broker then needs no bucket', async () => {
   const { host, world } = await TierWorld.alone();
-  const restart = async (settings: readonly string[]): Promise<void> => {
-    await world.simulation.run(2000);
-    host.kill();
-    await world.startAlone(settings, host);
-    await world.infoOf(host).catch(() => undefined);
-  };
   await world.fill(host, 20);
   await world.shorten(host);
-  await restart([...TIERED, 'tierRetentionHours=0']);
+  await world.restart(host, [...TIERED, 'tierRetentionHours=0']);
   await world.wait(host, 1);
   expect([world.bucket.keys(), (await world.infoOf(host)).get('tierFiles')]).toEqual([[], '0']);
-  await restart(['fileReservedTime=0']);
+  await world.restart(host, ['fileReservedTime=0']);
   await world.fill(host, 20);
   expect(await world.shorten(host)).toBeLessThanOrEqual(2);
   expect((await world.infoOf(host)).has('tierFiles')).toBe(false);

@@ -7,7 +7,7 @@
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import { type Clock, sleep } from '../../runtime/mod.ts';
+import { type Clock, freeBuffer, sleep } from '../../runtime/mod.ts';
 import {
   type ConsumeQueue,
   skipRecords,
@@ -49,6 +49,8 @@ interface Part {
   readonly runs: readonly Run[];
   /** The start of their file. */
   readonly near?: number;
+  /** Where the last read has begun. The next one mostly begins a few records later. */
+  last?: { readonly offset: number; readonly skippedBytes: number };
 }
 
 type Waiting = (() => void)[];
@@ -221,6 +223,7 @@ export class TieredReads {
       this.#cache.delete(oldest);
       this.#cachedBytes -= bytesOf(oldest);
       owner.parts.delete(oldest);
+      if (oldest.records.length > 0) freeBuffer(Buffer.from(oldest.records.buffer));
       this.#dropIfIdle(owner);
     }
     this.#cache.set(part, state);
@@ -254,10 +257,19 @@ function findPart({ parts }: QueueState, offset: number): Part | undefined {
   return undefined;
 }
 
-function skipIn({ records, runs }: Part, offset: number, fromMs: number) {
+function skipIn(part: Part, offset: number, fromMs: number) {
+  const { last, records, runs } = part;
   const run = runs.find(({ end }) => end > offset);
-  const skippedBytes = (run?.position ?? 0) - (runs[0]?.position ?? 0);
-  return skipRecords(records.subarray(skippedBytes), offset, fromMs);
+  const runAt = (run?.position ?? 0) - (runs[0]?.position ?? 0);
+  const from =
+    last !== undefined && last.offset <= offset ? Math.max(runAt, last.skippedBytes) : runAt;
+  const found = skipRecords(records.subarray(from), offset, fromMs);
+  if (found.first !== undefined)
+    part.last = {
+      offset: Math.max(offset, found.first),
+      skippedBytes: records.length - found.rest.length,
+    };
+  return found;
 }
 
 function bytesOf({ records }: Part): number {

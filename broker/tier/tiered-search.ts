@@ -10,6 +10,7 @@ import {
   decodeRecord,
   Failure,
   javaHashBytes,
+  mayBeMadeWithin,
   PROPERTY,
   parseProperties,
 } from '../../protocol/mod.ts';
@@ -42,6 +43,8 @@ export interface TieredQuery extends KeyQuery {
   readonly before: number;
   /** Whether `key` is a tag. */
   readonly isTag: boolean;
+  /** Whether `key` is a unique key. The files of the time in it are searched first. */
+  readonly isUnique: boolean;
   /** It finds no more when the records have this size. */
   readonly bytesMax: number;
 }
@@ -86,7 +89,11 @@ export class TieredSearch {
     return this.#run('searches', SEARCHES_MAX, (all) => {
       const isInRange = ({ firstMs, lastMs, start }: TieredFile): boolean =>
         start < query.before && lastMs >= beginMs && firstMs <= query.endMs;
-      return this.#search(all.filter(isInRange), { ...query, beginMs });
+      const files = all.filter(isInRange);
+      const isLikely = ({ firstMs, lastMs }: TieredFile): boolean =>
+        query.isUnique && mayBeMadeWithin(query.key, firstMs, lastMs) === true;
+      const ordered = [...files.filter((file) => !isLikely(file)), ...files.filter(isLikely)];
+      return this.#search(ordered, { ...query, beginMs });
     });
   }
 
@@ -115,6 +122,7 @@ export class TieredSearch {
           records.push(record);
           bytes += record.length;
         }
+        if (query.isUnique && records.length > 0) return { records, isCut: false };
         if (records.length >= query.hitsMax || bytes >= query.bytesMax)
           return { records, isCut: false };
         if (clock.monotonicMs() > untilMs) return { records, isCut: true };

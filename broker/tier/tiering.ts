@@ -7,7 +7,7 @@
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import type { Runtime } from '../../runtime/mod.ts';
+import { prepareToFreeBuffers, type Runtime } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import { folderOf } from '../backup/catalog.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -15,6 +15,7 @@ import type { MetadataJournal } from '../journal/journal.ts';
 import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import type { BrokerMeter } from '../metrics.ts';
+import { isTiering } from '../options/tier.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Topics } from '../topics/topics.ts';
 import { listBorrowed } from './borrowed-files.ts';
@@ -190,6 +191,7 @@ export class Tiering {
     });
     // The first reader need not wait until the client's libraries are loaded.
     this.#bucket.open().catch(onFailure);
+    prepareToFreeBuffers();
     store.light.useTier(retention.lightCutoffMs);
     store.keepFor({ name: 'tiered storage', isFirm: true, neededFrom: () => this.#settle() });
     checkDiskAsLogGrows(runtime.clock, store);
@@ -204,6 +206,8 @@ export class Tiering {
     const { catalog, store } = this.#parts;
     const end = catalog.findSettledEnd();
     store.topic(METADATA_JOURNAL_TOPIC).usesReserve = end < catalog.end;
+    // Before the first file is uploaded, no delivery could free it.
+    store.retention.keepWaitingMessages(end > store.minOffset);
     return end;
   }
 
@@ -224,6 +228,8 @@ export class Tiering {
     const { signal } = (this.#term = new AbortController());
     // A crash may have left the catalog of a log that has been cut since.
     catalog.dropAfter(store.writtenEnd);
+    // After tiered storage was off, what the disk still has must be uploaded again.
+    if (catalog.filesInUse.length === 0 && isTiering(config)) catalog.dropAfter(store.minOffset);
     const named = { catalog, config, epoch, journal, oldestBackupMs, runtime, store };
     const own = {
       bucket: this.#bucket,

@@ -11,14 +11,17 @@ import { Key } from '../keys/key.ts';
 import type { QueueRows } from './directory.ts';
 import { type FileUploadParts, type UploadPlan, uploadFile } from './file-upload.ts';
 import { History } from './history.ts';
+import { UnusableObject } from './packs.ts';
 import { SharedBucket } from './shared-bucket.ts';
 
 const NO_BYTES = Buffer.alloc(0);
 
 export interface UploadJob {
   readonly plan: Omit<UploadPlan, 'before'>;
-  /** The first and the last file that are in use. */
+  /** The files whose table the new one may continue, the best first. */
   readonly earlier: readonly TieredFile[];
+  /** The start of the first file that is in use. */
+  readonly keptFrom: number;
   readonly logPath: string;
   readonly fileBytes: number;
   /** The damaged parts of the log to leave out, in their order. */
@@ -26,13 +29,17 @@ export interface UploadJob {
   readonly temporaryPath: string;
   /** Has only the tiered topics. */
   readonly keptMs: ReadonlyMap<string, number>;
-  /** Of the key that encrypts, and of that of the last file. */
-  readonly secrets: Readonly<Record<'last' | 'next', Uint8Array | undefined>>;
+  /** Of the key that encrypts. */
+  readonly keyId: string;
+  /** Of that key and those of the earlier files, by their ids. */
+  readonly secrets: ReadonlyMap<string, Uint8Array | undefined>;
 }
 
 export interface UploadOutcome extends Pick<SharedBucket, 'bytes' | 'requests'> {
   /** The entry for the catalog, or the reason of a failure. */
   readonly result: TieredFile | string;
+  /** Whether the table of an earlier file was missing or damaged. */
+  readonly lacksTable: boolean;
   /** Where the log could not be read. */
   readonly damage: { readonly offset: number; readonly bytes: number } | undefined;
 }
@@ -51,34 +58,48 @@ export async function runUpload(
 ): Promise<UploadOutcome> {
   const bucket = new SharedBucket(open);
   let damage: UploadOutcome['damage'];
+  let lacksTable = false;
   const log = intactLog(runtime, job, signal, (found) => (damage = found));
   const result = await upload({ bucket, log, runtime }, job).catch((error: unknown) => {
     signal.throwIfAborted();
     if (![BucketError, DiskError, StoreError].some((kind) => error instanceof kind)) throw error;
+    lacksTable = error instanceof UnusableObject;
     return (error as Error).message;
   });
-  return { result, damage, bytes: bucket.bytes, requests: bucket.requests };
+  return { result, damage, lacksTable, bytes: bucket.bytes, requests: bucket.requests };
 }
 
-/** The table of the last file, without the queues that have no tiered messages any more. */
+/** The first usable table of the files, without the queues whose messages are all before `keptFrom`. */
 export async function readLastTable(
   history: Pick<History, 'readTable'>,
-  files: readonly TieredFile[],
+  [file, ...others]: readonly TieredFile[],
+  keptFrom: number,
 ): Promise<QueueRows> {
-  const [first, last] = [files[0], files.at(-1)];
-  if (first === undefined || last === undefined) return new Map();
-  const rows = await history.readTable(last);
-  for (const [key, { lastAt }] of rows) if (lastAt < first.start) rows.delete(key);
-  return rows;
+  if (file === undefined) return new Map();
+  try {
+    const rows = await history.readTable(file);
+    for (const [key, { lastAt }] of rows) if (lastAt < keptFrom) rows.delete(key);
+    return rows;
+  } catch (error) {
+    if (!(error instanceof UnusableObject) || others.length === 0) throw error;
+    return await readLastTable(history, others, keptFrom);
+  }
 }
 
 async function upload(
   { bucket, log, runtime }: Pick<FileUploadParts, 'bucket' | 'log'> & { readonly runtime: Runtime },
-  { earlier, keptMs, plan, secrets, temporaryPath }: UploadJob,
+  { earlier, keptFrom, keptMs, keyId, plan, secrets, temporaryPath }: UploadJob,
 ): Promise<TieredFile> {
-  const [key, lastKey] = [secrets.next, secrets.last].map((it) => it && new Key(Buffer.from(it)));
-  const history = new History({ runtime, bucket, keys: { require: () => lastKey } });
-  const before = await readLastTable(history, earlier);
+  const findKey = (id: string): Key | undefined => {
+    const secret = secrets.get(id);
+    return secret && new Key(Buffer.from(secret));
+  };
+  const key = findKey(keyId);
+  const before = await readLastTable(
+    new History({ runtime, bucket, keys: { require: findKey } }),
+    earlier,
+    keptFrom,
+  );
   const temporary = runtime.disk.open(temporaryPath, 'create');
   try {
     const keptMsOf = (topic: string) => keptMs.get(topic);

@@ -5,8 +5,10 @@
  *     CLUSTER/tier/ID/GROUP/START_EPOCH_RANDOM/PACK
  *
  * If the disk has no room to sort a whole file, the file is uploaded in parts, each with its entry.
- * Damage fails the attempt and begins a repair. If it is still there after ten minutes, and no copy is
- * expected or the disk is full, the next attempt leaves it out.
+ *
+ * Damage fails the attempt. If it is still there after ten minutes, the next attempt goes around it: it
+ * continues an earlier table than the last one, or leaves out records of the log. A disk with room waits
+ * longer for records of which a replica may have a copy.
  */
 import { BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
@@ -14,6 +16,7 @@ import type { Runtime } from '../../runtime/mod.ts';
 import { type MessageStore, StoreError } from '../../store/mod.ts';
 import { offsetName } from '../backup/catalog.ts';
 import type { BrokerConfig } from '../config.ts';
+import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import type { TierCatalog } from './catalog.ts';
 import { keyOf } from './history.ts';
@@ -28,6 +31,8 @@ const SORT_SHARE = 0.25;
 /** Full brokers hand their role over every ten seconds, which ends an upload. */
 const FULL_DISK_BYTES_MAX = 32 * 1024 * 1024;
 const REPAIR_MS = 600_000;
+/** If none of these is usable, the bucket is the wrong one. */
+const TABLES_TRIED = 4;
 
 type LogRange = Pick<TieredFile, 'start' | 'end'>;
 
@@ -38,7 +43,7 @@ export interface UploadsParts {
   readonly catalog: TierCatalog;
   readonly keys: KeyFile;
   readonly retention: TierRetention;
-  readonly bucket: Pick<SharedBucket, 'count'>;
+  readonly bucket: Pick<SharedBucket, 'count' | 'list' | 'remove'>;
   readonly run: RunUpload;
   /** Of the group in the bucket. */
   readonly folder: string;
@@ -50,6 +55,7 @@ interface Damage {
   readonly start: number;
   readonly sinceMs: number;
   lost: UploadJob['lost'];
+  skipsTable: boolean;
 }
 
 export class Uploads {
@@ -57,6 +63,8 @@ export class Uploads {
   keyId: string | undefined;
   readonly #parts: UploadsParts;
   #damage: Damage | undefined;
+  /** The folder of the last attempt, unless the catalog has got it. */
+  #abandoned: string | undefined;
 
   constructor(parts: UploadsParts) {
     this.#parts = parts;
@@ -77,7 +85,9 @@ export class Uploads {
     const { bucket, run, store } = this.#parts;
     try {
       while (this.next.end <= Math.min(store.confirmOffset, store.flushedEnd)) {
+        await this.#removeAbandoned(signal);
         const job = this.#planJob(this.next);
+        this.#abandoned = job.plan.folder;
         const outcome = await run(job, signal);
         bucket.count(outcome);
         signal.throwIfAborted();
@@ -88,6 +98,16 @@ export class Uploads {
     }
   }
 
+  /** Otherwise a lasting failure would fill the bucket. It also spares a sort while the bucket is away. */
+  async #removeAbandoned(signal: AbortSignal): Promise<void> {
+    const { bucket } = this.#parts;
+    for await (const page of this.#abandoned === undefined ? [] : bucket.list(this.#abandoned)) {
+      // What stays is removed by a cleaning, when the catalog has that part of the log.
+      await Promise.allSettled(page.map(({ key }) => bucket.remove(key)));
+    }
+    signal.throwIfAborted();
+  }
+
   #planJob(range: LogRange): UploadJob {
     const { catalog, config, epoch, keys, retention, runtime, store } = this.#parts;
     const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
@@ -96,7 +116,9 @@ export class Uploads {
       [],
     );
     if (refusal !== undefined) throw new StoreError('Backup', `Cannot upload the log: ${refusal}`);
-    const earlier = [...catalog.filesInUse.slice(0, 1), ...catalog.filesInUse.slice(-1)];
+    const damage = this.#damage?.start === range.start ? this.#damage : undefined;
+    const earlier = catalog.filesInUse.slice(damage?.skipsTable ? -TABLES_TRIED : -1).reverse();
+    const used = [keys.current, ...earlier.map((file) => keyOf(keys, file))];
     const attempt = `${epoch()}_${runtime.random.bytes(8).toString('hex')}`;
     const folder = `${this.#parts.folder}${offsetName(range.start)}_${attempt}/`;
     const roomBytes = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
@@ -105,19 +127,23 @@ export class Uploads {
     return {
       plan: { ...range, folder, packPages: PACK_PAGES, bytesMax },
       earlier,
+      keptFrom: catalog.filesInUse[0]?.start ?? 0,
       logPath: store.rawLog.pathOf(range.end - fileBytes),
       fileBytes,
-      lost: this.#damage?.start === range.start ? this.#damage.lost : [],
+      lost: damage?.lost ?? [],
       temporaryPath: `${storeFolder}/gantry-tier.tmp`,
       keptMs: retention.listKeptMs(),
-      secrets: { next: keys.current?.secret, last: earlier[1] && keyOf(keys, earlier[1])?.secret },
+      keyId: this.keyId ?? NO_KEY,
+      secrets: new Map(used.map((key) => [key?.id ?? NO_KEY, key?.secret])),
     };
   }
 
-  #finish({ plan: { start } }: UploadJob, { damage, result }: UploadOutcome): void {
+  #finish({ plan: { start } }: UploadJob, { damage, lacksTable, result }: UploadOutcome): void {
     const { catalog, runtime, store } = this.#parts;
     if (damage !== undefined) this.#noteDamage(start, damage);
+    if (lacksTable) this.#skipTableIfLasting(start);
     if (typeof result === 'string') throw new BucketError(result);
+    this.#abandoned = undefined;
     if (catalog.end > 0 && catalog.end < start) {
       const text = 'A part of the log was removed without an upload: tiered storage lacks it';
       runtime.log.error(text, { from: catalog.end, end: start });
@@ -127,14 +153,28 @@ export class Uploads {
 
   #noteDamage(start: number, { bytes, offset }: NonNullable<UploadOutcome['damage']>): void {
     const { runtime, store } = this.#parts;
-    const nowMs = runtime.clock.monotonicMs();
-    if (this.#damage?.start !== start) this.#damage = { start, sinceMs: nowMs, lost: [] };
-    const { lost, sinceMs } = this.#damage;
+    const damage = this.#findLasting(start);
     const isCopyExpected = store.rawLog.check(offset, bytes);
-    if (nowMs - sinceMs < REPAIR_MS || (isCopyExpected && !store.isFull)) return;
+    if (damage === undefined || (isCopyExpected && !store.isFull)) return;
     const found = store.rawLog.findDamage(offset, offset + bytes);
-    if (found === undefined || lost.some(({ from }) => from === found.from)) return;
+    if (found === undefined || damage.lost.some(({ from }) => from === found.from)) return;
     runtime.log.error('The commit log is damaged: tiered storage will lack these messages', found);
-    this.#damage.lost = [...lost, found].sort((a, b) => a.from - b.from);
+    damage.lost = [...damage.lost, found].sort((a, b) => a.from - b.from);
+  }
+
+  #skipTableIfLasting(start: number): void {
+    const damage = this.#findLasting(start);
+    if (damage === undefined || damage.skipsTable) return;
+    damage.skipsTable = true;
+    const text = 'The directory of the last tiered file is lost: uploads go on without that file';
+    this.#parts.runtime.log.error(text, { end: start });
+  }
+
+  /** Notes that damage has failed the upload from `start` on. Undefined unless that has lasted. */
+  #findLasting(start: number): Damage | undefined {
+    const nowMs = this.#parts.runtime.clock.monotonicMs();
+    if (this.#damage?.start !== start)
+      this.#damage = { start, sinceMs: nowMs, lost: [], skipsTable: false };
+    return nowMs - this.#damage.sinceMs >= REPAIR_MS ? this.#damage : undefined;
   }
 }

@@ -3,7 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { readLong, writeLong } from '../bytes/int64.ts';
 import { Failure } from '../failures/failures.ts';
 import { formatIp, parseIp } from './host.ts';
-import { offsetMessageId, parseOffsetMessageId, uniqueKeys } from './message-id.ts';
+import {
+  mayBeMadeWithin,
+  offsetMessageId,
+  parseOffsetMessageId,
+  uniqueKeys,
+} from './message-id.ts';
 
 describe('an offset id', () => {
   test.each([
@@ -92,4 +97,18 @@ test('64-bit numbers are read as written, and beyond 2^53 as the nearest safe on
   writeLong(buffer, -Number.MAX_SAFE_INTEGER, 0);
   expect(buffer.readBigInt64BE(0)).toBe(-(2n ** 63n));
   expect(readLong(buffer, 0)).toBe(-Number.MAX_SAFE_INTEGER);
+});
+
+test('the time in a unique key is found in any month and time zone', () => {
+  const [hourMs, madeMs] = [3_600_000, Date.UTC(2030, 2, 1, 3)];
+  const hex = (value: number) => value.toString(16).padStart(8, '0');
+  // In New York it is still February.
+  const remoting = `${'7F'.repeat(10)}${hex(madeMs - Date.UTC(2030, 1, 1, 5))}0001`;
+  const grpc = `01${'7F'.repeat(8)}${hex((madeMs - Date.UTC(2021, 0)) / 1000)}00000001`;
+  for (const key of [remoting, grpc]) {
+    const isWithin = (hours: number) =>
+      mayBeMadeWithin(key, madeMs + hours * hourMs, madeMs + (hours + 1) * hourMs);
+    expect([-48, 0, 48].map(isWithin)).toEqual([false, true, false]);
+  }
+  expect(mayBeMadeWithin('order-1', 0, madeMs)).toBeUndefined();
 });

@@ -50,6 +50,9 @@ export function parseOffsetMessageId(id: string): StoredAt {
   return { storeHost: readHost(bytes, 0, host), logOffset: readLong(bytes, host) };
 }
 
+/** No time zone is further from UTC. */
+const ZONE_MS = 14 * 3_600_000;
+
 export interface UniqueKeys {
   next(): string;
 }
@@ -81,6 +84,25 @@ export function uniqueKeys(
       return start + hex16(counter);
     },
   };
+}
+
+/**
+ * Whether the time in a unique key may lie in the range, in any time zone. Keys of remoting clients have
+ * no month, and those of gRPC clients count seconds since 2021. Undefined for a key of another form.
+ */
+export function mayBeMadeWithin(key: string, fromMs: number, untilMs: number): boolean | undefined {
+  const isNear = (madeMs: number): boolean =>
+    madeMs >= fromMs - ZONE_MS && madeMs <= untilMs + ZONE_MS;
+  if (/^01[\da-f]{32}$/i.test(key)) {
+    return isNear(Date.UTC(2021, 0) + 1000 * Number.parseInt(key.slice(18, 26), 16));
+  }
+  if (!/^(?:[\da-f]{32}|[\da-f]{56})$/i.test(key)) return undefined;
+  const inMonthMs = Number.parseInt(key.slice(-12, -4), 16);
+  const first = new Date(fromMs - ZONE_MS);
+  for (let month = first.getUTCMonth() - 1; ; month++) {
+    const madeMs = Date.UTC(first.getUTCFullYear(), month) + inMonthMs;
+    if (madeMs >= fromMs - ZONE_MS) return isNear(madeMs);
+  }
 }
 
 /** Four digits. */

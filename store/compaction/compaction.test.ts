@@ -330,3 +330,20 @@ test.each([0, 3, 25])(
     expect(await keys.read()).toEqual(keys.newest);
   },
 );
+
+test('a replica serves the copied keys of a topic that had a retention time there', async () => {
+  const [master, replica] = [await withExpiredKeys(), new Keys()];
+  const [from, store] = [master.driven.store.compactedTransfer, await replica.driven.open()];
+  store.setCleanup('orders', { isCompacted: false, keptMs: 1000 });
+  const offer = from.offer(master.driven.store.minOffset);
+  const source = { fetch: () => Promise.resolve(Buffer.alloc(0)), requireWanted: () => undefined };
+  const taken = store.compactedTransfer.takeAll(offer, source);
+  await replica.driven.pass(100);
+  await taken;
+  const { cleanup } = store.topic('orders');
+  store.setCleanup('orders', { isCompacted: true, keptMs: undefined });
+  expect([cleanup?.readKept, store.topic('orders').cleanup]).toEqual([
+    expect.any(Function),
+    cleanup,
+  ]);
+});

@@ -28,7 +28,10 @@ export interface TopicCleanup {
   readonly tier?: TopicTier | undefined;
 }
 
-/** Consecutive records that have not expired. The queue has no others before the offset `end`. */
+/**
+ * Consecutive records that have not expired. The queue has no others before the offset `end`. Copy what
+ * must outlast the call, because the tier frees its memory.
+ */
 export interface TieredRecords {
   readonly records: Buffer;
   readonly end: number;

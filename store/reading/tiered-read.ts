@@ -82,7 +82,7 @@ function select(records: Buffer, query: QueueQuery, result: QueueRead, parts: Ti
   const [view, taken] = [viewOf(records), [] as Buffer[]];
   const messagesMax = Math.min(query.messagesMax, parts.limits.messagesInMemory);
   const bytesMax = Math.min(query.bytesMax, parts.limits.bytesInMemory);
-  // Records that lie side by side are taken as one piece, and then need no copy.
+  // Records that lie side by side are taken as one piece.
   let [at, bytes, messages, pieceStart] = [0, 0, 0, 0];
   for (; record.read(records, view, at, records.length) > 0; at += record.size) {
     const count = countMessages(record);
@@ -99,8 +99,7 @@ function select(records: Buffer, query: QueueQuery, result: QueueRead, parts: Ti
     messages += count;
   }
   if (at > pieceStart) taken.push(records.subarray(pieceStart, at));
-  result.records = taken.length === 1 ? taken[0] : Buffer.concat(taken);
-  result.bytes = bytes;
+  result.setRecords(taken);
   result.messages = messages;
   return at < records.length ? record.queueOffset : undefined;
 }

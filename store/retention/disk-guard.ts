@@ -50,6 +50,8 @@ export class DiskGuard {
   logEnd: (() => number) | undefined;
   /** Whether tenants have shares of the disk. Nothing is then removed before it has expired. */
   isShared = (): boolean => false;
+  /** See `keepWaitingMessages` of the retention. */
+  lendsToCopies = false;
 
   constructor(
     { disk, log }: { disk: Disk; log: Log },
@@ -72,6 +74,18 @@ export class DiskGuard {
   /** Whether records that may use the reserve can be written. */
   get hasRoom(): boolean {
     return !this.#isFull || (!this.#hasFailed && this.#ratio <= RESERVE_END_RATIO);
+  }
+
+  /** Whether the broker's own copies of messages may use the reserve now. */
+  get takesCopies(): boolean {
+    return this.lendsToCopies && this.hasRoom;
+  }
+
+  mayUseReserve(input: {
+    readonly isCopy: boolean;
+    readonly topic?: { readonly usesReserve: boolean } | undefined;
+  }): boolean {
+    return input.topic?.usesReserve === true || (input.isCopy && this.takesCopies);
   }
 
   /** Used share of the fullest disk at the last check. */

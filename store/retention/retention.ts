@@ -63,6 +63,8 @@ export interface RetentionHold {
   readonly delaysExpiry?: boolean;
   /** Not even a full disk removes what it needs. */
   readonly isFirm?: boolean;
+  /** It ends by itself, when its messages have been delivered or written again. */
+  readonly endsByItself?: boolean | undefined;
   /** A client can make it last for ever, so what only it keeps counts as free room. */
   readonly isOpenEnded?: boolean | undefined;
 }
@@ -128,6 +130,14 @@ export class Retention {
   /** While `isShared`, no unexpired message is removed, and no compaction fills the disk. */
   shareDisk(isShared: () => boolean): void {
     this.#parts.guard.isShared = isShared;
+  }
+
+  /**
+   * For a disk that is small beside the retention. While `isOn`, a full disk keeps the files of waiting
+   * messages, and the deliveries that free them may use the reserve. They go if that is not enough.
+   */
+  keepWaitingMessages(isOn: boolean): void {
+    this.#parts.guard.lendsToCopies = isOn;
   }
 
   /** Keeps expired messages that `user` needs, as long as the disk has space. */
@@ -259,8 +269,13 @@ export class Retention {
 
   /** The end of the first files that `mayGo`, which gets the end of each. */
   #findEnd(mayGo: (next: number) => boolean): number {
-    const { keepFrom, log, lostFiles } = this.#parts;
-    const heldFrom = this.#users.map((one) => (one.isFirm ? one.neededFrom() : Infinity));
+    const { guard, keepFrom, log, lostFiles } = this.#parts;
+    // A firm hold may change whether copies are taken, so it is asked first.
+    const firmEnd = Math.min(
+      ...this.#users.map((one) => (one.isFirm ? one.neededFrom() : Infinity)),
+    );
+    const isKept = (one: RetentionHold) => one.endsByItself === true && guard.takesCopies;
+    const heldFrom = [firmEnd, ...this.#users.filter(isKept).map((one) => one.neededFrom())];
     const limit = () => Math.min(keepFrom(), lostFiles.heldFrom(), log.flushedEnd, ...heldFrom);
     let end = log.segments.start;
     for (const next of log.segments.starts.slice(1, 1 + FILES_MAX)) {

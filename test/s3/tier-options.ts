@@ -10,6 +10,7 @@ export function tierOptions({ credentialsPath }: Seaweed, endpoint: string) {
     tierCredentialsPath: credentialsPath,
     tierTrustCertPath: join(credentialsPath, 'ca.crt'),
     tierId: 'first',
+    tierRetentionHours: 72,
   };
 }
 

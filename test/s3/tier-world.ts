@@ -48,6 +48,15 @@ export class TierWorld extends BackupWorld {
     return host.filesIn(`${STORE}/commitlog`).length;
   }
 
+  /** After a pause, in which the broker saves its tables. */
+  async restart(host: Host, settings: readonly string[]): Promise<void> {
+    await this.simulation.run(2000);
+    host.kill();
+    await this.startAlone(settings, host);
+    // The client finds out that its connection is gone.
+    await this.infoOf(host).catch(() => undefined);
+  }
+
   async setTopic(host: Host, topic: string, attributes: string): Promise<void> {
     const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, defaultTopic: 'TBW102' };
     const kind = { topicFilterType: 'SINGLE_TAG', order: false, attributes };

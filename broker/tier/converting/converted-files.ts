@@ -85,7 +85,7 @@ export class ConvertedFiles implements AsyncDisposable {
 
   /** Where each queue ends in the catalog. */
   readLastTable(): Promise<QueueRows> {
-    return readLastTable(this.#history, this.#catalog.filesInUse);
+    return readLastTable(this.#history, this.#catalog.filesInUse.slice(-1), 0);
   }
 
   async add(log: ConvertedLog): Promise<void> {

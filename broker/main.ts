@@ -111,7 +111,8 @@ export async function startBroker(
   asked: BrokerConfig,
   options: BrokerOptions = {},
 ): Promise<Broker> {
-  const { configFile, given, labels, openBucket = openS3.bind(undefined, machine) } = options;
+  const { configFile, given, labels, ...ports } = options;
+  const { openBucket = openS3.bind(undefined, machine) } = options;
   if (asked.restoreEndpoint !== '') await restoreAtStart(machine, asked, openBucket);
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
   preferElections(machine.log, config);
@@ -120,10 +121,9 @@ export async function startBroker(
   const checksums = loadNativeCrc32();
   let schedule = (): void => undefined;
   const parts: BrokerParts = await openParts(runtime, config, {
+    ...ports,
     registry,
     openBucket,
-    openUploads: options.openUploads,
-    version: options.version,
     dropTopic: (name) => dropTopic(parts, name),
     schedule: () => schedule(),
     membershipPorts: {
@@ -135,21 +135,16 @@ export async function startBroker(
       isListed: () => registration.isListed,
     },
   });
-  const { role, replication } = parts.group;
+  const { role, replication, site } = parts.group;
   watchStore(parts, () => schedule());
   const registration: Registration = createRegistration(parts);
   const served = addActingMaster(parts, registration, handlersOf(parts, registration, configFile));
-  const reads = new AuditedReads(
-    runtime,
-    { namedMessages: parts.namedMessages, store: parts.store },
-    parts.tables,
-  );
+  const reads = auditOf(parts);
   let server: RemotingServer;
   let groupPort: GroupPort | undefined;
   try {
     await loadTables(parts);
-    const guard = reads.after(guardOf(parts), config);
-    parts.namedMessages.access = guard.access;
+    const guard = guardOf(parts, reads);
     await replication.elections.listen?.(furtherPorts(parts, guard));
     server = await listen(parts, served, guard);
     groupPort = await serveGroup(parts, server);
@@ -176,7 +171,7 @@ export async function startBroker(
     role,
     store: parts.store,
     replication,
-    site: parts.group.site,
+    site,
     ready: () => closing === undefined && isReady(parts, registration),
     follow: (changes) => takeOverSettings(parts, registration, changes),
     close: stop,
@@ -260,20 +255,21 @@ function createRegistration(parts: BrokerParts): Registration {
   return registration;
 }
 
-function guardOf({ runtime, config, metrics, namedMessages, store, tables }: BrokerParts) {
+function auditOf({ namedMessages, runtime, store, tables }: BrokerParts): AuditedReads {
+  return new AuditedReads(runtime, { namedMessages, store }, tables);
+}
+
+function guardOf(
+  { runtime, config, metrics, namedMessages, store, tables }: BrokerParts,
+  reads: AuditedReads,
+) {
   const { clock, log } = runtime;
   const { connections, retryOwners, users } = tables;
   const machine = { clock, log, plain: plainOf(runtime) };
-  return brokerAccess({
-    ...machine,
-    config,
-    metrics,
-    connections,
-    namedMessages,
-    retryOwners,
-    store,
-    users,
-  });
+  const named = { config, metrics, connections, namedMessages, retryOwners, store, users };
+  const guard = reads.after(brokerAccess({ ...machine, ...named }), config);
+  namedMessages.access = guard.access;
+  return guard;
 }
 
 function furtherPorts(

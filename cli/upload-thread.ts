@@ -20,10 +20,11 @@ lowerPriority();
 parentPort?.on('message', (order: UploadJob | 'stop') => {
   if (order === 'stop') stopping.abort();
   // A rejection ends the thread, which reports the error.
-  else
+  else {
     void runUpload(runtime, open, order, stopping.signal).then((it) =>
       parentPort?.postMessage(it, []),
     );
+  }
 });
 
 /** Only Linux has a priority for each thread. A process with a lower one may not raise it. */

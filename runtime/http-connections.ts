@@ -31,8 +31,18 @@ export interface Destination extends Http.ClientRequestArgs {
   readonly connectMs: number;
 }
 
+/** The types of Node 20 lack these methods, which Node has had for long. */
+interface Agent extends Http.Agent {
+  createConnection(
+    options: object,
+    report?: (error: Error | null, socket: Duplex) => void,
+  ): undefined;
+  keepSocketAlive(socket: Duplex): boolean;
+  reuseSocket(socket: Duplex, request: Http.ClientRequest): void;
+}
+
 export class HttpConnections {
-  readonly agent: Http.Agent;
+  readonly agent: Agent;
   readonly #parts: HttpParts;
   /** The idle sockets, and whether the last check has seen them. */
   readonly #idle = new Map<Duplex, boolean>();
@@ -42,7 +52,10 @@ export class HttpConnections {
     this.#parts = parts;
     // Each running request listens, and Node 20 warns of more than ten listeners.
     if (parts.signal !== undefined) setMaxListeners(0, parts.signal);
-    this.agent = new (httpModule().Agent)({ keepAlive: idleMax > 0, maxFreeSockets: idleMax });
+    this.agent = new (httpModule().Agent)({
+      keepAlive: idleMax > 0,
+      maxFreeSockets: idleMax,
+    }) as Agent;
     this.agent.createConnection = (destination, report) => {
       this.#connect(destination as Destination).then(
         (socket) => report?.(null, socket),

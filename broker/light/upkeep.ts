@@ -123,8 +123,9 @@ export class Upkeep {
     if (this.#parts.tiering.light === undefined || !queue.hasMessages) return;
     for (const [group] of queue.listOffsets()) {
       const offset = this.#journal.offsetOf(queue, group);
-      if (offset !== undefined && offset <= queue.minOffset)
+      if (offset !== undefined && offset <= queue.minOffset) {
         this.#journal.commit(queue.name, group, offset);
+      }
     }
   }
 

@@ -85,12 +85,9 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
       const inLog = await store.whenLoaded(() =>
         readNewest(store, header.topic, tagged?.offsets ?? store.keys.find(query)),
       );
-      const found = { ...inLog, isCut: tagged?.isCut ?? false };
-      // A unique key names one message, so its search need not go through months of history.
-      const isDone = found.isCut || (isUnique && found.records.length > 0);
-      const { isCut, records } = isDone
-        ? found
-        : await addTiered(parts, { ...query, isTag, isUnique }, found);
+      const { isCut, records } = tagged?.isCut
+        ? { records: inLog.records, isCut: true }
+        : await addTiered(parts, { ...query, isTag, isUnique }, inLog);
       // Clients ask all groups for an id, and an error of one would hide the answer of another.
       if (isCut && records.length === 0 && !isUnique) throw takesTooLong(isTag, query.key);
       const remark = remarkOf(store, { isCut, isTag });
@@ -105,7 +102,8 @@ async function addTiered(
   query: KeyQuery & Kind,
   { isFull, logStart, records }: InLog,
 ): Promise<Hits> {
-  const hitsMax = query.hitsMax - records.length;
+  // A unique key names one message, so its search need not go through months of history.
+  const hitsMax = query.isUnique && records.length > 0 ? 0 : query.hitsMax - records.length;
   if (tiering.search === undefined || isFull || hitsMax <= 0) return { records, isCut: false };
   const before = Math.min(logStart, query.before ?? logStart);
   const bytesMax = ANSWER_BYTES_MAX - bytesOf(records);
@@ -214,8 +212,9 @@ function remarkOf(
   { missingFromIndex }: SearchParts['store'],
   { isCut, isTag }: Record<'isCut' | 'isTag', boolean>,
 ): string {
-  if (isCut)
+  if (isCut) {
     return 'can not find message: a search of all tiered messages takes too long. Give a shorter time range';
+  }
   const missingMib = Math.ceil(missingFromIndex / 1_048_576);
   return missingMib === 0 || isTag
     ? NOT_FOUND

@@ -83,8 +83,9 @@ export class NamedMessages {
     this.#checking = { tiered };
     try {
       const refusal = this.access?.(command, connection);
-      if (refusal instanceof Promise)
+      if (refusal instanceof Promise) {
         throw new Failure('SystemBusy', 'Cannot check the caller now: ask again');
+      }
       if (refusal !== undefined) throw refusal;
     } finally {
       this.#checking = undefined;

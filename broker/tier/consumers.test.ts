@@ -19,8 +19,9 @@ test('lite topics and their offsets outlast the log on a new disk', async () => 
   const lite = new LiteClient((request) => simulation.settle(client.call(request)));
   await lite.putTopic();
   await lite.putGroup();
-  for (const [name, text] of ['a1', 'b2', 'a3', 'a4', 'c5'])
+  for (const [name, text] of ['a1', 'b2', 'a3', 'a4', 'c5']) {
     await lite.send(name ?? '', text ?? '');
+  }
   await lite.change('COMPLETE_ADD', ['a']);
   for (const message of await lite.pop({ maxMsgNum: 1 })) await lite.ack(message);
   await simulation.run(100);

@@ -99,8 +99,9 @@ test('records of any size come out in the order of their positions', async () =>
       for (const one of records) [one.position, end] = [end, end + one.record.length];
       const sorter = new RecordSorter(new BlockFile(disk.open('/data/sorting', 'create')), 150_000);
       const shuffled = records.toSorted((a, b) => a.turn - b.turn);
-      for (const { position, record } of shuffled)
+      for (const { position, record } of shuffled) {
         sorter.add(position, viewed(record), 0, record.length);
+      }
       const parts = [];
       for await (const part of sorter.sorted()) parts.push(Buffer.from(part));
       const expected = Buffer.concat(records.map(({ record }) => record));

@@ -74,8 +74,9 @@ export class History {
         after === undefined ||
         after.runs[0].first <= wanted.offset ||
         unusable.lastMs < wanted.fromMs
-      )
+      ) {
         return after;
+      }
       const before = await this.findRuns([...files.slice(0, at), ...later.slice(-1)], wanted);
       if (before !== undefined && before.file.start < unusable.start) return before;
       throw error;

@@ -62,8 +62,9 @@ export function lightHashOf(name: string): Pick<IndexEntry, 'hash' | 'detail'> {
 export function decodeEntries(bytes: Buffer, hash: number): IndexEntry[] {
   const entries: IndexEntry[] = [];
   for (let at = 0; at < bytes.length; at += ENTRY_BYTES) {
-    if (bytes.readUInt32BE(at) !== hash || bytes.readUInt32BE(at + 2 * WORD_BYTES) === NOWHERE)
+    if (bytes.readUInt32BE(at) !== hash || bytes.readUInt32BE(at + 2 * WORD_BYTES) === NOWHERE) {
       continue;
+    }
     const word = (index: number): number => bytes.readUInt32BE(at + index * WORD_BYTES);
     entries.push({ hash, detail: word(1), position: word(2), value: word(3) });
   }

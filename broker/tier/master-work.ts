@@ -63,7 +63,7 @@ export async function workAsMaster(parts: MasterWorkParts, signal: AbortSignal):
         failures.clear(name);
         pauseMs = job.everyMs(parts);
       } catch (error) {
-        if (!signal.aborted) failures.note(error, name);
+        if (signal.reason === undefined) failures.note(error, name);
         pauseMs = job.retryMs(parts);
       }
     }

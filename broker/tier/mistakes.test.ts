@@ -41,8 +41,9 @@ test('a broker with a bucket and without a retention time does not start', async
 async function listReadable(world: TierWorld, host: Host): Promise<number[]> {
   const readable = [];
   for (const [offset, body] of (world.sent.get('orders') ?? []).entries()) {
-    if ((await world.pull(host, offset, { maxMsgNums: 1 })).bodies[0] === body)
+    if ((await world.pull(host, offset, { maxMsgNums: 1 })).bodies[0] === body) {
       readable.push(offset);
+    }
   }
   return readable;
 }

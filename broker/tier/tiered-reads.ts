@@ -264,11 +264,12 @@ function skipIn(part: Part, offset: number, fromMs: number) {
   const from =
     last !== undefined && last.offset <= offset ? Math.max(runAt, last.skippedBytes) : runAt;
   const found = skipRecords(records.subarray(from), offset, fromMs);
-  if (found.first !== undefined)
+  if (found.first !== undefined) {
     part.last = {
       offset: Math.max(offset, found.first),
       skippedBytes: records.length - found.rest.length,
     };
+  }
   return found;
 }
 

@@ -123,8 +123,9 @@ export class TieredSearch {
           bytes += record.length;
         }
         if (query.isUnique && records.length > 0) return { records, isCut: false };
-        if (records.length >= query.hitsMax || bytes >= query.bytesMax)
+        if (records.length >= query.hitsMax || bytes >= query.bytesMax) {
           return { records, isCut: false };
+        }
         if (clock.monotonicMs() > untilMs) return { records, isCut: true };
       } while (candidates.length > 0);
     }

@@ -109,21 +109,14 @@ export class Uploads {
   }
 
   #planJob(range: LogRange): UploadJob {
-    const { catalog, config, epoch, keys, retention, runtime, store } = this.#parts;
+    const { catalog, config, epoch, retention, runtime, store } = this.#parts;
     const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
-    const refusal = keys.findRefusal(
-      catalog.files.slice(-1).map(({ keyId }) => keyId),
-      [],
-    );
-    if (refusal !== undefined) throw new StoreError('Backup', `Cannot upload the log: ${refusal}`);
     const damage = this.#damage?.start === range.start ? this.#damage : undefined;
     const earlier = catalog.filesInUse.slice(damage?.skipsTable ? -TABLES_TRIED : -1).reverse();
-    const used = [keys.current, ...earlier.map((file) => keyOf(keys, file))];
     const attempt = `${epoch()}_${runtime.random.bytes(8).toString('hex')}`;
     const folder = `${this.#parts.folder}${offsetName(range.start)}_${attempt}/`;
     const roomBytes = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
     const bytesMax = Math.min(roomBytes, store.isFull ? FULL_DISK_BYTES_MAX : Infinity);
-    this.keyId = keys.current?.id;
     return {
       plan: { ...range, folder, packPages: PACK_PAGES, bytesMax },
       earlier,
@@ -133,9 +126,19 @@ export class Uploads {
       lost: damage?.lost ?? [],
       temporaryPath: `${storeFolder}/gantry-tier.tmp`,
       keptMs: retention.listKeptMs(),
-      keyId: this.keyId ?? NO_KEY,
-      secrets: new Map(used.map((key) => [key?.id ?? NO_KEY, key?.secret])),
+      ...this.#chooseKeys(earlier),
     };
+  }
+
+  #chooseKeys(earlier: readonly TieredFile[]): Pick<UploadJob, 'keyId' | 'secrets'> {
+    const { catalog, keys } = this.#parts;
+    const usedIds = catalog.files.slice(-1).map(({ keyId }) => keyId);
+    const refusal = keys.findRefusal(usedIds, []);
+    if (refusal !== undefined) throw new StoreError('Backup', `Cannot upload the log: ${refusal}`);
+    const used = [keys.current, ...earlier.map((file) => keyOf(keys, file))];
+    this.keyId = keys.current?.id;
+    const secrets = new Map(used.map((key) => [key?.id ?? NO_KEY, key?.secret]));
+    return { keyId: this.keyId ?? NO_KEY, secrets };
   }
 
   #finish({ plan: { start } }: UploadJob, { damage, lacksTable, result }: UploadOutcome): void {
@@ -173,8 +176,9 @@ export class Uploads {
   /** Notes that damage has failed the upload from `start` on. Undefined unless that has lasted. */
   #findLasting(start: number): Damage | undefined {
     const nowMs = this.#parts.runtime.clock.monotonicMs();
-    if (this.#damage?.start !== start)
+    if (this.#damage?.start !== start) {
       this.#damage = { start, sinceMs: nowMs, lost: [], skipsTable: false };
+    }
     return nowMs - this.#damage.sinceMs >= REPAIR_MS ? this.#damage : undefined;
   }
 }

@@ -57,13 +57,9 @@ export async function liveWholeLife(
   options: LifeOptions = {},
 ): Promise<LifeOutcome> {
   using _ = forbidGlobals();
-  const { earlier, mode = 'controllers' } = options;
+  const { earlier } = options;
   const steps = planSteps(seed, chosen, options);
-  const wanted = [
-    ...(options.features ?? drawFeatures(seed, mode, steps)),
-    ...(options.moreFeatures ?? []),
-  ];
-  const features = featureNames.filter((name) => name === 'plain' || wanted.includes(name));
+  const features = planFeatures(seed, steps, options);
   const layout = options.hasSites ? drawLayout(seed, steps, features) : undefined;
   const cluster = createCluster(seed, layout, options);
   const { history } = cluster.simulation;
@@ -104,6 +100,12 @@ function planSteps(seed: number, chosen: readonly FaultName[] | undefined, optio
   return withLastSwitchover(
     chosen.map((fault) => (SITE_FAULTS.includes(fault) ? { fault } : { fault, isAtStandby })),
   );
+}
+
+function planFeatures(seed: number, steps: readonly Step[], options: LifeOptions): FeatureName[] {
+  const { mode = 'controllers', moreFeatures = [] } = options;
+  const wanted = [...(options.features ?? drawFeatures(seed, mode, steps)), ...moreFeatures];
+  return featureNames.filter((name) => name === 'plain' || wanted.includes(name));
 }
 
 function createCluster(seed: number, layout: Layout | undefined, options: LifeOptions): Cluster {

@@ -7,6 +7,7 @@ import { byForm, firstSeed } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { logOffset } from '../log/offsets.ts';
 import { QueueQuery, QueueRead } from '../reading/queue-reader.ts';
+import { CompactedTopic } from './compacted-topic.ts';
 import { pairSizesOf } from './pair-writer.ts';
 
 const RECORDS = 'compaction/compactionLog/orders/0';
@@ -342,8 +343,6 @@ test('a replica serves the copied keys of a topic that had a retention time ther
   await taken;
   const { cleanup } = store.topic('orders');
   store.setCleanup('orders', { isCompacted: true, keptMs: undefined });
-  expect([cleanup?.readKept, store.topic('orders').cleanup]).toEqual([
-    expect.any(Function),
-    cleanup,
-  ]);
+  expect(cleanup).toBeInstanceOf(CompactedTopic);
+  expect(store.topic('orders').cleanup).toBe(cleanup);
 });

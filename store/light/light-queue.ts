@@ -66,8 +66,9 @@ export class LightQueue {
 
   /** Whether only the tier can have the message. Cheap for the newest ones. */
   isOnlyInTier(offset: number): boolean {
-    if (this.#parts.tierCutoffMs === undefined || offset < 0 || offset >= this.maxOffset)
+    if (this.#parts.tierCutoffMs === undefined || offset < 0 || offset >= this.maxOffset) {
       return false;
+    }
     if (this.read(offset, 1)[0]?.queueOffset === offset) return false;
     return offset < this.minOffset && this.#isInTier;
   }

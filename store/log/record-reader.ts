@@ -31,20 +31,25 @@ export class RecordReader {
   /** A copy of the record at `offset`, in `into` if it fits; undefined if there is none. */
   find(offset: number, into?: Buffer): Buffer | undefined {
     if (!this.#mayBegin(offset)) return undefined;
-    const isCold = this.#cold?.require(offset, HEAD_BYTES) === true;
-    const memory = isCold ? undefined : this.#log.findInMemory(offset, HEAD_BYTES);
+    const cold = this.#findCold(offset);
+    const memory = cold ? undefined : this.#log.findInMemory(offset, HEAD_BYTES);
     const size =
       memory === undefined
         ? this.#readSize(offset)
         : this.#sizeIn(memory.view, offset - memory.start, offset);
     if (size === 0) return undefined;
-    if (isCold) this.#cold?.require(offset, size);
+    cold?.require(offset, size);
     const record = into !== undefined && size <= into.length ? into : Buffer.allocUnsafe(size);
     const copied =
       memory === undefined || offset + size > memory.end
         ? this.#log.copy(record.subarray(0, size), offset)
         : memory.buffer.copy(record, 0, offset - memory.start, offset - memory.start + size);
     return copied === size ? record : undefined;
+  }
+
+  /** Ends an attempt that has not loaded the head of a cold record. */
+  #findCold(offset: number): ColdLog | undefined {
+    return this.#cold?.require(offset, HEAD_BYTES) === true ? this.#cold : undefined;
   }
 
   /** Store time of the record or entry at `offset`; undefined if there is none. */

@@ -71,11 +71,11 @@ export class FaultyProxy implements Disposable {
     const keptShare = this.#random.below(1000) / 1000;
     if (fault !== undefined) this.faults[fault]++;
     const timer = setTimeout(() => {
-      if (this.isFromMemory && method === 'GET' && this.#copies.has(request.url))
+      if (this.isFromMemory && method === 'GET' && this.#copies.has(request.url)) {
         this.#serveCopy(request, response);
-      else if (fault === undefined)
+      } else if (fault === undefined) {
         this.#pass(request, response, (answer) => answer.pipe(response));
-      else if (fault === 'cut') this.#pass(request, response, cutter(response, keptShare));
+      } else if (fault === 'cut') this.#pass(request, response, cutter(response, keptShare));
       else refuse(request, response, REFUSALS[fault]);
     }, this.#plan.delayMs);
     response.on('close', () => clearTimeout(timer));

@@ -46,13 +46,15 @@ export class MemoryBucket {
       const fault = await pass(verb, key);
       if (fault === 'late') clock.after(LATE_MS, apply);
       else apply();
-      if (fault === 'late' || fault === 'unanswered')
+      if (fault === 'late' || fault === 'unanswered') {
         throw new BucketError(`Cannot ${verb}: no answer`);
+      }
     };
     return {
       async *list(prefix) {
-        if ((await pass('list', prefix)) === 'cut')
+        if ((await pass('list', prefix)) === 'cut') {
           throw new BucketError('Cannot list: the answer is cut');
+        }
         const all = [...objects]
           .filter(([key]) => key.startsWith(prefix))
           .map(([key, { bytes, writtenMs }]) => ({ key, bytes: bytes.length, writtenMs }));

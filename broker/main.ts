@@ -111,8 +111,7 @@ export async function startBroker(
   asked: BrokerConfig,
   options: BrokerOptions = {},
 ): Promise<Broker> {
-  const { configFile, given, labels, ...ports } = options;
-  const { openBucket = openS3.bind(undefined, machine) } = options;
+  const { configFile, given, labels, openBucket = s3Of(machine), ...ports } = options;
   if (asked.restoreEndpoint !== '') await restoreAtStart(machine, asked, openBucket);
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
   preferElections(machine.log, config);
@@ -177,6 +176,10 @@ export async function startBroker(
     close: stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+function s3Of(machine: Runtime): OpenBucket {
+  return openS3.bind(undefined, machine);
 }
 
 function isReady({ group, keyRotation }: BrokerParts, registration: Registration): boolean {

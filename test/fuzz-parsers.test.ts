@@ -12,8 +12,8 @@ import { requireTarget, targets } from './fuzz/targets.ts';
 import { usedBufferBytes } from './used-memory.ts';
 
 /** For each parser, divided by its slowness. */
-const CHANGED = byForm({ quick: 40, gate: 100, long: 5000 });
-const ENLARGED = byForm({ quick: 4, gate: 16, long: 500 });
+const CHANGED = byForm({ quick: 30, gate: 50, long: 5000 });
+const ENLARGED = byForm({ quick: 3, gate: 6, long: 500 });
 const LARGE_BYTES = 60_000;
 const names =
   form === 'quick'

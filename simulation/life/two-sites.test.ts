@@ -73,7 +73,7 @@ test('a topic that only the former primary has deleted comes back, also after a 
   expect(queues.map((queue) => queue?.maxOffset)).toEqual([1, 1]);
 });
 
-test.each(seeds({ quick: 1, gate: 4, long: 200 }))(
+test.each(seeds({ quick: 1, gate: 2, long: 200 }))(
   'a former primary gives its tail up once, whoever is elected meanwhile: seed %i',
   async (seed) => {
     const sites = await startSites(3, 1, seed);

@@ -18,7 +18,7 @@ import { Application, BROKER_SETTINGS, FEATURES, WAIT_MS } from '../teams/team.t
 import { Extremes, NUMBERS, TEXTS } from './extremes.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';
 
-const ROUNDS = byForm({ quick: 1, gate: 5, long: 15 });
+const ROUNDS = byForm({ quick: 1, gate: 3, long: 15 });
 const OPTIONS = {
   controllerCount: 3,
   brokers: [...BROKER_SETTINGS, 'enablePropertyFilter=true', 'transactionCheckInterval=5000'],

@@ -3,6 +3,6 @@ import { type MetricsRegistry, PageBuffer, writeMetrics } from '../../metrics/mo
 
 export function metricsPageOf(registry: MetricsRegistry): string {
   const page = new PageBuffer();
-  Array.from(writeMetrics(registry, page));
+  void Array.from(writeMetrics(registry, page));
   return page.take().toString();
 }

@@ -13,9 +13,9 @@ const mains = ROLES.map((role) => `${role}/main.ts`);
 test('each role secures its runtime, and opens its servers in one file, with an access check', () => {
   expect(filesWith(/const runtime = secured\(\s*machine,/)).toEqual(mains);
   expect(filesWith(/RemotingServer\.listen\(/)).toEqual(mains);
-  expect(filesWith(/return brokerAccess\(|access: configuredAccess\(|new ProxyAccess\(/)).toEqual(
-    mains,
-  );
+  expect(
+    filesWith(/reads\.after\(brokerAccess\(|access: configuredAccess\(|new ProxyAccess\(/),
+  ).toEqual(mains);
 });
 
 test('only the group port and the replication port use the network themselves', () => {

@@ -1,6 +1,7 @@
 /** Wrong options, lost objects and long failures cost no more than they must. */
 import { expect, test } from 'vitest';
 import { formatProperty, uniqueKeys } from '../../protocol/mod.ts';
+import { STORE } from '../../simulation/clusters/servers.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { BACKED_UP } from '../../test/s3/backup-world.ts';
 import { bodiesIn, TIERED, TierWorld } from '../../test/s3/tier-world.ts';
@@ -155,4 +156,17 @@ test('a search by id begins with the files of the time in that id', async () => 
     _UNIQUE_KEY_QUERY: true,
   });
   expect([bodiesIn(body), read.size < 6]).toEqual([['old'], true]);
+});
+
+test('a start removes the records that a crashed upload has sorted', async () => {
+  const { host, world } = await TierWorld.alone();
+  const hasFile = () => host.filesIn(STORE).some((path) => path.endsWith('gantry-tier.tmp'));
+  world.bucket.faultOf = () => 'slow';
+  await world.fill(host, 8);
+  await world.simulation.run(3000, () => world.bucket.writes.length > 0);
+  host.kill();
+  expect(hasFile()).toBe(true);
+  await world.startAlone([...TIERED, 'tierRetentionHours=0'], host);
+  await world.simulation.run(100);
+  expect(hasFile()).toBe(false);
 });

@@ -159,6 +159,7 @@ export class Tiering {
     this.#isUsed = true;
     store.observe({ onLost: (from) => catalog.onLost(from) });
     observeTier(metrics, runtime.clock, () => this.#state());
+    this.#work = this.#uploads.removeTemporaryFile().catch(this.#onReadFailure);
     if (!this.#retention.isOff) this.#serve();
   }
 

@@ -80,6 +80,11 @@ export class Uploads {
     return { start, end: start - (start % fileBytes) + fileBytes };
   }
 
+  /** A crash leaves it behind, and this broker may never be the master again. */
+  removeTemporaryFile(): Promise<void> {
+    return this.#parts.runtime.disk.remove(this.#temporaryPath);
+  }
+
   /** Rejects with a `BucketError`, a `DiskError`, a `StoreError`, or the reason of the signal. */
   async uploadClosedFiles(signal: AbortSignal): Promise<void> {
     const { bucket, run, store } = this.#parts;
@@ -96,6 +101,10 @@ export class Uploads {
     } finally {
       this.keyId = undefined;
     }
+  }
+
+  get #temporaryPath(): string {
+    return `${this.#parts.config.storePathRootDir}/gantry-tier.tmp`;
   }
 
   /** Otherwise a lasting failure would fill the bucket. It also spares a sort while the bucket is away. */
@@ -124,7 +133,7 @@ export class Uploads {
       logPath: store.rawLog.pathOf(range.end - fileBytes),
       fileBytes,
       lost: damage?.lost ?? [],
-      temporaryPath: `${storeFolder}/gantry-tier.tmp`,
+      temporaryPath: this.#temporaryPath,
       keptMs: retention.listKeptMs(),
       ...this.#chooseKeys(earlier),
     };

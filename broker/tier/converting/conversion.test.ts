@@ -55,6 +55,10 @@ test('every kind of queue is read whole, also after the uploads have gone on', a
     logOffsets.push(...(await world.recordsOf(queue)).map(({ logOffset }) => logOffset));
   }
   expect(new Set(logOffsets).size).toBe(logOffsets.length);
+  for (const { body, logOffset: offset } of await world.recordsOf('orders/0')) {
+    const viewed = await world.call(host, 'VIEW_MESSAGE_BY_ID', { offset });
+    expect(viewed.body.includes(body)).toBe(true);
+  }
   for (let left = 20; left > 0; left--) await world.send(host, 'new', { bytes: 9000 });
   expect(await world.shorten(host)).toBeLessThanOrEqual(2);
   const [served, taken] = await world.compare();

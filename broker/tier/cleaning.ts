@@ -9,7 +9,14 @@
 import type { Bucket } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import type { TierCatalog } from './catalog.ts';
-import { type QueueRow, type QueueRows, queueIdOf, topicKey, topicKeyOf } from './directory.ts';
+import {
+  isSameTopic,
+  type QueueRow,
+  type QueueRows,
+  queueIdOf,
+  topicKey,
+  topicKeyOf,
+} from './directory.ts';
 import type { History } from './history.ts';
 import { attemptOf, packsOf } from './packs.ts';
 import {
@@ -101,9 +108,9 @@ function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFil
   return async (file: TieredFile, packs: readonly number[]): Promise<number[]> => {
     if (packs.length === 0 || file.lastMs < earliestMs) return [];
     const present = await (newest ??= readPresent(last ?? file));
-    const isKept = ([key, { bornAt, lastMs }]: [string, QueueRow]): boolean =>
-      lastMs >= (byKey.get(topicKeyOf(key))?.cutoffMs ?? Infinity) &&
-      present.get(key)?.bornAt === bornAt;
+    const isKept = ([key, row]: [string, QueueRow]): boolean =>
+      row.lastMs >= (byKey.get(topicKeyOf(key))?.cutoffMs ?? Infinity) &&
+      isSameTopic(row, present.get(key));
     const rows = [...(await history.readTable(file))].filter(isKept);
     const kept = new Set(rows.flatMap(([, row]) => packsOf(file, row)));
     return packs.filter((pack) => kept.has(pack));

@@ -20,7 +20,7 @@ export interface Run extends Range {
 
 /** A queue at the end of a file. Its range is empty if the file has none of its messages. */
 export interface QueueRow extends Range {
-  /** The log offset of its first tiered message. It changes when the topic is created again. */
+  /** No message of this topic has a lower log offset. It changes when the topic is created again. */
   readonly bornAt: number;
   /** The log offset of its last message. */
   readonly lastAt: number;
@@ -53,6 +53,11 @@ const PAGE_ROWS = PAGE_BYTES / ROW_BYTES;
 /** So many queues of a topic share a page. */
 const NEIGHBOURS = 16;
 const UNUSED_KEY = '00'.repeat(KEY_BYTES);
+
+/** False if the row is that of a deleted topic. `latest` is a later row of the same queue. */
+export function isSameTopic(row: QueueRow, latest: QueueRow | undefined): boolean {
+  return latest !== undefined && row.lastAt >= latest.bornAt;
+}
 
 export function topicKey(topic: string): string {
   return createHash('sha256')

@@ -12,6 +12,7 @@ import {
   decodePage,
   decodeRuns,
   findRow,
+  isSameTopic,
   pageOf,
   type QueueRow,
   type QueueRows,
@@ -69,18 +70,25 @@ export class History {
       );
       const [unusable, later] = [files[at], files.slice(at + 1)];
       if (unusable === undefined || later.length === 0) throw error;
-      const after = await this.findRuns(later, wanted);
-      if (
-        after === undefined ||
-        after.runs[0].first <= wanted.offset ||
-        unusable.lastMs < wanted.fromMs
-      ) {
-        return after;
-      }
-      const before = await this.findRuns([...files.slice(0, at), ...later.slice(-1)], wanted);
-      if (before !== undefined && before.file.start < unusable.start) return before;
-      throw error;
+      const found = await this.findRuns([...files.slice(0, at), ...later], wanted);
+      if (await this.#mayHide(unusable, found, later, wanted)) throw error;
+      return found;
     }
+  }
+
+  /** Whether the file may have wanted messages before those that a search without it has found. */
+  async #mayHide(
+    file: TieredFile,
+    found: FoundRuns | undefined,
+    later: readonly TieredFile[],
+    wanted: Wanted,
+  ): Promise<boolean> {
+    if (file.lastMs < wanted.fromMs) return false;
+    if (found !== undefined) {
+      return found.file.start > file.start && found.runs[0].first > wanted.offset;
+    }
+    const row = await this.rowOf(later.at(-1) as TieredFile, wanted.key);
+    return isBeyond(row, wanted) && row.lastAt >= file.start;
   }
 
   async #findRuns(all: readonly TieredFile[], wanted: Wanted): Promise<FoundRuns | undefined> {
@@ -126,17 +134,18 @@ export class History {
   }
 
   /** The first file whose row is beyond what is wanted. The last file tells which topic has the name now. */
-  async #search(files: readonly TieredFile[], { fromMs, key, near, offset }: Wanted) {
+  async #search(files: readonly TieredFile[], wanted: Wanted) {
+    const { key, near } = wanted;
     const rowIn = (index: number) => this.rowOf(files[index] as TieredFile, key);
     let [low, high] = [0, files.length - 1];
     if (high < 0) return undefined;
     let probes = spread(low, near === undefined ? high : Math.min(high, 2));
     let [last, ...rows] = await Promise.all([high, ...probes].map(rowIn));
-    const bornAt = last?.bornAt;
-    const isBeyond = (row: QueueRow | undefined): row is QueueRow =>
-      row !== undefined && row.bornAt === bornAt && row.end > offset && row.lastMs >= fromMs;
-    while (isBeyond(last)) {
-      const index = rows.findIndex(isBeyond);
+    const latest = last;
+    const hasWanted = (row: QueueRow | undefined): boolean =>
+      isBeyond(row, wanted) && isSameTopic(row, latest);
+    while (hasWanted(last)) {
+      const index = rows.findIndex(hasWanted);
       low = (probes[(index < 0 ? probes.length : index) - 1] ?? low - 1) + 1;
       if (index >= 0) [high, last] = [probes[index] as number, rows[index]];
       if (low === high) return [files[high] as TieredFile, last as QueueRow] as const;
@@ -188,6 +197,10 @@ export class History {
 /** The catalog is trusted, so a plain file needs no line in the key file. Throws `StoreError`. */
 export function keyOf(keys: HistoryParts['keys'], { folder, keyId }: TieredFile): Key | undefined {
   return keyId === NO_KEY ? undefined : keys.require(keyId, `the tiered file ${folder}`);
+}
+
+function isBeyond(row: QueueRow | undefined, { fromMs, offset }: Wanted): row is QueueRow {
+  return row !== undefined && row.end > offset && row.lastMs >= fromMs;
 }
 
 /** Indexes from `low` on and before `high`, at even distances. */

@@ -4,6 +4,7 @@ import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
+import { isTiering } from '../options/tier.ts';
 import { copyBorrowed } from './borrowed-files.ts';
 import type { TierCatalog } from './catalog.ts';
 import { clean } from './cleaning.ts';
@@ -43,6 +44,7 @@ interface Job {
 
 const JOBS: Readonly<Record<string, Job>> = {
   upload: { run: upload, firstMs: 1000, everyMs: () => 1000, retryMs: () => 5000 },
+  check: { run: check, firstMs: 5000, everyMs: () => HOUR_MS, retryMs: () => MINUTE_MS },
   copy: { run: copy, firstMs: 5000, everyMs: () => HOUR_MS, retryMs: () => MINUTE_MS },
   cleaning: {
     run: cleanBucket,
@@ -76,6 +78,10 @@ async function upload({ journal, retention, uploads }: MasterWorkParts, signal: 
   if (retention.isOff) return;
   if (!journal.isOn) await journal.writeSnapshot();
   await uploads.uploadClosedFiles(signal);
+}
+
+async function check({ config, uploads }: MasterWorkParts, signal: AbortSignal): Promise<void> {
+  if (isTiering(config)) await uploads.findIncompleteFiles(signal);
 }
 
 async function copy(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { formatProperty, uniqueKeys } from '../../protocol/mod.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
-import type { Host } from '../../simulation/mod.ts';
 import { BACKED_UP } from '../../test/s3/backup-world.ts';
 import { bodiesIn, TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 
@@ -37,41 +36,6 @@ test('a broker with a bucket and without a retention time does not start', async
   const started = new TierWorld().startAlone(['tierEndpoint=s3', 'tierId=one']);
   await expect(started).rejects.toThrow(/tierRetentionHours is not set/);
 });
-
-/** The offsets at which a pull gets its message. */
-async function listReadable(world: TierWorld, host: Host): Promise<number[]> {
-  const readable = [];
-  for (const [offset, body] of (world.sent.get('orders') ?? []).entries()) {
-    if ((await world.pull(host, offset, { maxMsgNums: 1 })).bodies[0] === body) {
-      readable.push(offset);
-    }
-  }
-  return readable;
-}
-
-test.each([0, 2, -1])(
-  'a lost directory of file %i hides only the messages of that file',
-  async (index) => {
-    const { host, world } = await TierWorld.alone(LONG);
-    await world.fill(host, 40);
-    await world.shorten(host);
-    const directory =
-      world.bucket
-        .keys()
-        .filter((key) => key.endsWith('/1'))
-        .at(index) ?? '';
-    const records = String(world.bucket.objects.get(directory.replace(/1$/, '0'))?.bytes);
-    const lost = Array.from(records.matchAll(/message (\d+)/g), ([, number]) => Number(number));
-    world.bucket.objects.delete(directory);
-    await world.restart(host, LONG);
-    await world.fill(host, 10);
-    await world.simulation.run(2000);
-    await world.wait(host, 1);
-    expect(await world.shorten(host)).toBeLessThanOrEqual(2);
-    const others = [...Array(50).keys()].filter((offset) => !lost.includes(offset));
-    expect([lost.length > 0, await listReadable(world, host)]).toEqual([true, others]);
-  },
-);
 
 test('uploads never go on from an empty table because the bucket is the wrong one', async () => {
   const { host, world } = await TierWorld.alone(LONG);

@@ -20,6 +20,8 @@ export interface UploadJob {
   readonly plan: Omit<UploadPlan, 'before'>;
   /** The files whose table the new one may continue, the best first. */
   readonly earlier: readonly TieredFile[];
+  /** Where each queue ends after the first of these files. Empty unless there are several. */
+  readonly queueEnds: ReadonlyMap<string, number>;
   /** The start of the first file that is in use. */
   readonly keptFrom: number;
   readonly logPath: string;
@@ -69,27 +71,48 @@ export async function runUpload(
   return { result, damage, lacksTable, bytes: bucket.bytes, requests: bucket.requests };
 }
 
-/** The first usable table of the files, without the queues whose messages are all before `keptFrom`. */
-export async function readLastTable(
-  history: Pick<History, 'readTable'>,
-  [file, ...others]: readonly TieredFile[],
-  keptFrom: number,
+/** The table to continue, without the queues whose messages are all before `keptFrom`. */
+async function readLastTable(
+  history: History,
+  { earlier, keptFrom, queueEnds }: UploadJob,
 ): Promise<QueueRows> {
-  if (file === undefined) return new Map();
-  try {
-    const rows = await history.readTable(file);
+  for (const file of earlier) {
+    const rows = await history.readTable(file).catch((error: unknown) => {
+      if (!(error instanceof UnusableObject) || file === earlier.at(-1)) throw error;
+    });
+    if (rows === undefined) continue;
     for (const [key, { lastAt }] of rows) if (lastAt < keptFrom) rows.delete(key);
+    const [last = file] = earlier;
+    if (last !== file) addLostRows(rows, queueEnds, { ...last, start: file.end });
     return rows;
-  } catch (error) {
-    if (!(error instanceof UnusableObject) || others.length === 0) throw error;
-    return await readLastTable(history, others, keptFrom);
+  }
+  return new Map();
+}
+
+/**
+ * Gives each queue that has grown in files with lost tables a row that is never too early. So readers
+ * wait for these files, and find the messages when the objects are back.
+ */
+function addLostRows(
+  rows: QueueRows,
+  queueEnds: UploadJob['queueEnds'],
+  lost: Pick<TieredFile, 'end' | 'lastMs' | 'start'>,
+): void {
+  const place = { position: 0, bytes: 0, runsAt: 0, runsBytes: 0 };
+  for (const [key, end] of queueEnds) {
+    const row = rows.get(key);
+    if (end === 0 || end === row?.end) continue;
+    const bornAt = row !== undefined && row.end < end ? row.bornAt : lost.start;
+    const lastMs = Math.max(lost.lastMs, row?.lastMs ?? 0);
+    rows.set(key, { ...place, bornAt, end, lastAt: lost.end - 1, lastMs });
   }
 }
 
 async function upload(
   { bucket, log, runtime }: Pick<FileUploadParts, 'bucket' | 'log'> & { readonly runtime: Runtime },
-  { earlier, keptFrom, keptMs, keyId, plan, secrets, temporaryPath }: UploadJob,
+  job: UploadJob,
 ): Promise<TieredFile> {
+  const { keptMs, keyId, plan, secrets, temporaryPath } = job;
   const findKey = (id: string): Key | undefined => {
     const secret = secrets.get(id);
     return secret && new Key(Buffer.from(secret));
@@ -97,8 +120,7 @@ async function upload(
   const key = findKey(keyId);
   const before = await readLastTable(
     new History({ runtime, bucket, keys: { require: findKey } }),
-    earlier,
-    keptFrom,
+    job,
   );
   const temporary = runtime.disk.open(temporaryPath, 'create');
   try {

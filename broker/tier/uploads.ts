@@ -6,7 +6,9 @@
  *
  * If the disk has no room to sort a whole file, the file is uploaded in parts, each with its entry.
  *
- * Damage fails the attempt. If it is still there after ten minutes, the next attempt goes around it: it
+ * A file that the bucket lacks is uploaded again while the disk has it, and its entry is replaced.
+ *
+ * Other damage fails the attempt. If it is still there after ten minutes, the next attempt goes around it: it
  * continues an earlier table than the last one, or leaves out records of the log. A disk with room waits
  * longer for records of which a replica may have a copy.
  */
@@ -19,9 +21,12 @@ import type { BrokerConfig } from '../config.ts';
 import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import type { TierCatalog } from './catalog.ts';
+import { queueKey, topicKey } from './directory.ts';
 import { keyOf } from './history.ts';
+import { nameOf } from './packs.ts';
 import type { TierRetention } from './retention.ts';
 import type { SharedBucket } from './shared-bucket.ts';
+import { allPacks, unusedSince } from './tiered-file.ts';
 import type { RunUpload, UploadJob, UploadOutcome } from './upload-job.ts';
 
 /** 8 MiB. */
@@ -65,6 +70,8 @@ export class Uploads {
   #damage: Damage | undefined;
   /** The folder of the last attempt, unless the catalog has got it. */
   #abandoned: string | undefined;
+  /** By the start of a file, the folder in which an object was found missing or damaged. */
+  readonly #incomplete = new Map<number, string>();
 
   constructor(parts: UploadsParts) {
     this.#parts = parts;
@@ -89,9 +96,9 @@ export class Uploads {
   async uploadClosedFiles(signal: AbortSignal): Promise<void> {
     const { bucket, run, store } = this.#parts;
     try {
-      while (this.next.end <= Math.min(store.confirmOffset, store.flushedEnd)) {
+      while (this.#due.end <= Math.min(store.confirmOffset, store.flushedEnd)) {
         await this.#removeAbandoned(signal);
-        const job = this.#planJob(this.next);
+        const job = this.#planJob(this.#due);
         this.#abandoned = job.plan.folder;
         const outcome = await run(job, signal);
         bucket.count(outcome);
@@ -101,6 +108,34 @@ export class Uploads {
     } finally {
       this.keyId = undefined;
     }
+  }
+
+  /** A replica of the bucket, or a copy, may lack the newest objects. Rejects with a `BucketError`. */
+  async findIncompleteFiles(signal: AbortSignal): Promise<void> {
+    const { bucket, catalog, folder, store } = this.#parts;
+    for (const start of this.#incomplete.keys()) {
+      if (start < store.minOffset) this.#incomplete.delete(start);
+    }
+    for (const file of this.#filesOnDisk.filter((one) => one.folder.startsWith(folder))) {
+      const names = new Set<string>();
+      for await (const page of bucket.list(file.folder)) for (const { key } of page) names.add(key);
+      signal.throwIfAborted();
+      const now = catalog.find(file) ?? file;
+      const needed = allPacks(now).filter((pack) => unusedSince(now, pack) === undefined);
+      if (needed.every((pack) => names.has(nameOf(now, pack)))) continue;
+      this.#incomplete.set(now.start, now.folder);
+    }
+  }
+
+  get #filesOnDisk(): TieredFile[] {
+    const { catalog, store } = this.#parts;
+    return catalog.filesInUse.filter(({ start }) => start >= store.minOffset);
+  }
+
+  get #due(): LogRange {
+    if (this.#incomplete.size === 0) return this.next;
+    const file = this.#filesOnDisk.find((one) => this.#incomplete.get(one.start) === one.folder);
+    return file ?? this.next;
   }
 
   get #temporaryPath(): string {
@@ -117,26 +152,42 @@ export class Uploads {
     signal.throwIfAborted();
   }
 
-  #planJob(range: LogRange): UploadJob {
+  #planJob({ end, start }: LogRange): UploadJob {
     const { catalog, config, epoch, retention, runtime, store } = this.#parts;
     const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
-    const damage = this.#damage?.start === range.start ? this.#damage : undefined;
-    const earlier = catalog.filesInUse.slice(damage?.skipsTable ? -TABLES_TRIED : -1).reverse();
+    const damage = this.#damage?.start === start ? this.#damage : undefined;
+    const before = catalog.filesInUse.filter((file) => file.start < start);
+    const earlier = before.slice(damage?.skipsTable ? -TABLES_TRIED : -1).reverse();
+    const keptMs = retention.listKeptMs();
     const attempt = `${epoch()}_${runtime.random.bytes(8).toString('hex')}`;
-    const folder = `${this.#parts.folder}${offsetName(range.start)}_${attempt}/`;
+    const folder = `${this.#parts.folder}${offsetName(start)}_${attempt}/`;
     const roomBytes = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
-    const bytesMax = Math.min(roomBytes, store.isFull ? FULL_DISK_BYTES_MAX : Infinity);
+    const partBytes = Math.min(roomBytes, store.isFull ? FULL_DISK_BYTES_MAX : Infinity);
+    // A shorter entry would leave a gap in the catalog.
+    const bytesMax = start < catalog.end ? Infinity : partBytes;
     return {
-      plan: { ...range, folder, packPages: PACK_PAGES, bytesMax },
+      plan: { start, end, folder, packPages: PACK_PAGES, bytesMax },
       earlier,
+      queueEnds: this.#listLogStarts(earlier.length > 1 ? keptMs.keys() : []),
       keptFrom: catalog.filesInUse[0]?.start ?? 0,
-      logPath: store.rawLog.pathOf(range.end - fileBytes),
+      logPath: store.rawLog.pathOf(start - (start % fileBytes)),
       fileBytes,
       lost: damage?.lost ?? [],
       temporaryPath: this.#temporaryPath,
-      keptMs: retention.listKeptMs(),
+      keptMs,
       ...this.#chooseKeys(earlier),
     };
+  }
+
+  /** A table is skipped only after its file has left the disk, so the log begins where it ends. */
+  #listLogStarts(topics: Iterable<string>): Map<string, number> {
+    const starts = new Map<string, number>();
+    for (const topic of topics) {
+      for (const { minOffset, queueId } of this.#parts.store.queuesOf(topic)) {
+        starts.set(queueKey(topicKey(topic), queueId), minOffset);
+      }
+    }
+    return starts;
   }
 
   #chooseKeys(earlier: readonly TieredFile[]): Pick<UploadJob, 'keyId' | 'secrets'> {
@@ -150,10 +201,10 @@ export class Uploads {
     return { keyId: this.keyId ?? NO_KEY, secrets };
   }
 
-  #finish({ plan: { start } }: UploadJob, { damage, lacksTable, result }: UploadOutcome): void {
-    const { catalog, runtime, store } = this.#parts;
-    if (damage !== undefined) this.#noteDamage(start, damage);
-    if (lacksTable) this.#skipTableIfLasting(start);
+  #finish(job: UploadJob, { damage, lacksTable, result }: UploadOutcome): void {
+    const [{ catalog, runtime, store }, { start }] = [this.#parts, job.plan];
+    if (damage !== undefined && start >= store.minOffset) this.#noteDamage(start, damage);
+    if (lacksTable) this.#noteLostTable(job);
     if (typeof result === 'string') throw new BucketError(result);
     this.#abandoned = undefined;
     if (catalog.end > 0 && catalog.end < start) {
@@ -174,7 +225,12 @@ export class Uploads {
     damage.lost = [...damage.lost, found].sort((a, b) => a.from - b.from);
   }
 
-  #skipTableIfLasting(start: number): void {
+  #noteLostTable({ earlier: [last], plan: { start } }: UploadJob): void {
+    if (last !== undefined && last.start >= this.#parts.store.minOffset) {
+      // Only once, or a bucket that shows no new object would be filled with copies.
+      if (!this.#incomplete.has(last.start)) this.#incomplete.set(last.start, last.folder);
+      return;
+    }
     const damage = this.#findLasting(start);
     if (damage === undefined || damage.skipsTable) return;
     damage.skipsTable = true;

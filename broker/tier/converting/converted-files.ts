@@ -16,7 +16,6 @@ import { TierCatalog } from '../catalog.ts';
 import type { QueueRows } from '../directory.ts';
 import { type FileUploadParts, uploadFile } from '../file-upload.ts';
 import { History } from '../history.ts';
-import { readLastTable } from '../upload-job.ts';
 import { PACK_PAGES } from '../uploads.ts';
 
 const ATTEMPT = /_0_[\da-f]{16}\/$/;
@@ -84,8 +83,9 @@ export class ConvertedFiles implements AsyncDisposable {
   }
 
   /** Where each queue ends in the catalog. */
-  readLastTable(): Promise<QueueRows> {
-    return readLastTable(this.#history, this.#catalog.filesInUse.slice(-1), 0);
+  async readLastTable(): Promise<QueueRows> {
+    const last = this.#catalog.filesInUse.at(-1);
+    return last === undefined ? new Map() : await this.#history.readTable(last);
   }
 
   async add(log: ConvertedLog): Promise<void> {

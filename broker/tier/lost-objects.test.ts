@@ -1,0 +1,92 @@
+/** A lost object costs nothing while the disk has its file. Later it hides only its own messages, until it is back. */
+import { expect, test } from 'vitest';
+import type { Host } from '../../simulation/mod.ts';
+import { TIERED, TierWorld } from '../../test/s3/tier-world.ts';
+
+const KEPT = [...TIERED, 'tierRetentionHours=2160', 'fileReservedTime=6'];
+/** The steps in which each topic gets messages. A step fills a file, and the loss comes before step 4. */
+const STEPS = {
+  busy: [0, 1, 2, 3, 4, 5],
+  first: [0],
+  middle: [1],
+  last: [3],
+  around: [0, 5],
+  endsInLast: [0, 3],
+  beginsInLast: [3, 4],
+};
+
+async function fillFiles(world: TierWorld, host: Host, steps: readonly number[]): Promise<void> {
+  for (const step of steps) {
+    for (const [topic, own] of Object.entries(STEPS)) {
+      if (own.includes(step)) await world.fill(host, 2, topic, 100);
+    }
+    await world.fill(host, 7, 'busy');
+  }
+  await world.simulation.run(3000);
+}
+
+async function emptyDisk(world: TierWorld, host: Host): Promise<void> {
+  await world.wait(host, 7);
+  expect(await world.shorten(host)).toBeLessThanOrEqual(2);
+}
+
+/** The messages that a pull at their offset does not get. Such a pull must stay where it is. */
+async function listHidden(world: TierWorld, host: Host): Promise<string[]> {
+  const hidden = [];
+  for (const [topic, sent] of world.sent) {
+    for (const [offset, body] of sent.entries()) {
+      const { bodies, next } = await world.pull(host, offset, { topic, maxMsgNums: 1 });
+      if (bodies.length === 0) hidden.push(body);
+      const expected = bodies.length === 0 ? [[], offset] : [[body], offset + 1];
+      expect([topic, bodies, next]).toEqual([topic, ...expected]);
+    }
+  }
+  return hidden;
+}
+
+const LOSSES = [0, 1, -1].flatMap((file) =>
+  Object.entries({ records: 0, directory: 1 }).map(([object, pack]) => ({ file, object, pack })),
+);
+
+async function loseObject(isOnDisk: boolean, { file, pack }: (typeof LOSSES)[number]) {
+  const { host, world } = await TierWorld.alone(KEPT);
+  await fillFiles(world, host, [0, 1, 2, 3]);
+  if (!isOnDisk) await emptyDisk(world, host);
+  const { objects } = world.bucket;
+  const keys = world.bucket.keys().filter((one) => one.endsWith(`/${pack}`));
+  const key = keys.at(file) ?? '';
+  const object = objects.get(key);
+  if (object === undefined) throw new Error(`No file ${file} in ${keys.join()}`);
+  const ownMessages = String(objects.get(key.replace(/\d+$/, '0'))?.bytes).match(/message \d+/g);
+  objects.delete(key);
+  await world.restart(host, KEPT);
+  await fillFiles(world, host, [4, 5]);
+  await world.simulation.run(15_000);
+  await world.wait(host, 1);
+  await emptyDisk(world, host);
+  return { host, ownMessages, restore: () => objects.set(key, object), world };
+}
+
+test.each(LOSSES)('the $object of file $file: the disk replaces the object', async (loss) => {
+  const { host, world } = await loseObject(true, loss);
+  expect(await world.readAll(host)).toEqual(world.sent);
+  const starts = world.bucket.keys().map((key) => key.replace(/_\d+_[\da-f]{16}/, ''));
+  expect(starts).toEqual([...new Set(starts)]);
+});
+
+test.each(LOSSES)('the $object of file $file: readers wait for the object', async (loss) => {
+  const { host, ownMessages, restore, world } = await loseObject(false, loss);
+  expect((await listHidden(world, host)).toSorted()).toEqual(ownMessages?.toSorted());
+  restore();
+  await world.wait(host, 2);
+  expect(await world.readAll(host)).toEqual(world.sent);
+});
+
+test('a bucket that shows no object gets a file only twice in an hour', async () => {
+  const { host, world } = await TierWorld.alone(KEPT);
+  await world.simulation.run(10_000);
+  world.bucket.faultOf = () => 'hidden';
+  await world.fill(host, 20);
+  await world.simulation.run(45_000);
+  expect(world.bucket.keys().filter((key) => key.endsWith('/0'))).toHaveLength(2);
+});

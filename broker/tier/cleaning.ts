@@ -33,6 +33,7 @@ export interface CleaningParts {
   readonly catalog: TierCatalog;
   readonly history: History;
   readonly folder: string;
+  readonly uploads: { readonly folder: string | undefined };
   /** Tiered storage is switched off, so nothing is kept. */
   readonly isOff: boolean;
   readonly epoch: () => number;
@@ -118,7 +119,7 @@ function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFil
 }
 
 async function removeUnused(
-  { bucket, epoch, folder, isOff }: CleaningParts,
+  { bucket, catalog, epoch, folder, isOff, uploads }: CleaningParts,
   files: readonly TieredFile[],
   beforeMs: number,
   signal: AbortSignal,
@@ -129,6 +130,9 @@ async function removeUnused(
     if (file !== undefined) return unusedSince(file, name.pack);
     // A later epoch is that of a site which has been promoted.
     if (name.epoch > epoch()) return undefined;
+    // A file may have been uploaded again since `files` was taken.
+    const own = `${folder}${name.attempt}/`;
+    if (own === uploads.folder || catalog.files.some((one) => one.folder === own)) return undefined;
     const other = files.findLast(({ start }) => start <= name.start);
     // Another attempt was given up, or belongs to a log that was lost.
     return other && (isOff || name.start < other.end) ? other.uploadedMs : undefined;

@@ -90,3 +90,22 @@ test('a bucket that shows no object gets a file only twice in an hour', async ()
   await world.simulation.run(45_000);
   expect(world.bucket.keys().filter((key) => key.endsWith('/0'))).toHaveLength(2);
 });
+
+test('a cleaning keeps a file that is uploaded again while it lists the bucket', async () => {
+  const { host, world } = await TierWorld.alone(KEPT);
+  const { bucket } = world;
+  await fillFiles(world, host, [0, 1]);
+  bucket.objects.delete(bucket.keys()[0] ?? '');
+  let isCleaning = false;
+  bucket.refuses = (verb) => verb === 'write' && !isCleaning;
+  bucket.faultOf = (key) => {
+    const isListing = key.endsWith('/group/');
+    isCleaning ||= isListing;
+    bucket.requestMs = isListing ? 10_000 : 1;
+    return undefined;
+  };
+  await world.simulation.run(75_000);
+  bucket.refuses = (verb) => verb === 'write';
+  await emptyDisk(world, host);
+  expect(await world.readAll(host)).toEqual(world.sent);
+});

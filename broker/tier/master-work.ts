@@ -96,14 +96,12 @@ async function cleanBucket(parts: MasterWorkParts, signal: AbortSignal): Promise
     for (const file of isOff ? catalog.files : []) catalog.remove(file);
     return;
   }
+  const named = { bucket, catalog, cutoffs, epoch, folder, history, isOff, uploads: parts.uploads };
   const times = { nowMs: () => store.expiry.nextStoreMs(), oldestBackupMs: parts.oldestBackupMs };
   const whenSafe = () => journal.safe();
   const endOf = (topic: string, queueId: number) =>
     store.whenLoaded(() => store.topic(topic).queue(queueId).nextOffset);
-  await clean(
-    { ...times, bucket, catalog, cutoffs, endOf, epoch, folder, history, isOff, whenSafe },
-    signal,
-  );
+  await clean({ ...named, ...times, endOf, whenSafe }, signal);
 }
 
 function cleaningMs({ catalog, retention }: MasterWorkParts): number {

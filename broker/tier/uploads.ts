@@ -66,6 +66,7 @@ interface Damage {
 export class Uploads {
   /** Of the running upload. */
   keyId: string | undefined;
+  folder: string | undefined;
   readonly #parts: UploadsParts;
   #damage: Damage | undefined;
   /** The folder of the last attempt, unless the catalog has got it. */
@@ -99,14 +100,14 @@ export class Uploads {
       while (this.#due.end <= Math.min(store.confirmOffset, store.flushedEnd)) {
         await this.#removeAbandoned(signal);
         const job = this.#planJob(this.#due);
-        this.#abandoned = job.plan.folder;
+        this.#abandoned = this.folder = job.plan.folder;
         const outcome = await run(job, signal);
         bucket.count(outcome);
         signal.throwIfAborted();
         this.#finish(job, outcome);
       }
     } finally {
-      this.keyId = undefined;
+      this.keyId = this.folder = undefined;
     }
   }
 

@@ -109,3 +109,12 @@ test('the guard against a cut sees the deletion of a topic', async () => {
   await group.simulation.run(100);
   expect([0, 1].map((more) => journal.hasDeletionSince(logOffset + more))).toEqual([true, false]);
 });
+
+test('a search by id is told to ask again, and not that its message has expired', async () => {
+  const group = await startGroup();
+  await group.send('orders');
+  const offset = await changeEntry(group, 'orders');
+  expect(await group.codeOf('VIEW_MESSAGE_BY_ID', { offset })).toBe(SYSTEM_BUSY);
+  await group.simulation.run(100);
+  expect(await group.codeOf('VIEW_MESSAGE_BY_ID', { offset })).toBe(SUCCESS);
+});

@@ -308,13 +308,27 @@ export class StoredMessages {
     if (isJournalTopic(topic)) return false;
     const { dispatch } = this.parts;
     if (logOffset >= dispatch.end) return dispatch.pending.hasStart(logOffset);
-    if (!this.topicNames.has(topic)) return false;
-    const isNamed = (one: ConsumeQueue): boolean => one.queueId === queueId;
-    const queue =
-      this.topic(topic).openQueues().find(isNamed) ?? this.queuesOf(topic).find(isNamed);
+    const queue = this.#findQueue(topic, queueId);
     if (queue === undefined || queueOffset >= queue.maxOffset) return false;
     if (queueOffset < queue.minOffset || this.awaitsEntry(queue, queueOffset)) return false;
     return queue.logOffsetOf(queueOffset) === logOffset;
+  }
+
+  /** Whether `isMessage` refuses the record only until its entry is repaired. */
+  hasDamagedEntry(record: Buffer): boolean {
+    try {
+      const { queueId, queueOffset, topic } = decodeRecord(record);
+      return this.#findQueue(topic, queueId)?.isDamaged(queueOffset) === true;
+    } catch (error) {
+      if (error instanceof MalformedFrame) return false;
+      throw error;
+    }
+  }
+
+  #findQueue(topic: string, queueId: number): ConsumeQueue | undefined {
+    if (!this.topicNames.has(topic)) return undefined;
+    const isNamed = (one: ConsumeQueue): boolean => one.queueId === queueId;
+    return this.topic(topic).openQueues().find(isNamed) ?? this.queuesOf(topic).find(isNamed);
   }
 
   /** Whether this entry is damaged. Its repair has then begun: ask again later. */

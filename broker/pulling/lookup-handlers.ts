@@ -16,7 +16,10 @@ export interface LookupParts {
   readonly topics: Topics;
   readonly consumers: Consumers;
   readonly namedMessages: NamedMessages;
-  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findServedRecord' | 'rawLog' | 'whenLoaded'>;
+  readonly store: Pick<
+    MessageStore,
+    'awaitsRepair' | 'findServedRecord' | 'hasDamagedEntry' | 'rawLog' | 'whenLoaded'
+  >;
 }
 
 export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerRequests>, Names> {
@@ -33,13 +36,17 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
           ? store.rawLog.findRecord(offset)
           : (tiered ?? store.findServedRecord(offset));
         if (record !== undefined) return { body: bodyOf([record], connection) };
-        if (connection.isReplica && store.awaitsRepair(offset)) {
+        const withheld = store.rawLog.findRecord(offset);
+        const awaitsRepair = connection.isReplica
+          ? store.awaitsRepair(offset)
+          : withheld !== undefined && store.hasDamagedEntry(withheld);
+        if (awaitsRepair) {
           throw new Failure(
             'SystemBusy',
             `Cannot read the record at ${offset}: it is being repaired`,
           );
         }
-        const reason = store.rawLog.findRecord(offset) === undefined ? '' : `: ${WITHHELD_RECORD}`;
+        const reason = withheld === undefined ? '' : `: ${WITHHELD_RECORD}`;
         throw new Failure(
           'InternalError',
           `can not find message by the offset, ${offset}${reason}`,

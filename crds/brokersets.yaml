@@ -2031,8 +2031,8 @@ spec:
                             type: string
                             description: "Off: its objects are being deleted, or gone."
                             enum:
-                              - On
-                              - Off
+                              - "On"
+                              - "Off"
                           isFailing:
                             type: boolean
                             description: Whether the last attempt of its master has failed.

@@ -3,7 +3,7 @@
  * their users, the rules of the operator's Roles, its alert rules and dashboards, the versions, the
  * schema of a cluster's values.
  */
-import { stringify } from 'yaml';
+import { formatYaml } from '../config/yaml/mod.ts';
 import { definitions } from '../manifest/mod.ts';
 import { type Resource, resources } from '../operator/kube/mod.ts';
 import {
@@ -86,6 +86,6 @@ function versioned(tree: readonly Source[], path: string, version: string): Sour
 function yaml(path: string, value: unknown): Source {
   return {
     path,
-    text: `# Made by \`npm run generate\`: see tools/charts.ts.\n${stringify(value)}`,
+    text: `# Made by \`npm run generate\`: see tools/charts.ts.\n${formatYaml(value)}`,
   };
 }

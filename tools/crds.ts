@@ -4,7 +4,7 @@
  * keys and rules across fields are in CEL, and lists have their keys. Keywords that only our own
  * checks need (`expected`, `additionalProperties: false`) are left out.
  */
-import { stringify } from 'yaml';
+import { formatYaml } from '../config/yaml/mod.ts';
 import {
   type Definition,
   definitions,
@@ -25,7 +25,7 @@ export function crdFiles(): Source[] {
   return crds().map((crd) => ({
     path: `crds/${crd.spec.names.plural}.yaml`,
     // Each text stays on one line, because a folded rule cannot be searched for.
-    text: NOTICE + stringify(crd, { lineWidth: 0, aliasDuplicateObjects: false }),
+    text: NOTICE + formatYaml(crd, { lineWidth: 0 }),
   }));
 }
 

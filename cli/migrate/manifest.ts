@@ -3,8 +3,8 @@
  * what it refuses is left out, with a finding.
  */
 import { createHash } from 'node:crypto';
-import { stringify } from 'yaml';
 import { judgeAttribute } from '../../broker/mod.ts';
+import { formatYaml } from '../../config/yaml/mod.ts';
 import { API_VERSION, type KindName, readObject } from '../../manifest/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { brokerSetOf } from './broker-set.ts';
@@ -199,7 +199,7 @@ function durationOf(ms: number): string {
 function accepted(survey: Survey, kind: KindName, name: string, spec: object): string | undefined {
   const text = JSON.stringify({ apiVersion: API_VERSION, kind, metadata: { name }, spec }, tidy);
   const read = readObject(kind, JSON.parse(text));
-  if ('manifest' in read) return stringify(JSON.parse(text));
+  if ('manifest' in read) return formatYaml(JSON.parse(text));
   survey.add('differs', SUBJECT, `${kind} ${name} is left out: ${read.message}`);
   return undefined;
 }

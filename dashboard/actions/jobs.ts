@@ -6,7 +6,7 @@
  * Bounds, for each person: `PLANS_MAX` plans and `JOBS_MAX` jobs. Beyond them that person's oldest
  * plan, or oldest job that has ended, is dropped.
  */
-import { stringify } from 'yaml';
+import { formatYaml } from '../../config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type * as answers from '../api/answers/messages.ts';
 import { ApiError, apiErrorOf } from '../api/api-error.ts';
@@ -180,7 +180,7 @@ function refusalOf(object: ManagedObject, spec: object | undefined) {
     id: null,
     notes: [note('managed', { object: nameOfObject(object) ?? '' })],
     command: `kubectl -n ${quoted(object.namespace)} edit ${quoted(resource)}`,
-    manifest: spec === undefined ? null : stringify({ spec }, withoutEmpty),
+    manifest: spec === undefined ? null : formatYaml({ spec }, { replacer: withoutEmpty }),
   };
 }
 

@@ -7,7 +7,8 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { parseAllDocuments, stringify } from 'yaml';
+import { parseAllDocuments } from 'yaml';
+import { formatYaml } from '../../config/yaml/mod.ts';
 import type { Source } from '../architecture.ts';
 import { findHelm, renderChart } from './helm.ts';
 
@@ -65,7 +66,7 @@ function rendered(helm: string, chart: readonly Source[]): string {
     });
     const objects = parseAllDocuments(yaml).map((document) => document.toJS() as unknown);
     return [namespace(), ...objects.filter((each) => each !== null).map(withoutHelm)]
-      .map((object) => `---\n${stringify(object, { lineWidth: 0 })}`)
+      .map((object) => `---\n${formatYaml(object, { lineWidth: 0 })}`)
       .join('');
   } finally {
     rmSync(folder, { recursive: true });

@@ -3,8 +3,9 @@
  * one of `deploy/operator.yaml`, with the namespaces that an OperatorGroup chooses; OLM makes the
  * account and grants it the rules.
  */
-import { parseAllDocuments, stringify } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { EARLIER_VERSIONS } from '../../cli/version.ts';
+import { formatYaml } from '../../config/yaml/mod.ts';
 import { API_VERSION, definitions, type KindName } from '../../manifest/mod.ts';
 import type { Source } from '../architecture.ts';
 import type { RoleRules } from './rules.ts';
@@ -193,6 +194,6 @@ function deploymentIn(text: string) {
 const NOTICE = 'Made by `npm run generate`: see tools/charts/olm.ts.';
 
 function yaml(path: string, value: unknown): Source {
-  const text = stringify(value, { lineWidth: 0, aliasDuplicateObjects: false });
+  const text = formatYaml(value, { lineWidth: 0 });
   return { path: `${FOLDER}/${path}`, text: `# ${NOTICE}\n${text}` };
 }

@@ -55,7 +55,7 @@ watched:
       - controllers
       - nameservers
       - proxies
-    verbs: &a1
+    verbs:
       - get
       - list
       - watch
@@ -67,7 +67,13 @@ watched:
     resources:
       - deployments
       - statefulsets
-    verbs: *a1
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
+      - delete
   - apiGroups:
       - ""
     resources:
@@ -85,7 +91,13 @@ watched:
       - configmaps
       - serviceaccounts
       - services
-    verbs: *a1
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
+      - delete
   - apiGroups:
       - ""
     resources:
@@ -100,12 +112,24 @@ watched:
       - networking.k8s.io
     resources:
       - networkpolicies
-    verbs: *a1
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
+      - delete
   - apiGroups:
       - policy
     resources:
       - poddisruptionbudgets
-    verbs: *a1
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
+      - delete
   - apiGroups:
       - monitoring.coreos.com
     resources:

@@ -1,7 +1,7 @@
 /** The folder of a report. Every text goes through the redaction before it is written. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { stringify } from 'yaml';
+import { formatYaml } from '../../../config/yaml/mod.ts';
 import { CommandError } from '../../command-error.ts';
 import { redact, redactText } from './redaction.ts';
 
@@ -25,7 +25,7 @@ export class ReportFolder {
 
   writeObjects(file: string, what: string, objects: readonly unknown[]): void {
     const text = objects
-      .map((object) => stringify(redact(object), { aliasDuplicateObjects: false, lineWidth: 0 }))
+      .map((object) => formatYaml(redact(object), { lineWidth: 0 }))
       .join('---\n');
     this.#write(file, `${what}: ${objects.length}`, text);
   }

@@ -189,6 +189,19 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     firesAt: '33m',
     labels: { ...cluster, node_id: 'main-0' },
   },
+  GantryTierUploadOverdue: {
+    series: { [series('gantry_tier_overdue_seconds', broker)]: '0x9 60+60x60' },
+    quietAt: '24m',
+    firesAt: '27m',
+    labels: broker,
+    value: '18m 0s',
+  },
+  GantryTierFailing: {
+    series: { [series('gantry_tier_failures_total', broker)]: '0x9 0+6x60' },
+    quietAt: '15m',
+    firesAt: '25m',
+    labels: { ...cluster, pod: broker.pod },
+  },
   GantryTenantNearLimit: {
     series: {
       [series('gantry_tenant_use', { ...broker, tenant: 'shop', limit: 'topics' })]: '9x9 10x60',

@@ -53,9 +53,11 @@ test('the Java broker delivers what is committed or checked, and matches the fil
     expect(result).toMatchObject({ isConfirmed: decision !== 'unknown', error: undefined });
   }
   await earlier.close();
+  // A slow broker checks again, and would store the message once for each commit.
+  const undecided = new Set(['checked']);
   await using _later = await TransactionProducer.start({
     ...options,
-    checker: ({ body }) => (body.toString() === 'checked' ? 'commit' : 'unknown'),
+    checker: ({ body }) => (undecided.delete(body.toString()) ? 'commit' : 'unknown'),
   });
 
   const bodies = new Set<string>();
@@ -98,16 +100,13 @@ async function expectBursts(admin: Admin): Promise<void> {
     .toMatchObject(sent.toSorted((left, right) => left.queueOffset - right.queueOffset));
 }
 
-/**
- * `billing` has consumed all stored messages; `audit` is put before the first. They are three, unless a
- * slow broker has checked a transaction again and stored it twice.
- */
+/** `billing` has consumed the three stored messages; `audit` is put before the first. */
 async function expectSurvey(): Promise<void> {
   await using direct = DirectAdmin.start(LIMITS);
   await direct.beginAt(address, { group: 'audit', topic, queueId: 0 }, { offset: 0 });
   const { topology, tables, kinds } = await surveyOf(nameServers);
   const stored = (await direct.findTopicStatus(address, topic, {}))?.[0]?.offsetMax;
-  expect(stored).toBeGreaterThanOrEqual(3);
+  expect(stored).toBe(3);
   const master = { address, state: 'ready', isInSync: true, retentionMs: 72 * 3_600_000 };
   expect(topology.brokerGroups).toMatchObject([
     { mode: 'single', implementation: 'java', replicas: [master] },

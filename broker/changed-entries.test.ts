@@ -2,6 +2,7 @@
 import { assert, expect, test } from 'vitest';
 import {
   HALF_TOPIC,
+  formatProperty,
   METADATA_JOURNAL_TOPIC,
   PROPERTY,
   responseCodes,
@@ -110,11 +111,16 @@ test('the guard against a cut sees the deletion of a topic', async () => {
   expect([0, 1].map((more) => journal.hasDeletionSince(logOffset + more))).toEqual([true, false]);
 });
 
-test('a search by id is told to ask again, and not that its message has expired', async () => {
-  const group = await startGroup();
-  await group.send('orders');
-  const offset = await changeEntry(group, 'orders');
-  expect(await group.codeOf('VIEW_MESSAGE_BY_ID', { offset })).toBe(SYSTEM_BUSY);
-  await group.simulation.run(100);
-  expect(await group.codeOf('VIEW_MESSAGE_BY_ID', { offset })).toBe(SUCCESS);
-});
+test.each(['VIEW_MESSAGE_BY_ID', 'QUERY_MESSAGE'] as const)(
+  '%s is told to ask again, and not that its message is gone',
+  async (request) => {
+    const group = await startGroup();
+    await group.send('orders', 1, formatProperty(PROPERTY.KEYS, 'first'));
+    const offset = await changeEntry(group, 'orders');
+    const times = { beginTimestamp: 0, endTimestamp: 2 ** 50 };
+    const fields = { ...times, offset, topic: 'orders', key: 'first', maxNum: 1 };
+    expect(await group.codeOf(request, fields)).toBe(SYSTEM_BUSY);
+    await group.simulation.run(100);
+    expect(await group.codeOf(request, fields)).toBe(SUCCESS);
+  },
+);

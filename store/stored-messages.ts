@@ -287,11 +287,19 @@ export class StoredMessages {
     return this.parts.dispatch.pending.startsOf(queue.reference);
   }
 
-  /** Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic. */
-  findServedRecord(offset: number): Buffer | undefined {
+  /**
+   * Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic.
+   * `damaged`: its entry is being repaired, so ask again later.
+   */
+  findServedRecord(offset: number): Buffer | 'damaged' | undefined {
     const record = this.findRecord(offset);
+    if (record === undefined) return undefined;
     try {
-      if (record === undefined || !this.isMessage(decodeRecord(record))) return undefined;
+      const decoded = decodeRecord(record);
+      if (!this.isMessage(decoded)) {
+        const queue = this.#findQueue(decoded.topic, decoded.queueId);
+        return queue?.isDamaged(decoded.queueOffset) === true ? 'damaged' : undefined;
+      }
     } catch (error) {
       if (error instanceof MalformedFrame) return undefined;
       throw error;
@@ -312,17 +320,6 @@ export class StoredMessages {
     if (queue === undefined || queueOffset >= queue.maxOffset) return false;
     if (queueOffset < queue.minOffset || this.awaitsEntry(queue, queueOffset)) return false;
     return queue.logOffsetOf(queueOffset) === logOffset;
-  }
-
-  /** Whether `isMessage` refuses the record only until its entry is repaired. */
-  hasDamagedEntry(record: Buffer): boolean {
-    try {
-      const { queueId, queueOffset, topic } = decodeRecord(record);
-      return this.#findQueue(topic, queueId)?.isDamaged(queueOffset) === true;
-    } catch (error) {
-      if (error instanceof MalformedFrame) return false;
-      throw error;
-    }
   }
 
   #findQueue(topic: string, queueId: number): ConsumeQueue | undefined {

@@ -19,7 +19,7 @@ import type { MessageStore } from '../../store/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { NamedMessages } from '../storing/named-messages.ts';
+import { findMessage, type NamedMessages } from '../storing/named-messages.ts';
 import type { Topics } from '../topics/topics.ts';
 
 type Names =
@@ -62,7 +62,7 @@ export function relayHandlers(parts: RelayParts): Pick<Handlers<typeof brokerReq
       const member = requireMember(consumers, consumerGroup, clientId);
       const place = MESSAGE_ID.exec(msgId)?.[1];
       const logOffset = place === undefined ? -1 : Number.parseInt(place, 16);
-      const find = (tiered: Buffer | undefined) => tiered ?? store.findServedRecord(logOffset);
+      const find = (tiered: Buffer | undefined) => tiered ?? findMessage(store, logOffset);
       const record = await namedMessages.run(request, logOffset, find);
       if (record === undefined) {
         throw new Failure('InternalError', `can not find message by the id ${msgId}`);

@@ -6,7 +6,7 @@ import { andThen } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
-import type { NamedMessages } from '../storing/named-messages.ts';
+import { beingRepaired, findMessage, type NamedMessages } from '../storing/named-messages.ts';
 import type { Topics } from '../topics/topics.ts';
 import { listEntries } from './queue-entries.ts';
 
@@ -16,10 +16,7 @@ export interface LookupParts {
   readonly topics: Topics;
   readonly consumers: Consumers;
   readonly namedMessages: NamedMessages;
-  readonly store: Pick<
-    MessageStore,
-    'awaitsRepair' | 'findServedRecord' | 'hasDamagedEntry' | 'rawLog' | 'whenLoaded'
-  >;
+  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findServedRecord' | 'rawLog' | 'whenLoaded'>;
 }
 
 export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerRequests>, Names> {
@@ -34,18 +31,10 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
         // A replica compares its log with this request, and would cut off what it is not shown.
         const record = connection.isReplica
           ? store.rawLog.findRecord(offset)
-          : (tiered ?? store.findServedRecord(offset));
+          : (tiered ?? findMessage(store, offset));
         if (record !== undefined) return { body: bodyOf([record], connection) };
+        if (connection.isReplica && store.awaitsRepair(offset)) throw beingRepaired(offset);
         const withheld = store.rawLog.findRecord(offset);
-        const awaitsRepair = connection.isReplica
-          ? store.awaitsRepair(offset)
-          : withheld !== undefined && store.hasDamagedEntry(withheld);
-        if (awaitsRepair) {
-          throw new Failure(
-            'SystemBusy',
-            `Cannot read the record at ${offset}: it is being repaired`,
-          );
-        }
         const reason = withheld === undefined ? '' : `: ${WITHHELD_RECORD}`;
         throw new Failure(
           'InternalError',

@@ -19,6 +19,7 @@ import {
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import type { KeyQuery, MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import { findMessage } from '../storing/named-messages.ts';
 import { bodyOf } from './lookup-handlers.ts';
 
 type Table = typeof brokerRequests;
@@ -176,7 +177,7 @@ function readNewest(store: SearchParts['store'], topic: string, offsets: readonl
   const records: Buffer[] = [];
   let bytes = 0;
   store.readEach(offsets.toReversed(), (offset) => {
-    const record = bytes > ANSWER_BYTES_MAX ? undefined : store.findServedRecord(offset);
+    const record = bytes > ANSWER_BYTES_MAX ? undefined : findMessage(store, offset);
     if (record === undefined || decodeAny(record)?.topic !== topic) return;
     bytes += record.length;
     if (bytes <= ANSWER_BYTES_MAX || records.length === 0) records.push(record);

@@ -25,6 +25,20 @@ interface Naming {
 /** `tiered` is undefined if the store has the message, or if there is none. */
 type Work<T> = (tiered: Buffer | undefined) => T | Promise<T>;
 
+/** The message for a client. One that is being repaired must not be taken for a missing one. */
+export function findMessage(
+  store: Pick<MessageStore, 'findServedRecord'>,
+  logOffset: number,
+): Buffer | undefined {
+  const record = store.findServedRecord(logOffset);
+  if (record === 'damaged') throw beingRepaired(logOffset);
+  return record;
+}
+
+export function beingRepaired(logOffset: number): Failure {
+  return new Failure('SystemBusy', `Cannot read the record at ${logOffset}: it is being repaired`);
+}
+
 export class NamedMessages {
   /** The check of the broker's ports, if there is one. */
   access: ServerParts['access'];

@@ -27,8 +27,6 @@ const HOLD_MS = 660_000;
 
 /** Backups may fail after each jump of the time. Then they pause for 30 s, and hold the log for 20 s. */
 const LAST_ROUNDS = 200;
-/** A new key every few seconds begins a full backup, whose copy of compacted topics holds the log. */
-const COPIES_WITHOUT_PAUSE: readonly FeatureName[] = ['backups', 'encryption', 'compacted'];
 
 /** A version to roll back to. */
 export interface Release {
@@ -56,9 +54,7 @@ export class World {
     this.stage = new Stage(cluster);
     this.stage.trustsTimeouts = names.includes('timeouts taken for success');
     this.isTiered = names.includes('tiered storage');
-    this.holdsLog =
-      (!this.isTiered && names.some((name) => features[name].holdsLog)) ||
-      COPIES_WITHOUT_PAUSE.every((name) => names.includes(name));
+    this.holdsLog = !this.isTiered && names.some((name) => features[name].holdsLog);
     this.#filler = this.stage.connect();
     // No life lasts until this hour, in any time zone.
     const never = new Date(this.stage.runtime.clock.wallMs() - 2 * HOUR_MS).getHours();

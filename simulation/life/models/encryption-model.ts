@@ -5,6 +5,7 @@
  */
 import { userInfo } from '../../../protocol/bodies/mod.ts';
 import { signing } from '../../../remoting/mod.ts';
+import { sleep } from '../../../runtime/mod.ts';
 import { metricsPageOf } from '../../../test/fakes/metrics-page.ts';
 import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../../../test/stores/keys.ts';
 import type { Host } from '../../host.ts';
@@ -19,6 +20,8 @@ export const WITH_SERVER_USER = `innerClientAuthenticationCredentials=${JSON.str
 const PASSWORD = 'password-of-';
 const BODY = 'orders-1';
 const USERS_MAX = 12;
+/** Each new key begins a full backup, which holds the log while it copies compacted topics. */
+const REST = { afterKeys: 12, ms: 60_000 };
 
 export class EncryptionModel implements Model {
   worked = 0;
@@ -129,6 +132,7 @@ export class EncryptionModel implements Model {
       this.dropped += this.#lines.length - kept.length;
       if (!this.#isCareless) await this.#deliver(client, [...kept, line]);
       await this.#deliver(client, [line, ...kept]);
+      if (this.#all.length % REST.afterKeys === 0) await sleep(client.runtime.clock, REST.ms);
     }
   }
 

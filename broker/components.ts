@@ -47,8 +47,8 @@ import { UniqueKeys } from './sending/unique-keys.ts';
 import { LateMessages } from './static-topics/late-messages.ts';
 import { storeOptions } from './store-options.ts';
 import { NamedMessages } from './storing/named-messages.ts';
+import type { OpenTierThreads } from './tier/threads.ts';
 import { Tiering } from './tier/tiering.ts';
-import type { OpenUploads } from './tier/upload-job.ts';
 import { Transactions } from './transactions/transactions.ts';
 import { KeyRotation } from './users/key-rotation.ts';
 import { UserSharing } from './users/user-sharing.ts';
@@ -61,7 +61,7 @@ export interface PartsOptions extends CorePorts {
   readonly schedule: () => void;
   /** Absent for parts that take no backups. */
   readonly openBucket?: OpenBucket;
-  readonly openUploads?: OpenUploads | undefined;
+  readonly openTierThreads?: OpenTierThreads | undefined;
   readonly version?: string | undefined;
 }
 
@@ -139,7 +139,7 @@ function createKeyUsers(
   base: Base,
   core: Core,
   { light, pulling }: { light: Pick<LightService, 'prepareReplica'>; pulling: PullHandlerParts },
-  { openBucket, openUploads }: PartsOptions,
+  { openBucket, openTierThreads }: PartsOptions,
 ) {
   const { runtime, metrics, store, schedule } = base;
   const { group, journal } = core;
@@ -147,7 +147,7 @@ function createKeyUsers(
   const userSharing = createUserSharing(base, core);
   const backups =
     openBucket && createBackups(base, { group, journal, light, users, userSharing }, openBucket);
-  const tiering = createTiering(base, core, pulling, { backups, openBucket, openUploads });
+  const tiering = createTiering(base, core, pulling, { backups, openBucket, openTierThreads });
   const named = {
     runtime,
     metrics,
@@ -166,7 +166,7 @@ function createKeyUsers(
 }
 
 interface Buckets {
-  readonly openUploads: OpenUploads | undefined;
+  readonly openTierThreads: OpenTierThreads | undefined;
   readonly openBucket: OpenBucket | undefined;
   readonly backups: { readonly oldestMs: number } | undefined;
 }
@@ -175,7 +175,7 @@ function createTiering(
   { config, metrics, runtime, schedule, store }: Base,
   { group, journal, tables }: Core,
   { polling }: PullHandlerParts,
-  { backups, openBucket, openUploads }: Buckets,
+  { backups, openBucket, openTierThreads }: Buckets,
 ): Tiering {
   const open = config.tierEndpoint === '' ? undefined : openBucket;
   return new Tiering({
@@ -190,7 +190,7 @@ function createTiering(
     role: group.role,
     epoch: () => Math.max(0, group.replication.core.epoch),
     oldestBackupMs: () => backups?.oldestMs ?? Number.POSITIVE_INFINITY,
-    runUpload: open && openUploads?.(runtime.clock, bucketOf(config, 'tier')),
+    threads: open && openTierThreads?.(runtime.clock, bucketOf(config, 'tier')),
     open: open && ((signal) => open(bucketOf(config, 'tier'), signal)),
     onLoaded: (queue) => {
       polling.onArrival(queue);

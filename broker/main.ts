@@ -53,7 +53,7 @@ import { withAccounts } from './shares.ts';
 import type { Site } from './site/site.ts';
 import { Surroundings } from './site/surroundings.ts';
 import { withStoredNames } from './stored-names.ts';
-import type { OpenUploads } from './tier/upload-job.ts';
+import type { OpenTierThreads } from './tier/threads.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 import { AuditedReads } from './users/audited-reads.ts';
 import { brokerAccess } from './users/broker-access.ts';
@@ -70,8 +70,8 @@ export interface BrokerOptions {
   readonly labels?: Readonly<Record<string, string>>;
   /** For backups and a restore; S3 if absent. */
   readonly openBucket?: OpenBucket;
-  /** If absent, uploads to tiered storage run on the broker's own thread. */
-  readonly openUploads?: OpenUploads;
+  /** If absent, all work for tiered storage is done on the broker's own thread. */
+  readonly openTierThreads?: OpenTierThreads;
   /** The version of Gantry, for tools. */
   readonly version?: string;
 }

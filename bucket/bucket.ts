@@ -17,7 +17,7 @@ export interface Bucket {
   find(key: string): Promise<Buffer | undefined>;
   /**
    * Like `find`, for a range that begins inside the object. It has fewer bytes if the object ends.
-   * The caller may change them.
+   * The caller may change and free them.
    */
   findPart(key: string, position: number, bytes: number): Promise<Buffer | undefined>;
   /** `bytes` belongs to the caller again when it has settled. */

@@ -81,9 +81,9 @@ const BROKER_YOUNG_MIB = 3;
 
 async function runBroker(options: RoleArguments): Promise<void> {
   const { brokerSchema, startBroker } = await import('../broker/mod.ts');
-  const { threadedUploads: openUploads } = await import('./threaded-uploads.ts');
+  const { tierThreads: openTierThreads } = await import('./tier-threads.ts');
   const withVersion: typeof startBroker = (runtime, config, more) =>
-    startBroker(runtime, config, { ...more, openUploads, version: ownVersion() });
+    startBroker(runtime, config, { ...more, openTierThreads, version: ownVersion() });
   const start = tuned(withVersion, BROKER_YOUNG_MIB);
   if (options.proxy === undefined) await runRole({ schema: brokerSchema, start }, options);
   else await (await import('./local-mode.ts')).runLocalMode(start, options);

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { execPath } from 'node:process';
 import { expect, test } from 'vitest';
-import { freeBuffer } from './free-buffer.ts';
+import { freeBuffer, freeMemoryOf } from './free-buffer.ts';
 
 test('a large buffer is freed, but not through a view of a part of it', () => {
   const whole = Buffer.alloc(100_000, 1);
@@ -11,11 +11,18 @@ test('a large buffer is freed, but not through a view of a part of it', () => {
   expect(whole).toHaveLength(0);
 });
 
+test('the memory of a view is freed whole', () => {
+  const whole = Buffer.alloc(100_000);
+  freeMemoryOf(whole.subarray(1, 2));
+  expect(whole).toHaveLength(0);
+});
+
 test('the memory that small buffers share stays', () => {
   const sizes = [1, 2048, Buffer.poolSize / 2 - 1];
   const neighbours = sizes.map((bytes) => {
     const neighbour = Buffer.from('kept');
     freeBuffer(Buffer.allocUnsafe(bytes));
+    freeMemoryOf(Buffer.allocUnsafe(bytes));
     return neighbour;
   });
   expect(neighbours.map(String)).toEqual(['kept', 'kept', 'kept']);

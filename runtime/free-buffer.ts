@@ -15,6 +15,11 @@ export function freeBuffer({ buffer, length }: Buffer): void {
   if (isWhole) (buffer as { transfer?(bytes: number): unknown }).transfer?.(0);
 }
 
+/** Like `freeBuffer`, for a view whose memory has no other use, unless it is Node's pool of small buffers. */
+export function freeMemoryOf({ buffer }: Buffer): void {
+  if (buffer.byteLength > Buffer.poolSize) freeBuffer(Buffer.from(buffer));
+}
+
 /**
  * The first buffer that is freed makes V8 discard all optimized code that uses buffers, which slows
  * a busy process for 100 ms. Call this early in a process that will free buffers.

@@ -10,6 +10,7 @@
  * answer is longer than `answerBytesMax`.
  */
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
 import type { Clock } from './clock.ts';
 import { freeBuffer } from './free-buffer.ts';
 import {
@@ -128,6 +129,7 @@ class Exchange {
     this.#outgoing.on('error', this.#fail);
     this.#outgoing.on('response', (answer) => this.#read(answer));
     this.#outgoing.on('continue', welcome.resolve);
+    this.#outgoing.on('socket', freeParsedInput);
     void welcome.promise.then(() => this.#send());
     try {
       return await this.#outcome.promise;
@@ -237,6 +239,11 @@ class Turns {
     this.#waiting.shift()?.();
     if (this.#waiting.length > 0) this.#clock.endOfTurn(this.#release);
   };
+}
+
+/** Node's parser copies what it keeps, and listens since before this call. */
+function freeParsedInput(socket: Duplex): void {
+  socket.off('data', freeBuffer).on('data', freeBuffer);
 }
 
 function isLong(body: Uint8Array): boolean {

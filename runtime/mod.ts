@@ -22,7 +22,7 @@ export { DiskError, type DiskErrorCode } from './disk-error.ts';
 export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';
-export { freeBuffer, prepareToFreeBuffers } from './free-buffer.ts';
+export { freeBuffer, freeMemoryOf, prepareToFreeBuffers } from './free-buffer.ts';
 export {
   exchange,
   type HttpAnswer,

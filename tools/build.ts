@@ -32,7 +32,7 @@ const olderNode = join(root, 'tools/older-node.ts');
 /**
  * Bundles into `folder`, whose `parts/` are replaced: `main.js` is `gantry`, `client.js` is for
  * applications, `broker-thread.js` is a broker in a container, `signature-thread.js` is a broker's
- * second thread, `upload-thread.js` uploads to tiered storage, and `parts/` holds what they load when they need it. `dashboard/` is the web page.
+ * second thread, `tier-thread.js` works for tiered storage, and `parts/` holds what they load when they need it. `dashboard/` is the web page.
  * The bill of materials and the notices list what is bundled, what npm installs beside it, and `more`.
  */
 export async function build(folder: string, more: readonly Shipped[] = []): Promise<void> {
@@ -44,7 +44,7 @@ export async function build(folder: string, more: readonly Shipped[] = []): Prom
       client: 'client/mod.ts',
       'broker-thread': 'cli/container/broker-thread.ts',
       'signature-thread': 'cli/signature-thread.ts',
-      'upload-thread': 'cli/upload-thread.ts',
+      'tier-thread': 'cli/tier-thread.ts',
     },
     platform: 'node',
     external: [...namesBeside(), ...accidental, ...unused],

@@ -25,7 +25,7 @@ const linesMinOf: Readonly<Record<string, number>> = { cli: 70 };
 
 /** Sources that tests run only in a separate process, mostly those of `test/integration`. */
 const runByProcesses: readonly RegExp[] = [
-  /^cli\/(?:main|configuration|roles?|version|local-mode|name-server-with-controller|starting-signals|threaded-uploads|upload-thread|young-heap|local\/main|scripts\/run-script)\.ts$/,
+  /^cli\/(?:main|configuration|roles?|version|local-mode|name-server-with-controller|starting-signals|tier-threads|tier-thread|young-heap|local\/main|scripts\/run-script)\.ts$/,
   /^cli\/(?:commands|container)\//,
   /^cli\/admin\/(?:invoke|consent|[a-z-]+\/commands)\.ts$/,
   /^(?:cli\/)?admin\/brokers\/hand-over\.ts$/,

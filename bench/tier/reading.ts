@@ -5,12 +5,11 @@ import { FaultyProxy } from '../../test/s3/faulty-proxy.ts';
 import { makeTopics } from '../admin.ts';
 import { BENCH_QUEUES, BENCH_TOPIC, manyTopic } from '../frames.ts';
 import { cpuSecondsOf, settleDisk } from '../machine.ts';
-import { BODY_BYTES, Broker, describe, MIB, type Rig } from './rig.ts';
+import { BODY_BYTES, Broker, DELAY_MS, describe, MIB, type Rig } from './rig.ts';
 
 const PULL_MESSAGE = 11;
 /** With a subscription, and held until there are messages. */
 const WAITING = { sysFlag: 6, suspendTimeoutMillis: 15_000 };
-const DELAY_MS = 50;
 const CATCH_UP_FILES = 8;
 
 export async function countRequests(rig: Rig): Promise<void> {

@@ -11,6 +11,8 @@ import { spreadOf } from '../statistics.ts';
 
 export const MIB = 1024 * 1024;
 export const BODY_BYTES = 1024;
+/** Of each request through the proxy. */
+export const DELAY_MS = 50;
 export const NETWORK = `${NET}.58`;
 const GET_BROKER_RUNTIME_INFO = 28;
 /** A little more than a record has besides its body. */

@@ -1,11 +1,11 @@
 /** Sends to a broker with tiered storage and to one without. They take turns. */
-import { execFileSync } from 'node:child_process';
+import { FaultyProxy } from '../../test/s3/faulty-proxy.ts';
 import { makeTopics } from '../admin.ts';
 import { BENCH_TOPIC, manyTopic } from '../frames.ts';
 import type { Load, Shape } from '../load.ts';
 import { cpuSecondsOf, settleDisk } from '../machine.ts';
 import { ratiosOf } from '../statistics.ts';
-import { BODY_BYTES, Broker, describe, MIB, type Rig } from './rig.ts';
+import { BODY_BYTES, Broker, DELAY_MS, describe, MIB, type Rig } from './rig.ts';
 
 const BACKLOG_FILES = 16;
 /** The first file is closed and its upload has begun by then. */
@@ -29,12 +29,8 @@ const LOADS: Readonly<Record<string, Run>> = {
 
 export async function compareSends(rig: Rig): Promise<void> {
   const fileBytes = rig.bytes / BACKLOG_FILES;
-  // In production the S3 server has cores of its own. Here it gets only what the others leave.
-  execFileSync('chrt', ['--all-tasks', '--idle', '--pid', '0', String(rig.s3.pid)]);
-  const tiered = await Broker.start(rig, {
-    fileBytes,
-    endpoint: `https://127.0.0.1:${rig.s3.port}`,
-  });
+  using proxy = await FaultyProxy.start(rig.s3, { delayMs: DELAY_MS, remembers: true });
+  await using tiered = await Broker.start(rig, { fileBytes, endpoint: proxy.endpoint });
   const plain = await Broker.start(rig, { fileBytes });
   for (const broker of [tiered, plain]) {
     await makeTopics(broker.place.address, [BENCH_TOPIC, manyTopic(0)]);
@@ -42,11 +38,13 @@ export async function compareSends(rig: Rig): Promise<void> {
     await tiered.whenRemoved();
     await broker.catchUp({ seconds: rig.seconds });
   }
+  // In production the S3 server has cores of its own. Here it would take more time than the broker.
+  proxy.isFromMemory = true;
   for (const [name, run] of Object.entries(LOADS)) {
     const turns = new Map([tiered, plain].map((broker) => [broker, [] as Turn[]]));
     for (let round = 0; round < rig.rounds; round++) {
       for (const broker of round % 2 === 0 ? [tiered, plain] : [plain, tiered]) {
-        turns.get(broker)?.push(await takeTurn(rig, broker, run));
+        turns.get(broker)?.push(await takeTurn(rig, proxy, broker, run));
       }
     }
     console.log(`  ${name}`);
@@ -57,25 +55,24 @@ export async function compareSends(rig: Rig): Promise<void> {
 type Turn = Awaited<ReturnType<typeof takeTurn>>;
 
 /** A figure that does not apply is NaN. */
-async function takeTurn({ s3, seconds }: Rig, broker: Broker, run: Run) {
+async function takeTurn({ seconds }: Rig, proxy: FaultyProxy, broker: Broker, run: Run) {
   settleDisk();
-  const before = await broker.readOffsets();
-  const [brokerSeconds, s3Seconds] = [cpuSecondsOf(broker.target.pid), cpuSecondsOf(s3.pid)];
+  const [brokerSeconds, copiedBytes] = [cpuSecondsOf(broker.target.pid), proxy.copiedBytes];
+  const startMs = performance.now();
   const load = await run(broker, seconds);
   if (load.accepted !== load.sent) console.log('  refused sends:', load.refused);
   const [after, endMs] = [await broker.readOffsets(), performance.now()];
+  const uploadRate = (proxy.copiedBytes - copiedBytes) / 1000 / (endMs - startMs);
   await broker.whenUploaded();
   const eachSend = (usedSeconds: number) => (usedSeconds * 1e6) / load.accepted;
   const ifTiered = (value: number) => (after.waitingBytes > 0 ? value : NaN);
-  const growth = (after.waitingBytes - before.waitingBytes) / (after.end - before.end);
   return {
     'sends a second': load.perSecond,
     'p99, ms': load.p99Ms,
     'consumed MB/s':
       load.consumed === undefined ? NaN : (load.messagesPerSecond * BODY_BYTES) / 1e6,
     'broker, µs a send': eachSend(cpuSecondsOf(broker.target.pid) - brokerSeconds),
-    'S3 server, µs a send': ifTiered(eachSend(cpuSecondsOf(s3.pid) - s3Seconds)),
-    'uploaded during the turn, % of the sent bytes': ifTiered(100 * (1 - growth)),
+    'uploaded during the turn, MB/s': ifTiered(uploadRate),
     'not uploaded at its end, MiB': ifTiered(after.waitingBytes / MIB),
     'uploads after its end, s': ifTiered((performance.now() - endMs) / 1000),
   };

@@ -4,6 +4,7 @@
  *
  * Every method rejects with a `BucketError`, or with a `StoreError` if a key is missing.
  */
+import { BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { endOfTurn } from '../../runtime/mod.ts';
 import { type Key, NO_KEY } from '../keys/key.ts';
@@ -26,6 +27,7 @@ import {
   readRange,
   UnusableObject,
 } from './packs.ts';
+import type { ReadJob, ReadOutcome } from './threads.ts';
 import { countPages, isStored } from './tiered-file.ts';
 
 const PROBES_MAX = 15;
@@ -33,6 +35,8 @@ const CACHED_BYTES_MAX = 8 * 1024 * 1024;
 
 export interface HistoryParts extends Omit<PackParts, 'key'> {
   readonly keys: Pick<KeyFile, 'require'>;
+  /** Undefined if there is no thread. */
+  readonly runRead?: ((job: ReadJob) => Promise<ReadOutcome['result']>) | undefined;
 }
 
 /** The first message of a queue that is at `offset` or later, and was stored at `fromMs` or later. */
@@ -112,6 +116,19 @@ export class History {
 
   async read(file: TieredFile, range: Range): Promise<Buffer> {
     return await readRange(this.#packPartsOf(file), file, range);
+  }
+
+  async readOnThread(file: TieredFile, range: Range): Promise<Buffer> {
+    const [{ keys, runRead }, { folder, packPages }] = [this.#parts, file];
+    if (runRead === undefined) return await this.read(file, range);
+    const result = await runRead({
+      ...range,
+      folder,
+      packPages,
+      secret: keyOf(keys, file)?.secret,
+    });
+    if (typeof result === 'string') throw new BucketError(result);
+    return Buffer.from(result.buffer, result.byteOffset, result.length);
   }
 
   /** The object as it is stored, after a check of all its pages. */

@@ -81,7 +81,7 @@ async function upload({ journal, retention, uploads }: MasterWorkParts, signal: 
 }
 
 async function check({ config, uploads }: MasterWorkParts, signal: AbortSignal): Promise<void> {
-  if (isTiering(config)) await uploads.findIncompleteFiles(signal);
+  if (isTiering(config)) await uploads.damage.findIncompleteFiles(signal);
 }
 
 async function copy(parts: MasterWorkParts, signal: AbortSignal): Promise<void> {

@@ -8,7 +8,7 @@
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { crc32 } from '../../protocol/mod.ts';
-import { endOfTurn, type Runtime, SLICE_BYTES } from '../../runtime/mod.ts';
+import { endOfTurn, freeMemoryOf, type Runtime, SLICE_BYTES } from '../../runtime/mod.ts';
 import { ADDED_BYTES, type Key, withoutPauses } from '../keys/key.ts';
 
 export const PAGE_BYTES = 16 * 1024;
@@ -113,6 +113,7 @@ export async function readRange(parts: PackParts, stream: Stream, range: Range):
   };
   const all = await Promise.all(packsOf(stream, range).map(read));
   const pages = all.length === 1 ? (all[0] as Buffer) : Buffer.concat(all);
+  if (all.length > 1) for (const copied of all) freeMemoryOf(copied);
   const skipped = range.position % PAGE_BYTES;
   return pages.subarray(skipped, skipped + range.bytes);
 }

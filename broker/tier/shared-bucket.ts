@@ -5,6 +5,8 @@ import { Turns } from './turns.ts';
 /** Further requests wait in turn. There is at most one for each reader and each file of a search. */
 const REQUESTS_MAX = 64;
 
+export type Counts = Pick<SharedBucket, 'bytes' | 'requests'>;
+
 export class SharedBucket implements Omit<Bucket, 'find'> {
   readonly requests = { list: 0, read: 0, write: 0, remove: 0 };
   readonly bytes = { read: 0, write: 0 };
@@ -25,11 +27,18 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
   }
 
   /** Adds what an upload has asked of a bucket of its own. */
-  count({ bytes, requests }: Pick<SharedBucket, 'bytes' | 'requests'>): void {
+  count({ bytes, requests }: Counts): void {
     for (const verb of ['read', 'write'] as const) {
       this.requests[verb] += requests[verb];
       this.bytes[verb] += bytes[verb];
     }
+  }
+
+  /** For a read that another thread makes. It takes its turn, and is counted. */
+  async delegate<T>(read: () => Promise<Counts & { readonly result: T }>): Promise<T> {
+    const outcome = await this.#turns.run(read);
+    this.count(outcome);
+    return outcome.result;
   }
 
   async *list(prefix: string): ReturnType<Bucket['list']> {

@@ -2,12 +2,12 @@
  * Loads tiered messages for the readers of the store, which ask again when the messages are there.
  * A failed load is never taken for missing messages: readers wait, and the load is repeated.
  *
- * A reader that goes on gets the next part in advance, and each is larger than the one before.
+ * A reader that goes on gets the next parts in advance, and each is larger than the one before.
  * When the cache is full, the least recently used part leaves it.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
-import { type Clock, freeBuffer, sleep } from '../../runtime/mod.ts';
+import { type Clock, freeMemoryOf, sleep } from '../../runtime/mod.ts';
 import {
   type ConsumeQueue,
   skipRecords,
@@ -20,6 +20,8 @@ import { TieredTimes } from './tiered-times.ts';
 
 const FIRST_PART_BYTES = 256 * 1024;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
+/** Loaded side by side. With the part in use and the one before, a reader fills its share of the cache. */
+const PARTS_AHEAD = 2;
 /** The memory of a part without its records. */
 const PART_OVERHEAD_BYTES = 32 * 1024;
 const RETRY_MS = 300;
@@ -42,13 +44,17 @@ export interface TieredReadsParts {
 }
 
 /** All messages that a queue has from the offset `from` to `end`. */
-interface Part {
+interface Extent {
   readonly from: number;
   readonly end: number;
-  readonly records: Buffer;
-  readonly runs: readonly Run[];
+  readonly bytes: number;
   /** The start of their file. */
   readonly near?: number;
+}
+
+interface Part extends Extent {
+  readonly records: Buffer;
+  readonly runs: readonly Run[];
   /** Where the last read has begun. The next one mostly begins a few records later. */
   last?: { readonly offset: number; readonly skippedBytes: number };
 }
@@ -64,6 +70,8 @@ interface QueueState {
   readonly parts: Set<Part>;
   /** Who waits for each load, by its first offset. Undefined in the pause after a failure. */
   readonly loads: Map<number, Waiting | undefined>;
+  /** What the loads are fetching, once they have found it. */
+  readonly coming: Set<Extent>;
   /** No message before this offset is left. It may have moved when `startMs` has expired. */
   start: number;
   startMs: number;
@@ -138,11 +146,19 @@ export class TieredReads {
     this.counts.hits++;
     this.#cache.delete(part);
     this.#cache.set(part, state);
-    if (goesOn && offset > part.from && part.end < state.queue.minOffset) {
-      void this.#loadIfMissing(state, part.end);
-    }
+    if (goesOn && offset > part.from) this.#readAhead(state, part);
     const fromMs = this.#parts.cutoffMs(state.keptMs);
     return { records: skipIn(part, offset, fromMs).rest, end: part.end };
+  }
+
+  #readAhead(state: QueueState, part: Part): void {
+    // The parts stay small if many readers share the cache.
+    let left = part.bytes > FIRST_PART_BYTES ? PARTS_AHEAD : 1;
+    let last: Extent | undefined = part;
+    for (; last !== undefined && last.end < state.queue.minOffset && left > 0; left--) {
+      void this.#loadIfMissing(state, last.end);
+      last = findExtent(state, last.end);
+    }
   }
 
   #loadIfMissing(state: QueueState, offset: number): Waiting | undefined {
@@ -171,14 +187,18 @@ export class TieredReads {
   async #load(state: QueueState, from: number): Promise<void> {
     const { cacheBytes, cutoffMs, history, requireFiles } = this.#parts;
     const [{ key }, { minOffset }] = [state, state.queue];
-    const before = findPart(state, from - 1);
+    const before = findExtent(state, from - 1);
     const wanted = { key, offset: from, fromMs: cutoffMs(state.keptMs), near: before?.near };
     const found = await history.findRuns(requireFiles(), wanted);
     if (found === undefined) {
-      return this.#keep(state, { from, end: minOffset, records: Buffer.alloc(0), runs: [] });
+      const nothing = { bytes: 0, records: Buffer.alloc(0), runs: [] };
+      return this.#keep(state, { ...nothing, from, end: minOffset });
     }
-    const shareBytes = Math.min(PART_BYTES_MAX, cacheBytes / (4 * this.#readers.size));
-    const bytesMax = Math.min(shareBytes, 4 * (before?.records.length ?? 0));
+    const shareBytes = Math.min(
+      PART_BYTES_MAX,
+      cacheBytes / (PARTS_AHEAD + 2) / this.#readers.size,
+    );
+    const bytesMax = Math.min(shareBytes, 4 * (before?.bytes ?? 0));
     const { position } = found.runs[0];
     const limit = position + Math.max(FIRST_PART_BYTES, bytesMax);
     const runs = found.runs.filter(
@@ -186,8 +206,16 @@ export class TieredReads {
     );
     const last = runs.at(-1) as Run;
     const bytes = last.position + last.bytes - position;
-    const records = await history.read(found.file, { position, bytes });
-    this.#keep(state, { from, end: last.end, records, runs, near: found.file.start });
+    const extent = { from, end: last.end, bytes, near: found.file.start };
+    state.coming.add(extent);
+    try {
+      // A thread may have to start first, and a new reader must not wait for that.
+      const read = bytes > FIRST_PART_BYTES ? 'readOnThread' : 'read';
+      const records = await history[read](found.file, { position, bytes });
+      this.#keep(state, { ...extent, records, runs });
+    } finally {
+      state.coming.delete(extent);
+    }
   }
 
   async #findByTime(state: QueueState, timeMs: number): Promise<number | undefined> {
@@ -223,7 +251,7 @@ export class TieredReads {
       this.#cache.delete(oldest);
       this.#cachedBytes -= bytesOf(oldest);
       owner.parts.delete(oldest);
-      if (oldest.records.length > 0) freeBuffer(Buffer.from(oldest.records.buffer));
+      freeMemoryOf(oldest.records);
       this.#dropIfIdle(owner);
     }
     this.#cache.set(part, state);
@@ -249,11 +277,20 @@ export class TieredReads {
 function newState(queue: ConsumeQueue, ofTopic: string, keptMs: number, id: number): QueueState {
   const unknown = { start: 0, startMs: Number.NEGATIVE_INFINITY, isSearched: false };
   const key = queueKey(ofTopic, queue.queueId);
-  return { ...unknown, queue, key, id, keptMs, parts: new Set(), loads: new Map() };
+  const empty = { parts: new Set<Part>(), loads: new Map(), coming: new Set<Extent>() };
+  return { ...unknown, ...empty, queue, key, id, keptMs };
 }
 
 function findPart({ parts }: QueueState, offset: number): Part | undefined {
-  for (const part of parts) if (part.from <= offset && offset < part.end) return part;
+  return findIn(parts, offset);
+}
+
+function findExtent({ coming, parts }: QueueState, offset: number): Extent | undefined {
+  return findIn(parts, offset) ?? findIn(coming, offset);
+}
+
+function findIn<One extends Extent>(all: ReadonlySet<One>, offset: number): One | undefined {
+  for (const one of all) if (one.from <= offset && offset < one.end) return one;
   return undefined;
 }
 

@@ -30,6 +30,7 @@ import { PastEnds } from './past-ends.ts';
 import { observeTier, type TierState, tierInfo } from './reporting.ts';
 import { TierRetention } from './retention.ts';
 import { SharedBucket } from './shared-bucket.ts';
+import type { ReadJob, TierThreads } from './threads.ts';
 import { bytesInUse } from './tiered-file.ts';
 import { TieredReads } from './tiered-reads.ts';
 import { TieredSearch } from './tiered-search.ts';
@@ -56,8 +57,8 @@ export interface TieringParts {
   readonly oldestBackupMs: () => number;
   /** Undefined if the options name no bucket. */
   readonly open: ((signal: AbortSignal) => Promise<Bucket>) | undefined;
-  /** Undefined if uploads run on the broker's own thread. */
-  readonly runUpload: RunUpload | undefined;
+  /** Undefined if all work is done on the broker's own thread. */
+  readonly threads: TierThreads | undefined;
   /** Port to the readers that wait for the queue. */
   readonly onLoaded: (queue: ConsumeQueue) => void;
 }
@@ -91,7 +92,7 @@ export class Tiering {
   #totals: { readonly of: readonly TieredFile[]; readonly sums: Totals } | undefined;
 
   constructor(parts: TieringParts) {
-    const { catalog, config, keys, onLoaded, open, role, runtime, store, topics } = parts;
+    const { catalog, config, keys, onLoaded, open, role, runtime, store, threads, topics } = parts;
     this.#parts = parts;
     this.#failures = new TierFailures(runtime);
     this.#retention = new TierRetention({ config, store, topics });
@@ -108,11 +109,14 @@ export class Tiering {
       keys,
       retention: this.#retention,
       bucket: this.#bucket,
-      run: parts.runUpload ?? runHere,
+      run: threads?.upload ?? runHere,
       folder: tierFolderOf(config),
       epoch: parts.epoch,
     });
-    this.#history = new History({ runtime, keys, bucket: this.#bucket });
+    const runRead =
+      threads &&
+      ((job: ReadJob) => this.#bucket.delegate(() => threads.read(job, this.#stopping.signal)));
+    this.#history = new History({ runtime, keys, bucket: this.#bucket, runRead });
     this.pastEnds = new PastEnds({
       history: this.#history,
       requireFiles: this.#requireFiles,

@@ -1,10 +1,7 @@
-/**
- * One attempt to upload a part of the log. It costs twice as much processor time as the sends of those
- * messages, so it may run on a thread of its own: job and outcome are plain data.
- */
-import { type Bucket, BucketError, type BucketSettings } from '../../bucket/mod.ts';
+/** One attempt to upload a part of the log. It may run on another thread: see `threads.ts`. */
+import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
-import { type Clock, DiskError, type Runtime } from '../../runtime/mod.ts';
+import { DiskError, type Runtime } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import { LogFiles } from '../backup/log-files.ts';
 import { Key } from '../keys/key.ts';
@@ -12,7 +9,7 @@ import type { QueueRows } from './directory.ts';
 import { type FileUploadParts, type UploadPlan, uploadFile } from './file-upload.ts';
 import { History } from './history.ts';
 import { UnusableObject } from './packs.ts';
-import { SharedBucket } from './shared-bucket.ts';
+import { type Counts, SharedBucket } from './shared-bucket.ts';
 
 const NO_BYTES = Buffer.alloc(0);
 
@@ -37,7 +34,7 @@ export interface UploadJob {
   readonly secrets: ReadonlyMap<string, Uint8Array | undefined>;
 }
 
-export interface UploadOutcome extends Pick<SharedBucket, 'bytes' | 'requests'> {
+export interface UploadOutcome extends Counts {
   /** The entry for the catalog, or the reason of a failure. */
   readonly result: TieredFile | string;
   /** Whether the table of an earlier file was missing or damaged. */
@@ -46,11 +43,15 @@ export interface UploadOutcome extends Pick<SharedBucket, 'bytes' | 'requests'> 
   readonly damage: { readonly offset: number; readonly bytes: number } | undefined;
 }
 
-/** Rejects only with the reason of the signal, or for a bug. */
-export type RunUpload = (job: UploadJob, signal: AbortSignal) => Promise<UploadOutcome>;
-
-/** For a thread that calls `runUpload` with the bucket of these settings. */
-export type OpenUploads = (clock: Clock, settings: BucketSettings) => RunUpload;
+/**
+ * Rejects only with the reason of the signal, or for a bug. While `isUrgent` returns false, the upload
+ * may slow down in favour of clients.
+ */
+export type RunUpload = (
+  job: UploadJob,
+  signal: AbortSignal,
+  isUrgent: () => boolean,
+) => Promise<UploadOutcome>;
 
 export async function runUpload(
   runtime: Runtime,

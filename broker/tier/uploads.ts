@@ -5,12 +5,6 @@
  *     CLUSTER/tier/ID/GROUP/START_EPOCH_RANDOM/PACK
  *
  * If the disk has no room to sort a whole file, the file is uploaded in parts, each with its entry.
- *
- * A file that the bucket lacks is uploaded again while the disk has it, and its entry is replaced.
- *
- * Other damage fails the attempt. If it is still there after ten minutes, the next attempt goes around it: it
- * continues an earlier table than the last one, or leaves out records of the log. A disk with room waits
- * longer for records of which a replica may have a copy.
  */
 import { BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
@@ -23,10 +17,9 @@ import type { KeyFile } from '../keys/key-file.ts';
 import type { TierCatalog } from './catalog.ts';
 import { queueKey, topicKey } from './directory.ts';
 import { keyOf } from './history.ts';
-import { nameOf } from './packs.ts';
 import type { TierRetention } from './retention.ts';
 import type { SharedBucket } from './shared-bucket.ts';
-import { allPacks, unusedSince } from './tiered-file.ts';
+import { UploadDamage } from './upload-damage.ts';
 import type { RunUpload, UploadJob, UploadOutcome } from './upload-job.ts';
 
 /** 8 MiB. */
@@ -35,7 +28,9 @@ export const PACK_PAGES = 512;
 const SORT_SHARE = 0.25;
 /** Full brokers hand their role over every ten seconds, which ends an upload. */
 const FULL_DISK_BYTES_MAX = 32 * 1024 * 1024;
-const REPAIR_MS = 600_000;
+/** Uploads give way to clients until files have waited this long, or take this share of the free room. */
+const PATIENCE_MS = 120_000;
+const WAITING_SHARE = 0.25;
 /** If none of these is usable, the bucket is the wrong one. */
 const TABLES_TRIED = 4;
 
@@ -55,27 +50,18 @@ export interface UploadsParts {
   readonly epoch: () => number;
 }
 
-/** In the part of the log that begins at `start`. */
-interface Damage {
-  readonly start: number;
-  readonly sinceMs: number;
-  lost: UploadJob['lost'];
-  skipsTable: boolean;
-}
-
 export class Uploads {
   /** Of the running upload. */
   keyId: string | undefined;
   folder: string | undefined;
+  readonly damage: UploadDamage;
   readonly #parts: UploadsParts;
-  #damage: Damage | undefined;
   /** The folder of the last attempt, unless the catalog has got it. */
   #abandoned: string | undefined;
-  /** By the start of a file, the folder in which an object was found missing or damaged. */
-  readonly #incomplete = new Map<number, string>();
 
   constructor(parts: UploadsParts) {
     this.#parts = parts;
+    this.damage = new UploadDamage(parts);
   }
 
   /** What the next upload will have, when the log has reached its end. */
@@ -95,15 +81,17 @@ export class Uploads {
 
   /** Rejects with a `BucketError`, a `DiskError`, a `StoreError`, or the reason of the signal. */
   async uploadClosedFiles(signal: AbortSignal): Promise<void> {
-    const { bucket, run, store } = this.#parts;
+    const { bucket, run, runtime, store } = this.#parts;
+    const startMs = runtime.clock.monotonicMs();
     try {
       while (this.#due.end <= Math.min(store.confirmOffset, store.flushedEnd)) {
         await this.#removeAbandoned(signal);
         const job = this.#planJob(this.#due);
         this.#abandoned = this.folder = job.plan.folder;
-        const outcome = await run(job, signal);
+        const outcome = await run(job, signal, () => this.#isUrgent(startMs));
         bucket.count(outcome);
         signal.throwIfAborted();
+        this.damage.note(job, outcome);
         this.#finish(job, outcome);
       }
     } finally {
@@ -111,32 +99,16 @@ export class Uploads {
     }
   }
 
-  /** A replica of the bucket, or a copy, may lack the newest objects. Rejects with a `BucketError`. */
-  async findIncompleteFiles(signal: AbortSignal): Promise<void> {
-    const { bucket, catalog, folder, store } = this.#parts;
-    for (const start of this.#incomplete.keys()) {
-      if (start < store.minOffset) this.#incomplete.delete(start);
-    }
-    for (const file of this.#filesOnDisk.filter((one) => one.folder.startsWith(folder))) {
-      const names = new Set<string>();
-      for await (const page of bucket.list(file.folder)) for (const { key } of page) names.add(key);
-      signal.throwIfAborted();
-      const now = catalog.find(file) ?? file;
-      const needed = allPacks(now).filter((pack) => unusedSince(now, pack) === undefined);
-      if (needed.every((pack) => names.has(nameOf(now, pack)))) continue;
-      this.#incomplete.set(now.start, now.folder);
-    }
-  }
-
-  get #filesOnDisk(): TieredFile[] {
-    const { catalog, store } = this.#parts;
-    return catalog.filesInUse.filter(({ start }) => start >= store.minOffset);
-  }
-
   get #due(): LogRange {
-    if (this.#incomplete.size === 0) return this.next;
-    const file = this.#filesOnDisk.find((one) => this.#incomplete.get(one.start) === one.folder);
-    return file ?? this.next;
+    return this.damage.incompleteFile ?? this.next;
+  }
+
+  /** Files have been waiting since `sinceMs`. */
+  #isUrgent(sinceMs: number): boolean {
+    const { config, runtime, store } = this.#parts;
+    const { freeBytes } = runtime.disk.space(config.storePathRootDir);
+    const isRoomShort = store.writtenEnd - this.next.start > WAITING_SHARE * freeBytes;
+    return isRoomShort || runtime.clock.monotonicMs() - sinceMs > PATIENCE_MS;
   }
 
   get #temporaryPath(): string {
@@ -156,7 +128,7 @@ export class Uploads {
   #planJob({ end, start }: LogRange): UploadJob {
     const { catalog, config, epoch, retention, runtime, store } = this.#parts;
     const { mappedFileSizeCommitLog: fileBytes, storePathRootDir: storeFolder } = config;
-    const damage = this.#damage?.start === start ? this.#damage : undefined;
+    const damage = this.damage.at(start);
     const before = catalog.filesInUse.filter((file) => file.start < start);
     const earlier = before.slice(damage?.skipsTable ? -TABLES_TRIED : -1).reverse();
     const keptMs = retention.listKeptMs();
@@ -202,10 +174,8 @@ export class Uploads {
     return { keyId: this.keyId ?? NO_KEY, secrets };
   }
 
-  #finish(job: UploadJob, { damage, lacksTable, result }: UploadOutcome): void {
-    const [{ catalog, runtime, store }, { start }] = [this.#parts, job.plan];
-    if (damage !== undefined && start >= store.minOffset) this.#noteDamage(start, damage);
-    if (lacksTable) this.#noteLostTable(job);
+  #finish({ plan: { start } }: UploadJob, { result }: UploadOutcome): void {
+    const { catalog, runtime, store } = this.#parts;
     if (typeof result === 'string') throw new BucketError(result);
     this.#abandoned = undefined;
     if (catalog.end > 0 && catalog.end < start) {
@@ -213,38 +183,5 @@ export class Uploads {
       runtime.log.error(text, { from: catalog.end, end: start });
     }
     catalog.put({ ...result, uploadedMs: store.expiry.nextStoreMs() });
-  }
-
-  #noteDamage(start: number, { bytes, offset }: NonNullable<UploadOutcome['damage']>): void {
-    const { runtime, store } = this.#parts;
-    const damage = this.#findLasting(start);
-    const isCopyExpected = store.rawLog.check(offset, bytes);
-    if (damage === undefined || (isCopyExpected && !store.isFull)) return;
-    const found = store.rawLog.findDamage(offset, offset + bytes);
-    if (found === undefined || damage.lost.some(({ from }) => from === found.from)) return;
-    runtime.log.error('The commit log is damaged: tiered storage will lack these messages', found);
-    damage.lost = [...damage.lost, found].sort((a, b) => a.from - b.from);
-  }
-
-  #noteLostTable({ earlier: [last], plan: { start } }: UploadJob): void {
-    if (last !== undefined && last.start >= this.#parts.store.minOffset) {
-      // Only once, or a bucket that shows no new object would be filled with copies.
-      if (!this.#incomplete.has(last.start)) this.#incomplete.set(last.start, last.folder);
-      return;
-    }
-    const damage = this.#findLasting(start);
-    if (damage === undefined || damage.skipsTable) return;
-    damage.skipsTable = true;
-    const text = 'The directory of the last tiered file is lost: uploads go on without that file';
-    this.#parts.runtime.log.error(text, { end: start });
-  }
-
-  /** Notes that damage has failed the upload from `start` on. Undefined unless that has lasted. */
-  #findLasting(start: number): Damage | undefined {
-    const nowMs = this.#parts.runtime.clock.monotonicMs();
-    if (this.#damage?.start !== start) {
-      this.#damage = { start, sinceMs: nowMs, lost: [], skipsTable: false };
-    }
-    return nowMs - this.#damage.sinceMs >= REPAIR_MS ? this.#damage : undefined;
   }
 }

@@ -28,7 +28,7 @@ import { configuration } from '../configuration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { exitNameOf } from '../failure.ts';
 import { serverRuntime } from '../server-runtime.ts';
-import { threadedUploads } from '../threaded-uploads.ts';
+import { tierThreads } from '../tier-threads.ts';
 import { ownVersion } from '../version.ts';
 import type { Order, Report, ThreadData } from './thread-messages.ts';
 
@@ -67,7 +67,7 @@ function serve(): void {
       configFile: file,
       given,
       labels: { container_broker: name },
-      openUploads: threadedUploads,
+      openTierThreads: tierThreads,
       version: ownVersion(),
     };
     broker = await startBroker({ ...partOf(machine, parts), log }, config, options);

@@ -84,12 +84,15 @@ export class QueueRead {
   isFarBehind = false;
   /** Only its spans were loaded from the disk, so a copy must read no whole blocks. */
   isCold = false;
-  /** The messages themselves, if they are not from the log. The read has no spans then. */
-  records: Buffer | undefined = undefined;
+  /**
+   * The messages themselves, if they are not from the log. The read has no spans then. They may be
+   * views of a cache, so they must be copied before the next `await`.
+   */
+  records: readonly Buffer[] | undefined = undefined;
 
   /** The cheapest way to send it: lend each span, copy them to the output, or lend a copy of all. */
   get transfer(): 'lend' | 'copy' | 'lendCopy' {
-    if (this.bytes >= LENT_BYTES_MIN * this.spans) return 'lend';
+    if (this.records === undefined && this.bytes >= LENT_BYTES_MIN * this.spans) return 'lend';
     return this.bytes <= COPIED_BYTES_MAX ? 'copy' : 'lendCopy';
   }
 
@@ -104,9 +107,9 @@ export class QueueRead {
   }
 
   setRecords(records: readonly Buffer[]): void {
-    this.records = Buffer.concat(records);
+    this.records = records;
     this.messages = records.length;
-    this.bytes = this.records.length;
+    this.bytes = records.reduce((sum, { length }) => sum + length, 0);
   }
 
   addBatch(start: number, length: number, messages: number): void {

@@ -44,8 +44,8 @@ export class SpanReader {
 
   #copy(read: QueueRead, into: Buffer, to: number): boolean {
     const { spans, starts, lengths } = read;
-    read.records?.copy(into, to);
     let at = to;
+    if (read.records !== undefined) for (const piece of read.records) at += piece.copy(into, at);
     for (let span = 0; span < spans; span++) {
       const start = starts[span] as number;
       const end = at + (lengths[span] as number);
@@ -64,13 +64,9 @@ export class SpanReader {
   /** The bytes of the spans; undefined if they do not match the queue. */
   lend(read: QueueRead): ZeroCopyBytes | undefined {
     const lent = new ZeroCopyBytes();
-    if (read.records !== undefined) {
-      lent.buffers.push(read.records);
-      return lent;
-    }
     try {
       const isWhole =
-        read.transfer === 'lendCopy'
+        read.transfer === 'lendCopy' || read.records !== undefined
           ? this.#copy(read, lent.addRoom(read.bytes, this.#log.buffers), 0)
           : this.#lendEach(read, lent);
       if (isWhole) return lent;

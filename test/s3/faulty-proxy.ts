@@ -29,8 +29,10 @@ export class FaultyProxy implements Disposable {
   /** By method, with those that it has spoiled. */
   readonly requests: Record<string, number> = {};
   readonly faults: Record<Fault, number> = { error: 0, throttling: 0, cut: 0 };
-  /** Ranges are served from the copies, so the S3 server takes no processor time from a client. */
+  /** Only the copies are read and written, so the S3 server takes no processor time from a client. */
   isFromMemory = false;
+  /** Of all copies so far. */
+  copiedBytes = 0;
   readonly #copies = new Map<string | undefined, Buffer>();
   readonly #s3: Seaweed;
   readonly #plan: ProxyPlan;
@@ -73,6 +75,8 @@ export class FaultyProxy implements Disposable {
     const timer = setTimeout(() => {
       if (this.isFromMemory && method === 'GET' && this.#copies.has(request.url)) {
         this.#serveCopy(request, response);
+      } else if (this.isFromMemory && method === 'PUT') {
+        this.#remember(request).on('end', () => response.end());
       } else if (fault === undefined) {
         this.#pass(request, response, (answer) => answer.pipe(response));
       } else if (fault === 'cut') this.#pass(request, response, cutter(response, keptShare));
@@ -106,10 +110,16 @@ export class FaultyProxy implements Disposable {
     });
     response.on('close', () => outgoing.destroy());
     request.pipe(outgoing);
-    if (this.#plan.remembers !== true || request.method !== 'PUT') return;
+    if (this.#plan.remembers === true && request.method === 'PUT') this.#remember(request);
+  }
+
+  #remember(request: IncomingMessage): IncomingMessage {
     const chunks: Buffer[] = [];
-    request.on('data', (chunk: Buffer) => chunks.push(chunk));
-    request.on('end', () => this.#copies.set(request.url, Buffer.concat(chunks)));
+    request.on('data', (chunk: Buffer) => {
+      chunks.push(chunk);
+      this.copiedBytes += chunk.length;
+    });
+    return request.on('end', () => this.#copies.set(request.url, Buffer.concat(chunks)));
   }
 }
 

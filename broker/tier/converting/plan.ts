@@ -62,7 +62,7 @@ function addQueue(parts: PlanParts, plan: Plan, tiered: Span, reader: TieredQueu
   const { queue } = tiered;
   const { max, min } = parts.store.rangeOf(queue.topic, queue.queueId);
   const row = parts.converted.get(queueKey(topicKey(queue.topic), queue.queueId));
-  const first = Math.max(tiered.first, row && isSameTopic(row, tiered, reader) ? row.end : 0);
+  const first = Math.max(tiered.first, row && continuesRow(row, tiered, reader) ? row.end : 0);
   const add = <T extends Span>(list: T[], span: T): void => {
     if (span.first < span.end) list.push(span);
   };
@@ -73,6 +73,6 @@ function addQueue(parts: PlanParts, plan: Plan, tiered: Span, reader: TieredQueu
 }
 
 /** RocketMQ may have run since the row was made, and the topic may have been created again. */
-function isSameTopic(row: QueueRow, tiered: Span, reader: TieredQueueReader): boolean {
+function continuesRow(row: QueueRow, tiered: Span, reader: TieredQueueReader): boolean {
   return (reader.find(Math.min(row.end, tiered.end) - 1)?.storeTimestamp ?? 0) <= row.lastMs;
 }

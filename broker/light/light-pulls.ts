@@ -25,7 +25,7 @@ import { HeldPull, type LongPolling, type PolledQueue } from '../pulling/long-po
 import { codeOf, type PullStatus } from '../pulling/pull-answer.ts';
 import { type PermitLookups, type PullPermit, permitPull } from '../pulling/pull-permit.ts';
 import { deadlineOf, type PullName } from '../pulling/pull-request.ts';
-import { Topic } from '../topics/topic.ts';
+import { type Topic, unstoredTopic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { LightOffsets } from './light-offsets.ts';
 import type { LightParts } from './parts.ts';
@@ -158,9 +158,9 @@ export class LightPulls {
 
   /** The topic whose permissions and quota apply. */
   #findTopic(name: string): Topic | undefined {
-    const { store, topics } = this.#parts;
+    const { topics } = this.#parts;
     const owner = splitLiteQueue(name)?.[0] ?? name;
-    return isLightName(owner) ? new Topic(newTopic(owner, 1), store) : topics.find(owner);
+    return isLightName(owner) ? unstoredTopic(newTopic(owner, 1)) : topics.find(owner);
   }
 
   #findLightGroup(groupName: string) {

@@ -130,6 +130,14 @@ test('a light queue is read, filtered and searched by time in the tier', async (
   expect(await readRoom(world, host)).not.toContain('m0');
 });
 
+test('the store keeps nothing for the names of light queues that are pulled', async () => {
+  const { host, world } = await withHistory(12);
+  const { topicNames } = world.aloneOn(host).store;
+  const before = [...topicNames];
+  for (const topic of [ROOM, '%LMQ%unknown']) await world.pull(host, 0, { topic });
+  expect([...topicNames]).toEqual(before);
+});
+
 test('a new light queue has no message of a deleted one', async () => {
   const { host, send, world } = await withHistory(12);
   await world.deleteTopic(host, ROOM);

@@ -12,6 +12,7 @@ import {
   isOpenToProducers,
   unpooledBytes,
 } from '../../protocol/mod.ts';
+import { AssertionError } from '../../runtime/mod.ts';
 import type { CleanupRule, StoredTopic } from '../../store/mod.ts';
 import { cleanupOf, findConflict, IDEMPOTENT, liteExpirationOf, quotaOf } from './attributes.ts';
 
@@ -25,6 +26,19 @@ export interface StoredTopics {
   topic(name: string): StoredTopic;
   useBatches(topic: string, hasBatches: boolean): void;
   setCleanup(topic: string, rule: CleanupRule): void;
+}
+
+const NO_STORE: StoredTopics = {
+  topic(name) {
+    throw new AssertionError(`Expected no use of the queues of ${name}`);
+  },
+  useBatches: () => undefined,
+  setCleanup: () => undefined,
+};
+
+/** For the permissions of a name that is no topic. The store does not learn of the name. */
+export function unstoredTopic(config: TopicConfig): Topic {
+  return new Topic(config, NO_STORE);
 }
 
 export class Topic {

@@ -35,7 +35,7 @@ const leftOut = byForm({
     'broker/{backups,bad-requests,delivery-model,live-options,restoring}.test.ts',
     'broker/{encrypted-backups,users/{audited-reads,key-rotation}}.test.ts',
     'broker/{changed-bytes,changed-derived-files,changed-entries,changed-files,damaged-files}.test.ts',
-    'broker/tier/{consumers,lost-objects,mistakes,sharing,tiered-requests,tiering,converting/conversion}.test.ts',
+    'broker/tier/{consumers,lost-objects,mistakes,searches,sharing,threads,tiered-requests,tiering,converting/conversion}.test.ts',
     'broker/failover/majority.test.ts',
     'broker/acting/{acting,lacking-messages,slave-commits}.test.ts',
     'broker/dledger/{conversion,dledger}.test.ts',

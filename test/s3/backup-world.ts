@@ -1,9 +1,16 @@
 /** Simulated brokers that share a bucket, alone or as a group with controllers. */
-import { type Broker, brokerSchema, listBackups, startBroker } from '../../broker/mod.ts';
-import type { BucketSettings } from '../../bucket/mod.ts';
+import {
+  type Broker,
+  brokerSchema,
+  listBackups,
+  startBroker,
+  type TierThreads,
+} from '../../broker/mod.ts';
+import type { Bucket } from '../../bucket/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import { kvTable } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, type Command, decodeRecords } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
 import { type brokerProgram, controllerProgram, STORE } from '../../simulation/clusters/servers.ts';
 import { Cluster, LOG_FILE_BYTES, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { type Fields, GroupClient } from '../../simulation/life/group-client.ts';
@@ -28,6 +35,7 @@ export class BackupWorld extends Cluster {
   override readonly bucket = new MemoryBucket();
   /** For the brokers of the group that start from now on. */
   groupSettings: readonly string[] = BACKED_UP;
+  threadsOf: ((runtime: Runtime, open: () => Promise<Bucket>) => TierThreads) | undefined;
   #target = '';
   readonly #runtime = this.simulation.host('client').boot();
   readonly #client = new GroupClient(this.#runtime, () => [this.#target]);
@@ -146,9 +154,11 @@ export class BackupWorld extends Cluster {
       assignments: [`storePathRootDir=${STORE}`, ...settings],
     });
     const main: ReturnType<typeof brokerProgram> = async (runtime) => {
-      const openBucket = (_settings: BucketSettings, signal?: AbortSignal) =>
+      const openBucket = (_settings: unknown, signal?: AbortSignal) =>
         Promise.resolve(this.bucket.openedBy(host.name, runtime.clock, signal));
-      const broker = await startBroker(runtime, config, { openBucket });
+      const threads = this.threadsOf?.(runtime, () => openBucket(undefined));
+      const options = { openBucket, ...(threads && { openTierThreads: () => threads }) };
+      const broker = await startBroker(runtime, config, options);
       onStarted?.(broker);
     };
     return main;

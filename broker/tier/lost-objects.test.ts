@@ -82,6 +82,47 @@ test.each(LOSSES)('the $object of file $file: readers wait for the object', asyn
   expect(await world.readAll(host)).toEqual(world.sent);
 });
 
+type Objects = TierWorld['bucket']['objects'];
+const DAMAGE = {
+  lost: (objects: Objects, key: string) => objects.delete(key),
+  cut: (objects: Objects, key: string) =>
+    objects.set(key, { bytes: Buffer.alloc(9), writtenMs: 0 }),
+};
+
+test.each(
+  LOSSES.flatMap((loss) => Object.entries(DAMAGE).map(([how, harm]) => ({ ...loss, how, harm }))),
+)(
+  'the $object of file $file is $how: the disk keeps the file for as long as its upload fails',
+  async ({ file, harm, pack }) => {
+    const { host, world } = await TierWorld.alone(KEPT);
+    const { bucket } = world;
+    await fillFiles(world, host, [0, 1, 2, 3]);
+    const keys = bucket.keys().filter((one) => one.endsWith(`/${pack}`));
+    harm(bucket.objects, keys.at(file) ?? '');
+    bucket.refuses = (verb) => verb === 'write';
+    for (const hours of [1, 7]) await world.wait(host, hours);
+    await world.shorten(host);
+    bucket.refuses = () => false;
+    await emptyDisk(world, host);
+    expect(await world.readAll(host)).toEqual(world.sent);
+  },
+);
+
+test('a changed page hides only the messages of its run', async () => {
+  const { host, world } = await TierWorld.alone(['mappedFileSizeCommitLog=1572864']);
+  await world.fill(host, 60, 'orders', 30_000);
+  await world.shorten(host);
+  const { bytes = Buffer.alloc(0) } = world.bucket.objects.get(world.bucket.keys()[0] ?? '') ?? {};
+  bytes.write('changed', bytes.indexOf('message 35'));
+  let next = 0;
+  for (let round = 0; round < 40; round++) {
+    ({ next } = await world.pull(host, next));
+    await world.simulation.run(200);
+  }
+  // A run has eight of these messages.
+  expect(next).toBe(32);
+});
+
 test('a bucket that shows no object gets a file only twice in an hour', async () => {
   const { host, world } = await TierWorld.alone(KEPT);
   await world.simulation.run(10_000);

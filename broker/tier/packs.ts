@@ -51,7 +51,9 @@ export class PackWriter {
   constructor(parts: PackParts, stream: Stream) {
     this.#parts = parts;
     this.#stream = stream;
-    this.#pack = Buffer.allocUnsafeSlow(stream.packPages * storedPageBytes(parts.key));
+    this.#pack = Buffer.allocUnsafeSlow(
+      stream.packPages * storedPageBytes(parts.key !== undefined),
+    );
   }
 
   async write(bytes: Buffer): Promise<void> {
@@ -85,7 +87,7 @@ export class PackWriter {
     } else {
       withoutPauses(key.encrypt(place, this.#page, runtime.random)).copy(pack, this.#packBytes);
     }
-    this.#packBytes += storedPageBytes(key);
+    this.#packBytes += storedPageBytes(key !== undefined);
     if (this.#packBytes === pack.length) await this.#upload();
     else if ((page + 1) % PAGES_IN_TURN === 0) await endOfTurn(runtime.clock);
   }
@@ -141,7 +143,7 @@ export async function readPages(
   { count, first }: { readonly first: number; readonly count: number },
   visit: (page: Buffer, index: number, stored: Buffer) => void,
 ): Promise<Buffer> {
-  const stride = storedPageBytes(key);
+  const stride = storedPageBytes(key !== undefined);
   const name = nameOf(stream, Math.floor(first / stream.packPages));
   const stored = await bucket.findPart(name, (first % stream.packPages) * stride, count * stride);
   if (stored === undefined) throw new UnusableObject(name, 'missing');
@@ -166,8 +168,8 @@ function countPacks({ packPages }: Stream, end: number): number {
   return Math.ceil(end / (packPages * PAGE_BYTES));
 }
 
-function storedPageBytes(key: Key | undefined): number {
-  return PAGE_BYTES + (key === undefined ? CRC_BYTES : ADDED_BYTES);
+export function storedPageBytes(isEncrypted: boolean): number {
+  return PAGE_BYTES + (isEncrypted ? ADDED_BYTES : CRC_BYTES);
 }
 
 function placeOf(stream: Stream, page: number): string {

@@ -50,6 +50,17 @@ test.each([[[]], [[ENCRYPTING]]])(
   },
 );
 
+test('the loads of many readers take no more memory than the cache', async () => {
+  const sizes = [`mappedFileSizeCommitLog=${4 * MIB}`, `tierCacheBytes=${MIB}`];
+  const { host, seen, world } = await withThreads([...sizes, 'maxMessageSize=400000']);
+  await world.fill(host, 12, 'orders', 350_000);
+  await world.shorten(host);
+  world.bucket.requestMs = 2000;
+  for (let offset = 0; offset < 10; offset++) void world.pull(host, offset).catch(() => undefined);
+  await world.simulation.run(20_000);
+  expect(seen.readsAtOnce).toBe(2);
+});
+
 test('an upload becomes urgent after two minutes', async () => {
   const { host, seen, world } = await withThreads([]);
   world.bucket.requestMs = 100_000;

@@ -1,6 +1,7 @@
 /** What follows from an entry of the catalog. Pure. */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
-import { PAGE_BYTES, packsOf, type Range } from './packs.ts';
+import { NO_KEY } from '../keys/key.ts';
+import { PAGE_BYTES, packsOf, type Range, storedPageBytes } from './packs.ts';
 
 const FOLDER = /^(\d{20})_(\d+)_[\da-f]{16}$/;
 
@@ -29,6 +30,10 @@ export function countPages(file: TieredFile, pack: number): number {
   const position = pack * file.packPages * PAGE_BYTES;
   const end = position < file.indexAt ? file.recordBytes : endOf(file);
   return Math.min(file.packPages, Math.ceil((end - position) / PAGE_BYTES));
+}
+
+export function objectBytes(file: TieredFile, pack: number): number {
+  return countPages(file, pack) * storedPageBytes(file.keyId !== NO_KEY);
 }
 
 /** Since when no reader needs the pack; undefined while one may. */

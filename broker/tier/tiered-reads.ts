@@ -3,7 +3,8 @@
  * A failed load is never taken for missing messages: readers wait, and the load is repeated.
  *
  * A reader that goes on gets the next parts in advance, and each is larger than the one before.
- * When the cache is full, the least recently used part leaves it.
+ * When the cache is full, the least recently used part leaves it. The loads that run take at most as
+ * much memory again.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -17,10 +18,11 @@ import {
 import { queueKey, type Run, topicKey } from './directory.ts';
 import type { History, Wanted } from './history.ts';
 import { TieredTimes } from './tiered-times.ts';
+import { Turns } from './turns.ts';
 
 const FIRST_PART_BYTES = 256 * 1024;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
-/** Loaded side by side. With the part in use and the one before, a reader fills its share of the cache. */
+/** Loaded side by side. With the part in use and the one before, they fill a reader's share of the cache. */
 const PARTS_AHEAD = 2;
 /** The memory of a part without its records. */
 const PART_OVERHEAD_BYTES = 32 * 1024;
@@ -76,6 +78,8 @@ interface QueueState {
   start: number;
   startMs: number;
   isSearched: boolean;
+  /** The next load takes only one run, so that damage hides no intact messages before it. */
+  hasFailed: boolean;
 }
 
 export class TieredReads {
@@ -87,11 +91,13 @@ export class TieredReads {
   /** The queues that have or load a part. They share the cache. */
   readonly #readers = new Set<QueueState>();
   readonly #times: TieredTimes;
+  readonly #turns: Turns;
   #searches = 0;
   #lastId = 0;
 
   constructor(parts: TieredReadsParts) {
     this.#parts = parts;
+    this.#turns = new Turns(parts.cacheBytes);
     this.#times = new TieredTimes(parts.clock, parts.onFailure);
   }
 
@@ -152,8 +158,8 @@ export class TieredReads {
   }
 
   #readAhead(state: QueueState, part: Part): void {
-    // The parts stay small if many readers share the cache.
-    let left = part.bytes > FIRST_PART_BYTES ? PARTS_AHEAD : 1;
+    // A part that is loaded beyond the reader's share would leave the cache before it is read.
+    let left = Math.min(PARTS_AHEAD, Math.floor(this.#shareBytes / bytesOf(part)) - 1);
     let last: Extent | undefined = part;
     for (; last !== undefined && last.end < state.queue.minOffset && left > 0; left--) {
       void this.#loadIfMissing(state, last.end);
@@ -161,8 +167,13 @@ export class TieredReads {
     }
   }
 
-  #loadIfMissing(state: QueueState, offset: number): Waiting | undefined {
-    if (findPart(state, offset) !== undefined) return undefined;
+  get #shareBytes(): number {
+    return this.#parts.cacheBytes / this.#readers.size;
+  }
+
+  #loadIfMissing(state: QueueState, wanted: number): Waiting | undefined {
+    if (findPart(state, wanted) !== undefined) return undefined;
+    const offset = findIn(state.coming, wanted)?.from ?? wanted;
     if (state.loads.has(offset)) return state.loads.get(offset);
     this.counts.misses++;
     this.#readers.add(state);
@@ -171,6 +182,7 @@ export class TieredReads {
       for (const done of waiting.splice(0)) done();
     };
     const onFailure = (): void => {
+      state.hasFailed = true;
       state.loads.set(offset, undefined);
       wake();
     };
@@ -185,7 +197,7 @@ export class TieredReads {
   }
 
   async #load(state: QueueState, from: number): Promise<void> {
-    const { cacheBytes, cutoffMs, history, requireFiles } = this.#parts;
+    const { cutoffMs, history, requireFiles } = this.#parts;
     const [{ key }, { minOffset }] = [state, state.queue];
     const before = findExtent(state, from - 1);
     const wanted = { key, offset: from, fromMs: cutoffMs(state.keptMs), near: before?.near };
@@ -194,13 +206,10 @@ export class TieredReads {
       const nothing = { bytes: 0, records: Buffer.alloc(0), runs: [] };
       return this.#keep(state, { ...nothing, from, end: minOffset });
     }
-    const shareBytes = Math.min(
-      PART_BYTES_MAX,
-      cacheBytes / (PARTS_AHEAD + 2) / this.#readers.size,
-    );
+    const shareBytes = Math.min(PART_BYTES_MAX, this.#shareBytes / (PARTS_AHEAD + 2));
     const bytesMax = Math.min(shareBytes, 4 * (before?.bytes ?? 0));
     const { position } = found.runs[0];
-    const limit = position + Math.max(FIRST_PART_BYTES, bytesMax);
+    const limit = position + (state.hasFailed ? 0 : Math.max(FIRST_PART_BYTES, bytesMax));
     const runs = found.runs.filter(
       (run, index) => index === 0 || run.position + run.bytes <= limit,
     );
@@ -211,7 +220,11 @@ export class TieredReads {
     try {
       // A thread may have to start first, and a new reader must not wait for that.
       const read = bytes > FIRST_PART_BYTES ? 'readOnThread' : 'read';
-      const records = await history[read](found.file, { position, bytes });
+      const records = await this.#turns.run(
+        () => history[read](found.file, { position, bytes }),
+        bytes,
+      );
+      state.hasFailed = false;
       this.#keep(state, { ...extent, records, runs });
     } finally {
       state.coming.delete(extent);
@@ -278,7 +291,7 @@ function newState(queue: ConsumeQueue, ofTopic: string, keptMs: number, id: numb
   const unknown = { start: 0, startMs: Number.NEGATIVE_INFINITY, isSearched: false };
   const key = queueKey(ofTopic, queue.queueId);
   const empty = { parts: new Set<Part>(), loads: new Map(), coming: new Set<Extent>() };
-  return { ...unknown, ...empty, queue, key, id, keptMs };
+  return { ...unknown, ...empty, hasFailed: false, queue, key, id, keptMs };
 }
 
 function findPart({ parts }: QueueState, offset: number): Part | undefined {

@@ -1,21 +1,37 @@
-/** Limits how many tasks run at once. The others wait in their order; their callers bound their number. */
+/**
+ * Limits the cost of the tasks that run at once; one task may always run. The others wait in their
+ * order, and their callers bound their number.
+ */
 export class Turns {
-  readonly #runningMax: number;
-  readonly #waiting: (() => void)[] = [];
-  /** Those that run or wait. */
-  #count = 0;
+  readonly #costMax: number;
+  readonly #waiting: { readonly cost: number; readonly go: () => void }[] = [];
+  /** Of the tasks that run. */
+  #cost = 0;
 
-  constructor(runningMax: number) {
-    this.#runningMax = runningMax;
+  constructor(costMax: number) {
+    this.#costMax = costMax;
   }
 
-  async run<T>(task: () => Promise<T>): Promise<T> {
-    if (this.#count++ >= this.#runningMax) await new Promise<void>((go) => this.#waiting.push(go));
+  async run<T>(task: () => Promise<T>, cost = 1): Promise<T> {
+    if (this.#waiting.length === 0 && this.#hasRoom(cost)) this.#cost += cost;
+    else await new Promise<void>((go) => this.#waiting.push({ cost, go }));
     try {
       return await task();
     } finally {
-      this.#count--;
-      this.#waiting.shift()?.();
+      this.#cost -= cost;
+      this.#startNext();
+    }
+  }
+
+  #hasRoom(cost: number): boolean {
+    return this.#cost === 0 || this.#cost + cost <= this.#costMax;
+  }
+
+  #startNext(): void {
+    for (let [next] = this.#waiting; next && this.#hasRoom(next.cost); [next] = this.#waiting) {
+      this.#waiting.shift();
+      this.#cost += next.cost;
+      next.go();
     }
   }
 }

@@ -1,7 +1,8 @@
 /**
  * What uploads do about damage in the log and in the bucket.
  *
- * A file that the bucket lacks is uploaded again while the disk has it, and its entry is replaced.
+ * A file that is incomplete in the bucket stays on the master's disk until it is uploaded again. Its
+ * entry is then replaced.
  *
  * Other damage fails the attempt. If it is still there after ten minutes, the next attempt goes around it: it
  * continues an earlier table than the last one, or leaves out records of the log. A disk with room waits
@@ -13,7 +14,7 @@ import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { TierCatalog } from './catalog.ts';
 import { nameOf } from './packs.ts';
-import { allPacks, unusedSince } from './tiered-file.ts';
+import { allPacks, objectBytes, unusedSince } from './tiered-file.ts';
 import type { UploadJob, UploadOutcome } from './upload-job.ts';
 
 const REPAIR_MS = 600_000;
@@ -70,14 +71,27 @@ export class UploadDamage {
       if (start < store.minOffset) this.#incomplete.delete(start);
     }
     for (const file of this.#filesOnDisk.filter((one) => one.folder.startsWith(folder))) {
-      const names = new Set<string>();
-      for await (const page of bucket.list(file.folder)) for (const { key } of page) names.add(key);
+      const sizes = new Map<string, number>();
+      for await (const page of bucket.list(file.folder)) {
+        for (const { bytes, key } of page) sizes.set(key, bytes);
+      }
       signal.throwIfAborted();
       const now = catalog.find(file) ?? file;
       const needed = allPacks(now).filter((pack) => unusedSince(now, pack) === undefined);
-      if (needed.every((pack) => names.has(nameOf(now, pack)))) continue;
-      this.#incomplete.set(now.start, now.folder);
+      const isWhole = (pack: number) => sizes.get(nameOf(now, pack)) === objectBytes(now, pack);
+      if (!needed.every(isWhole)) this.#noteIncomplete(now);
     }
+  }
+
+  /** For a broker that is no longer the master. The next master checks the bucket itself. */
+  forgetIncompleteFiles(): void {
+    this.#incomplete.clear();
+  }
+
+  #noteIncomplete({ folder, start }: TieredFile): void {
+    this.#incomplete.set(start, folder);
+    const text = 'An object of a tiered file is missing or damaged: the file is uploaded again';
+    this.#parts.runtime.log.error(text, { folder });
   }
 
   get #filesOnDisk(): TieredFile[] {
@@ -99,7 +113,7 @@ export class UploadDamage {
   #noteLostTable({ earlier: [last], plan: { start } }: UploadJob): void {
     if (last !== undefined && last.start >= this.#parts.store.minOffset) {
       // Only once, or a bucket that shows no new object would be filled with copies.
-      if (!this.#incomplete.has(last.start)) this.#incomplete.set(last.start, last.folder);
+      if (!this.#incomplete.has(last.start)) this.#noteIncomplete(last);
       return;
     }
     const damage = this.#findLasting(start);

@@ -86,7 +86,11 @@ const s3 = some({
   webIdentity: oneOf({ endpoint: 'https://localhost', roleArn: 'arn:a' }),
   podIdentity: oneOf({ endpoint: 'http://localhost/keys' }),
 }).map((keys) => ({ endpoint: 'https://localhost', bucket: 'a', ...keys }));
-const buckets = { backup: fc.record({ s3 }), restore: fc.record({ s3, cluster: oneOf('a') }) };
+const buckets = {
+  backup: fc.record({ s3 }),
+  restore: fc.record({ s3, cluster: oneOf('a') }),
+  tiering: fc.record({ s3 }),
+};
 const percent = fc.integer({ min: 35, max: 95 });
 const clusterRef = oneOf({ name: 'a' }, { name: 'b' }, { name: 'a', namespace: 'c' });
 const clientName = fc.oneof(

@@ -15,7 +15,6 @@ import { sleep } from '../../runtime/mod.ts';
 import {
   type LogicalQueue,
   newestPart,
-  partAfter,
   partAt,
   physicalOffset,
   type QueuePart,
@@ -97,8 +96,8 @@ function pullHere(
 }
 
 /**
- * Only the newest part gets new messages. But while the queue moves, the next part is not readable
- * yet, so the pull waits briefly.
+ * Only the newest part gets new messages. In others, a pull that finds nothing waits briefly: the queue
+ * may be moving, or the messages may come from a repair or from tiered storage.
  */
 function deadlineIn(
   parts: PullHandlerParts,
@@ -108,7 +107,6 @@ function deadlineIn(
 ): number {
   const deadlineMs = deadlineOf(parts, parts.clock.monotonicMs(), sysFlag, suspendTimeoutMillis);
   if (part === newestPart(queue)) return deadlineMs;
-  if (partAfter(queue, part) !== undefined) return 0;
   return Math.min(deadlineMs, parts.clock.monotonicMs() + MOVING_MS);
 }
 

@@ -11,7 +11,7 @@ import {
 import { decodeRecords, nameServerRequests, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readText } from '../../runtime/mod.ts';
-import { Simulation } from '../../simulation/mod.ts';
+import { type Host, Simulation } from '../../simulation/mod.ts';
 import { pullHeader, STORE, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import { StaticTopic, TOPIC } from '../../test/fakes/static-topic.ts';
 
@@ -183,6 +183,21 @@ test('a consumer that waits for messages of a logical queue gets the next one', 
   const { body, fields } = await pull;
   expect([...decodeRecords(body)].map((record) => record.body.toString())).toEqual(['2']);
   expect(fields['nextBeginOffset']).toBe(String(offset + 2));
+});
+
+test('a consumer also waits for a message of an earlier part that cannot be read at once', async () => {
+  const topic = await started('a', 'b');
+  await topic.create('a');
+  for (const body of ['1', '2']) await send(topic, 'a', body);
+  for (const broker of ['b', 'a']) await topic.move(0, broker);
+  const host = topic.hosts.get('a') as Host;
+  await topic.simulation.run(60_000);
+  host.kill();
+  await topic.start('a');
+  host.flipBit(`${STORE}/consumequeue/${TOPIC}/0/${'0'.repeat(20)}`, 0, 7);
+  const sysFlag = PULL_FLAG.subscription | PULL_FLAG.suspend;
+  const header = pullHeader({ topic: TOPIC, sysFlag, suspendTimeoutMillis: 10_000 });
+  expect((await topic.ask('a', 'PULL_MESSAGE', header)).code).toBe(SUCCESS);
 });
 
 test('a mapping that is older than the known one is refused, unless it is forced', async () => {

@@ -87,6 +87,7 @@ export function bucketOf(config: BrokerConfig, use: 'backup' | 'restore' | 'tier
     podIdentityEndpoint: config[`${use}PodIdentityEndpoint`],
     tokenPath: config[`${use}TokenPath`],
     trustCertPath: config[`${use}TrustCertPath`],
+    failsFast: use === 'tier',
   };
 }
 

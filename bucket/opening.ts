@@ -17,6 +17,8 @@ export interface BucketSettings extends KeySettings {
   readonly isVirtualHost: boolean;
   /** A PEM file of authorities; empty for those that Node trusts. */
   readonly trustCertPath: string;
+  /** Refused keys are reported within seconds, for a user that tries again by itself. */
+  readonly failsFast?: boolean;
 }
 
 const ENDPOINT = /^https?:\/\/[\w.:[\]-]+\/?$/;
@@ -28,7 +30,7 @@ export async function openBucket(
   settings: BucketSettings,
   signal?: AbortSignal,
 ): Promise<Bucket> {
-  const { prefix, region, trustCertPath: trusted } = settings;
+  const { failsFast = false, prefix, region, trustCertPath: trusted } = settings;
   const urls = urlsOf(settings);
   const folders = prefix.split('/').filter((name) => name !== '');
   if (folders.some((name) => name === '.' || name === '..')) {
@@ -41,7 +43,7 @@ export async function openBucket(
     const { keySourceOf } = await import('./key-source.ts');
     const source = keySourceOf(settings, new URL(settings.endpoint));
     const folder = folders.map((name) => `${name}/`).join('');
-    const account = { ...urls, folder, region, source };
+    const account = { ...urls, failsFast, folder, region, source };
     return new S3Bucket({ runtime, authorities, signal }, account);
   } catch (error) {
     if (!(error instanceof DiskError || error instanceof TlsError)) throw error;

@@ -315,6 +315,16 @@ test.each([
   expect(await bucket.find('1')).toEqual(Buffer.from('here'));
 });
 
+test('a bucket that fails fast does not wait for new keys', async () => {
+  const { open, time } = await serve(accept(), refuse(403, 'ExpiredToken'));
+  const bucket = await open({ failsFast: true });
+  await bucket.find('1');
+  const pausesMs: number[] = [];
+  time.onPause = (delayMs) => void pausesMs.push(delayMs);
+  await expect(bucket.find('1')).rejects.toThrow('ExpiredToken');
+  expect(Math.max(0, ...pausesMs)).toBeLessThan(5000);
+});
+
 test('missing rights are reported at once, also after a success', async () => {
   const { open, requests } = await serve(accept(), refuse(403, 'AccessDenied'));
   const bucket = await open();

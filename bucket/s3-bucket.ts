@@ -44,6 +44,7 @@ export interface Account {
   readonly folder: string;
   readonly region: string;
   readonly source: KeySource;
+  readonly failsFast: boolean;
 }
 
 export class S3Bucket implements Bucket {
@@ -144,7 +145,7 @@ export class S3Bucket implements Bucket {
     run: (whole: string, failures: number) => Promise<T>,
   ): Promise<T> {
     const { runtime, signal } = this.#parts;
-    const { folder, virtualUrl } = this.#account;
+    const { failsFast, folder, virtualUrl } = this.#account;
     const whole = `${folder}${key}`;
     for (let failures = 0; ; failures++) {
       const url = this.#url;
@@ -157,7 +158,8 @@ export class S3Bucket implements Bucket {
         if (reaction === 'use virtual host') this.#url = virtualUrl;
         if (url !== this.#url) continue;
         const usual = pausesAfter(refusal);
-        const pauseMs = (lacksKeys && this.#hasSucceeded ? KEY_PAUSES_MS : usual)[failures];
+        const awaitsKeys = lacksKeys && this.#hasSucceeded && !failsFast;
+        const pauseMs = (awaitsKeys ? KEY_PAUSES_MS : usual)[failures];
         if (pauseMs === undefined) {
           throw new BucketError(`Cannot ${verb} ${url}/${whole}: ${message}`);
         }

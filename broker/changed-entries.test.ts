@@ -1,8 +1,8 @@
 /** Decisions that rest on one entry of a queue, after a bit of it has changed. */
 import { assert, expect, test } from 'vitest';
 import {
-  HALF_TOPIC,
   formatProperty,
+  HALF_TOPIC,
   METADATA_JOURNAL_TOPIC,
   PROPERTY,
   responseCodes,
@@ -14,6 +14,8 @@ import { readBack } from './journal/records.ts';
 import type { Broker } from './mod.ts';
 
 const { SUCCESS, SYSTEM_BUSY } = responseCodes;
+const FIRST_FILE = '0'.repeat(20);
+const BODY_AT = 88;
 const [PREPARED, COMMIT] = [4, 8];
 const KEY = `${PROPERTY.UNIQUE_KEY}\u0001key\u0002`;
 /** The entries of the second have no checksum. */
@@ -38,15 +40,27 @@ function masterOf(group: Group): Broker {
 
 /** Lowers the log offset on the master, which has no entries in memory. Returns the right one. */
 async function changeEntry(group: Group, topic: string, offset = 0): Promise<number> {
+  const logOffset = await findAndRestart(group, topic, offset);
+  const bit = Math.floor(Math.log2(logOffset));
+  const path = `${STORE}/consumequeue/${topic}/0/${FIRST_FILE}`;
+  group.master.flipBit(path, 20 * offset + 7 - (bit >> 3), bit & 7);
+  return logOffset;
+}
+
+async function changeRecord(group: Group, topic: string): Promise<number> {
+  const logOffset = await findAndRestart(group, topic, 0);
+  group.master.flipBit(`${STORE}/commitlog/${FIRST_FILE}`, logOffset + BODY_AT, 0);
+  return logOffset;
+}
+
+/** After its restart, the master reads the message from its files. */
+async function findAndRestart(group: Group, topic: string, offset: number): Promise<number> {
   const { master } = group;
   await group.simulation.run(50);
   const logOffset = masterOf(group).store.topic(topic).queue(0).logOffsetOf(offset);
   await group.stop(master);
   await group.heal();
   if (group.master !== master) await group.handOverTo(master);
-  const bit = Math.floor(Math.log2(logOffset));
-  const path = `${STORE}/consumequeue/${topic}/0/${'0'.repeat(20)}`;
-  master.flipBit(path, 20 * offset + 7 - (bit >> 3), bit & 7);
   return logOffset;
 }
 
@@ -111,12 +125,16 @@ test('the guard against a cut sees the deletion of a topic', async () => {
   expect([0, 1].map((more) => journal.hasDeletionSince(logOffset + more))).toEqual([true, false]);
 });
 
-test.each(['VIEW_MESSAGE_BY_ID', 'QUERY_MESSAGE'] as const)(
-  '%s is told to ask again, and not that its message is gone',
-  async (request) => {
+test.each(
+  (['VIEW_MESSAGE_BY_ID', 'QUERY_MESSAGE'] as const).flatMap((request) =>
+    ['entry', 'record'].map((changed) => ({ changed, request })),
+  ),
+)(
+  '$request is told to ask again for a changed $changed, and not that the message is gone',
+  async ({ changed, request }) => {
     const group = await startGroup();
     await group.send('orders', 1, formatProperty(PROPERTY.KEYS, 'first'));
-    const offset = await changeEntry(group, 'orders');
+    const offset = await (changed === 'entry' ? changeEntry : changeRecord)(group, 'orders');
     const times = { beginTimestamp: 0, endTimestamp: 2 ** 50 };
     const fields = { ...times, offset, topic: 'orders', key: 'first', maxNum: 1 };
     expect(await group.codeOf(request, fields)).toBe(SYSTEM_BUSY);

@@ -193,7 +193,7 @@ export class StoredMessages {
 
   /** The tier, if it alone can have the message. */
   tierOf(queue: ConsumeQueue, offset: number): TopicTier | undefined {
-    return findTier(queue, offset, this.parts.log.minOffset);
+    return findTier(queue, offset, this.parts.log.minOffset, this.parts.repair);
   }
 
   /** Like `findCompacted`, and also for a message that only the tier can have. */
@@ -289,11 +289,11 @@ export class StoredMessages {
 
   /**
    * Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic.
-   * `damaged`: its entry is being repaired, so ask again later.
+   * `damaged`: the record or its entry is being repaired, so ask again later.
    */
   findServedRecord(offset: number): Buffer | 'damaged' | undefined {
     const record = this.findRecord(offset);
-    if (record === undefined) return undefined;
+    if (record === undefined) return this.awaitsRepair(offset) ? 'damaged' : undefined;
     try {
       const decoded = decodeRecord(record);
       if (!this.isMessage(decoded)) {

@@ -9,6 +9,7 @@ import { isBatch } from '../log/record-layout.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { ConsumeQueue, TopicTier } from '../queues/consume-queue.ts';
 import { QueueEntries } from '../queues/queue-entries.ts';
+import type { Repairs } from '../repair/repairs.ts';
 import type { PropertyReader } from './property-reader.ts';
 import {
   isWantedRecord,
@@ -27,18 +28,30 @@ export interface TieredReadParts {
   readonly properties: PropertyReader;
 }
 
-/** The tier, if it alone can have the message. The log begins at `logMin`. */
+/**
+ * The tier, if it alone can have the message. The log begins at `logMin`.
+ *
+ * A damaged entry keeps the start of a queue too low, and readers would skip the messages after it as
+ * expired. With `repair`, those entries are repaired, and readers wait meanwhile.
+ */
 export function findTier(
   queue: ConsumeQueue,
   offset: number,
   logMin: number,
+  repair?: Pick<Repairs, 'isIntact' | 'request'>,
 ): TopicTier | undefined {
   const tier = queue.topic.cleanup?.tier;
   if (tier === undefined) return undefined;
   if (offset >= queue.minOffset) {
     // The queue may not know yet that the log has become shorter. A single entry would not be cached.
     queue.entries(offset, 2, entry);
-    if (entry.count > 0 && entry.isGone(0, logMin)) queue.correctMin(logMin);
+    if (entry.count > 0 && entry.isGone(0, logMin)) {
+      queue.correctMin(logMin);
+      const { minOffset } = queue;
+      if (offset >= minOffset && repair?.isIntact(queue, minOffset) === false) {
+        repair.request(queue, minOffset, offset + 1);
+      }
+    }
   }
   return offset < queue.minOffset && offset >= queue.servedFrom ? tier : undefined;
 }

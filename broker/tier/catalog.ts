@@ -58,6 +58,13 @@ export class TierCatalog {
     return end;
   }
 
+  /** The first file from the log offset `from` on that must be uploaded again. */
+  findIncomplete(from: number): TieredFile | undefined {
+    return this.filesInUse.find(
+      ({ isIncomplete, start }) => isIncomplete === true && start >= from,
+    );
+  }
+
   /** The present entry of the same upload, if there still is one. */
   find(file: TieredFile): TieredFile | undefined {
     const found = this.#entries.get(String(file.start));

@@ -1,5 +1,6 @@
 /** A lost object costs nothing while the disk has its file. Later it hides only its own messages, until it is back. */
 import { expect, test } from 'vitest';
+import { STORE } from '../../simulation/clusters/servers.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 
@@ -100,11 +101,52 @@ test.each(
     const keys = bucket.keys().filter((one) => one.endsWith(`/${pack}`));
     harm(bucket.objects, keys.at(file) ?? '');
     bucket.refuses = (verb) => verb === 'write';
-    for (const hours of [1, 7]) await world.wait(host, hours);
+    await world.wait(host, 1);
+    bucket.refuses = () => true;
+    await world.restart(host, KEPT);
+    await world.wait(host, 7);
     await world.shorten(host);
     bucket.refuses = () => false;
     await emptyDisk(world, host);
     expect(await world.readAll(host)).toEqual(world.sent);
+  },
+);
+
+test('replicas keep an incomplete file too, and the next master uploads it', async () => {
+  const world = new TierWorld();
+  const { bucket } = world;
+  world.groupSettings = KEPT;
+  await world.begin();
+  const first = world.master;
+  await fillFiles(world, first, [0, 1, 2]);
+  bucket.objects.delete(bucket.keys()[0] ?? '');
+  bucket.refuses = (verb) => verb === 'write';
+  for (const hours of [1, 7]) {
+    await world.skip(hours * 3_600_000);
+    await world.heal();
+    await world.simulation.run(6000);
+  }
+  for (const host of world.brokers) await world.shorten(host);
+  await world.handOverTo(world.replicas()[0] as Host);
+  await world.heal();
+  bucket.refuses = () => false;
+  expect(await world.shorten(world.master)).toBeLessThanOrEqual(2);
+  expect(await world.readAll(world.master)).toEqual(world.sent);
+});
+
+test.each([0, 3, 5, 10, 13])(
+  'a damaged entry %i of a tiered message makes no reader skip',
+  async (entry) => {
+    const { host, world } = await TierWorld.alone();
+    await world.fill(host, 20);
+    await world.shorten(host);
+    await world.simulation.settle(world.aloneOn(host).close());
+    host.flipBit(`${STORE}/consumequeue/orders/0/${'0'.repeat(20)}`, 20 * entry, 7);
+    await world.restart(host, TIERED);
+    for (const [offset, body] of [...(world.sent.get('orders') ?? []).entries()].reverse()) {
+      const waiting = { sysFlag: 6, suspendTimeoutMillis: 1000 };
+      expect((await world.pull(host, offset, waiting)).bodies[0]).toBe(body);
+    }
   },
 );
 

@@ -137,7 +137,7 @@ export class Tiering {
       else store.topic(METADATA_JOURNAL_TOPIC).usesReserve = true;
     };
     this.#useIfNeeded();
-    role.whileMaster({ start: () => this.#lead(), stop: () => this.#follow() });
+    role.whileMaster({ start: () => this.#lead(), stop: () => this.#term?.abort() });
   }
 
   /** The keys without which some tiered messages cannot be read; undefined without tiered storage. */
@@ -213,7 +213,7 @@ export class Tiering {
     store.topic(METADATA_JOURNAL_TOPIC).usesReserve = end < catalog.end;
     // Before the first file is uploaded, no delivery could free it.
     store.retention.keepWaitingMessages(end > store.minOffset);
-    return Math.min(end, this.#uploads.damage.incompleteFile?.start ?? end);
+    return Math.min(end, catalog.findIncomplete(store.minOffset)?.start ?? end);
   }
 
   readonly #requireFiles = (): readonly TieredFile[] => {
@@ -245,11 +245,6 @@ export class Tiering {
       uploads: this.#uploads,
     };
     this.#work = this.#work.then(() => workAsMaster({ ...named, ...own }, signal));
-  }
-
-  #follow(): void {
-    this.#term?.abort();
-    this.#uploads.damage.forgetIncompleteFiles();
   }
 
   get #sums(): Totals {

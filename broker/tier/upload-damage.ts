@@ -1,14 +1,14 @@
 /**
  * What uploads do about damage in the log and in the bucket.
  *
- * A file that is incomplete in the bucket stays on the master's disk until it is uploaded again. Its
- * entry is then replaced.
+ * A file that is incomplete in the bucket is marked in the catalog, and stays on the disks until it is
+ * uploaded again. Its entry is then replaced.
  *
  * Other damage fails the attempt. If it is still there after ten minutes, the next attempt goes around it: it
  * continues an earlier table than the last one, or leaves out records of the log. A disk with room waits
  * longer for records of which a replica may have a copy.
  */
-import type { Bucket } from '../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
@@ -39,17 +39,11 @@ interface Damage {
 export class UploadDamage {
   readonly #parts: UploadDamageParts;
   #damage: Damage | undefined;
-  /** By the start of a file, the folder in which an object was found missing or damaged. */
-  readonly #incomplete = new Map<number, string>();
+  /** The start of the last file that was uploaded again for its table. */
+  #repeatedStart: number | undefined;
 
   constructor(parts: UploadDamageParts) {
     this.#parts = parts;
-  }
-
-  /** The first file that must be uploaded again. */
-  get incompleteFile(): TieredFile | undefined {
-    if (this.#incomplete.size === 0) return undefined;
-    return this.#filesOnDisk.find((one) => this.#incomplete.get(one.start) === one.folder);
   }
 
   /** What the upload from `start` on must go around. */
@@ -66,37 +60,41 @@ export class UploadDamage {
 
   /** A replica of the bucket, or a copy, may lack the newest objects. Rejects with a `BucketError`. */
   async findIncompleteFiles(signal: AbortSignal): Promise<void> {
-    const { bucket, catalog, folder, store } = this.#parts;
-    for (const start of this.#incomplete.keys()) {
-      if (start < store.minOffset) this.#incomplete.delete(start);
+    const { catalog, folder, store } = this.#parts;
+    for (const file of catalog.filesInUse) {
+      const isDue = file.start >= store.minOffset && file.folder.startsWith(folder);
+      if (isDue && !(await this.#isWhole(file, signal))) this.#noteIncomplete(file);
     }
-    for (const file of this.#filesOnDisk.filter((one) => one.folder.startsWith(folder))) {
-      const sizes = new Map<string, number>();
-      for await (const page of bucket.list(file.folder)) {
-        for (const { bytes, key } of page) sizes.set(key, bytes);
+    for (const file of catalog.filesInUse) {
+      if (file.isIncomplete !== true || file.start >= store.minOffset) continue;
+      if (!(await this.#isWhole(file, signal))) {
+        const remedy = 'restore them, or make a broker the master whose log still has that file';
+        throw new BucketError(`Objects in ${file.folder} are missing or damaged: ${remedy}`);
       }
-      signal.throwIfAborted();
-      const now = catalog.find(file) ?? file;
-      const needed = allPacks(now).filter((pack) => unusedSince(now, pack) === undefined);
-      const isWhole = (pack: number) => sizes.get(nameOf(now, pack)) === objectBytes(now, pack);
-      if (!needed.every(isWhole)) this.#noteIncomplete(now);
+      catalog.change(file, (now) => ({ ...now, isIncomplete: undefined }));
     }
   }
 
-  /** For a broker that is no longer the master. The next master checks the bucket itself. */
-  forgetIncompleteFiles(): void {
-    this.#incomplete.clear();
+  async #isWhole(file: TieredFile, signal: AbortSignal): Promise<boolean> {
+    const { bucket, catalog } = this.#parts;
+    const sizes = new Map<string, number>();
+    for await (const page of bucket.list(file.folder)) {
+      for (const { bytes, key } of page) sizes.set(key, bytes);
+    }
+    signal.throwIfAborted();
+    const now = catalog.find(file) ?? file;
+    const needed = allPacks(now).filter((pack) => unusedSince(now, pack) === undefined);
+    return needed.every((pack) => sizes.get(nameOf(file, pack)) === objectBytes(now, pack));
   }
 
-  #noteIncomplete({ folder, start }: TieredFile): void {
-    this.#incomplete.set(start, folder);
-    const text = 'An object of a tiered file is missing or damaged: the file is uploaded again';
-    this.#parts.runtime.log.error(text, { folder });
-  }
-
-  get #filesOnDisk(): TieredFile[] {
-    const { catalog, store } = this.#parts;
-    return catalog.filesInUse.filter(({ start }) => start >= store.minOffset);
+  #noteIncomplete(file: TieredFile): void {
+    const { catalog, runtime } = this.#parts;
+    catalog.change(file, (now) => {
+      if (now.isIncomplete === true) return now;
+      const text = 'An object of a tiered file is missing or damaged: the file is uploaded again';
+      runtime.log.error(text, { folder: now.folder });
+      return { ...now, isIncomplete: true };
+    });
   }
 
   #noteDamage(start: number, { bytes, offset }: NonNullable<UploadOutcome['damage']>): void {
@@ -113,7 +111,8 @@ export class UploadDamage {
   #noteLostTable({ earlier: [last], plan: { start } }: UploadJob): void {
     if (last !== undefined && last.start >= this.#parts.store.minOffset) {
       // Only once, or a bucket that shows no new object would be filled with copies.
-      if (!this.#incomplete.has(last.start)) this.#noteIncomplete(last);
+      if (last.start !== this.#repeatedStart) this.#noteIncomplete(last);
+      this.#repeatedStart = last.start;
       return;
     }
     const damage = this.#findLasting(start);

@@ -100,7 +100,8 @@ export class Uploads {
   }
 
   get #due(): LogRange {
-    return this.damage.incompleteFile ?? this.next;
+    const { catalog, store } = this.#parts;
+    return catalog.findIncomplete(store.minOffset) ?? this.next;
   }
 
   /** Files have been waiting since `sinceMs`. */

@@ -68,6 +68,8 @@ const tieredFile = body({
   unused: listOf(body({ first: whole, end: whole, sinceMs: whole })),
   /** All its objects have been removed. */
   isEmpty: maybe(bool),
+  /** The bucket lacks a part of it. Brokers that have the file keep it until it is uploaded again. */
+  isIncomplete: maybe(bool),
 });
 export type TieredFile = BodyOf<typeof tieredFile>;
 

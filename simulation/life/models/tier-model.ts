@@ -85,11 +85,14 @@ export class TierModel implements Model {
     });
     const countAttempts = (): number =>
       new Set(this.#bucket.keys(OWN_OBJECTS).map((key) => key.replace(/\d+$/, ''))).size;
-    const isClean = (): boolean => Number(info?.get('tierFiles')) === countAttempts();
-    await this.#stage.require(
-      'all files are uploaded',
-      () => info?.has('tierDueTimestamp') === false,
-    );
+    const countFiles = (): number => Number(info?.get('tierFiles') ?? 0);
+    const isClean = (): boolean => info !== undefined && countFiles() === countAttempts();
+    const isUploaded = (): boolean => info?.has('tierDueTimestamp') === false;
+    // Each damaged file of the log costs one failed upload and its pause.
+    while (!isUploaded()) {
+      const before = countFiles();
+      await this.#stage.require('a file is uploaded', () => isUploaded() || countFiles() > before);
+    }
     // The first jump may end with an election, and a new master does not clean at once.
     for (let round = 0; round < 3 && !isClean(); round++) {
       await cluster.skip(HOUR_MS);

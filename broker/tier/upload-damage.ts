@@ -53,8 +53,9 @@ export class UploadDamage {
 
   note(job: UploadJob, { damage, lacksTable }: UploadOutcome): void {
     const { start } = job.plan;
-    if (damage !== undefined && start >= this.#parts.store.minOffset)
+    if (damage !== undefined && start >= this.#parts.store.minOffset) {
       this.#noteDamage(start, damage);
+    }
     if (lacksTable) this.#noteLostTable(job);
   }
 

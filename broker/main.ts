@@ -53,7 +53,7 @@ import { withAccounts } from './shares.ts';
 import type { Site } from './site/site.ts';
 import { Surroundings } from './site/surroundings.ts';
 import { withStoredNames } from './stored-names.ts';
-import type { OpenTierThreads } from './tier/threads.ts';
+import type { OpenTierThreads } from './tier/tiering.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 import { AuditedReads } from './users/audited-reads.ts';
 import { brokerAccess } from './users/broker-access.ts';

@@ -16,6 +16,7 @@ export { restoreFromBucket } from './restoring.ts';
 export { findStoreMisfits, offlineStoreOptions } from './store-options.ts';
 export { withStoredNames } from './stored-names.ts';
 export { convertTieredStore } from './tier/converting/conversion.ts';
-export { type ReadJob, runRead, type TierThreads } from './tier/threads.ts';
+export { type ReadJob, runRead } from './tier/read-job.ts';
+export type { TierThreads } from './tier/tiering.ts';
 export { runUpload, type UploadJob } from './tier/upload-job.ts';
 export { judgeAttribute, TOPIC_ATTRIBUTES } from './topics/attributes.ts';

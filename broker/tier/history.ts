@@ -27,7 +27,7 @@ import {
   readRange,
   UnusableObject,
 } from './packs.ts';
-import type { ReadJob, ReadOutcome } from './threads.ts';
+import type { ReadJob, ReadOutcome } from './read-job.ts';
 import { countPages, isStored } from './tiered-file.ts';
 
 const PROBES_MAX = 15;

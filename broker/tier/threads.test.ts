@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 import { ENCRYPTING, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
-import { runRead } from './threads.ts';
+import { runRead } from './read-job.ts';
 import { runUpload } from './upload-job.ts';
 
 const MIB = 2 ** 20;

@@ -4,10 +4,10 @@
  * It is in use if the options name a bucket or the catalog has files. So a broker without the options
  * keeps its log and lets readers wait, and does not take tiered messages for expired ones.
  */
-import { type Bucket, BucketError } from '../../bucket/mod.ts';
+import { type Bucket, BucketError, type BucketSettings } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import { prepareToFreeBuffers, type Runtime } from '../../runtime/mod.ts';
+import { type Clock, prepareToFreeBuffers, type Runtime } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import { folderOf } from '../backup/catalog.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -27,10 +27,10 @@ import { LightHistory } from './light-history.ts';
 import { LightReads } from './light-reads.ts';
 import { workAsMaster } from './master-work.ts';
 import { PastEnds } from './past-ends.ts';
+import type { ReadJob, ReadOutcome } from './read-job.ts';
 import { observeTier, type TierState, tierInfo } from './reporting.ts';
 import { TierRetention } from './retention.ts';
 import { SharedBucket } from './shared-bucket.ts';
-import type { ReadJob, TierThreads } from './threads.ts';
 import { bytesInUse } from './tiered-file.ts';
 import { TieredReads } from './tiered-reads.ts';
 import { TieredSearch } from './tiered-search.ts';
@@ -41,6 +41,16 @@ import { Uploads } from './uploads.ts';
 const LIGHT_SHARE = 0.125;
 const NO_BUCKET =
   'Cannot use tiered storage: the group has tiered files, but tierEndpoint is empty. Set it, or give the files up with tierRetentionHours=0';
+
+/** Jobs and outcomes are plain data. */
+export interface TierThreads {
+  readonly upload: RunUpload;
+  /** Rejects only with the reason of the signal, or for a bug. */
+  readonly read: (job: ReadJob, signal: AbortSignal) => Promise<ReadOutcome>;
+}
+
+/** For threads that call `runUpload` and `runRead` with the bucket of these settings. */
+export type OpenTierThreads = (clock: Clock, settings: BucketSettings) => TierThreads;
 
 export interface TieringParts {
   readonly runtime: Runtime;

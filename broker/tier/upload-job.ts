@@ -1,4 +1,4 @@
-/** One attempt to upload a part of the log. It may run on another thread: see `threads.ts`. */
+/** One attempt to upload a part of the log. It may run on another thread. */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { DiskError, type Runtime } from '../../runtime/mod.ts';

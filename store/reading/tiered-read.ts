@@ -9,7 +9,6 @@ import { isBatch } from '../log/record-layout.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { ConsumeQueue, TopicTier } from '../queues/consume-queue.ts';
 import { QueueEntries } from '../queues/queue-entries.ts';
-import type { Repairs } from '../repair/repairs.ts';
 import type { PropertyReader } from './property-reader.ts';
 import {
   isWantedRecord,
@@ -28,6 +27,12 @@ export interface TieredReadParts {
   readonly properties: PropertyReader;
 }
 
+/** See `repair/repairs.ts`. */
+interface EntryRepair {
+  isIntact(queue: ConsumeQueue, offset: number): boolean;
+  request(queue: ConsumeQueue, first: number, end: number): void;
+}
+
 /**
  * The tier, if it alone can have the message. The log begins at `logMin`.
  *
@@ -38,7 +43,7 @@ export function findTier(
   queue: ConsumeQueue,
   offset: number,
   logMin: number,
-  repair?: Pick<Repairs, 'isIntact' | 'request'>,
+  repair?: EntryRepair,
 ): TopicTier | undefined {
   const tier = queue.topic.cleanup?.tier;
   if (tier === undefined) return undefined;

@@ -1,13 +1,9 @@
-/**
- * The work of tiered storage that may run on other threads: uploads, and reads of many records. TLS,
- * checksums and decryption of a record cost more than serving it. Jobs and outcomes are plain data.
- */
-import { type Bucket, BucketError, type BucketSettings } from '../../bucket/mod.ts';
-import type { Clock, Runtime } from '../../runtime/mod.ts';
+/** A large read for another thread, because TLS and decryption of a record cost more than serving it. */
+import { type Bucket, BucketError } from '../../bucket/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
 import { Key } from '../keys/key.ts';
 import { type Range, readRange, type Stream } from './packs.ts';
 import { type Counts, SharedBucket } from './shared-bucket.ts';
-import type { RunUpload } from './upload-job.ts';
 
 export interface ReadJob extends Stream, Range {
   readonly secret: Uint8Array | undefined;
@@ -17,15 +13,6 @@ export interface ReadOutcome extends Counts {
   /** The range, which shares its memory with nothing else, or the reason of a failure. */
   readonly result: Uint8Array | string;
 }
-
-export interface TierThreads {
-  readonly upload: RunUpload;
-  /** Rejects only with the reason of the signal, or for a bug. */
-  readonly read: (job: ReadJob, signal: AbortSignal) => Promise<ReadOutcome>;
-}
-
-/** For threads that call `runUpload` and `runRead` with the bucket of these settings. */
-export type OpenTierThreads = (clock: Clock, settings: BucketSettings) => TierThreads;
 
 export async function runRead(
   runtime: Runtime,

@@ -21,7 +21,7 @@ const PASSWORD = 'password-of-';
 const BODY = 'orders-1';
 const USERS_MAX = 12;
 /** Each new key begins a full backup, which holds the log while it copies compacted topics. */
-const REST = { afterKeys: 12, ms: 60_000 };
+const REST = { afterKeys: 5, ms: 60_000 };
 
 export class EncryptionModel implements Model {
   worked = 0;

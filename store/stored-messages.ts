@@ -171,6 +171,11 @@ export class StoredMessages {
     return this.parts.cold.readEach(items, read);
   }
 
+  /** For code that may run inside `whenLoaded`, but whose errors do not reach it. It blocks if it has to. */
+  withoutEnding<T>(read: () => T): T {
+    return this.parts.cold.withoutEnding(read);
+  }
+
   /** Selects the messages to send for `query`; `lend` or `copy` then fetches them. */
   read(query: QueueQuery, result: QueueRead): void {
     const { log } = this.parts;

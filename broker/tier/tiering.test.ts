@@ -1,9 +1,12 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { Prng } from '../../simulation/core/prng.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { seeds } from '../../simulation/seeds.ts';
 import { bodiesIn, PLACE, TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 import { ENCRYPTING } from '../../test/stores/keys.ts';
+import { MetadataJournal } from '../journal/journal.ts';
+import type { Broker } from '../mod.ts';
 
 test.each(seeds({ quick: 1, gate: 4, long: 300 }))(
   'each offset keeps its message through power failures, a failing bucket and new topics of old names: seed %i',
@@ -69,6 +72,28 @@ test('the history outlasts a failover and a new disk, and the new replica copies
   await world.require('another master', () => world.state?.masterId !== world.idOf(replica));
   await world.heal();
   expect(await world.readAll(world.master)).toEqual(world.sent);
+});
+
+test('a search that begins while the store tries a read without its disk may use the disk', async () => {
+  const world = new TierWorld();
+  world.groupSettings = TIERED;
+  await world.begin();
+  const [master, replica] = [world.master, world.replicas()[0] as Host];
+  await world.fill(master, 30);
+  for (const host of [master, replica]) await world.shorten(host);
+  await world.stop(replica);
+  await world.heal();
+  const { store } = world.brokerOn(replica) as Broker;
+  const journal = store.topic(METADATA_JOURNAL_TOPIC).queue(0);
+  // The real getter reads such an entry while the replica is behind.
+  using isInstalled = vi.spyOn(MetadataJournal.prototype, 'isInstalled', 'get');
+  isInstalled.mockImplementation(() => journal.logOffsetOf(journal.minOffset) >= 0);
+  const queue = store.topic('orders').queue(0);
+  const findTime = () => store.whenLoaded(() => store.times.find(queue, 1));
+  await world.simulation.run(6000);
+  expect(await world.simulation.settle(Promise.resolve(findTime()))).toBe('tiered');
+  await world.simulation.run(100);
+  expect(findTime()).toBeTypeOf('number');
 });
 
 test('without its bucket a broker keeps its log, and readers wait', async () => {

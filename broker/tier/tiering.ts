@@ -227,8 +227,10 @@ export class Tiering {
   }
 
   readonly #requireFiles = (): readonly TieredFile[] => {
-    const { catalog, journal, role } = this.#parts;
-    if (role.isMaster || (journal.isInstalled && !journal.needsSnapshot)) return catalog.filesInUse;
+    const { catalog, journal, role, store } = this.#parts;
+    // Each load from the bucket begins here, often while the store tries a read without its disk.
+    const isCurrent = () => journal.isInstalled && !journal.needsSnapshot;
+    if (role.isMaster || store.withoutEnding(isCurrent)) return catalog.filesInUse;
     throw new BucketError('Cannot read tiered messages: this replica is catching up');
   };
 

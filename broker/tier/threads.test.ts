@@ -1,5 +1,6 @@
 /** The threads are simulated: they get copies of their jobs, and answer with copies. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { type Disk, DiskError } from '../../runtime/mod.ts';
 import { TIERED, TierWorld } from '../../test/s3/tier-world.ts';
 import { ENCRYPTING, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
 import { runRead } from './read-job.ts';
@@ -9,12 +10,14 @@ const MIB = 2 ** 20;
 
 async function withThreads(settings: readonly string[], diskBytes = 1024 * MIB) {
   const world = new TierWorld();
+  const disks: Disk[] = [];
   const seen = { reads: 0, readsAtOnce: 0, isUrgent: (): boolean | undefined => undefined };
   for (const controller of world.controllers) controller.kill();
   world.simulation.mounted.set(KEY_PATH, () => keyLine(1));
   world.threadsOf = (runtime, open) => ({
     upload: async (job, signal, isUrgent) => {
       seen.isUrgent = isUrgent;
+      disks.push(runtime.disk);
       return structuredClone(await runUpload(runtime, open, structuredClone(job), signal));
     },
     read: async (job) => {
@@ -26,7 +29,7 @@ async function withThreads(settings: readonly string[], diskBytes = 1024 * MIB) 
   });
   const host = world.simulation.host('alone', { diskBytes });
   await world.startAlone([...TIERED, ...settings], host);
-  return { host, seen, world };
+  return { disks, host, seen, world };
 }
 
 test.each([[[]], [[ENCRYPTING]]])(
@@ -59,6 +62,18 @@ test('the loads of many readers take no more memory than the cache', async () =>
   for (let offset = 0; offset < 10; offset++) void world.pull(host, offset).catch(() => undefined);
   await world.simulation.run(20_000);
   expect(seen.readsAtOnce).toBe(2);
+});
+
+test('an upload is urgent if the free room cannot be read', async () => {
+  const { disks, host, seen, world } = await withThreads([]);
+  world.bucket.requestMs = 100_000;
+  await world.fill(host, 10);
+  await world.simulation.run(2000);
+  using space = vi.spyOn(disks[0] as Disk, 'space');
+  space.mockImplementation(() => {
+    throw new DiskError('Other', 'input/output error');
+  });
+  expect(seen.isUrgent()).toBe(true);
 });
 
 test('an upload becomes urgent after two minutes', async () => {

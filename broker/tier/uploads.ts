@@ -8,7 +8,7 @@
  */
 import { BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
-import type { Runtime } from '../../runtime/mod.ts';
+import { DiskError, type Runtime } from '../../runtime/mod.ts';
 import { type MessageStore, StoreError } from '../../store/mod.ts';
 import { offsetName } from '../backup/catalog.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -104,10 +104,15 @@ export class Uploads {
     return catalog.findIncomplete(store.minOffset) ?? this.next;
   }
 
-  /** Files have been waiting since `sinceMs`. */
+  /** Files have been waiting since `sinceMs`. A timer calls it, so it must not throw for the disk. */
   #isUrgent(sinceMs: number): boolean {
     const { config, runtime, store } = this.#parts;
-    const { freeBytes } = runtime.disk.space(config.storePathRootDir);
+    let freeBytes = 0;
+    try {
+      ({ freeBytes } = runtime.disk.space(config.storePathRootDir));
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+    }
     const isRoomShort = store.writtenEnd - this.next.start > WAITING_SHARE * freeBytes;
     return isRoomShort || runtime.clock.monotonicMs() - sinceMs > PATIENCE_MS;
   }

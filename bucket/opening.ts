@@ -17,7 +17,7 @@ export interface BucketSettings extends KeySettings {
   readonly isVirtualHost: boolean;
   /** A PEM file of authorities; empty for those that Node trusts. */
   readonly trustCertPath: string;
-  /** Refused keys are reported within seconds, for a user that tries again by itself. */
+  /** Refused keys are reported within seconds, for a caller that repeats failed requests itself. */
   readonly failsFast?: boolean;
 }
 

@@ -171,7 +171,7 @@ export class StoredMessages {
     return this.parts.cold.readEach(items, read);
   }
 
-  /** For code that may run inside `whenLoaded`, but whose errors do not reach it. It blocks if it has to. */
+  /** For background work that begins inside `whenLoaded`. `read` blocks if its data is not loaded. */
   withoutEnding<T>(read: () => T): T {
     return this.parts.cold.withoutEnding(read);
   }

@@ -26,7 +26,7 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
     }));
   }
 
-  /** Adds what an upload has asked of a bucket of its own. */
+  /** Adds what a job on a thread has asked of a bucket of its own. */
   count({ bytes, requests }: Counts): void {
     for (const verb of ['read', 'write'] as const) {
       this.requests[verb] += requests[verb];

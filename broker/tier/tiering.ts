@@ -228,7 +228,7 @@ export class Tiering {
 
   readonly #requireFiles = (): readonly TieredFile[] => {
     const { catalog, journal, role, store } = this.#parts;
-    // Each load from the bucket begins here, often while the store tries a read without its disk.
+    // A load may begin inside `store.whenLoaded`, which cannot catch errors of background work.
     const isCurrent = () => journal.isInstalled && !journal.needsSnapshot;
     if (role.isMaster || store.withoutEnding(isCurrent)) return catalog.filesInUse;
     throw new BucketError('Cannot read tiered messages: this replica is catching up');

@@ -120,8 +120,11 @@ export class Player implements Disposable {
     for (const pauseMs of LOOK_AGAIN_MS) {
       const outcome = await this.#ask(question);
       if (typeof outcome === 'string') return;
-      const group = clusterInfo.decode(outcome.body).brokerAddrTable.get(brokerName);
-      if (![...(group?.brokerAddrs.values() ?? [])].includes(brokerAddr)) return;
+      // Java can fail this question while another sequence changes its tables.
+      if (outcome.code === 0) {
+        const group = clusterInfo.decode(outcome.body).brokerAddrTable.get(brokerName);
+        if (![...(group?.brokerAddrs.values() ?? [])].includes(brokerAddr)) return;
+      }
       await sleep(pauseMs);
     }
   }

@@ -111,11 +111,14 @@ test('after an accepted loss, messages that no cut can save are kept', () =>
     expect(kind).toBe(own.hasMessagesFrom(0) ? 'refuse' : 'copyAnew');
   }));
 
-test('the messages of an unrelated log are kept, even if none counts as confirmed', () =>
+test('an unrelated log is kept exactly if it has messages, even if none counts as confirmed', () =>
   forAll(({ master, own }) => {
-    const stranger = { history: master.history, hasOtherStart: true };
-    const { kind } = fitLog({ ...own, confirmOffset: 0 }, stranger);
-    expect(kind === 'refuse').toBe(own.hasMessagesFrom(0));
+    // An elected master may also have removed its first files.
+    for (const minOffset of master.history ? [0, own.end + 1] : [0]) {
+      const stranger = { history: master.history, hasOtherStart: true, minOffset };
+      const { kind } = fitLog({ ...own, confirmOffset: 0 }, stranger);
+      expect(kind === 'refuse').toBe(own.hasMessagesFrom(0));
+    }
   }));
 
 test('an expired log without epochs is replaced only if its journal or its state shows a group', () =>

@@ -189,7 +189,7 @@ export function findSharedEnd(own: OwnLog, master: MasterLog): number | undefine
   return master.hasOtherStart === true && end !== 0 ? undefined : end;
 }
 
-/** A log is replaced only if it is from the past of the same group. */
+/** A log is replaced only if it is from the past of the same group, or has nothing to keep. */
 function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (own.start === own.end) return undefined;
   if (master.isFeeding === true) return NO_OVERLAP;
@@ -197,7 +197,8 @@ function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | u
   if (shared !== undefined) return own.rules.findPromise(shared, own, master);
   // A master that began with an empty store knows no earlier epochs.
   const isOlder = (own.epochs.at(-1)?.epoch ?? -1) < (master.history.epochs[0]?.epoch ?? -1);
-  return isOlder ? undefined : own.rules.lacksPromised;
+  if (isOlder) return undefined;
+  return own.hasMessagesFrom(0) ? own.rules.lacksPromised : own.rules.findPromise(0, own, master);
 }
 
 /** Without epochs, nothing proves that the log is from this group, so it must have expired. */

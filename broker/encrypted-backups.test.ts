@@ -102,6 +102,23 @@ test('an old key is needed until the retention has removed its objects', async (
   expect([await needed(), ...it.keyIds()]).toEqual([idOf(TWO), idOf(TWO)]);
 });
 
+test('without the key of backups that look like a lost disk, a restore needs a time or `lost`', async () => {
+  const { world, host, ...it } = await start(ONE);
+  const { objects } = world.bucket;
+  const unseen = [...objects];
+  objects.clear();
+  await world.backUp(host);
+  for (const [key, object] of unseen) objects.set(key, object);
+  await it.mount(TWO, ONE);
+  await world.backUp(host);
+  await it.mount(TWO);
+  await expect(it.restored()).rejects.toThrow('Name a time with `until`');
+  const bodies = await world.bodiesOf(host);
+  expect(await it.restored((await world.backups()).at(-1)?.timeMs)).toEqual(bodies);
+  await it.mount(TWO, `lost ${idOf(ONE)}`);
+  expect(await it.restored()).toEqual(bodies);
+});
+
 test('a wrong key, and an object that is cut or under another name, leave no store', async () => {
   const { world, ...it } = await start(ONE);
   const [{ objects }, copy] = [world.bucket, world.newHost()];

@@ -13,10 +13,12 @@ import { MessageStore, StoreError } from '../store/mod.ts';
 import { type Backup, listBackups, type Manifest, requireManifest } from './backup/catalog.ts';
 import { type Chosen, choose, findRestart, type Wish } from './backup/choice.ts';
 import { offerOf } from './backup/compacted.ts';
+import type { Span } from './backup/coverage.ts';
 import { download, isSameLog } from './backup/download.ts';
 import { encryptedBucket } from './backup/encrypted-bucket.ts';
 import { bucketOf, type OpenBucket, originOf } from './backups.ts';
 import type { BrokerConfig } from './config.ts';
+import { NO_KEY } from './keys/key.ts';
 import { KeyFile } from './keys/key-file.ts';
 import { showTime } from './options/times.ts';
 import { storeOptions } from './store-options.ts';
@@ -44,7 +46,7 @@ export async function restoreFromBucket(
     const bucket = encryptedBucket(runtime, await open(bucketOf(config, 'restore')), keys);
     const setGroups = config.restoreSetGroups.split(';').filter((name) => name !== '');
     const wish = { cluster, id: config.restoreId, group, until, setGroups };
-    const chosen = await chooseIn(bucket, wish);
+    const chosen = await chooseIn(bucket, keys, wish);
     await requireFittingOptions(bucket, config, chosen);
     await makeStore(runtime, config, bucket, chosen);
     const restoredUntil = showTime(chosen.untilMs);
@@ -73,14 +75,25 @@ function requireRoom(runtime: Runtime, config: BrokerConfig): void {
   );
 }
 
-/** First backups that two brokers took side by side look like a lost disk. Their bytes tell. */
-async function chooseIn(bucket: Bucket, wish: Wish): Promise<Chosen> {
+async function chooseIn(bucket: Bucket, keys: KeyFile, wish: Wish): Promise<Chosen> {
   const all = await listBackups(bucket, wish.cluster);
   for (;;) {
     const restart = findRestart(all, wish);
-    if (restart === undefined || !(await isSameLog(bucket, restart))) return choose(all, wish);
+    if (restart === undefined || !(await mayIgnore(bucket, keys, restart))) {
+      return choose(all, wish);
+    }
     all.splice(all.indexOf(restart.base), 1);
   }
+}
+
+/**
+ * Whether the backup before a restart offers nothing that the later ones lack. First backups that two
+ * brokers took side by side look like a lost disk. Only their bytes tell, and those need their keys.
+ */
+async function mayIgnore(bucket: Bucket, keys: KeyFile, restart: Span): Promise<boolean> {
+  const [before, after] = [restart.base.keyId ?? NO_KEY, restart.top.keyId ?? NO_KEY];
+  if (keys.lostIds.includes(before)) return true;
+  return keys.ids.includes(before) && keys.ids.includes(after) && isSameLog(bucket, restart);
 }
 
 async function requireFittingOptions(

@@ -94,14 +94,15 @@ export class EncryptionModel implements Model {
     }
   }
 
-  /** Only the keys that the last backup names, and that of the next one. Tiered files need the present ones. */
+  /** It gives up all keys but those of the last backup and the next one. Tiered files need the present ones. */
   #linesToRestore(): string[] {
     if (this.#wasRolledBack) return [...this.#all, 'none'];
     const last = this.#stage.cluster.bucket?.keys('/backups/').at(-1) ?? '';
     const tierKeys = this.#stage.cluster.bucket?.keys('/tier/').length
       ? this.#lines
       : this.#lines.slice(0, 1);
-    return this.#all.filter((line) => tierKeys.includes(line) || last.includes(idOf(line)));
+    const isNeeded = (line: string) => tierKeys.includes(line) || last.includes(idOf(line));
+    return this.#all.map((line) => (isNeeded(line) ? line : `lost ${idOf(line)}`));
   }
 
   async #createUsers(client: GroupClient): Promise<never> {

@@ -181,7 +181,10 @@ export const diskFaults = {
     leavesDamage: true,
     async run(world) {
       const bytes = world.cluster.simulation.prng.pick([1, 512, 4096]);
-      await damage(world, (host, path, at) => host.failReads(path, at - (at % bytes), bytes));
+      await damage(world, (host, path, at) => {
+        const from = at - (at % bytes);
+        if (canReplace(world.cluster, host, path, from + bytes)) host.failReads(path, from, bytes);
+      });
     },
   },
 
@@ -232,6 +235,14 @@ function logFilesOf(host: Host): string[] {
   return host
     .filesIn(STORE)
     .filter((path) => /store\/(commitlog|dledger-.*\/data)\/\d+$/.test(path));
+}
+
+/** A configured master never gives up unreadable records, so a slave must have a copy of them. */
+function canReplace(cluster: Cluster, host: Host, path: string, endInFile: number): boolean {
+  if (cluster.modeName !== 'configured' || host !== cluster.master) return true;
+  const usedBytes = host.readFile(path).findLastIndex((byte) => byte !== 0) + 1;
+  const end = Number(path.slice(path.lastIndexOf('/') + 1)) + Math.min(endInFile, usedBytes);
+  return cluster.brokers.some((other) => cluster.endOf(other) >= end);
 }
 
 function loseControllers({ controllers }: Cluster): void {

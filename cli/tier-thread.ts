@@ -9,7 +9,7 @@ import type { Order } from './tier-threads.ts';
 
 /** Beside a busy thread, it gets a tenth of the core. */
 const NICENESS = 10;
-/** After each slice of a slow upload. A slice takes less than a millisecond. */
+/** After each slice of a slow thread. A slice takes less than a millisecond. */
 const PAUSE_MS = 3;
 
 let isSlow = false;

@@ -2,7 +2,7 @@
  * Runs a broker's uploads to tiered storage on one thread, and its large reads on another. A thread ends
  * when it is idle, which gives its memory back, and when a job is aborted.
  *
- * An upload that is not urgent slows down while the broker's own thread is saturated. A low priority is
+ * A thread without an urgent job slows down while the broker's own thread is saturated. A low priority is
  * not enough: the threads share caches, V8's helper threads and the CPU limit of their container.
  */
 import type { Worker } from 'node:worker_threads';
@@ -23,17 +23,8 @@ export type Order = (Job & { readonly id: number }) | 'fast' | 'slow' | 'stop';
 export function tierThreads(clock: Clock, settings: BucketSettings): TierThreads {
   const [uploader, reader] = [new Thread(clock, settings), new Thread(clock, settings)];
   return {
-    read: (read, signal) => reader.run({ read }, signal),
-    upload: async (upload, signal, isUrgent) => {
-      const pace = watchLoad(clock, (isBusy) =>
-        uploader.give(isBusy && !isUrgent() ? 'slow' : 'fast'),
-      );
-      try {
-        return await uploader.run({ upload }, signal);
-      } finally {
-        pace.cancel();
-      }
-    },
+    read: (read, signal) => reader.run({ read }, signal, () => false),
+    upload: (upload, signal, isUrgent) => uploader.run({ upload }, signal, isUrgent),
   };
 }
 
@@ -41,24 +32,25 @@ export function tierThreads(clock: Clock, settings: BucketSettings): TierThreads
 class Thread {
   readonly #clock: Clock;
   readonly #settings: BucketSettings;
-  readonly #jobs = new Map<number, PromiseWithResolvers<unknown>>();
+  readonly #jobs = new Map<number, PromiseWithResolvers<unknown> & { isUrgent(): boolean }>();
   #lastId = 0;
   #worker: Worker | undefined;
   #idle: Timer | undefined;
+  #pace: Timer | undefined;
 
   constructor(clock: Clock, settings: BucketSettings) {
     this.#clock = clock;
     this.#settings = settings;
   }
 
-  async run<Outcome>(job: Job, signal: AbortSignal): Promise<Outcome> {
+  async run<Outcome>(job: Job, signal: AbortSignal, isUrgent: () => boolean): Promise<Outcome> {
     signal.throwIfAborted();
     const [id, outcome] = [++this.#lastId, Promise.withResolvers<unknown>()];
     this.#idle?.cancel();
-    this.#jobs.set(id, outcome);
+    this.#jobs.set(id, { ...outcome, isUrgent });
     (this.#worker ??= this.#start()).ref();
     signal.addEventListener('abort', this.#stop);
-    this.give({ ...job, id });
+    this.#give({ ...job, id });
     try {
       return (await outcome.promise) as Outcome;
     } finally {
@@ -68,11 +60,11 @@ class Thread {
     }
   }
 
-  give(order: Order): void {
+  #give(order: Order): void {
     this.#worker?.postMessage(order, []);
   }
 
-  readonly #stop = (): void => this.give('stop');
+  readonly #stop = (): void => this.#give('stop');
 
   #rest(signal: AbortSignal): void {
     signal.removeEventListener('abort', this.#stop);
@@ -85,6 +77,7 @@ class Thread {
 
   #end(): void {
     this.#idle?.cancel();
+    this.#pace?.cancel();
     void this.#worker?.terminate();
     this.#worker = undefined;
   }
@@ -96,6 +89,11 @@ class Thread {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MIB },
       workerData: this.#settings,
     });
+    this.#pace = watchLoad(this.#clock, (isSaturated) => {
+      const isSlow = isSaturated && ![...this.#jobs.values()].some((job) => job.isUrgent());
+      this.#give(isSlow ? 'slow' : 'fast');
+    });
+    this.#pace.unref?.();
     worker.on('message', ([id, outcome]: [number, unknown]) =>
       this.#jobs.get(id)?.resolve(outcome),
     );

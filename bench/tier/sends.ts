@@ -42,6 +42,8 @@ export async function compareSends(rig: Rig): Promise<void> {
   proxy.isFromMemory = true;
   for (const [name, run] of Object.entries(LOADS)) {
     const turns = new Map([tiered, plain].map((broker) => [broker, [] as Turn[]]));
+    // Idle threads end, so the first turn would measure their compiler.
+    for (const broker of turns.keys()) await takeTurn(rig, proxy, broker, run);
     for (let round = 0; round < rig.rounds; round++) {
       for (const broker of round % 2 === 0 ? [tiered, plain] : [plain, tiered]) {
         turns.get(broker)?.push(await takeTurn(rig, proxy, broker, run));

@@ -47,6 +47,10 @@ import {
   statefulSet,
 } from './workload.ts';
 
+/** Without the cache. */
+const TIERED_BROKER_MIB = 384;
+const TIER_CACHE_BYTES = 64 * 2 ** 20;
+
 export const BROKER_FILE = 'broker.conf';
 
 export const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name';
@@ -138,6 +142,7 @@ export function groupObjects(
     assignments: [`brokerIP1=${advertised(brokerSet, name)}`, ...dledger.assignments],
     env: [...heapLimit(brokerSet), ...dledger.env],
     morePorts: dledger.morePorts,
+    requests: tierRequests(spec),
     serviceAccount: accountName(brokerSet),
     spreading: spreadingOf(spec.spread, { group: selectorOf(owner), set: selectorOf(set) }),
   };
@@ -208,6 +213,13 @@ function ownerOf({ metadata, spec }: BrokerSet, version: string): Owner {
 function advertised({ metadata, spec }: BrokerSet, group: string): string {
   if (spec.advertise.mode === 'PodIP') return '$(POD_IP)';
   return `$(POD_NAME).${group}.${metadata.namespace}.svc`;
+}
+
+/** The threads of tiered storage need memory, and its running loads as much as its cache. */
+function tierRequests({ tiering }: BrokerSetSpec): Record<string, string> {
+  if (tiering === undefined) return {};
+  const cacheMiB = (findBytes(tiering.cacheSize) ?? TIER_CACHE_BYTES) / 2 ** 20;
+  return { memory: `${Math.ceil(TIERED_BROKER_MIB + 2 * cacheMiB)}Mi` };
 }
 
 /** Node does not consider the memory limit of its container when it sizes the heap. */

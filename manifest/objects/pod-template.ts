@@ -36,6 +36,8 @@ interface PodOwnerSpec extends ImageSpec, SecuritySpec {
   readonly overrides: { readonly pod?: unknown };
 }
 
+type Requests = Readonly<Record<string, string>>;
+
 export interface PodRole {
   readonly owner: Owner;
   readonly spec: PodOwnerSpec;
@@ -54,6 +56,8 @@ export interface PodRole {
   /** Ports besides those for remoting and management. */
   readonly morePorts?: Container['ports'];
   readonly lifecycle?: Container['lifecycle'];
+  /** Default requests that differ from those of its component. */
+  readonly requests?: Requests;
 }
 
 /** A role that keeps data. */
@@ -150,7 +154,7 @@ function container(role: PodRole): Container {
       { name: 'management', containerPort: MANAGEMENT_PORT },
       ...morePorts,
     ],
-    resources: withRequests(pod.resources, owner.component),
+    resources: withRequests(pod.resources, { ...REQUESTS[owner.component], ...role.requests }),
     startupProbe: probe('/readyz', probes.startup),
     readinessProbe: probe('/readyz', probes.readiness),
     livenessProbe: probe('/livez', probes.liveness),
@@ -178,7 +182,7 @@ function container(role: PodRole): Container {
 }
 
 /** A pod without requests gets almost no CPU on a busy node, and is the first to be evicted. */
-const REQUESTS: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
+const REQUESTS: Readonly<Record<Component, Requests>> = {
   nameserver: { cpu: '50m', memory: '128Mi' },
   controller: { cpu: '100m', memory: '128Mi' },
   broker: { cpu: '200m', memory: '256Mi' },
@@ -187,10 +191,10 @@ const REQUESTS: Readonly<Record<Component, Readonly<Record<string, string>>>> = 
 };
 
 /** Kubernetes takes a limit as the request, so a resource with a limit gets no default. */
-function withRequests(resources: PodOptions['resources'], component: Component) {
+function withRequests(resources: PodOptions['resources'], defaults: Requests) {
   const { limits, requests } = resources as Readonly<Record<string, object | undefined>>;
   const given = { ...limits, ...requests };
-  const missing = Object.entries(REQUESTS[component]).filter(([name]) => !(name in given));
+  const missing = Object.entries(defaults).filter(([name]) => !(name in given));
   if (missing.length === 0) return resources;
   return { ...resources, requests: { ...Object.fromEntries(missing), ...requests } };
 }

@@ -144,3 +144,17 @@ test('without a history, a group waits for its bucket until a person gives up', 
     },
     { tiering: { ...TIERED.tiering, historyReplicas: 0 } },
   ));
+
+test.each([
+  [{}, '512Mi'],
+  [{ cacheSize: '1Gi' }, '2432Mi'],
+])('with %j, a broker asks for %s by default', (more, memory) =>
+  ScaledCluster.run(reconciler, [], async (it) => {
+    it.spec = { tiering: { s3, ...more } };
+    await it.scale(1);
+    const containers = [{ resources: { requests: { cpu: '200m', memory } } }];
+    expect(it.kube.find(resources.statefulSets, 'it-0')).toMatchObject({
+      spec: { template: { spec: { containers } } },
+    });
+  }),
+);

@@ -102,6 +102,20 @@ test.each(KINDS)('the scan brings back the oldest message of $folder', async (ki
   expect(driven.servedOf('orders', 0).map(({ queueOffset }) => queueOffset)).toEqual(kept);
 });
 
+test('a queue finds its start without a reader, whichever expired entry has changed', async () => {
+  const [kind] = KINDS;
+  for (let entry = 0; entry < OLDEST; entry++) {
+    const driven = await filled(kind);
+    change(driven, kind, [entry, 11, 1]);
+    const store = await driven.open();
+    store.rawLog.repairFrom(() => Promise.resolve(undefined));
+    const queue = store.topic('orders').queue(0);
+    expect(queue.minOffset).toBeLessThanOrEqual(OLDEST);
+    await driven.pass(100);
+    expect([entry, queue.minOffset]).toEqual([entry, OLDEST]);
+  }
+});
+
 test('an entry that points to the record before it does not replace its message', async () => {
   const driven = await filled(KINDS[0]);
   const path = `consumequeue/orders/0/${nameOf(200)}`;

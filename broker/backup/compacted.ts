@@ -48,8 +48,7 @@ export async function uploadCompacted(
   { start, end }: Pick<Backup, 'start' | 'end'>,
   before: Backup | undefined,
 ): Promise<CompactedQueue[]> {
-  const { transfer } = parts;
-  const offered = transfer.offer(start).queues.filter(({ logStart }) => logStart > 0);
+  const offered = requireOffered(parts, start).filter(({ logStart }) => logStart > 0);
   if (offered.length === 0) return [];
   const former = await findShared(parts, start, before);
   if (isDeepStrictEqual(placesOf(former), placesOf(offered))) return [...former];
@@ -59,7 +58,7 @@ export async function uploadCompacted(
     queues.push({ ...queue, objects: await uploadQueue(parts, start, queue) });
   }
   // A message that has replaced an older one must be in the backup.
-  const early = transfer.offer(end).queues.find(({ logStart, reliedEnd }) => reliedEnd > logStart);
+  const early = requireOffered(parts, end).find(({ logStart, reliedEnd }) => reliedEnd > logStart);
   if (early !== undefined) throw notNow(early.topic);
   return queues;
 }
@@ -108,6 +107,12 @@ export async function removeUnusedCompacted(
     unused.push(...old.map(({ key }) => key));
   }
   for (const key of unused) await bucket.remove(key);
+}
+
+function requireOffered({ transfer }: CompactedParts, logOffset: number): CompactedOffer['queues'] {
+  const offer = transfer.offer(logOffset);
+  if (offer !== undefined) return offer.queues;
+  throw new StoreError('Backup', 'Cannot copy compacted topics: a queue is being repaired');
 }
 
 async function findShared(

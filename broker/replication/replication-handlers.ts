@@ -67,7 +67,12 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
 
     COPY_COMPACTED: async ({ header: { topic, queueId = 0, offset = 0 } }) => {
       const { compactedTransfer: transfer, minOffset } = store;
-      if (topic === undefined) return { body: compactedOffer.encode(transfer.offer(minOffset)) };
+      if (topic === undefined) {
+        const offer =
+          transfer.offer(minOffset) ??
+          refuse('Cannot copy compacted topics: a queue is being repaired');
+        return { body: compactedOffer.encode(offer) };
+      }
       const body = await transfer.read(topic, queueId, offset);
       const reason = 'it is not compacted, or is being repaired';
       return { body: body ?? refuse(`Cannot copy queue ${queueId} of ${topic}: ${reason}`) };

@@ -337,6 +337,7 @@ test('a replica serves the copied keys of a topic that had a retention time ther
   const [from, store] = [master.driven.store.compactedTransfer, await replica.driven.open()];
   store.setCleanup('orders', { isCompacted: false, keptMs: 1000 });
   const offer = from.offer(master.driven.store.minOffset);
+  assert(offer !== undefined, 'an offer');
   const source = { fetch: () => Promise.resolve(Buffer.alloc(0)), requireWanted: () => undefined };
   const taken = store.compactedTransfer.takeAll(offer, source);
   await replica.driven.pass(100);
@@ -346,3 +347,24 @@ test('a replica serves the copied keys of a topic that had a retention time ther
   expect(cleanup).toBeInstanceOf(CompactedTopic);
   expect(store.topic('orders').cleanup).toBe(cleanup);
 });
+
+test.each([0, 3])(
+  'no damaged entry changes an offer, with %i messages in the log',
+  async (count) => {
+    for (let entry = 0; entry < 4 + count; entry++) {
+      const keys = await new Keys().open();
+      const { driven } = keys;
+      const findStart = () =>
+        driven.store.compactedTransfer.offer(driven.store.minOffset)?.queues[0]?.logStart;
+      keys.put(4);
+      await keys.expire();
+      keys.put(count);
+      await driven.close();
+      driven.write(`consumequeue/orders/0/${FIRST}`, Buffer.alloc(20), entry * 20);
+      await keys.open();
+      expect([4, undefined]).toContain(findStart());
+      await driven.pass(100);
+      expect(findStart()).toBe(4);
+    }
+  },
+);

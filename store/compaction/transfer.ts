@@ -7,6 +7,7 @@ import { MalformedFrame } from '../../protocol/mod.ts';
 import { StoreError } from '../files/store-error.ts';
 import { firstFrom } from '../queues/consume-queue.ts';
 import type { Queues } from '../queues/queues.ts';
+import type { Repairs } from '../repair/repairs.ts';
 import type { CompactedQueue, WriteRecords } from './compacted-queue.ts';
 import { compactedOf } from './compacted-topic.ts';
 import type { Compaction } from './compaction.ts';
@@ -43,6 +44,7 @@ export interface OfferSource {
 export interface TransferParts {
   readonly compaction: Compaction;
   readonly queues: Queues;
+  readonly repair: Pick<Repairs, 'request'>;
   readonly cold: { delays(read: () => void, done: () => void): boolean };
 }
 
@@ -57,9 +59,12 @@ export class CompactedTransfer {
     this.#parts = parts;
   }
 
-  /** For a log that begins at `logOffset`, which this one has. Each topic has at least one entry. */
-  offer(logOffset: number): Offer {
-    const { compaction, queues } = this.#parts;
+  /**
+   * For a log that begins at `logOffset`, which this one has. Each topic has at least one entry.
+   * Undefined while a queue is repaired: with a start that is too low, the receiver would lack messages.
+   */
+  offer(logOffset: number): Offer | undefined {
+    const { compaction, queues, repair } = this.#parts;
     for (const name of compaction.names) queues.topic(name).queue(0);
     const offered = compaction.all.map(({ logStart, queue, state }) => ({
       topic: queue.topic.name,
@@ -70,7 +75,14 @@ export class CompactedTransfer {
       reliedEnd: state.reliedEnd,
       lacksKeys: state.lacksKeys || state.copiedEnd < logStart,
     }));
-    return { logOffset, queues: offered };
+    let isCertain = true;
+    for (const { logStart, queueId, topic } of logOffset > 0 ? offered : []) {
+      const queue = queues.topic(topic).queue(queueId);
+      if (logStart >= queue.maxOffset || queue.logOffsetOf(logStart) >= logOffset) continue;
+      repair.request(queue, logStart);
+      isCertain = false;
+    }
+    return isCertain ? { logOffset, queues: offered } : undefined;
   }
 
   /** What `OfferSource` fetches. Undefined if the topic is not compacted, or the queue is being repaired. */

@@ -75,6 +75,8 @@ export interface QueueIdentity {
   readonly reference: number;
 }
 
+export type DamageListener = (queue: ConsumeQueue, first: number, end: number) => void;
+
 export abstract class ConsumeQueue {
   readonly topic: QueueTopic;
   readonly queueId: number;

@@ -13,7 +13,7 @@ import { requireDiskError } from '../files/store-error.ts';
 import { foldersIn } from '../files/store-files.ts';
 import { BatchFiles, UnitPage } from './batch-files.ts';
 import { BatchQueue } from './batch-queue.ts';
-import type { ConsumeQueue, QueueIdentity } from './consume-queue.ts';
+import type { ConsumeQueue, DamageListener, QueueIdentity } from './consume-queue.ts';
 import type { Extents } from './extents.ts';
 import { type FilesState, QueueFiles } from './queue-files.ts';
 import { findBatchTopics } from './queue-kinds.ts';
@@ -26,8 +26,6 @@ import { topicFolder } from './topic-folder.ts';
 const QUEUE_NAME = /^\d{1,10}$/;
 
 type Doubt = 'deletion' | 'settings';
-
-export type DamageListener = (queue: ConsumeQueue, first: number, end: number) => void;
 
 export interface QueuePlace {
   readonly topic: StoredTopic;
@@ -343,8 +341,13 @@ export class Queues implements Unchecked {
 
   #makeSimple(identity: QueueIdentity): ConsumeQueue {
     const files = this.#filesOf(identity.topic.name, identity.queueId);
-    return new SimpleQueue(identity, files, this.#memory);
+    return new SimpleQueue(identity, files, this.#memory, this.#onDamagedStart);
   }
+
+  /** Recovery may still replace the entries. */
+  readonly #onDamagedStart: DamageListener = (...damage) => {
+    if (this.isRecovered) this.onDamage(...damage);
+  };
 
   #filesOf(topic: string, queueId: number): QueueFiles {
     const folder = `${topicFolder(this.#options.folder, topic)}/${queueId}`;

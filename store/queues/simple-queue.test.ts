@@ -44,6 +44,7 @@ class Bench {
       { topic, queueId: reference, reference },
       new QueueFiles(new Segments(deps, `/queue/orders/${reference}`, 200), this.memory),
       this.memory,
+      () => undefined,
     );
     if (trustedEnd === undefined) queue.load(0);
     else queue.recover(0, trustedEnd);

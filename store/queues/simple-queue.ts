@@ -12,7 +12,7 @@
 import { writeViewLong } from '../../protocol/mod.ts';
 import { DiskError, type FileWrite } from '../../runtime/mod.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
-import { ConsumeQueue, type QueueIdentity } from './consume-queue.ts';
+import { ConsumeQueue, type DamageListener, type QueueIdentity } from './consume-queue.ts';
 import { ENTRY_BYTES, FILLER_SIZE, QueueEntries, SIZE_AT, TAGS_AT } from './queue-entries.ts';
 import type { FilesState, QueueExtent, QueueFiles } from './queue-files.ts';
 import { copyFromRing, NO_RING, type QueueMemory, type Ring } from './queue-memory.ts';
@@ -40,6 +40,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
   isRequested = false;
   readonly #files: QueueFiles;
   readonly #memory: QueueMemory;
+  readonly #onDamage: DamageListener;
   #ring: Ring = NO_RING;
   /** Entries before this offset were never in the ring. */
   #ringStart = 0;
@@ -54,10 +55,16 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
   #max = 0;
   #min = 0;
 
-  constructor(identity: QueueIdentity, files: QueueFiles, memory: QueueMemory) {
+  constructor(
+    identity: QueueIdentity,
+    files: QueueFiles,
+    memory: QueueMemory,
+    onDamage: DamageListener,
+  ) {
     super(identity);
     this.#files = files;
     this.#memory = memory;
+    this.#onDamage = onDamage;
   }
 
   get minOffset(): QueueOffset {
@@ -288,6 +295,9 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
       else high = middle;
     }
     this.#min = Math.min(low, this.#max);
+    // The scan of the log never gets to the entry of an expired message, and no reader may come.
+    const mayBeTooLow = logMin > 0 && low < this.#max && this.damagedFrom >= this.damagedEnd;
+    if (mayBeTooLow && this.logOffsetOf(low) < logMin) this.#onDamage(this, low, low + 1);
   }
 
   lowerMin(offset: number): void {

@@ -83,7 +83,10 @@ export class Replay {
       this.#queueChanges.addDeletion(topic, place);
     }
     for (const row of this.#rows) {
-      for (const { key, value } of record[row.name] ?? []) this.#set(row, key, value);
+      for (const { key, value } of record[row.name] ?? []) {
+        this.#set(row, key, value);
+        row.table.noteRecord?.(key, place.logOffset);
+      }
     }
     for (const [topic, ends] of record.queueEnds ?? []) {
       this.#queueChanges.add({ topic, ends, at: place.logOffset, place, isDeletion: false });

@@ -26,6 +26,8 @@ export interface Table<V = unknown> {
   entryOf(key: string): V | undefined;
   /** Undefined removes the key. */
   setEntry(key: string, value: V | undefined): void;
+  /** Follows `setEntry`, with the log offset of the record that has the entry. */
+  noteRecord?(key: string, logOffset: number): void;
 }
 
 type ValueOf<Entries> = Entries extends readonly { readonly value?: infer V }[] ? V : never;

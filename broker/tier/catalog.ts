@@ -104,13 +104,17 @@ export class TierCatalog {
 
   /** The journal appends the result at once. */
   entryOf(key: string): TieredFile | undefined {
-    this.#noteInLog(key, this.#log.appendedEnd + 1);
+    this.noteRecord(key, this.#log.appendedEnd);
     return this.#entries.get(key);
   }
 
   setEntry(key: string, file: TieredFile | undefined): void {
     this.#set(key, file);
-    this.#noteInLog(key, this.#log.appendedEnd);
+  }
+
+  /** The offset must be exact: only a cut that removes the record is followed by a snapshot. */
+  noteRecord(key: string, logOffset: number): void {
+    if (this.#unsettled.has(key)) this.#unsettled.set(key, logOffset + 1);
   }
 
   // A file
@@ -122,10 +126,6 @@ export class TierCatalog {
 
   toBody(): TierCatalogTable {
     return { files: [...this.files] };
-  }
-
-  #noteInLog(key: string, logEnd: number): void {
-    if (this.#unsettled.has(key)) this.#unsettled.set(key, logEnd);
   }
 
   #set(key: string, file: TieredFile | undefined): void {

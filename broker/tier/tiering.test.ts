@@ -4,7 +4,7 @@ import { Prng } from '../../simulation/core/prng.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { seeds } from '../../simulation/seeds.ts';
 import { bodiesIn, PLACE, TIERED, TierWorld } from '../../test/s3/tier-world.ts';
-import { ENCRYPTING } from '../../test/stores/keys.ts';
+import { ENCRYPTING, idOf, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
 import { MetadataJournal } from '../journal/journal.ts';
 import type { Broker } from '../mod.ts';
 
@@ -220,4 +220,26 @@ test('POP delivers tiered messages, and again if they are not acknowledged', asy
     for (const one of bodiesIn(body)) counts.set(one, (counts.get(one) ?? 0) + 1);
   }
   expect(world.sent.get('orders')?.filter((one) => (counts.get(one) ?? 0) < 2)).toEqual([]);
+});
+
+test('a restarted replica shows all keys as needed until it has the tables of a master', async () => {
+  const world = new TierWorld();
+  const [used, unused] = [keyLine(1), keyLine(2)];
+  world.simulation.mounted.set(KEY_PATH, () => `${used}\n${unused}`);
+  world.settings.push(...TIERED, ENCRYPTING);
+  await world.begin();
+  const replica = world.replicas()[0] as Host;
+  const isNeeded = async () => {
+    const info = await world.infoOf(replica);
+    return ['Tier', 'Passwords'].map((data) =>
+      info.get(`encryptionKeysOf${data}`)?.includes(idOf(unused)),
+    );
+  };
+  for (const host of [...world.controllers, ...world.brokers]) host.kill();
+  world.start(replica);
+  await world.simulation.run(1000);
+  expect(await isNeeded()).toEqual([true, true]);
+  await world.heal();
+  await world.simulation.run(1000);
+  expect(await isNeeded()).toEqual([false, false]);
 });

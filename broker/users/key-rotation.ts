@@ -77,11 +77,9 @@ export class KeyRotation {
   /** False from a start without the right file until it is mended, which stops a rolling update. */
   get isReady(): boolean {
     if (this.#hasHadKeys) return true;
-    const { journal, role } = this.#parts;
     const hasKeys = this.#findProblem()?.kind !== 'keyMissing';
     // Only the users of its master show whether a replica has the right file.
-    this.#hasHadKeys =
-      hasKeys && (role.isMaster || (!journal.needsSnapshot && journal.isInstalled));
+    this.#hasHadKeys = hasKeys && this.#hasCurrentTables;
     return hasKeys;
   }
 
@@ -107,13 +105,20 @@ export class KeyRotation {
     return this.#parts.role.isMaster || !this.#parts.journal.isOn;
   }
 
-  /** Until the bucket has answered, its backups may need any key. */
+  get #hasCurrentTables(): boolean {
+    const { journal, role } = this.#parts;
+    return role.isMaster || (!journal.needsSnapshot && journal.isInstalled);
+  }
+
+  /** What this broker does not know yet may need any key: backups, and records of the journal. */
   #needs(): { backups: string[]; passwords: string[]; tier?: string[] } {
-    const { backups, tiering, users } = this.#parts;
+    const { backups, journal, tiering, users } = this.#parts;
+    const possible = journal.isOn && !this.#hasCurrentTables ? this.#keys.ids : [];
+    const ofTable = (ids: readonly string[]) => [...new Set([...ids, ...possible])].sort();
     return {
-      ...(tiering.keyIds && { tier: tiering.keyIds.toSorted() }),
+      ...(tiering.keyIds && { tier: ofTable(tiering.keyIds) }),
       backups: backups === undefined ? [] : (backups.keyIds ?? this.#keys.ids).toSorted(),
-      passwords: [...new Set([...users.keyIds, ...users.savedKeyIds.flat()])].sort(),
+      passwords: ofTable([...users.keyIds, ...users.savedKeyIds.flat()]),
     };
   }
 

@@ -21,12 +21,14 @@ export class LiteModel implements Model {
   /** What the consumer has last subscribed to, by broker. */
   readonly #subscribed = new Map<string, string[]>();
   #count = 0;
+  #awaitsAnswer = false;
 
   constructor(complain: Complain) {
     this.#complain = complain;
   }
 
   get isDrained(): boolean {
+    if (this.#awaitsAnswer) return false;
     return [...this.#sent].every(([name, texts]) =>
       texts.every((text) => this.#seen.get(name)?.includes(text)),
     );
@@ -49,7 +51,9 @@ export class LiteModel implements Model {
   finish(): void {
     for (const [name, texts] of this.#sent) {
       const delivered = this.#seen.get(name)?.filter((text) => texts.includes(text));
-      if (String(delivered) !== String(texts)) this.#complain(`${name} came in another order`);
+      if (String(delivered) !== String(texts)) {
+        this.#complain(`${name} came as ${String(delivered)}, expected ${String(texts)}`);
+      }
     }
   }
 
@@ -57,7 +61,9 @@ export class LiteModel implements Model {
     if (!this.isSending) return;
     const name = this.#names[client.runtime.random.below(this.#names.length)] as string;
     const text = `m${this.#count++}`;
+    this.#awaitsAnswer = true;
     const offset = await client.send(PARENT, text, formatProperty(PROPERTY.LITE_TOPIC, name));
+    this.#awaitsAnswer = false;
     if (offset !== undefined) this.#sent.set(name, [...(this.#sent.get(name) ?? []), text]);
   }
 

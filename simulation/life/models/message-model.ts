@@ -2,7 +2,7 @@
  * A producer and a consumer group, and what they may expect: an offset of a queue has one message for
  * ever, a group skips nothing and repeats little, and each delayed message comes.
  */
-import { type GroupClient, READERS } from '../group-client.ts';
+import { type Fields, type GroupClient, READERS } from '../group-client.ts';
 import type { Complain, Connect, Model } from './model.ts';
 import { QueueModel } from './queue-model.ts';
 import type { Stream } from './streams.ts';
@@ -29,6 +29,8 @@ export class MessageModel implements Model {
   readonly #repeatsMax: () => number;
   /** The acknowledged commits, oldest first. */
   readonly #commits: Commit[] = [];
+  /** The offsets of commits without an answer. Such a commit may arrive after later ones, once. */
+  readonly #unanswered = new Set<number>();
   /** The repeats of brokers without a journal, which have no bound. */
   #excused = 0;
   #isUnderWay = false;
@@ -83,7 +85,7 @@ export class MessageModel implements Model {
 
   /** From time to time it asks where to go on, as the next owner of the queue would. */
   async #consume(client: GroupClient): Promise<never> {
-    const { clock, random } = client.runtime;
+    const { random } = client.runtime;
     const place = { consumerGroup: READERS, topic: this.queue.topic, queueId: 0 };
     // In a light queue a commit expires with its messages, and the first offset takes its place.
     const setZeroIfNotFound = this.#stream.lightQueue !== undefined;
@@ -97,14 +99,22 @@ export class MessageModel implements Model {
       hasFailed = !(await this.queue.receive(client));
       const offset = this.queue.next;
       if (hasFailed || offset === (this.#commits.at(-1)?.offset ?? 0)) continue;
-      const answer = await client.attempt('UPDATE_CONSUMER_OFFSET', {
-        ...place,
-        commitOffset: offset,
-      });
-      const mayBeCut = Boolean(answer?.remark);
-      if (answer === undefined) hasFailed = true;
-      else this.#commits.push({ offset, atMs: clock.monotonicMs(), mayBeCut });
+      hasFailed = !(await this.#commit(client, place, offset));
     }
+  }
+
+  /** Resolves with whether it is acknowledged. */
+  async #commit(client: GroupClient, place: Fields, offset: number): Promise<boolean> {
+    const { runtime, unanswered } = client;
+    const answer = await client.attempt('UPDATE_CONSUMER_OFFSET', {
+      ...place,
+      commitOffset: offset,
+    });
+    if (client.unanswered > unanswered) this.#unanswered.add(offset);
+    if (answer === undefined) return false;
+    const mayBeCut = Boolean(answer.remark);
+    this.#commits.push({ offset, atMs: runtime.clock.monotonicMs(), mayBeCut });
+    return true;
   }
 
   #checkCommitted(offset: number): void {
@@ -113,7 +123,7 @@ export class MessageModel implements Model {
     if (offset > this.queue.next) {
       this.#complain(`${this.queue.topic}: the group skips to ${offset}`);
     }
-    if (offset < safe) {
+    if (offset < safe && !this.#unanswered.delete(offset)) {
       this.#complain(
         `${this.queue.topic}: the group goes back to ${offset}, although ${safe} was committed`,
       );

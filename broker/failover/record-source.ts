@@ -56,7 +56,8 @@ async function askOne(replication: Replication, address: string, wanted: WantedR
   // Without an epoch, a former master may have another record at this offset.
   if (replication.epochAt(wanted.offset) !== undefined || wanted.resembles(copy)) return copy;
   for (const { bytes, offset } of wanted.findWitnesses(copy)) {
-    if (bytes.equals(await askForRecord(replication, address, offset))) return copy;
+    const theirs = await askForRecord(replication, address, offset);
+    if (bytes.equals(theirs.subarray(0, bytes.length))) return copy;
   }
   return undefined;
 }

@@ -1,11 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { viewOf } from '../../protocol/mod.ts';
+import { SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
 import { DiskError } from '../../runtime/mod.ts';
 import { byForm } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
 import { BLANK_BYTES } from '../log/entry-layout.ts';
+import { LOST_BYTE } from '../log/leftovers.ts';
 import type { LogOffset } from '../log/offsets.ts';
 import type { StoreOptions } from '../store-options.ts';
 
@@ -395,6 +396,27 @@ test('a record whose whole seal is destroyed is repaired together with the next 
   driven.write(`commitlog/${'0'.repeat(20)}`, Buffer.alloc(512, 'z'), next - 50);
   await driven.pass(1000);
   expect(driven.log === log).toBe(true);
+});
+
+test('the record before a destroyed end of the log proves its copy, wherever the damage begins', async () => {
+  for (const lostBytes of [0, 1, SEAL_BYTES - 1, SEAL_BYTES, 50, 500]) {
+    const driven = await Damaged.filled();
+    const { copies, log } = driven;
+    const [start, { length }] = [...copies].at(-1) as [number, Buffer];
+    const { rawLog } = await driven.reopen();
+    const lost = Buffer.alloc(lostBytes + length, LOST_BYTE);
+    driven.write(pathOf(start).slice(FOLDER.length + 1), lost, (start % FILE_BYTES) - lostBytes);
+    rawLog.repairFrom((wanted) => {
+      const copy = copies.get(wanted.offset) as Buffer;
+      const isProven = wanted
+        .findWitnesses(copy)
+        .some(({ bytes, offset }) => copies.get(offset)?.indexOf(bytes) === 0);
+      return Promise.resolve(isProven || wanted.resembles(copy) ? copy : undefined);
+    });
+    rawLog.check(start);
+    await driven.pass(100);
+    expect([lostBytes, driven.log === log]).toEqual([lostBytes, true]);
+  }
 });
 
 test('a replica refuses a changed record once, so that its master can repair it', async () => {

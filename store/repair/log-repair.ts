@@ -36,7 +36,7 @@ export interface WantedRecord {
   isValid(copy: Buffer): boolean;
   /** Whether the damaged bytes still show that they were this record. */
   resembles(copy: Buffer): boolean;
-  /** Intact records around the damage. A log that has one of them too has the right copy. */
+  /** The first bytes of intact records around the damage. A log that has one of them too has the right copy. */
   findWitnesses(copy: Buffer): { readonly offset: number; readonly bytes: Buffer }[];
 }
 
@@ -344,10 +344,13 @@ export class LogRepair {
    */
   #findWitnesses(copy: Buffer, offset: number) {
     const { minOffset, segments, writtenEnd } = this.#parts.log;
-    const witness = (record: ScannedRecord | undefined) =>
-      record
-        ? [{ offset: record.logOffset, bytes: segments.salvage(record.logOffset, record.size) }]
-        : [];
+    const witness = (record: ScannedRecord | undefined) => {
+      if (record === undefined) return [];
+      const { isSealed, logOffset, propertiesEnd, propertiesStart, size } = record;
+      // Without a seal, the damage may have begun in its properties.
+      const sureBytes = isSealed ? size : size - (propertiesEnd - propertiesStart);
+      return [{ offset: logOffset, bytes: segments.salvage(logOffset, sureBytes) }];
+    };
     const after = witness(this.#damage.findAfter(offset, writtenEnd));
     const head = segments.salvage(offset, RECORD_BYTES_MIN);
     const isOther =

@@ -166,9 +166,12 @@ export const featureNames = Object.keys(table) as FeatureName[];
 
 function messages(stream: Stream, repeatsAnElection = 0) {
   return ({ cluster, complain }: Stage): Model =>
-    new MessageModel(complain, stream, () => {
-      const byElections = repeatsAnElection * (cluster.elections - 1);
-      return byElections + (stream === streams.timed ? repeatsOfFailedWrites(cluster) : 0);
+    new MessageModel(complain, stream, {
+      elections: () => cluster.elections,
+      repeatsMax() {
+        const byElections = repeatsAnElection * (cluster.elections - 1);
+        return byElections + (stream === streams.timed ? repeatsOfFailedWrites(cluster) : 0);
+      },
     });
 }
 

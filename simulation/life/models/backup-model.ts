@@ -24,7 +24,10 @@ export class BackupModel extends MessageModel {
   readonly #bucket = new MemoryBucket();
 
   constructor(stage: Stage) {
-    super(stage.complain, streams.archived);
+    super(stage.complain, streams.archived, {
+      elections: () => stage.cluster.elections,
+      repeatsMax: () => 0,
+    });
     this.#stage = stage;
     stage.cluster.bucket = this.#bucket;
   }

@@ -7,15 +7,25 @@ import type { Complain, Connect, Model } from './model.ts';
 import { QueueModel } from './queue-model.ts';
 import type { Stream } from './streams.ts';
 
-/** Commits that were acknowledged this long before the last one must survive. */
+/** A commit must survive if its master has acknowledged another one this much later. */
 const REPEAT_MS = 100;
 
 interface Commit {
   readonly offset: number;
   readonly atMs: number;
+  /** The number of elections before it, which names its master. */
+  readonly elections: number;
   /** After a loss of the log's end, the master says when it takes less. */
   readonly mayBeCut: boolean;
 }
+
+/** What the model knows of the group, beyond the answers to its clients. */
+interface KnownGroup {
+  elections(): number;
+  repeatsMax(): number;
+}
+
+const UNKNOWN_GROUP: KnownGroup = { elections: () => 0, repeatsMax: () => 0 };
 
 export class MessageModel implements Model {
   readonly queue: QueueModel;
@@ -26,7 +36,7 @@ export class MessageModel implements Model {
   mayRepeat = false;
   readonly #complain: Complain;
   readonly #stream: Stream;
-  readonly #repeatsMax: () => number;
+  readonly #group: KnownGroup;
   /** The acknowledged commits, oldest first. */
   readonly #commits: Commit[] = [];
   /** The offsets of commits without an answer. Such a commit may arrive after later ones, once. */
@@ -35,10 +45,10 @@ export class MessageModel implements Model {
   #excused = 0;
   #isUnderWay = false;
 
-  constructor(complain: Complain, stream: Stream, repeatsMax: () => number = () => 0) {
+  constructor(complain: Complain, stream: Stream, group = UNKNOWN_GROUP) {
     this.#complain = complain;
     this.#stream = stream;
-    this.#repeatsMax = repeatsMax;
+    this.#group = group;
     this.queue = new QueueModel(stream.lightQueue ?? stream.topic, complain);
   }
 
@@ -68,8 +78,8 @@ export class MessageModel implements Model {
 
   finish(): Promise<void> | void {
     const repeats = this.queue.repeats - this.#excused;
-    if (this.mayRepeat || repeats <= this.#repeatsMax()) return;
-    this.#complain(`${repeats} ${this.queue.topic} came again, ${this.#repeatsMax()} may`);
+    if (this.mayRepeat || repeats <= this.#group.repeatsMax()) return;
+    this.#complain(`${repeats} ${this.queue.topic} came again, ${this.#group.repeatsMax()} may`);
   }
 
   async #send(client: GroupClient): Promise<never> {
@@ -112,8 +122,8 @@ export class MessageModel implements Model {
     });
     if (client.unanswered > unanswered) this.#unanswered.add(offset);
     if (answer === undefined) return false;
-    const mayBeCut = Boolean(answer.remark);
-    this.#commits.push({ offset, atMs: runtime.clock.monotonicMs(), mayBeCut });
+    const [atMs, elections] = [runtime.clock.monotonicMs(), this.#group.elections()];
+    this.#commits.push({ offset, atMs, elections, mayBeCut: Boolean(answer.remark) });
     return true;
   }
 
@@ -135,6 +145,7 @@ export class MessageModel implements Model {
 
 /** The first commit is safe at once. */
 function safeOffsetOf(commits: readonly Commit[]): number {
-  const lastMs = commits.at(-1)?.atMs ?? 0;
-  return (commits.findLast(({ atMs }) => atMs < lastMs - REPEAT_MS) ?? commits[0])?.offset ?? -1;
+  const lastMs = new Map(commits.map(({ atMs, elections }) => [elections, atMs]));
+  const isSafe = ({ atMs, elections }: Commit) => atMs < (lastMs.get(elections) ?? 0) - REPEAT_MS;
+  return (commits.findLast(isSafe) ?? commits[0])?.offset ?? -1;
 }

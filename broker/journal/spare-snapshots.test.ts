@@ -49,6 +49,19 @@ test('the work of a replica for the tables does not grow with the files that it 
   expect(await workAtReturn(10)).toEqual(work);
 });
 
+test('snapshots that are larger than a file take at most half of the log', async () => {
+  const group = await Group.ofThree(ONE_CONTROLLER);
+  for (let index = 0; index < 300; index++) await createGroup(group, `group${index}`);
+  await group.simulation.run(3000);
+  const [start, messages, bytes] = [group.endOf(group.master), 100, 16_000];
+  for (let sent = 0; sent < messages; sent++) {
+    await group.send('filler', bytes);
+    await group.simulation.run(300);
+  }
+  // The margin is for one snapshot, and for the unused ends of files.
+  expect((group.endOf(group.master) - start) / (messages * bytes)).toBeLessThan(3);
+});
+
 test('a repair removes a group whose deletion has expired', async () => {
   const group = await Group.ofThree(ONE_CONTROLLER);
   const [master] = group.roles;

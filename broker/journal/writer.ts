@@ -80,8 +80,10 @@ export class Writer {
     const { appendedEnd } = this.#parts.store;
     const fileBytes = this.#parts.config.mappedFileSizeCommitLog;
     const { start, end, bytes } = this.#snapshot;
-    // Large snapshots would fill one file after another by themselves.
-    return (2 * bytes > fileBytes ? end : start) < appendedEnd - (appendedEnd % fileBytes);
+    const lastFile = appendedEnd - (appendedEnd % fileBytes);
+    if (2 * bytes <= fileBytes) return start < lastFile;
+    // Large snapshots take at most half of the log. Each tiered file makes them larger.
+    return end < lastFile && appendedEnd - end > bytes;
   }
 
   onLost(logOffset: number): void {

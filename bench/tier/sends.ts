@@ -3,13 +3,15 @@ import { FaultyProxy } from '../../test/s3/faulty-proxy.ts';
 import { makeTopics } from '../admin.ts';
 import { BENCH_TOPIC, manyTopic } from '../frames.ts';
 import type { Load, Shape } from '../load.ts';
-import { cpuSecondsOf, settleDisk } from '../machine.ts';
+import { cpuSecondsOf, settleDisk, settleMemory } from '../machine.ts';
 import { ratiosOf } from '../statistics.ts';
 import { BODY_BYTES, Broker, DELAY_MS, describe, MIB, type Rig } from './rig.ts';
 
 const BACKLOG_FILES = 16;
 /** The first file is closed and its upload has begun by then. */
 const WARM_SECONDS = 2;
+/** More than a turn writes. */
+const TOUCHED_GIB = 2;
 const FULL_SPEED = { connections: 16, depth: 16, topics: 1 };
 const STEADY = { connections: 16, ratePerSecond: 20_000, topics: 1 };
 
@@ -59,6 +61,7 @@ type Turn = Awaited<ReturnType<typeof takeTurn>>;
 /** A figure that does not apply is NaN. */
 async function takeTurn({ seconds }: Rig, proxy: FaultyProxy, broker: Broker, run: Run) {
   settleDisk();
+  await settleMemory(0, TOUCHED_GIB);
   const [brokerSeconds, copiedBytes] = [cpuSecondsOf(broker.target.pid), proxy.copiedBytes];
   const startMs = performance.now();
   const load = await run(broker, seconds);

@@ -4,7 +4,7 @@
  * value is read when it is appended, so the last record of a key is always right.
  *
  * A spare snapshot has only the tables, and is read only to repair a damaged file. Each log file gets
- * one, so that the retention never removes the last snapshot.
+ * one, so that the retention leaves a snapshot. Large snapshots are written less often.
  */
 import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
@@ -75,14 +75,14 @@ export class Writer {
     return this.rows.some(({ name, urgent }) => name === 'locks' && urgent.size > 0);
   }
 
-  /** Whether the last snapshot is not in the last log file, which the retention always keeps. */
+  /** Whether the last log file, which the retention always keeps, should get a snapshot now. */
   get needsSpare(): boolean {
     const { appendedEnd } = this.#parts.store;
     const fileBytes = this.#parts.config.mappedFileSizeCommitLog;
     const { start, end, bytes } = this.#snapshot;
     const lastFile = appendedEnd - (appendedEnd % fileBytes);
     if (2 * bytes <= fileBytes) return start < lastFile;
-    // Large snapshots take at most half of the log. Each tiered file makes them larger.
+    // Large snapshots take at most half of the log, or they would fill one file after another.
     return end < lastFile && appendedEnd - end > bytes;
   }
 

@@ -36,7 +36,7 @@ export interface WantedRecord {
   isValid(copy: Buffer): boolean;
   /** Whether the damaged bytes still show that they were this record. */
   resembles(copy: Buffer): boolean;
-  /** The first bytes of intact records around the damage. A log that has one of them too has the right copy. */
+  /** The intact bytes of records around the damage. A log with the same bytes has the right copy. */
   findWitnesses(copy: Buffer): { readonly offset: number; readonly bytes: Buffer }[];
 }
 
@@ -347,7 +347,7 @@ export class LogRepair {
     const witness = (record: ScannedRecord | undefined) => {
       if (record === undefined) return [];
       const { isSealed, logOffset, propertiesEnd, propertiesStart, size } = record;
-      // Without a seal, the damage may have begun in its properties.
+      // If a record has no seal, the damage may have begun in the properties of that record.
       const sureBytes = isSealed ? size : size - (propertiesEnd - propertiesStart);
       return [{ offset: logOffset, bytes: segments.salvage(logOffset, sureBytes) }];
     };

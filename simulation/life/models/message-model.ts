@@ -13,7 +13,7 @@ const REPEAT_MS = 100;
 interface Commit {
   readonly offset: number;
   readonly atMs: number;
-  /** The number of elections before it, which names its master. */
+  /** The number of elections so far. Commits with the same number had the same master. */
   readonly elections: number;
   /** After a loss of the log's end, the master says when it takes less. */
   readonly mayBeCut: boolean;

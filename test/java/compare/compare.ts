@@ -2,10 +2,20 @@
  * Plays many sequences from one seed, several at once. For each kind of unknown difference, a
  * sequence is played again alone and reduced to the fewest and simplest requests that still show
  * it.
+ *
+ * Sequences disturb each other in a Java server: a clean-up removes the queue of a topic that is
+ * just being created, or a busy broker closes a connection. So a difference does not count if it
+ * does not occur again and Gantry repeats its answer. Then only Java's answer has changed.
  */
 import fc from 'fast-check';
-import { type Difference, describeDifference, type KnownDifference, kindOf } from './difference.ts';
-import { play } from './play.ts';
+import {
+  type Difference,
+  describeDifference,
+  firstDifference,
+  type KnownDifference,
+  kindOf,
+} from './difference.ts';
+import { lastAnswerOfGantry, play } from './play.ts';
 import type { Sides } from './sides.ts';
 import type { Step } from './steps.ts';
 
@@ -51,12 +61,15 @@ export async function compareSequences(
   await Promise.all(Array.from({ length: atOnce }, work));
   const unknown = [...found].map(async ([kind, { index, difference, times }]) => {
     const smallest = await shrink(sides, arbitrary, { seed, index, kind });
-    // A busy Java broker sometimes closes a connection, whatever the request was.
-    if (smallest === undefined && difference.answers.java.remark === 'connection closed') return [];
+    if (smallest === undefined && (await repeatsAnswer(sides, difference))) return [];
     shown.add(kind);
     return [`${times} × ${describeDifference(smallest ?? difference)}`];
   });
   return { compared, known, unknown: (await Promise.all(unknown)).flat() };
+}
+
+async function repeatsAnswer(sides: Sides, { steps, ours }: Difference): Promise<boolean> {
+  return firstDifference(ours, await lastAnswerOfGantry(sides, steps)) === undefined;
 }
 
 /** Undefined if the difference does not occur again. */

@@ -16,6 +16,8 @@ export interface Difference extends Place {
   /** All steps up to the request with the different answer. */
   readonly steps: readonly Step[];
   readonly answers: { readonly java: Said; readonly gantry: Said };
+  /** Gantry's whole answer, normalized. */
+  readonly ours: Plain;
 }
 
 /** The parts of an answer that decide whether a difference is known. */

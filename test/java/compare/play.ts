@@ -10,7 +10,7 @@ import type { Release } from '../releases.ts';
 import type { Outcome } from './connection.ts';
 import { type Difference, firstDifference, type KnownDifference, type Said } from './difference.ts';
 import { EXCEPTION, findKnown } from './known-differences.ts';
-import { normalize } from './normalize.ts';
+import { normalize, type Plain } from './normalize.ts';
 import { Player } from './player.ts';
 import type { Sides } from './sides.ts';
 import { isQuestion, isRepeatable, type Step } from './steps.ts';
@@ -40,6 +40,16 @@ export async function play(sides: Sides, steps: readonly Step[]): Promise<Played
     await Promise.all([java.forget(steps, sides.release === '5.5.1'), gantry.forget(steps, true)]);
   }
   return played;
+}
+
+/** Gantry's normalized answer to the last of the steps. */
+export async function lastAnswerOfGantry(sides: Sides, steps: readonly Step[]): Promise<Plain> {
+  const prefix = sides.newPrefix();
+  using gantry = await Player.join(sides.gantry, prefix);
+  let answer: Plain = null;
+  for (const step of steps) answer = normalize(step.request, await gantry.play(step), prefix);
+  if (steps[0]?.server === 'broker') await gantry.forget(steps, true);
+  return answer;
 }
 
 async function playTogether(
@@ -91,14 +101,12 @@ function compare(
   { prefix, release }: Context,
 ): Compared {
   const { request } = steps.at(-1) as Step;
-  const found = firstDifference(
-    normalize(request, java, prefix),
-    normalize(request, gantry, prefix),
-  );
+  const ours = normalize(request, gantry, prefix);
+  const found = firstDifference(normalize(request, java, prefix), ours);
   const answers = { java: said(java), gantry: said(gantry) };
   const hasFailed = EXCEPTION.test(answers.java.remark);
   if (found === undefined) return { hasFailed };
-  return { hasFailed, difference: { ...found, release, steps, answers } };
+  return { hasFailed, difference: { ...found, release, steps, answers, ours } };
 }
 
 function said(outcome: Outcome): Said {

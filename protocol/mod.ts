@@ -26,6 +26,7 @@ export {
   type HeaderOf,
   type HeaderRow,
 } from './codecs/header.ts';
+export { malformed, putText, WIRE, WireReader, WireWriter } from './codecs/protobuf-wire.ts';
 export {
   Failure,
   type FailureName,

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { WireWriter } from '../protocol/mod.ts';
 import {
   codeOf,
   message,
@@ -11,7 +12,6 @@ import {
 import { type CallName, calls } from './api/calls.ts';
 import { RESOLUTION } from './api/messages.ts';
 import type { MessageCodec } from './api/protobuf.ts';
-import { WireWriter } from './api/protobuf-wire.ts';
 
 test('gRPC works on the remoting port too, and needs a client id', () =>
   ProxiedCluster.run({}, async (cluster) => {

@@ -1,5 +1,6 @@
 /** The calls of `MessagingService` that are served, one row each, and the type of their handlers. */
 import type { Call } from '../../grpc/mod.ts';
+import { WireWriter } from '../../protocol/mod.ts';
 import {
   apiMessage,
   endpoints,
@@ -24,7 +25,6 @@ import {
   timestamp,
   type Written,
 } from './protobuf.ts';
-import { WireWriter } from './protobuf-wire.ts';
 
 export const SERVICE_NAME = 'apache.rocketmq.v2.MessagingService';
 export const SERVICE_PATH = `/${SERVICE_NAME}/`;

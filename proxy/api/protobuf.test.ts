@@ -1,11 +1,10 @@
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MalformedFrame } from '../../protocol/mod.ts';
+import { MalformedFrame, WireWriter } from '../../protocol/mod.ts';
 import { runsOf } from '../../test/form.ts';
 import { calls } from './calls.ts';
 import type { MessageCodec, Written } from './protobuf.ts';
-import { WireWriter } from './protobuf-wire.ts';
 import { CODE } from './status.ts';
 
 const official = loadSync('apache/rocketmq/v2/service.proto', {

@@ -2,7 +2,7 @@
  * Makes the codec and the type of a proto3 message from a table of its fields:
  * `message({ host: [1, text], port: [2, int] })`. Unknown fields are skipped.
  */
-import { malformed, WIRE, WireReader, type WireWriter } from './protobuf-wire.ts';
+import { malformed, WIRE, WireReader, type WireWriter } from '../../protocol/mod.ts';
 
 export type Table = Readonly<Record<string, readonly [number, Kind<unknown>]>>;
 

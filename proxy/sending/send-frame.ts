@@ -8,6 +8,7 @@ import {
   NO_FIELDS,
   Piece,
   putDecimal,
+  putText,
   SIGNATURE,
   signatureOf,
   VERSION,
@@ -15,7 +16,6 @@ import {
 } from '../../protocol/mod.ts';
 import type { ClientConnection } from '../../remoting/mod.ts';
 import type { CallContext } from '../api/calls.ts';
-import { putText } from '../api/protobuf-wire.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 
 /** Positions in the frame. */

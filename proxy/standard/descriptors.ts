@@ -2,6 +2,8 @@
  * Describes services in the format of Google's `descriptor.proto`, from the tables of their codecs.
  * So a description has the fields that the proxy reads and writes, and its enums are numbers.
  */
+
+import { WireWriter } from '../../protocol/mod.ts';
 import {
   bool,
   type Decoded,
@@ -16,7 +18,6 @@ import {
   text,
   type Written,
 } from '../api/protobuf.ts';
-import { WireWriter } from '../api/protobuf-wire.ts';
 
 export interface MethodRow {
   readonly request: Pick<Kind<unknown>, 'type'>;

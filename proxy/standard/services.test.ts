@@ -6,9 +6,9 @@ import {
 } from '@grpc/proto-loader';
 import { expect, test } from 'vitest';
 import type { Call, Method } from '../../grpc/mod.ts';
+import { WireWriter } from '../../protocol/mod.ts';
 import { calls, SERVICE_NAME } from '../api/calls.ts';
 import { bytes, message, repeated } from '../api/protobuf.ts';
-import { WireWriter } from '../api/protobuf-wire.ts';
 import { Health } from './health.ts';
 import { reflectionMethods } from './reflection.ts';
 

@@ -1,8 +1,7 @@
 /** All messages of the gRPC API. The first byte of an input chooses the codec. */
-import { MalformedFrame } from '../../../protocol/mod.ts';
+import { MalformedFrame, WireWriter } from '../../../protocol/mod.ts';
 import { calls } from '../../../proxy/api/calls.ts';
 import type { Kind, MessageCodec } from '../../../proxy/api/protobuf.ts';
-import { WireWriter } from '../../../proxy/api/protobuf-wire.ts';
 import type { Parsers } from '../parser.ts';
 
 const codecs = Object.values(calls).flatMap(

@@ -2,7 +2,7 @@
  * Reads and writes the wire format of Protocol Buffers. Integers are JavaScript numbers: those
  * beyond 2^53 lose their last digits, and no field of the API needs them.
  */
-import { MalformedFrame } from '../../protocol/mod.ts';
+import { MalformedFrame } from '../frames/command-header.ts';
 
 export const WIRE = { varint: 0, fixed64: 1, delimited: 2, fixed32: 5 } as const;
 
@@ -116,8 +116,25 @@ export class WireWriter {
     this.at = this.buffer.writeFloatLE(value, this.at);
   }
 
+  double(value: number): void {
+    this.#reserve(8);
+    this.at = this.buffer.writeDoubleLE(value, this.at);
+  }
+
+  /** A fixed64 or sfixed64. `high` and `low` are its halves. */
+  fixed64(high: number, low: number): void {
+    this.#reserve(8);
+    this.buffer.writeUInt32LE(low >>> 0, this.at);
+    this.at = this.buffer.writeUInt32LE(high >>> 0, this.at + 4);
+  }
+
   bytes(value: Buffer): void {
     this.varint(value.length);
+    this.encoded(value);
+  }
+
+  /** Adds fields that were encoded before. */
+  encoded(value: Buffer): void {
     this.#reserve(value.length);
     this.buffer.set(value, this.at);
     this.at += value.length;

@@ -350,6 +350,47 @@ describe('Consumer', () => {
       expect(received.toSorted()).toEqual(names(3));
     }));
 
+  test('a label is part of the id, and members that share it stay apart', () =>
+    world(20, async ({ consume, runtime }) => {
+      const both = [await consume({ label: 'canary' }), await consume({ label: 'canary' })];
+      await sleep(runtime.clock, 2000);
+      for (const { assigned, clientId } of both) {
+        expect(clientId).toMatch(/^127\.0\.0\.1@\w+@canary$/);
+        expect(assigned).toHaveLength(2);
+      }
+      await expect(consume({ label: 'a@b' })).rejects.toThrow('Cannot use the label');
+    }));
+
+  test('pulls follow a heartbeat on each new connection, and carry the offset to commit', () =>
+    world(21, async ({ send, consume, received, cluster, runtime }) => {
+      await consume();
+      for (const broker of cluster.brokers) {
+        await cluster.stopBroker(broker);
+        await cluster.startBroker(broker);
+        await send(4);
+        await sleep(runtime.clock, 3000);
+        expect([received.length, broker.strangePulls]).toEqual([4, 0]);
+        const commits = broker.pulls.filter(({ sysFlag }) => sysFlag & PULL_FLAG.commitOffset);
+        expect(commits.map(({ commitOffset }) => commitOffset)).toEqual([1, 1, 1, 1]);
+      }
+    }));
+
+  test('goes back when the broker says so, and then commits no higher offset', () =>
+    world(22, async ({ send, consume, received, cluster, runtime }) => {
+      await send(12);
+      const consumer = await consume();
+      await sleep(runtime.clock, 6000);
+      for (const queue of cluster.brokers[0]?.queues.values() ?? []) queue.length = 1;
+      await sleep(runtime.clock, 100);
+      const committed = () => [...(cluster.brokers[0]?.offsets.values() ?? [])];
+      expect(committed()).toEqual([1, 1, 1, 1]);
+      await send(4);
+      await sleep(runtime.clock, 500);
+      await consumer.close();
+      expect(received.toSorted()).toEqual(names(16));
+      expect(committed()).toEqual([2, 2, 2, 2]);
+    }));
+
   test('refuses options that cannot be meant', () =>
     world(16, async ({ consume }) => {
       await expect(consume({ group: 'a b' })).rejects.toThrow('group');

@@ -265,7 +265,7 @@ export class Consumer implements AsyncDisposable {
     const { logOffset, topic, messageId } = message;
     const { group, assignment } = this.#options;
     if (assignment === 'all') return false;
-    const { routes, remoting } = this.#session;
+    const { routes } = this.#session;
     const route = await unlessRefused(routes.find(queue.topic));
     const address = route && findMaster(route, queue.brokerName);
     const header = {
@@ -279,7 +279,7 @@ export class Consumer implements AsyncDisposable {
     };
     const request = { header, timeoutMs: HAND_BACK_TIMEOUT_MS };
     if (address !== undefined) {
-      const asked = remoting.request(address, CONSUMER_SEND_MSG_BACK, request);
+      const asked = this.#session.ask(address, CONSUMER_SEND_MSG_BACK, request);
       if ((await unlessRefused(asked)) !== undefined) return true;
     }
     // The broker may have moved: the next try uses its current address.

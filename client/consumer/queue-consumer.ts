@@ -101,14 +101,17 @@ export class QueueConsumer {
   /** Sends the group's offset to the broker. Also an unchanged one: a new master may lack it. */
   async commit(): Promise<void> {
     const { session, group, queue, ownOffsets } = this.#parts;
-    const offset = this.#progress?.offset;
+    const progress = this.#progress;
+    if (progress === undefined) return;
     if (ownOffsets !== undefined) {
-      if (offset !== undefined) ownOffsets.set(showQueue(queue), offset);
+      ownOffsets.set(showQueue(queue), progress.offset);
       return;
     }
     const address = await this.#findMaster();
-    if (offset === undefined || address === undefined) return;
-    const header = { consumerGroup: group, ...wire(queue), commitOffset: offset };
+    if (address === undefined) return;
+    await session.greet(address);
+    // Read after the waits: the broker may have moved the offset back meanwhile.
+    const header = { consumerGroup: group, ...wire(queue), commitOffset: progress.offset };
     const fields = UPDATE_CONSUMER_OFFSET.request.encode(header);
     await session.remoting.notify(address, { code: UPDATE_CONSUMER_OFFSET.code, fields });
   }
@@ -166,19 +169,23 @@ export class QueueConsumer {
   }
 
   async #pull(offset: number): Promise<Reply<PullAnswer>> {
-    const { session, group, queue, subscription, batchMessages } = this.#parts;
+    const { session, group, queue, subscription, batchMessages, ownOffsets } = this.#parts;
     const address = await this.#requireReplica();
     this.#lastPullTimestamp = session.runtime.clock.wallMs();
     const isLarge = this.#isFast;
-    return session.remoting.request(address, PULL_MESSAGE, {
+    // All messages before the pull's offset are done.
+    const commits =
+      ownOffsets === undefined && offset > 0 && address === (await this.#findMaster());
+    const flags = (isLarge ? PULL_FLAG.large : 0) | (commits ? PULL_FLAG.commitOffset : 0);
+    return session.ask(address, PULL_MESSAGE, {
       header: {
         consumerGroup: group,
         ...wire(queue),
         queueOffset: offset,
         maxMsgNums: batchMessages ?? BATCH_MESSAGES * (isLarge ? LARGE_PULL_FACTOR : 1),
         maxMsgBytes: BATCH_BYTES_MAX,
-        sysFlag: PULL_FLAG.suspend | PULL_FLAG.subscription | (isLarge ? PULL_FLAG.large : 0),
-        commitOffset: 0,
+        sysFlag: PULL_FLAG.suspend | PULL_FLAG.subscription | flags,
+        commitOffset: commits ? offset : 0,
         suspendTimeoutMillis: SUSPEND_MS,
         subscription: subscription.expression,
         subVersion: subscription.version,
@@ -200,7 +207,7 @@ export class QueueConsumer {
     if (ownOffsets !== undefined) {
       return ownOffsets.get(showQueue(queue)) ?? (await this.#firstOffset(address));
     }
-    const reply = await session.remoting.request(address, QUERY_CONSUMER_OFFSET, {
+    const reply = await session.ask(address, QUERY_CONSUMER_OFFSET, {
       header: { consumerGroup: group, ...wire(queue) },
       outcomes: [QUERY_NOT_FOUND],
       what: `look up the offset of "${group}"`,
@@ -214,8 +221,8 @@ export class QueueConsumer {
     const header = wire(queue);
     const { header: found } =
       startFrom === 'last'
-        ? await session.remoting.request(address, GET_MAX_OFFSET, { header })
-        : await session.remoting.request(address, SEARCH_OFFSET_BY_TIMESTAMP, {
+        ? await session.ask(address, GET_MAX_OFFSET, { header })
+        : await session.ask(address, SEARCH_OFFSET_BY_TIMESTAMP, {
             header: { ...header, timestamp: startFrom.getTime() },
           });
     return found.offset ?? 0;

@@ -89,7 +89,7 @@ export class Rebalancer {
     const { group, session } = this.#parts;
     const addresses = brokers.flatMap((broker) => [...broker.addresses.values()]);
     const address = addresses[session.runtime.random.below(Math.max(1, addresses.length))] ?? '';
-    const reply = await session.remoting.request(address, GET_CONSUMER_LIST_BY_GROUP, {
+    const reply = await session.ask(address, GET_CONSUMER_LIST_BY_GROUP, {
       header: { consumerGroup: group },
       outcomes: [responseCodes.SYSTEM_ERROR],
       what: `list the members of "${group}"`,

@@ -14,8 +14,13 @@ export interface ClientOptions {
   readonly nameServers: string | readonly (string | Address)[];
   /** The address of this machine as others see it. Part of the client's id and of message ids. */
   readonly host?: string;
-  /** Distinguishes clients on one machine; random if absent. */
+  /** Distinguishes clients on one machine; random if absent. Two clients must not share it. */
   readonly instanceName?: string;
+  /**
+   * A name in the client's id, such as the version of a service: `HOST@INSTANCE@LABEL`. Many clients
+   * may share it. Up to 64 letters of ASCII, digits, `.`, `-` and `_`.
+   */
+  readonly label?: string | undefined;
   /** Connects to name servers and brokers by TLS; `{}` trusts the same authorities as Node. */
   readonly tls?: TlsOptions;
   /** The user of every request, with its password or token. */
@@ -28,6 +33,16 @@ export interface ClientOptions {
   readonly heartbeatMs?: number;
   /** Receives warnings and errors; `console` if absent. A `Runtime` brings its own log. */
   readonly log?: Log;
+}
+
+/** Throws a `Failure` if the label is invalid. */
+export function clientIdOf(host: string, instanceName: string, label: string | undefined): string {
+  if (label === undefined) return `${host}@${instanceName}`;
+  if (/^[\w.-]{1,64}$/.test(label)) return `${host}@${instanceName}@${label}`;
+  throw new Failure(
+    'InvalidParameter',
+    `Cannot use the label "${label.slice(0, 80)}": expected 1 to 64 letters of ASCII, digits, ".", "-" and "_"`,
+  );
 }
 
 /** The addresses as `host:port`. Throws a `Failure` that shows the first invalid one. */

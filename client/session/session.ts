@@ -22,11 +22,14 @@ import {
   clientTls,
   RemoteRefusal,
   RemotingClient,
+  type Reply,
   signing,
+  type TypedRequest,
+  type TypedRow,
 } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import { NameServers } from './name-servers.ts';
-import { type ClientOptions, nameServerList } from './options.ts';
+import { type ClientOptions, clientIdOf, nameServerList } from './options.ts';
 import { MASTER_ID } from './route.ts';
 import { Routes } from './routes.ts';
 
@@ -58,6 +61,10 @@ export class Session {
   readonly uniqueKeys: UniqueKeys;
   readonly #parts: SessionParts;
   readonly #heartbeats: Timer | undefined;
+  /** The connections on which a broker has accepted a heartbeat. */
+  readonly #greeted = new WeakSet<ClientConnection>();
+  /** By address: the heartbeat that requests wait for. */
+  readonly #greetings = new Map<string, Promise<void>>();
 
   constructor(runtime: Runtime, options: ClientOptions, parts: SessionParts = {}) {
     const { host = '127.0.0.1', requestTimeoutMs = REQUEST_TIMEOUT_MS } = options;
@@ -65,7 +72,7 @@ export class Session {
     const instanceName = options.instanceName ?? runtime.random.bytes(6).toString('hex');
     this.runtime = runtime;
     this.#parts = parts;
-    this.clientId = `${host}@${instanceName}`;
+    this.clientId = clientIdOf(host, instanceName, options.label);
     this.remoting = new RemotingClient(signing(runtime, options.credentials), {
       callTimeoutMs: requestTimeoutMs,
       tls: options.tls && clientTls(options.tls, runtime),
@@ -88,16 +95,46 @@ export class Session {
   async heartbeat(): Promise<void> {
     const beat = this.#heartbeatData();
     if (beat === undefined) return;
-    const calls = [...this.#brokers(beat.isConsumer)].map((address) =>
-      this.remoting.request(address, brokerRequests.HEART_BEAT, beat.request),
-    );
-    await Promise.allSettled(calls);
+    const addresses = [...this.#brokers(beat.isConsumer)];
+    await Promise.allSettled(addresses.map((address) => this.heartbeatTo(address)));
   }
 
   /** Sends a heartbeat to one broker; rejects if that fails. */
   async heartbeatTo(address: string): Promise<void> {
     const request = { header: {}, ...this.#heartbeatData()?.request, what: 'send a heartbeat' };
+    const connection = await this.remoting.connect(address);
     await this.remoting.request(address, brokerRequests.HEART_BEAT, request);
+    // If the broker has sent the client to another connection, the heartbeat was repeated there.
+    if (!connection.closed) this.#greeted.add(await this.remoting.connect(address));
+  }
+
+  /**
+   * Resolves when the current connection to the broker has had a heartbeat. Only by a heartbeat does
+   * a broker know whose connection it is. If the broker refuses it, the next call tries again.
+   */
+  async greet(address: string): Promise<void> {
+    while (!this.#greeted.has(await this.remoting.connect(address))) {
+      const greeting =
+        this.#greetings.get(address) ??
+        this.heartbeatTo(address).finally(() => this.#greetings.delete(address));
+      this.#greetings.set(address, greeting);
+      try {
+        await greeting;
+      } catch (error) {
+        if (error instanceof RemoteRefusal) return;
+        throw error;
+      }
+    }
+  }
+
+  /** A request of a group's member: on a new connection it follows a heartbeat. */
+  async ask<Q, A>(
+    address: string,
+    row: TypedRow<Q, A>,
+    request: TypedRequest<Q>,
+  ): Promise<Reply<A>> {
+    await this.greet(address);
+    return this.remoting.request(address, row, request);
   }
 
   /** Whether the broker at `address` answers a heartbeat, even with a refusal. */

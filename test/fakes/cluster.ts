@@ -25,6 +25,7 @@ import {
   PROPERTY,
   parseIp,
   parseProperties,
+  type RequestHeader,
   responseCodes,
   type StoredMessage,
 } from '../../protocol/mod.ts';
@@ -54,7 +55,10 @@ export class FakeBroker {
   readonly handedBack: { readonly offset: number; readonly originTopic?: string | undefined }[] =
     [];
   readonly sends: Command[] = [];
-  readonly pulls: { readonly maxMsgNums: number; readonly sysFlag: number }[] = [];
+  readonly pulls: RequestHeader<typeof brokerRequests, 'PULL_MESSAGE'>[] = [];
+  /** Pulls on connections that have had no heartbeat. */
+  strangePulls = 0;
+  readonly #greeted = new WeakSet<ServerConnection>();
   /** The failure with which sends are refused. */
   refusal: FailureName | undefined;
   /** Receives sends and heartbeats but answers none, like a broker whose cable is unplugged. */
@@ -83,10 +87,12 @@ export class FakeBroker {
       },
       PULL_MESSAGE: ({ header, connection }) => {
         this.pulls.push(header);
+        if (!this.#greeted.has(connection)) this.strangePulls++;
         return this.#pull(header, connection);
       },
       HEART_BEAT: async ({ body, connection }) => {
         await this.#unlessSilent();
+        this.#greeted.add(connection);
         const { clientID, consumerDataSet } = heartbeatData.decode(body);
         for (const { groupName } of consumerDataSet) this.#join(groupName, clientID, connection);
         return { header: {} };

@@ -9,12 +9,10 @@
  */
 import {
   Admin,
-  BrokerInspector,
   type ClusterInfo,
   DirectAdmin,
   MessageSearch,
   SurveyClient,
-  UserAdmin,
 } from '../client/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 
@@ -40,10 +38,9 @@ export interface Connection {
   readonly admin: Admin;
   /** Reads and changes one broker, given its address. */
   readonly direct: DirectAdmin;
-  /** Reads the queues, members and statistics of one broker, given its address. */
-  readonly inspector: BrokerInspector;
+  /** The same on other connections, for calls that carry messages or wait for clients. */
+  readonly inspector: DirectAdmin;
   readonly search: MessageSearch;
-  readonly users: UserAdmin;
   /** Reads whole tables of one server, on connections that short calls do not share. */
   readonly survey: SurveyClient;
   /**
@@ -60,9 +57,8 @@ export function connect(
 ): Connection & AsyncDisposable {
   const clients = {
     admin: Admin.start(runtime, { nameServers }),
-    direct: DirectAdmin.start(runtime, LIMITS),
-    inspector: BrokerInspector.start(runtime, { ...LIMITS, bodies: 'stored' }),
-    users: UserAdmin.start(runtime, LIMITS),
+    direct: DirectAdmin.start(runtime, { ...LIMITS, bodies: 'stored' }),
+    inspector: DirectAdmin.start(runtime, { ...LIMITS, bodies: 'stored' }),
     survey: SurveyClient.start(runtime, LIMITS),
     search: MessageSearch.start(runtime, { nameServers, bodies: 'stored' }),
   };

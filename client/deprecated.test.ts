@@ -9,6 +9,8 @@ import * as client from './mod.ts';
 
 test('earlier names of exports are the same function and the same types', () => {
   expect(client.byTls).toBe(client.withTls);
+  expect(client.BrokerInspector).toBe(client.DirectAdmin);
+  expect(client.UserAdmin).toBe(client.DirectAdmin);
   expectTypeOf<client.BegunRecord>().toEqualTypeOf<client.ConsumeStartedRecord>();
   expectTypeOf<client.HeldQueue>().toEqualTypeOf<client.AssignedQueue>();
   expectTypeOf<client.Stretch>().toEqualTypeOf<client.OffsetRange>();

@@ -2,11 +2,22 @@
  * Earlier names of exports, kept so that programs which use them still compile and run. Deprecated
  * options and methods stand beside their replacements.
  */
-import type { OffsetRange } from './admin/broker-inspector.ts';
-import type { TopicUpdate } from './admin/direct-admin.ts';
-import type { AssignedQueue, TopicConsumeStats } from './admin/inspector-answers.ts';
+import type { OffsetRange } from './admin/calls/messages.ts';
+import type { TopicUpdate } from './admin/calls/topics.ts';
+import { DirectAdmin } from './admin/direct-admin.ts';
+import type { AssignedQueue, TopicConsumeStats } from './admin/member-state.ts';
 import type { ConsumeStartedRecord } from './messages/trace-records.ts';
 import { withTls } from './session/start-arguments.ts';
+
+/** @deprecated Use `DirectAdmin`. */
+export const BrokerInspector = DirectAdmin;
+/** @deprecated Use `DirectAdmin`. */
+export type BrokerInspector = DirectAdmin;
+
+/** @deprecated Use `DirectAdmin`. */
+export const UserAdmin = DirectAdmin;
+/** @deprecated Use `DirectAdmin`. */
+export type UserAdmin = DirectAdmin;
 
 /** @deprecated Use `withTls`. */
 export const byTls = withTls;

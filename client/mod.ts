@@ -25,39 +25,19 @@ export type {
   TopicConfig,
   TopicDetails,
 } from './admin/admin-answers.ts';
-export { BrokerInspector, type OffsetRange } from './admin/broker-inspector.ts';
-export {
-  type ControllerState,
-  DirectAdmin,
-  type GroupConfig,
-  type GroupQueue,
-  newGroupConfig,
-  type ReplicasByGroup,
-  type TopicUpdate,
-} from './admin/direct-admin.ts';
-export { type CommittedOffset, isOwnGroup, topicKind } from './admin/direct-answers.ts';
-export { type ElectionLoss, lossOfElection } from './admin/election-loss.ts';
-export {
-  findGroupAttribute,
-  type GroupMember,
-  type GroupMembers,
-  type GroupSubscription,
-  withAttributes,
-} from './admin/group-answers.ts';
 export type {
   ConnectedProducer,
   DirectConsumption,
   GroupEntry,
   QueueTimes,
-} from './admin/group-inspector.ts';
+} from './admin/calls/group-state.ts';
 export type {
-  AssignedQueue,
-  MemberState,
-  Rates,
-  ReplicaState,
-  Replication,
-  TopicConsumeStats,
-} from './admin/inspector-answers.ts';
+  CommittedOffset,
+  GroupMember,
+  GroupMembers,
+  GroupQueue,
+  GroupSubscription,
+} from './admin/calls/groups.ts';
 export type {
   LiteClientQuery,
   LiteClientState,
@@ -66,7 +46,27 @@ export type {
   LiteParent,
   LiteTopicLag,
   LiteTopicState,
-} from './admin/lite-inspector.ts';
+} from './admin/calls/lite.ts';
+export type { OffsetRange } from './admin/calls/messages.ts';
+export type {
+  ControllerState,
+  Rates,
+  ReplicaState,
+  ReplicasByGroup,
+  Replication,
+} from './admin/calls/servers.ts';
+export type { ControllerView } from './admin/calls/survey.ts';
+export type { TopicUpdate } from './admin/calls/topics.ts';
+export type { UserSettings, WholeUser } from './admin/calls/users.ts';
+export { DirectAdmin, SurveyClient } from './admin/direct-admin.ts';
+export { type ElectionLoss, lossOfElection } from './admin/election-loss.ts';
+export {
+  findGroupAttribute,
+  type GroupConfig,
+  newGroupConfig,
+  withAttributes,
+} from './admin/group-config.ts';
+export type { AssignedQueue, MemberState, TopicConsumeStats } from './admin/member-state.ts';
 export {
   type KeyQuery,
   type MessagePage,
@@ -74,19 +74,20 @@ export {
   type PageQuery,
   type SearchPosition,
 } from './admin/message-search.ts';
-export { type ControllerView, SurveyClient } from './admin/survey-client.ts';
-export { UserAdmin, type UserSettings, type WholeUser } from './admin/user-admin.ts';
+export { isOwnGroup, topicKind } from './admin/name-kinds.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
 export type { StartFrom } from './consumer/queue-consumer.ts';
 export { Reader, type ReaderOptions } from './consumer/reader.ts';
 export type { Filter } from './consumer/subscription.ts';
 export {
   type BegunRecord,
+  BrokerInspector,
   byTls,
   type HeldQueue,
   type Stretch,
   type TopicWish,
   type TopicWork,
+  UserAdmin,
 } from './deprecated.ts';
 export {
   type MessageQueue,

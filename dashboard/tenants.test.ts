@@ -1,7 +1,7 @@
 /** What the people of a tenant see. `teams.test.ts` tries to reach another tenant by every route. */
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
-import { NetworkError, UserAdmin } from '../client/mod.ts';
+import { DirectAdmin, NetworkError } from '../client/mod.ts';
 import { send, type Teams, withTenants } from '../test/fakes/dashboard/teams.ts';
 import type { Json } from '../test/processes/dashboard.ts';
 import { Jobs } from './actions/jobs.ts';
@@ -66,7 +66,7 @@ test('totals, charts and tenants are those of the own tenant, by its current pre
     expect((await ofA('/topics')).total).toBe(2);
     expect(await text(events)).not.toContain('teama-plain');
     await expect(ofA('/jobs/:id', { id })).rejects.toThrow('needs the role');
-    using asking = vi.spyOn(UserAdmin.prototype, 'tenants');
+    using asking = vi.spyOn(DirectAdmin.prototype, 'tenants');
     asking.mockRejectedValue(new NetworkError('Other', 'no answer'));
     await cluster.sleep(31_000);
     expect((await ofA('/overview')).grants).toMatchObject([{ names: [] }]);

@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { UserAdmin } from '../client/mod.ts';
+import { DirectAdmin } from '../client/mod.ts';
 import { byForm } from '../test/form.ts';
 import { allowing, teamObject } from '../test/tenants/team-objects.ts';
 import { TenantWorld } from '../test/tenants/tenant-world.ts';
@@ -94,7 +94,7 @@ class Teams {
         if (own.accessKey === '') continue;
         this.#obtained.set(own.secretKey, { ...own, namespace });
         const accessKey = `${name}%made-${this.#obtained.size}`;
-        await using users = UserAdmin.start(cluster.runtimeOf(own), CALLS);
+        await using users = DirectAdmin.start(cluster.runtimeOf(own), CALLS);
         const settings = { password: accessKey, tenant: name, isTenantAdmin: true };
         const [made] = await Promise.allSettled([
           users.createUser(cluster.master, accessKey, settings),

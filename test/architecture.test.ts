@@ -35,12 +35,13 @@ test.each([
   ],
   [
     // These clients decompress by default. Only commands use the first file and the third.
-    /\b(?:BrokerInspector|MessageSearch|Reader|Consumer|TransactionProducer)\.start\(/,
+    /\b(?:DirectAdmin|BrokerInspector|UserAdmin|MessageSearch|Reader|Consumer|TransactionProducer)\.start\(/,
     [
       'admin/bench/load.ts',
       'admin/connection.ts',
       'admin/messages/consuming.ts',
-      // It reads offsets, and no messages.
+      // These read no messages.
+      'cli/local/groups/in-sync.ts',
       'operator/admin/live-access.ts',
     ],
   ],

@@ -5,7 +5,7 @@ import { changeUsers, lookUpMasters } from '../admin/mod.ts';
 import { withConnection } from '../cli/admin/connection.ts';
 import { importUsers } from '../cli/admin/users/take-over.ts';
 import * as commands from '../cli/admin/users/users.ts';
-import { UserAdmin } from '../client/mod.ts';
+import { DirectAdmin } from '../client/mod.ts';
 import { liveAccess } from '../operator/admin/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
 import { replaceFile } from '../runtime/mod.ts';
@@ -27,7 +27,7 @@ const allow = (resource: string) => [
 
 /** For each user its password, then the resources of its rules. */
 async function usersAt(it: ClosedCluster, host: Host): Promise<Record<string, string[]>> {
-  await using users = UserAdmin.start(it.runtimeOf(SERVERS), LIMITS);
+  await using users = DirectAdmin.start(it.runtimeOf(SERVERS), LIMITS);
   const all: Record<string, string[]> = {};
   for (const { username = '', userType } of await users.users(addressOf(host))) {
     const user = userType === 'Normal' && (await users.findUser(addressOf(host), username));
@@ -217,7 +217,7 @@ test('a user changes its own password, also if the copy comes before the command
     const reached = await withConnection(terminalOf(it), async (connection) =>
       changeUsers(await lookUpMasters(connection), async (address) => {
         if (address !== it.master) await it.sleep(3000);
-        await connection.users.updateUser(address, 'admin', { password: 'next' });
+        await connection.direct.updateUser(address, 'admin', { password: 'next' });
       }),
     );
     expect(reached).toEqual(['group', 'other']);
@@ -320,7 +320,7 @@ async function changeAny(
   prng: Prng,
   expected: Record<string, string[]>,
 ): Promise<void> {
-  await using users = UserAdmin.start(it.runtimeOf(SERVERS), LIMITS);
+  await using users = DirectAdmin.start(it.runtimeOf(SERVERS), LIMITS);
   const name = `user${prng.below(3)}`;
   const resource = `Topic:t${prng.below(3)}`;
   const password = `p${prng.below(1000)}`;

@@ -102,11 +102,11 @@ test.each(['east', 'west'])(
 
 test('groups that are at different sites share their users, and a standby takes none', () =>
   runPair({ isClosed: true, groups: ['a', 'b'] }, async (pair, wait) => {
-    const { direct, users } = pair.connect('east');
+    const { direct } = pair.connect('east');
     await direct.site.stepDown('east-b:10911', 0);
     await wait(1500);
     const create = (at: string) =>
-      users.createUser(`${at}:10911`, at, { password: 'long-password' });
+      direct.createUser(`${at}:10911`, at, { password: 'long-password' });
     await expect(create('east-b')).rejects.toThrow('this site is a standby');
     await create('east-a');
     await create('west-b');

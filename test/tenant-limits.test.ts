@@ -1,7 +1,7 @@
 /** The limits of a tenant on one broker group. */
 import { expect, test } from 'vitest';
 import type { Broker } from '../broker/mod.ts';
-import { UserAdmin } from '../client/mod.ts';
+import { DirectAdmin } from '../client/mod.ts';
 import { lockAnswer, subscriptionGroupTable, topicConfigTable } from '../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -232,7 +232,7 @@ test('a grantee uses its own rate and locks, and leaves a quarter to the owner',
     const alpha = await new LimitedTenant(cluster).create({ liteTopics: 8, sendMessages: 3 });
     const beta = await new LimitedTenant(cluster, 'beta').create({ locks: 2 });
     const topic = 'alpha-main';
-    await using users = UserAdmin.start(cluster.runtimeOf(alpha.user), {
+    await using users = DirectAdmin.start(cluster.runtimeOf(alpha.user), {
       connectTimeoutMs: 3000,
       callTimeoutMs: 5000,
       connectionsMax: 1,

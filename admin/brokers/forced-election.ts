@@ -21,8 +21,8 @@ export async function previewForcedElection(
   { direct }: Connection,
   { brokerName, controller: any, to }: ForcedElectionRequest,
 ): Promise<ForcedElectionPreview> {
-  const controller = (await direct.controllerState(any, {})).leaderAddress ?? any;
-  const election = await direct.forceElection(controller, { brokerName, brokerId: to }, {});
+  const controller = (await direct.controllerState(any)).leaderAddress ?? any;
+  const election = await direct.forceElection(controller, { brokerName, brokerId: to });
   return { ...election, brokerName, controller, ...lossOfElection(election) };
 }
 
@@ -31,5 +31,5 @@ export async function applyForcedElection(
   { direct }: Connection,
   { brokerId, brokerName, controller, masterEpoch }: ForcedElectionPreview,
 ): Promise<void> {
-  await direct.forceElection(controller, { brokerName, brokerId, masterEpoch }, {});
+  await direct.forceElection(controller, { brokerName, brokerId, masterEpoch });
 }

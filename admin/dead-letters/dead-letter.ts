@@ -18,7 +18,7 @@ export async function readDeadLetterQueues(
 ): Promise<QueueStatus[]> {
   requireGroupName(group);
   const found = await masters.askAll(async ({ address }) => {
-    return (await masters.direct.findTopicStatus(address, deadLetterTopic(group), {})) ?? [];
+    return (await masters.direct.findTopicStatus(address, deadLetterTopic(group))) ?? [];
   });
   const queues = found.flat().filter(({ offsetMax, offsetMin }) => offsetMax > offsetMin);
   if (queues.length === 0) await requireGroup(masters, group, 'show the dead letters of');

@@ -42,7 +42,7 @@ export interface DeadLetterList {
 export async function countDeadLetters(connection: Connection): Promise<DeadLetterCount[]> {
   const masters = await lookUpMasters(connection);
   const found = await masters.askAll(async ({ address }) => {
-    const topics = (await masters.direct.topicConfigs(address, {})).map(({ topic }) => topic);
+    const topics = (await masters.direct.topicConfigs(address)).map(({ topic }) => topic);
     return Promise.all(
       topics.filter(isDeadLetterTopic).map((topic) => countOnBroker(connection, address, topic)),
     );
@@ -105,7 +105,7 @@ async function countOnBroker(
   address: string,
   topic: string,
 ): Promise<DeadLetterCount> {
-  const queues = (await direct.findTopicStatus(address, topic, {})) ?? [];
+  const queues = (await direct.findTopicStatus(address, topic)) ?? [];
   const oldest = await Promise.all(
     queues
       .filter(({ offsetMax, offsetMin }) => offsetMax > offsetMin)

@@ -74,8 +74,8 @@ export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
   const [info, settings, levels = [], timers = []] = await Promise.all([
     admin.runtimeInfo(address),
     admin.brokerConfig(address),
-    direct.findTopicStatus(address, SCHEDULE_TOPIC, {}),
-    direct.findTopicStatus(address, TIMER_TOPIC, {}),
+    direct.findTopicStatus(address, SCHEDULE_TOPIC),
+    direct.findTopicStatus(address, TIMER_TOPIC),
   ]);
   const delays = delayLevelsOf(settings);
   const queues = await Promise.all([

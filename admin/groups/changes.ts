@@ -165,7 +165,7 @@ async function putGroup(
   for (const { master, config = fallback } of onMasters) {
     connection.onProgress(`Telling ${master.brokerName} at ${master.address}`);
     const changed = withChange(config, change);
-    await connection.direct.putGroups(master.address, [changed], {});
+    await connection.direct.putGroups(master.address, [changed]);
     settings.push(settingsOf(master, changed));
   }
   return settings;

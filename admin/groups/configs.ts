@@ -36,7 +36,7 @@ export interface GroupSettings {
 /** All groups by name, without the brokers' internal groups. */
 export async function readGroups(masters: Masters): Promise<Map<string, GroupOnMaster[]>> {
   const all = await masters.askAll(async (master) => {
-    const configs = await masters.direct.groupConfigs(master.address, {});
+    const configs = await masters.direct.groupConfigs(master.address);
     return configs.filter((it) => !isOwnGroup(it.groupName)).map((config) => ({ master, config }));
   });
   return Map.groupBy(all.flat(), ({ config }) => config.groupName);

@@ -92,7 +92,7 @@ export async function readConnections(
   group: string,
 ): Promise<(GroupMembers & { readonly master: BrokerProcess })[]> {
   const found = await masters.askAll(async (master) => {
-    const members = await masters.direct.findMembers(master.address, group, {});
+    const members = await masters.direct.findMembers(master.address, group);
     return members === undefined ? [] : [{ ...members, master }];
   });
   return found.flat();

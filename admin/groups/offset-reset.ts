@@ -160,7 +160,7 @@ async function selectQueues(
   const all = await readQueues(masters, topic);
   const found = await masters.askAll(async ({ address, brokerName }) => {
     const own = all.filter((one) => one.brokerName === brokerName);
-    const config = own.length > 0 ? await masters.direct.findTopic(address, topic, {}) : undefined;
+    const config = own.length > 0 ? await masters.direct.findTopic(address, topic) : undefined;
     return own.filter(({ queueId }) => queueId < (config?.readQueues ?? Infinity));
   });
   const selected = found.flat();
@@ -176,7 +176,7 @@ async function planMove(
   const { topic, brokerName, queueId, offsetMax } = queue;
   const address = masters.addressOf(queue);
   const offsetBefore =
-    (await masters.direct.findOffset(address, { group, topic, queueId }, {})) ?? null;
+    (await masters.direct.findOffset(address, { group, topic, queueId })) ?? null;
   const offsetAfter = await offsetAt(masters, queue, to);
   return {
     topic,
@@ -197,7 +197,7 @@ async function createGroupWhereMissing(
   for (const { master, config } of onMasters) {
     const isNeeded = moves.some(({ brokerName }) => brokerName === master.brokerName);
     if (config === undefined && known !== undefined && isNeeded) {
-      await direct.putGroups(master.address, [known], {});
+      await direct.putGroups(master.address, [known]);
     }
   }
 }

@@ -12,7 +12,7 @@ export async function groupsOfTopic(
 ): Promise<string[]> {
   const listed = await inspector.groupsOf(address, topic);
   // RocketMQ 5.3 lists the topic itself in place of the groups that have an offset in it.
-  const offsets = listed.includes(topic) ? await direct.consumerOffsets(address, {}) : [];
+  const offsets = listed.includes(topic) ? await direct.consumerOffsets(address) : [];
   const committed = offsets.filter((offset) => offset.topic === topic).map(({ group }) => group);
   const others = listed.filter((group) => group !== topic);
   return [...new Set([...others, ...committed])].filter((group) => !isOwnGroup(group)).toSorted();
@@ -26,7 +26,7 @@ export async function groupsOfMessage(
 ): Promise<string[]> {
   const groups = await groupsOfTopic(connection, master, topic);
   if (!properties.has(PROPERTY.LITE_TOPIC)) return groups;
-  const config = await connection.direct.findTopic(master.address, topic, {});
+  const config = await connection.direct.findTopic(master.address, topic);
   if (config?.attributes.get('message.type') !== 'LITE') return groups;
   const parent = await connection.inspector.lite.parent(master.address, topic);
   return [...new Set([...groups, ...parent.groups])].toSorted();

@@ -32,7 +32,7 @@ export async function consumeNow(
   requireGroupName(group);
   // Only the broker that stores the message can hand it over.
   const address = (await lookUpMasters(connection)).addressOf(message);
-  const found = await connection.direct.findMembers(address, group, {});
+  const found = await connection.direct.findMembers(address, group);
   const names = (found?.members ?? []).map((member) => member.clientId).toSorted();
   const clientId = names.find((name) => name === (wanted ?? name));
   if (clientId === undefined) {

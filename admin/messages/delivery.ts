@@ -76,7 +76,7 @@ export async function readDelivery(
 ): Promise<{ readonly delivery: Delivery; readonly copies: FailureCopies }> {
   const { group, master, message } = tracked;
   const [members, position, copies] = await Promise.all([
-    connection.direct.findMembers(master.address, group, {}),
+    connection.direct.findMembers(master.address, group),
     readPosition(connection, tracked, message),
     readFailureCopies(connection, tracked),
   ]);
@@ -103,7 +103,7 @@ async function readPosition(
   const inLiteTopic = await findLitePosition(inspector, { address, group }, message);
   if (inLiteTopic !== undefined) return inLiteTopic;
   const [offset = 0, stage] = await Promise.all([
-    direct.findOffset(address, { group, topic, queueId }, {}),
+    direct.findOffset(address, { group, topic, queueId }),
     inspector.groups.findPopStage(address, group, message),
   ]);
   return {

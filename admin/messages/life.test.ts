@@ -118,7 +118,7 @@ test('of very many groups some are left out, but never that of the given dead le
   withTopic(async ({ it, connection, first }) => {
     await it.send('my_T', ['a']);
     const names = [...Array.from({ length: 104 }, (_, at) => `g${at}`), 'z'];
-    await connection.direct.putGroups(BROKER, names.map(newGroupConfig), {});
+    await connection.direct.putGroups(BROKER, names.map(newGroupConfig));
     const begin = (group: string) =>
       connection.direct.beginAt(BROKER, { group, topic: 'my_T', queueId: 0 }, { offset: 0 });
     await Promise.all(names.map(begin));

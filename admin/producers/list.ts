@@ -89,7 +89,7 @@ async function readSenders(
   { address }: BrokerProcess,
   topic: string,
 ): Promise<RecentSender[]> {
-  const queues = ((await direct.findTopicStatus(address, topic, {})) ?? [])
+  const queues = ((await direct.findTopicStatus(address, topic)) ?? [])
     .toSorted((left, right) => right.lastUpdateTimestamp - left.lastUpdateTimestamp)
     .slice(0, SAMPLE.queues);
   const senders: RecentSender[] = [];

@@ -104,7 +104,7 @@ async function readTopics(
   const names = [...configs.keys()];
   const ofUsers = names.filter((name) => !isDerivedTopic(name) && !isSystemTopic(name));
   const stored = await askSome([...names.filter(isDeadLetterTopic), ...ofUsers], async (topic) => {
-    const queues = await direct.findTopicStatus(address, topic, {});
+    const queues = await direct.findTopicStatus(address, topic);
     return total(queues ?? [], ({ offsetMin, offsetMax }) => offsetMax - offsetMin);
   });
   const rates = new Map<string, number>();
@@ -141,7 +141,7 @@ async function readGroups(
     .toSorted((left, right) => right.lag - left.lag);
   await endOfTurn(runtime.clock);
   const members = await askSome(groups, async ({ group }) => {
-    const found = await direct.findMembers(address, group, {});
+    const found = await direct.findMembers(address, group);
     return new Set(found?.members.map(({ clientId }) => clientId)).size;
   });
   const pairs = groups.slice(0, SINGLES_MAX).flatMap(({ behind }) => behind);

@@ -99,7 +99,7 @@ test('a broker without the summary gives the same lag through bulk requests', ()
 test('many groups come in pages, and never cost a request each', () =>
   withOrders(async (connection) => {
     const names = Array.from({ length: 2000 }, (_, index) => `${'g'.repeat(200)}${index}`);
-    await connection.direct.putGroups(BROKER, names.map(newGroupConfig), {});
+    await connection.direct.putGroups(BROKER, names.map(newGroupConfig));
     const pages = [];
     for await (const page of connection.survey.summary(BROKER)) pages.push(page);
     expect(pages.length).toBeGreaterThan(1);

@@ -38,7 +38,7 @@ export class TopologyReader {
     this.#controllers = new WatchedControllers(connection);
     this.#nameServers = new Map(
       nameServers.map((address) => {
-        return [address, new Probe(runtime.clock, () => direct.clusterInfo(address, {}))];
+        return [address, new Probe(runtime.clock, () => direct.clusterInfo(address))];
       }),
     );
   }

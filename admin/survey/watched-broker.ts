@@ -70,10 +70,8 @@ export class WatchedBroker {
     this.address = address;
     this.replication = new Probe(clock, () => inspector.replication(address));
     this.info = new Probe(clock, () => direct.runtimeInfo(address, INFO_LIMITS));
-    this.settings = new Probe(clock, async () =>
-      settingsOf(await direct.brokerConfig(address, {})),
-    );
-    this.members = new Probe(clock, () => direct.replicas(address, [this.brokerName], {}));
+    this.settings = new Probe(clock, async () => settingsOf(await direct.brokerConfig(address)));
+    this.members = new Probe(clock, () => direct.replicas(address, [this.brokerName]));
     this.#site = new Probe(clock, () => direct.site.findStatus(address));
   }
 

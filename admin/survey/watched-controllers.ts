@@ -108,7 +108,7 @@ export class WatchedControllers {
     const history: WatchedController['history'] = new Probe(runtime.clock, readHistory);
     return {
       view: new Probe(runtime.clock, () => survey.controllerView(address)),
-      replicas: new Probe(runtime.clock, () => direct.replicas(address, [...this.#names], {})),
+      replicas: new Probe(runtime.clock, () => direct.replicas(address, [...this.#names])),
       history,
       epochSum: 0,
     };

@@ -47,7 +47,7 @@ export async function describeTopic(
   requireTopicName(topic);
   await requireRoute(connection, topic, 'find topic');
   const answers = (await requireMasters(connection)).map(async ({ address, brokerName }) => {
-    const found = await connection.direct.findTopic(address, topic, {});
+    const found = await connection.direct.findTopic(address, topic);
     if (found === undefined) return [];
     const { attributes, ...config } = found;
     const messageType = attributes.get('message.type') ?? 'NORMAL';
@@ -93,7 +93,7 @@ export async function readQueues(connection: Connection, topic: string): Promise
     throw new AdminError('NoMaster', message);
   }
   const answers = masters.map(async ({ address }) => {
-    const queues = await connection.direct.findTopicStatus(address, topic, {});
+    const queues = await connection.direct.findTopicStatus(address, topic);
     return (queues ?? []).toSorted((left, right) => left.queueId - right.queueId);
   });
   return (await Promise.all(answers)).flat();

@@ -57,9 +57,7 @@ export async function readTopicRates(
 
 /** The groups that have an offset in each topic. */
 async function groupsByTopic(masters: Masters): Promise<Map<string, Set<string>>> {
-  const offsets = await masters.askAll(({ address }) =>
-    masters.direct.consumerOffsets(address, {}),
-  );
+  const offsets = await masters.askAll(({ address }) => masters.direct.consumerOffsets(address));
   const groups = new Map<string, Set<string>>();
   for (const { group, topic } of offsets.flat()) {
     if (!isOwnGroup(group)) groups.set(topic, (groups.get(topic) ?? new Set<string>()).add(group));

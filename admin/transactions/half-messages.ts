@@ -73,8 +73,7 @@ export async function readGivenUp(
 ): Promise<HalfMessages> {
   const messages: HalfMessage[] = [];
   let isCut = false;
-  for (const queue of (await direct.findTopicStatus(address, TRANSACTION_EXPIRED_TOPIC, {})) ??
-    []) {
+  for (const queue of (await direct.findTopicStatus(address, TRANSACTION_EXPIRED_TOPIC)) ?? []) {
     const from = Math.max(queue.offsetMin, queue.offsetMax - GIVEN_UP_MAX);
     isCut ||= from > queue.offsetMin;
     for await (const stored of inspector.messages(address, queue, { from, to: queue.offsetMax })) {
@@ -88,9 +87,7 @@ export async function countGivenUp(
   { direct }: Connection,
   { address }: BrokerProcess,
 ): Promise<number> {
-  return countMessages(
-    (await direct.findTopicStatus(address, TRANSACTION_EXPIRED_TOPIC, {})) ?? [],
-  );
+  return countMessages((await direct.findTopicStatus(address, TRANSACTION_EXPIRED_TOPIC)) ?? []);
 }
 
 export function byAge(left: HalfMessage, right: HalfMessage): number {
@@ -104,7 +101,7 @@ async function scan(
   topic: string,
   visit: (message: ReceivedMessage) => void,
 ): Promise<{ readonly isCut: boolean }> {
-  const [queue] = (await direct.findTopicStatus(address, topic, {})) ?? [];
+  const [queue] = (await direct.findTopicStatus(address, topic)) ?? [];
   if (queue === undefined) return { isCut: false };
   const done = await direct.findOffset(
     address,

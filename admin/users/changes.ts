@@ -23,7 +23,7 @@ export async function changeUsers(
   const lists = new Map<string, readonly string[]>();
   await Promise.allSettled(
     masters.all.map(async ({ address, brokerName }) =>
-      lists.set(brokerName, await masters.users.brokerGroups(address)),
+      lists.set(brokerName, await masters.direct.brokerGroups(address)),
     ),
   );
   const absent = await groupsWithoutMaster(masters, lists);
@@ -38,7 +38,7 @@ export async function changeUsers(
   if (first !== undefined && changed === undefined) throw first;
   const hasEndedAccess = async ({ address, brokerName }: BrokerProcess) =>
     lists.has(brokerName) &&
-    (await masters.users.brokerGroups(address).then(() => false, isDenial));
+    (await masters.direct.brokerGroups(address).then(() => false, isDenial));
   // If the change has ended the caller's access, a group that now denies it too has the copy.
   for (const master of chosen.filter(({ brokerName }) => isDenial(failures.get(brokerName)))) {
     const hasCopy = changed && (await hasEndedAccess(changed)) && (await hasEndedAccess(master));
@@ -69,7 +69,7 @@ export async function readGroupLists(masters: Masters): Promise<GroupLists> {
   return new Map(
     await masters.askAll(
       async ({ address, brokerName }) =>
-        [brokerName, await masters.users.brokerGroups(address)] as const,
+        [brokerName, await masters.direct.brokerGroups(address)] as const,
     ),
   );
 }
@@ -99,12 +99,12 @@ export async function groupsWithoutMaster(masters: Masters, lists: GroupLists): 
 /** Changes of users no longer wait for this group. If it comes back, they do again. */
 export async function forgetBrokerGroup(masters: Masters, group: string): Promise<void> {
   const { brokers } = await masters.admin.clusterInfo();
-  const known = await masters.askAll(({ address }) => masters.users.brokerGroups(address));
+  const known = await masters.askAll(({ address }) => masters.direct.brokerGroups(address));
   const absent = [...new Set(known.flat())].filter((name) => !brokers.has(name));
   if (!absent.includes(group)) {
     const expected = `expected a broker group that is down (${absent.join(', ') || 'there is none'})`;
     throw new AdminError('NotFound', `Cannot forget "${group}": ${expected}`);
   }
   const knowing = masters.all.filter((_master, at) => known[at]?.includes(group));
-  await Promise.all(knowing.map(({ address }) => masters.users.forgetBrokerGroup(address, group)));
+  await Promise.all(knowing.map(({ address }) => masters.direct.forgetBrokerGroup(address, group)));
 }

@@ -32,8 +32,8 @@ const AT_ONCE = 16;
 export async function readUsers(connection: Connection, address: string): Promise<FoundUsers> {
   const users: [string, StoredUser][] = [];
   const remarks: string[] = [];
-  for (const { username = '' } of await connection.users.users(address)) {
-    const user = await connection.users.findUser(address, username);
+  for (const { username = '' } of await connection.direct.users(address)) {
+    const user = await connection.direct.findUser(address, username);
     if (user?.password) users.push([username, user]);
     else remarks.push(`User ${username}: left out, because the broker does not tell its password`);
   }
@@ -118,17 +118,17 @@ function orderRemarks(name: string, { policies }: StoredUser): string[] {
 }
 
 async function createWhole(
-  { users }: Connection,
+  { direct }: Connection,
   address: string,
   { name, exists, user: { policies, ...settings } }: ImportedUser,
 ): Promise<void> {
-  await users.createUser(address, name, settings);
+  await direct.createUser(address, name, settings);
   if (policies.every(({ entries }) => entries.length === 0)) return;
   try {
-    await users.putRules(address, name, policies);
+    await direct.putRules(address, name, policies);
   } catch (error) {
     // The next import would leave it without rules. But a deletion reaches all groups.
-    if (exists !== true) await Promise.allSettled([users.deleteUser(address, name)]);
+    if (exists !== true) await Promise.allSettled([direct.deleteUser(address, name)]);
     throw error;
   }
 }

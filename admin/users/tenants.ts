@@ -11,11 +11,13 @@ export interface TenantRow extends Omit<TenantInfo, 'limits'> {
 }
 
 export async function listTenants(masters: Masters): Promise<TenantRow[]> {
-  const use = clusterUseOf(await masters.askAll(({ address }) => masters.users.tenantUse(address)));
+  const use = clusterUseOf(
+    await masters.askAll(({ address }) => masters.direct.tenantUse(address)),
+  );
   const rowOf = (tenant: TenantInfo) => ({
     ...tenant,
     limits: Object.fromEntries(tenant.limits),
     use: use.get(tenant.name) ?? {},
   });
-  return gather(masters, async (address) => (await masters.users.tenants(address)).map(rowOf));
+  return gather(masters, async (address) => (await masters.direct.tenants(address)).map(rowOf));
 }

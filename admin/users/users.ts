@@ -43,7 +43,7 @@ export interface AccessVerdict {
 
 export async function listUsers(masters: Masters): Promise<UserRow[]> {
   return gather(masters, async (address) =>
-    (await masters.users.users(address)).map(
+    (await masters.direct.users(address)).map(
       ({
         username = '',
         userType = '',
@@ -69,7 +69,7 @@ export async function listUsers(masters: Masters): Promise<UserRow[]> {
 
 export async function listRules(masters: Masters, user?: string): Promise<RuleRow[]> {
   const rows = await gather(masters, async (address) =>
-    (await masters.users.rules(address)).flatMap(({ subject, policies }) =>
+    (await masters.direct.rules(address)).flatMap(({ subject, policies }) =>
       policies.flatMap(({ policyType = 'Custom', entries }) =>
         entries.map((entry) => ({ user: subject.replace(/^User:/, ''), policyType, ...entry })),
       ),
@@ -97,7 +97,7 @@ export async function createUser(
   }
   await changeUsers(
     masters,
-    (address) => masters.users.createUser(address, user, settings, onWarning),
+    (address) => masters.direct.createUser(address, user, settings, onWarning),
     lacking,
   );
   return lacking.map(({ brokerName }) => brokerName);
@@ -107,16 +107,16 @@ export async function createUser(
 export function checkAccess(masters: Masters, question: AccessQuestion): Promise<AccessVerdict[]> {
   const need = needOf(question.action, question.resource);
   return masters.askAll(async ({ address, brokerName: broker }) => {
-    const users = await masters.users.users(address);
+    const users = await masters.direct.users(address);
     const user = users.find(({ username }) => username === question.user);
     const verdict = (isAllowed: boolean, reason: string) => ({ broker, isAllowed, reason });
     if (user === undefined) return verdict(false, 'there is no such user');
     if (user.userStatus !== 'enable') return verdict(false, 'the user is disabled');
     if (user.userType === 'Super') return verdict(true, 'the user is Super');
-    const acls = await masters.users.rules(address);
+    const acls = await masters.direct.rules(address);
     const policies: readonly Policy[] =
       acls.find(({ subject }) => subject === `User:${question.user}`)?.policies ?? [];
-    const tenants = user.tenant === undefined ? [] : await masters.users.tenants(address);
+    const tenants = user.tenant === undefined ? [] : await masters.direct.tenants(address);
     const bounds = tenants.find(({ name }) => name === user.tenant);
     const known = { ...user, password: '', userStatus: '', userType: '', policies, bounds };
     const rule = findRuleOf(known, need, question.source);

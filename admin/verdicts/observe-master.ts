@@ -45,7 +45,7 @@ export async function observeMaster(
   const { connection, master, group } = at;
   const { groups } = connection.inspector;
   const [members, progress, pop, { config, forbiddenTopics }] = await Promise.all([
-    connection.direct.findMembers(master.address, group, {}).then((found) => {
+    connection.direct.findMembers(master.address, group).then((found) => {
       if (found !== undefined) onMembers(found);
       return found;
     }),
@@ -61,7 +61,7 @@ export async function observeMaster(
   const lite = await findLiteLag(connection, [{ master, config }]);
   const names = new Set([...started.keys(), ...subscribed, ...(lite ? [lite.parentTopic] : [])]);
   const [deadLetters = [], ...found] = await Promise.all([
-    connection.direct.findTopicStatus(master.address, deadLetterTopic(group), {}),
+    connection.direct.findTopicStatus(master.address, deadLetterTopic(group)),
     ...Array.from(names, (topic) => observeTopic(at, topic, started.get(topic), pop)),
   ]);
   const topics = found.filter((topic) => topic !== undefined);
@@ -119,10 +119,10 @@ async function observeTopic(
   known: readonly QueueProgress[] | undefined,
   pop: PopGroupState | undefined,
 ) {
-  const config = await direct.findTopic(address, topic, {});
+  const config = await direct.findTopic(address, topic);
   if (config === undefined) return undefined;
   const [statuses = [], times, put, got, progress] = await Promise.all([
-    direct.findTopicStatus(address, topic, {}),
+    direct.findTopicStatus(address, topic),
     inspector.groups.queueTimes(address, group, topic),
     inspector.findRates(address, 'TOPIC_PUT_NUMS', topic),
     inspector.findRates(address, 'GROUP_GET_NUMS', `${topic}@${group}`),
@@ -141,7 +141,7 @@ async function observeTopic(
       lag: Math.max(0, one.brokerOffset - Math.max(0, one.consumerOffset, offsetMin ?? 0)),
       pullOffset: one.pullOffset,
       offsetMin,
-      isAtZero: isDoubtful && (await direct.findOffset(address, place, {})) === 0,
+      isAtZero: isDoubtful && (await direct.findOffset(address, place)) === 0,
       pop: popById.get(one.queueId) ?? null,
       recheck: null,
     };
@@ -210,11 +210,11 @@ async function readLimits({
   master,
 }: GroupAtMaster): Promise<Pick<ObservedBroker, 'aging' | 'isReadable' | 'retentionMs'>> {
   try {
-    const settings = await connection.direct.brokerConfig(master.address, {});
+    const settings = await connection.direct.brokerConfig(master.address);
     const permission = settings.get('brokerPermission');
     // RocketMQ has nothing to add, and may need seconds for this answer.
     const info = settings.has('retentionStartsAt')
-      ? await connection.direct.runtimeInfo(master.address, {})
+      ? await connection.direct.runtimeInfo(master.address)
       : undefined;
     return {
       aging: findAging(info),

@@ -36,13 +36,13 @@ export async function surveyRunning(
     }
   };
   for (const address of nameServers) {
-    const asked = direct.nameServerConfig(address, {});
+    const asked = direct.nameServerConfig(address);
     await look(`name server ${address}`, asked, (source) => judgeNameServer(survey, source));
   }
   const listed = new Set<string>();
   for (const { brokerName, brokerId, address } of brokers) {
     connection.onProgress(`Asking ${address}`);
-    await look(`${brokerName} ${address}`, direct.brokerConfig(address, {}), async (source) => {
+    await look(`${brokerName} ${address}`, direct.brokerConfig(address), async (source) => {
       const settings = new Map(source.settings);
       const isInContainer = settings.get('isInBrokerContainer') === 'true';
       settings.delete('isInBrokerContainer');
@@ -57,15 +57,15 @@ export async function surveyRunning(
       // The master comes first.
       if (listed.has(brokerName)) return;
       listed.add(brokerName);
-      addTopics(survey, await direct.topicConfigs(address, {}), config);
-      addConsumerGroups(survey, await direct.groupConfigs(address, {}));
+      addTopics(survey, await direct.topicConfigs(address), config);
+      addConsumerGroups(survey, await direct.groupConfigs(address));
     });
   }
   const controllers = survey.brokers.flatMap(({ config }) =>
     config.enableControllerMode ? config.controllerAddr.map(formatAddress) : [],
   );
   for (const address of new Set(controllers)) {
-    await look(`controller ${address}`, direct.controllerConfig(address, {}), (source) =>
+    await look(`controller ${address}`, direct.controllerConfig(address), (source) =>
       judgeSettings(survey, controllerSchema, source),
     );
   }
@@ -78,8 +78,8 @@ async function judgeSlave(
   pair: Pair,
 ): Promise<void> {
   const { direct } = connection;
-  const known = new Set((await direct.topicConfigs(pair.slave, {})).map(({ topic }) => topic));
-  for (const { topic } of await direct.topicConfigs(pair.master, {})) {
+  const known = new Set((await direct.topicConfigs(pair.slave)).map(({ topic }) => topic));
+  for (const { topic } of await direct.topicConfigs(pair.master)) {
     if (topicKind(topic, []) === 'system') continue;
     if (!known.has(topic)) {
       survey.add('differs', subject, NOT_COMPARED);

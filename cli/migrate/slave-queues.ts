@@ -21,8 +21,8 @@ export async function hasOtherQueues(
   topic: string,
 ): Promise<boolean> {
   // The slave comes first, because queues grow meanwhile.
-  const ofSlave = (await readers.direct.findTopicStatus(pair.slave, topic, {})) ?? [];
-  const ofMaster = (await readers.direct.findTopicStatus(pair.master, topic, {})) ?? [];
+  const ofSlave = (await readers.direct.findTopicStatus(pair.slave, topic)) ?? [];
+  const ofMaster = (await readers.direct.findTopicStatus(pair.master, topic)) ?? [];
   const results = ofSlave.flatMap((queue) => {
     const theirs = ofMaster.find(({ queueId }) => queueId === queue.queueId);
     return theirs === undefined ? [] : differs(readers, pair, queue, theirs);

@@ -1,12 +1,7 @@
 /** The result types of the admin client, and their conversion from the answers of brokers. */
-import type {
-  ConsumeStats,
-  ClusterInfo as RawClusterInfo,
-  TopicConfig as RawTopicConfig,
-  TopicStatsTable,
-} from '../../protocol/bodies/mod.ts';
+import type { TopicConfig as RawTopicConfig, TopicStatsTable } from '../../protocol/bodies/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
-import { type BrokerRoute, brokerOf } from '../session/route.ts';
+import type { BrokerRoute } from '../session/route.ts';
 
 export interface ClusterInfo {
   /** Broker names by cluster. */
@@ -63,23 +58,9 @@ export interface TopicDetails extends TopicConfig {
   readonly attributes: ReadonlyMap<string, string>;
 }
 
-export function clusterInfoOf(raw: RawClusterInfo): ClusterInfo {
-  const { clusterAddrTable, brokerAddrTable, primaryAddrTable } = raw;
-  const sites = primaryAddrTable && { atOtherSite: [...primaryAddrTable.keys()] };
-  const brokers = [...brokerAddrTable].map(([name, data]) => [name, brokerOf(data)] as const);
-  return { clusters: clusterAddrTable, brokers: new Map(brokers), ...sites };
-}
-
 export function queueStatuses({ offsetTable }: TopicStatsTable): QueueStatus[] {
   return [...offsetTable].map(([queue, { minOffset, maxOffset, lastUpdateTimestamp }]) => {
     return { ...queue, offsetMin: minOffset, offsetMax: maxOffset, lastUpdateTimestamp };
-  });
-}
-
-export function queueProgress({ offsetTable }: ConsumeStats): QueueProgress[] {
-  return [...offsetTable].map(([queue, entry]) => {
-    const { brokerOffset, consumerOffset, lastTimestamp, pullOffset = consumerOffset } = entry;
-    return { ...queue, brokerOffset, consumerOffset, pullOffset, lastTimestamp };
   });
 }
 

@@ -3,24 +3,11 @@
  * Every method asks the cluster again; nothing is cached between calls.
  */
 import {
-  clusterInfo,
-  consumeStats,
-  groupDeletions,
-  kvTable,
-  subscriptionGroupConfig,
-  topicConfig,
-  topicList,
-  topicStatsTable,
-} from '../../protocol/bodies/mod.ts';
-import {
-  brokerRequests,
   Failure,
-  nameServerRequests,
   PERMISSION,
   requireGroupName,
   requireReaderName,
   requireTopicName,
-  responseCodes,
 } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
@@ -32,40 +19,47 @@ import {
   type BrokerStatus,
   type ClusterInfo,
   type ConsumerProgress,
-  clusterInfoOf,
   compareQueues,
   type QueueStatus,
-  queueProgress,
   queueStatuses,
   type TopicDetails,
   topicDetails,
 } from './admin-answers.ts';
-import { type GroupConfig, newGroupConfig } from './direct-admin.ts';
-import type { Calls } from './direct-calls.ts';
-import { groupRequest, withAttributes } from './group-answers.ts';
-import { GroupInspector } from './group-inspector.ts';
+import { entry, progress } from './calls/group-state.ts';
+import { deleteGroups } from './calls/groups.ts';
+import type {
+  LiteClientQuery,
+  LiteClientState,
+  LiteLag,
+  LiteLagQuery,
+  LiteParent,
+  LiteTopicState,
+} from './calls/lite.ts';
+import * as lite from './calls/lite.ts';
 import {
-  type LiteClientQuery,
-  type LiteClientState,
-  LiteInspector,
-  type LiteLag,
-  type LiteLagQuery,
-  type LiteParent,
-  type LiteTopicState,
-} from './lite-inspector.ts';
-import { readPages } from './pages.ts';
-import { parseSettings, printSettings } from './settings.ts';
-import { type AttributeChanges, topicHeader } from './topic-header.ts';
+  brokerConfig,
+  clusterInfo,
+  nameServerConfig,
+  runtimeInfo,
+  updateBrokerConfig,
+  updateNameServerConfig,
+} from './calls/servers.ts';
+import {
+  type AttributeChanges,
+  deleteRoute,
+  deleteTopic,
+  deleteTopics,
+  putTopic,
+} from './calls/topics.ts';
+import { type GroupConfig, groupRequest, newGroupConfig, withAttributes } from './group-config.ts';
+import { type Server, serversOf } from './server.ts';
+import { readTopicNames } from './tables.ts';
 
 const ROUTE_WAIT = { looks: 30, pauseMs: 100 };
-
-/** At most 13 MiB. */
-const NAMES_PER_PAGE = 50_000;
 
 /** A handover waits until the replicas have caught up. */
 const HANDOVER_MS_MAX = 10_000;
 const TIMEOUT_MS = 5000;
-const { TOPIC_NOT_EXIST, CONSUMER_NOT_ONLINE } = responseCodes;
 const QUEUES = 8;
 
 /** A topic to create or change. */
@@ -98,14 +92,11 @@ export type ByBroker<T> = (T & { readonly brokerName: string })[];
 
 export class Admin implements AsyncDisposable {
   readonly #session: Session;
-  readonly #groups: GroupInspector;
-  readonly #lite: LiteInspector;
+  readonly #servers: ReturnType<typeof serversOf>;
 
   private constructor(runtime: Runtime, options: ClientOptions) {
     this.#session = new Session(runtime, { requestTimeoutMs: TIMEOUT_MS, ...options });
-    const calls: Calls = { ask: (...call) => this.#session.remoting.request(...call) };
-    this.#groups = new GroupInspector(calls);
-    this.#lite = new LiteInspector(calls);
+    this.#servers = serversOf(this.#session);
   }
 
   /** Throws a `Failure` if an option is wrong. Connections are opened when first needed. */
@@ -117,10 +108,7 @@ export class Admin implements AsyncDisposable {
 
   /** Clusters and the addresses of their brokers, as a name server knows them. */
   async clusterInfo(): Promise<ClusterInfo> {
-    const { GET_BROKER_CLUSTER_INFO } = nameServerRequests;
-    const request = { header: {}, what: 'list the clusters' };
-    const { body } = await this.#session.nameServers.request(GET_BROKER_CLUSTER_INFO, request);
-    return clusterInfoOf(clusterInfo.decode(body));
+    return clusterInfo(this.#servers.nameServer);
   }
 
   /** Every broker process and its description of itself, sorted by cluster, name and id. */
@@ -145,27 +133,12 @@ export class Admin implements AsyncDisposable {
 
   /** The description that the broker at `address` gives of itself, by RocketMQ's names. */
   async runtimeInfo(address: string): Promise<Map<string, string>> {
-    const { GET_BROKER_RUNTIME_INFO } = brokerRequests;
-    const request = { header: {}, what: 'read the state of a broker' };
-    const { body } = await this.#session.remoting.request(
-      address,
-      GET_BROKER_RUNTIME_INFO,
-      request,
-    );
-    return new Map(kvTable.decode(body).table);
+    return new Map(await runtimeInfo(this.#servers.at(address)));
   }
 
   /** The names of all topics, sorted. */
   async topics(): Promise<string[]> {
-    const { GET_ALL_TOPIC_LIST_FROM_NAMESERVER } = nameServerRequests;
-    const { nameServers } = this.#session;
-    const all = await readPages(NAMES_PER_PAGE, async ({ first, count }) => {
-      const request = { header: { topicSeq: first, maxTopicNum: count }, what: 'list the topics' };
-      const answer = await nameServers.request(GET_ALL_TOPIC_LIST_FROM_NAMESERVER, request);
-      const entries = new Map(topicList.decode(answer.body).topicList.map((name) => [name, true]));
-      return { entries, total: answer.header.totalTopicNum };
-    });
-    return [...all.keys()].toSorted();
+    return (await readTopicNames(this.#servers.nameServer)).toSorted();
   }
 
   /** The brokers and queues of a topic; undefined if no broker has it. */
@@ -179,20 +152,8 @@ export class Admin implements AsyncDisposable {
     const addresses = await this.#targets(request);
     const { readQueues = QUEUES, writeQueues = QUEUES, order = false } = request;
     const { perm = PERMISSION.read | PERMISSION.write, attributes = {} } = request;
-    for (const address of addresses) {
-      await this.#session.remoting.request(address, brokerRequests.UPDATE_AND_CREATE_TOPIC, {
-        header: topicHeader({
-          topic: request.topic,
-          readQueues,
-          writeQueues,
-          perm,
-          order,
-          attributes,
-        }),
-        what: `make topic "${request.topic}"`,
-      });
-    }
-    return addresses;
+    const update = { topic: request.topic, readQueues, writeQueues, perm, order, attributes };
+    return this.#inTurn(addresses, (broker) => putTopic(broker, update));
   }
 
   /**
@@ -207,14 +168,7 @@ export class Admin implements AsyncDisposable {
   ): Promise<string[]> {
     requireTopicName(topic);
     const addresses = masters ? [...masters] : await this.#masters(cluster);
-    for (const address of addresses) {
-      const what = `delete topic "${topic}"`;
-      const { remoting } = this.#session;
-      await remoting.request(address, brokerRequests.DELETE_TOPIC_IN_BROKER, {
-        header: { topic },
-        what,
-      });
-    }
+    await this.#inTurn(addresses, (broker) => deleteTopic(broker, topic));
     await this.#deleteRoute(topic, cluster);
     return addresses;
   }
@@ -223,10 +177,7 @@ export class Admin implements AsyncDisposable {
   async deleteTopics(topics: readonly string[], cluster?: string): Promise<string[]> {
     for (const topic of topics) requireTopicName(topic);
     const addresses = await this.#masters(cluster);
-    const body = topicList.encode({ topicList: [...topics] });
-    const request = { header: {}, body, what: `delete ${topics.length} topics` };
-    const { DELETE_TOPIC_IN_BROKER_LIST: row } = brokerRequests;
-    for (const address of addresses) await this.#session.remoting.request(address, row, request);
+    await this.#inTurn(addresses, (broker) => deleteTopics(broker, topics));
     for (const topic of topics) await this.#deleteRoute(topic, cluster);
     return addresses;
   }
@@ -236,20 +187,17 @@ export class Admin implements AsyncDisposable {
     requireGroupName(group);
     const addresses = await this.#masters(cluster);
     const given = Object.entries(settings).filter(([, value]) => value !== undefined);
-    const { UPDATE_AND_CREATE_SUBSCRIPTIONGROUP: row } = brokerRequests;
-    for (const address of addresses) {
-      const before = (await this.findGroupConfig(address, group)) ?? newGroupConfig(group);
+    const what = `make group "${group}"`;
+    return this.#inTurn(addresses, async (broker) => {
+      const before = (await entry(broker, group)).config ?? newGroupConfig(group);
       const after = withAttributes({ ...before, ...Object.fromEntries(given) }, attributes);
-      const body = subscriptionGroupConfig.encode(groupRequest(after));
-      const what = `make group "${group}"`;
-      await this.#session.remoting.request(address, row, { header: {}, body, what });
-    }
-    return addresses;
+      await broker.send('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', what, {}, groupRequest(after));
+    });
   }
 
   /** The settings of a group on one broker; undefined if the broker does not have it. */
   async findGroupConfig(address: string, group: string): Promise<GroupConfig | undefined> {
-    return (await this.#groups.entry(address, group)).config;
+    return (await entry(this.#servers.at(address), group)).config;
   }
 
   /**
@@ -262,38 +210,24 @@ export class Admin implements AsyncDisposable {
   ): Promise<string[]> {
     for (const group of groups) requireReaderName(group);
     const addresses = await this.#masters(cluster);
-    const body = groupDeletions.encode({ groupNameList: [...groups], cleanOffset: !keepOffsets });
-    const request = { header: {}, body, what: `delete ${groups.length} groups` };
-    const { DELETE_SUBSCRIPTION_GROUP_LIST: row } = brokerRequests;
-    for (const address of addresses) await this.#session.remoting.request(address, row, request);
-    return addresses;
+    return this.#inTurn(addresses, (broker) => deleteGroups(broker, groups, { keepOffsets }));
   }
 
   /** The offsets of every queue of a topic, sorted. */
   async topicStatus(topic: string): Promise<QueueStatus[]> {
-    const route = await this.#requireRoute(topic);
-    const answers = await Promise.all(
-      mastersOf(route.brokers).map((address) =>
-        this.#session.remoting.request(address, brokerRequests.GET_TOPIC_STATS_INFO, {
-          header: { topic },
-          what: `read the state of topic "${topic}"`,
-        }),
-      ),
+    const { brokers } = await this.#requireRoute(topic);
+    const what = `read the state of topic "${topic}"`;
+    const answers = await this.#atOnce(mastersOf(brokers), (broker) =>
+      broker.ask('GET_TOPIC_STATS_INFO', what, { topic }),
     );
-    return answers
-      .flatMap(({ body }) => queueStatuses(topicStatsTable.decode(body)))
-      .toSorted(compareQueues);
+    return answers.flatMap(queueStatuses).toSorted(compareQueues);
   }
 
   /** The settings of a topic on one broker; undefined if the broker does not have it. */
   async findTopicConfig(address: string, topic: string): Promise<TopicDetails | undefined> {
-    const { body, code } = await this.#session.remoting.request(
-      address,
-      brokerRequests.GET_TOPIC_CONFIG,
-      { header: { topic }, outcomes: [TOPIC_NOT_EXIST], what: `read topic "${topic}"` },
-    );
-    if (code === TOPIC_NOT_EXIST) return undefined;
-    return topicDetails(topicConfig.decode(body));
+    const what = `read topic "${topic}"`;
+    const config = await this.#servers.at(address).find('GET_TOPIC_CONFIG', what, { topic });
+    return config && topicDetails(config);
   }
 
   /** The progress of a group in one topic, or in all topics that it has offsets for. */
@@ -301,51 +235,36 @@ export class Admin implements AsyncDisposable {
     requireGroupName(group);
     const route = topic === undefined ? undefined : await this.#requireRoute(topic);
     const addresses = route ? mastersOf(route.brokers) : await this.#masters();
-    const answers = await Promise.all(
-      addresses.map((address) =>
-        this.#session.remoting.request(address, brokerRequests.GET_CONSUME_STATS, {
-          // For static topics too, the offsets are then those of the queues of each broker.
-          header: { consumerGroup: group, topic, lo: false },
-          outcomes: [CONSUMER_NOT_ONLINE],
-          what: `read the progress of group "${group}"`,
-        }),
-      ),
-    );
-    const parts = answers
-      .filter(({ code }) => code !== CONSUMER_NOT_ONLINE)
-      .map(({ body }) => consumeStats.decode(body));
+    const parts = await this.#atOnce(addresses, (broker) => progress(broker, group, topic));
     return {
-      tps: parts.reduce((sum, { consumeTps }) => sum + consumeTps, 0),
-      queues: parts.flatMap(queueProgress).toSorted(compareQueues),
+      tps: parts.reduce((sum, { tps }) => sum + tps, 0),
+      queues: parts.flatMap(({ queues }) => queues).toSorted(compareQueues),
     };
   }
 
   /** How many lite topics a topic of the type LITE has, and its groups. */
   liteParent(topic: string): Promise<ByBroker<LiteParent>> {
-    return this.#askMastersOf(topic, (address) => this.#lite.parent(address, topic));
+    return this.#askMastersOf(topic, (at) => lite.parent(at, topic));
   }
 
   /** The offsets and subscribers of a lite topic. After scaling, several brokers may have it. */
   liteTopic(parentTopic: string, liteTopic: string): Promise<ByBroker<LiteTopicState>> {
-    return this.#askMastersOf(parentTopic, (at) => this.#lite.topic(at, parentTopic, liteTopic));
+    return this.#askMastersOf(parentTopic, (at) => lite.topic(at, parentTopic, liteTopic));
   }
 
   /** The lite topics of a client. Brokers that do not know it are left out. */
   liteClient(query: LiteClientQuery): Promise<ByBroker<LiteClientState>> {
-    return this.#askMastersOf(query.parentTopic, (at) => this.#lite.findClient(at, query));
+    return this.#askMastersOf(query.parentTopic, (at) => lite.findClient(at, query));
   }
 
   /** The lag of a group that is bound to `parentTopic`; `consumerProgress` does not include it. */
   liteLag(group: string, parentTopic: string, query?: LiteLagQuery): Promise<ByBroker<LiteLag>> {
-    return this.#askMastersOf(parentTopic, (address) => this.#lite.lag(address, group, query));
+    return this.#askMastersOf(parentTopic, (at) => lite.lag(at, group, query));
   }
 
   /** The settings of the broker at `address`. */
   async brokerConfig(address: string): Promise<Map<string, string>> {
-    const { GET_BROKER_CONFIG } = brokerRequests;
-    const request = { header: {}, what: 'read the settings of a broker' };
-    const { body } = await this.#session.remoting.request(address, GET_BROKER_CONFIG, request);
-    return parseSettings(body);
+    return brokerConfig(this.#servers.at(address));
   }
 
   /** Changes settings of the broker at `address`: either all of them or none. */
@@ -353,11 +272,7 @@ export class Admin implements AsyncDisposable {
     address: string,
     changes: Readonly<Record<string, string>>,
   ): Promise<void> {
-    await this.#session.remoting.request(address, brokerRequests.UPDATE_BROKER_CONFIG, {
-      header: {},
-      body: printSettings(changes),
-      what: 'change settings of a broker',
-    });
+    await updateBrokerConfig(this.#servers.at(address), changes);
   }
 
   /**
@@ -365,34 +280,20 @@ export class Admin implements AsyncDisposable {
    * that is given. Resolves with the id of the new master.
    */
   async handOver(address: string, to?: number): Promise<number> {
-    const { header } = await this.#session.remoting.request(address, brokerRequests.HAND_OVER, {
-      header: { brokerId: to },
-      what: 'hand over',
-      timeoutMs: HANDOVER_MS_MAX,
-    });
-    return header.masterBrokerId;
+    const master = this.#servers.at(address, { timeoutMs: HANDOVER_MS_MAX });
+    return (await master.send('HAND_OVER', 'hand over', { brokerId: to })).header.masterBrokerId;
   }
 
   /** The settings of every name server, by its address. */
   async nameServerConfig(): Promise<Map<string, Map<string, string>>> {
-    const { addresses } = this.#session.nameServers;
-    const request = { header: {}, what: 'read the settings of the name servers' };
-    const { GET_NAMESRV_CONFIG } = nameServerRequests;
-    const replies = await this.#session.nameServers.requestAll(GET_NAMESRV_CONFIG, request);
-    return new Map(
-      addresses.map((address, place) => {
-        return [address, parseSettings(replies[place]?.body ?? Buffer.alloc(0))] as const;
-      }),
-    );
+    const read = async (at: Server) => [at.address, await nameServerConfig(at)] as const;
+    return new Map(await this.#atOnce(this.#session.nameServers.addresses, read));
   }
 
   /** Changes settings of every name server. */
   async updateNameServerConfig(changes: Readonly<Record<string, string>>): Promise<void> {
-    await this.#session.nameServers.requestAll(nameServerRequests.UPDATE_NAMESRV_CONFIG, {
-      header: {},
-      body: printSettings(changes),
-      what: 'change settings of the name servers',
-    });
+    const { addresses } = this.#session.nameServers;
+    await this.#atOnce(addresses, (at) => updateNameServerConfig(at, changes));
   }
 
   async close(): Promise<void> {
@@ -403,15 +304,25 @@ export class Admin implements AsyncDisposable {
     return this.close();
   }
 
+  /** Stops at the first failure. Returns the addresses. */
+  async #inTurn(addresses: string[], change: (server: Server) => Promise<void>): Promise<string[]> {
+    for (const address of addresses) await change(this.#servers.at(address));
+    return addresses;
+  }
+
+  #atOnce<T>(addresses: readonly string[], call: (server: Server) => Promise<T>): Promise<T[]> {
+    return Promise.all(addresses.map((address) => call(this.#servers.at(address))));
+  }
+
   async #askMastersOf<T extends object>(
     topic: string,
-    question: (address: string) => Promise<T | undefined>,
+    question: (master: Server) => Promise<T | undefined>,
   ): Promise<ByBroker<T>> {
     const { brokers } = await this.#requireRoute(topic);
     const sorted = brokers.toSorted((a, b) => a.brokerName.localeCompare(b.brokerName));
     const answers = sorted.map(async ({ addresses, brokerName }) => {
       const address = addresses.get(MASTER_ID);
-      const answer = address === undefined ? undefined : await question(address);
+      const answer = address === undefined ? undefined : await question(this.#servers.at(address));
       return answer === undefined ? [] : [{ brokerName, ...answer }];
     });
     return (await Promise.all(answers)).flat();
@@ -419,10 +330,8 @@ export class Admin implements AsyncDisposable {
 
   async #deleteRoute(topic: string, cluster: string | undefined): Promise<void> {
     try {
-      await this.#session.nameServers.requestAll(nameServerRequests.DELETE_TOPIC_IN_NAMESRV, {
-        header: { topic, clusterName: cluster },
-        what: `delete topic "${topic}" from the routes`,
-      });
+      const { addresses } = this.#session.nameServers;
+      await this.#atOnce(addresses, (at) => deleteRoute(at, { topic, clusterName: cluster }));
     } catch (error) {
       if (!(error instanceof RemoteRefusal) || error.failure !== 'NoPermission') throw error;
       // Name servers know no users of tenants. Brokers take their topics out of the routes.

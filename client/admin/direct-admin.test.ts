@@ -1,8 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { dispatcher, RemotingServer } from '../../remoting/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
 import { DirectAdmin } from './direct-admin.ts';
-import { committedOffsets, isOwnGroup, topicKind } from './direct-answers.ts';
+import { isOwnGroup, topicKind } from './name-kinds.ts';
+
+const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 2000, connectionsMax: 2 };
 
 function world(
   seed: number,
@@ -10,11 +15,7 @@ function world(
 ): Promise<void> {
   return simulated(seed, async (runtime) => {
     await using cluster = await FakeCluster.start(runtime, 3);
-    await using admin = DirectAdmin.start(runtime, {
-      connectTimeoutMs: 1000,
-      callTimeoutMs: 2000,
-      connectionsMax: 2,
-    });
+    await using admin = DirectAdmin.start(runtime, LIMITS);
     await body(
       admin,
       cluster.brokers.map(({ address }) => address),
@@ -32,12 +33,38 @@ describe('DirectAdmin', () => {
     }));
 });
 
-test('the keys of committed offsets name topic and group', () => {
-  const offsetTable = new Map([['%RETRY%g@g', new Map([[3, 7]])]]);
-  expect(committedOffsets(offsetTable)).toEqual([
-    { topic: '%RETRY%g', group: 'g', queueId: 3, offset: 7 },
-  ]);
-});
+test('a call has the limits of its last object argument, or else those of `within`', () =>
+  simulated(2, async (runtime) => {
+    const slowly = async () => {
+      await sleep(runtime.clock, 1000);
+      return {};
+    };
+    const handlers = {
+      DELETE_SUBSCRIPTIONGROUP: slowly,
+      GET_SITE_STATUS: slowly,
+      UPDATE_BROKER_CONFIG: slowly,
+    };
+    await using _broker = await RemotingServer.listen(
+      runtime,
+      { address: { host: '127.0.0.1', port: 10_911 } },
+      { dispatcher: dispatcher(runtime, brokerRequests, handlers) },
+    );
+    const at = '127.0.0.1:10911';
+    await using admin = DirectAdmin.start(runtime, LIMITS);
+    const [hasty, late] = [admin.within({ timeoutMs: 10 }), { code: 'TimedOut' }];
+    await expect(
+      admin.deleteGroup(at, 'g', { keepOffsets: true, timeoutMs: 10 }),
+    ).rejects.toMatchObject(late);
+    await expect(hasty.deleteGroup(at, 'g')).rejects.toMatchObject(late);
+    await expect(hasty.site.findStatus(at)).rejects.toMatchObject(late);
+    await hasty.site.findStatus(at, { timeoutMs: 2000 });
+    await admin.updateBrokerConfig(at, { signal: 'x', timeoutMs: '10' });
+    const signal = AbortSignal.abort(new Error('stopped'));
+    await expect(admin.site.findStatus(at, { signal })).rejects.toThrow('stopped');
+    await expect(
+      admin.within({ signal }).deleteGroup(at, 'g', { timeoutMs: 2000 }),
+    ).rejects.toThrow('stopped');
+  }));
 
 test.each([
   ['orders', 'user'],

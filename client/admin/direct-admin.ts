@@ -1,479 +1,62 @@
 /**
  * Sends admin requests to single processes at their addresses, without a name server. For callers
  * that know all addresses already and need the answer of each process.
+ *
+ * Every function that a file in `calls/` exports is a method here, with an address in place of its
+ * `Server`. Each method takes a `timeoutMs` and a `signal` in its last object argument.
  */
-import {
-  type SubscriptionGroupConfig as AnsweredGroup,
-  type BrokerReplicas,
-  brokerNames,
-  brokerReplicas,
-  clusterInfo,
-  consumerConnection,
-  consumerOffsetTable,
-  type ForcedElection,
-  forcedElection,
-  groupDeletions,
-  kvTable,
-  type LightBacklog,
-  lightBacklogs,
-  subscriptionGroupConfig,
-  subscriptionGroupList,
-  subscriptionGroupTable,
-  topicConfigAndQueueMapping,
-  topicConfigTable,
-  topicList,
-  topicStatsTable,
-} from '../../protocol/bodies/mod.ts';
-import {
-  brokerRequests,
-  controllerRequests,
-  nameServerRequests,
-  type RequestHeader,
-  responseCodes,
-} from '../../protocol/mod.ts';
 import type { CallOptions } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
-import {
-  type ClusterInfo,
-  clusterInfoOf,
-  type QueueStatus,
-  queueStatuses,
-  type TopicConfig,
-  type TopicDetails,
-  topicDetails,
-} from './admin-answers.ts';
-import { type CommittedOffset, committedOffsets } from './direct-answers.ts';
-import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
-import { commitFirstOffset } from './first-offset.ts';
-import { type GroupMembers, groupMembers, groupRequest } from './group-answers.ts';
-import { readPages } from './pages.ts';
-import { parseSettings, printSettings } from './settings.ts';
-import { SiteAdmin } from './site-admin.ts';
-import { type AttributeChanges, topicHeader } from './topic-header.ts';
+import * as groupState from './calls/group-state.ts';
+import * as groups from './calls/groups.ts';
+import * as lite from './calls/lite.ts';
+import * as messages from './calls/messages.ts';
+import * as servers from './calls/servers.ts';
+import * as site from './calls/site.ts';
+import * as survey from './calls/survey.ts';
+import * as topics from './calls/topics.ts';
+import * as users from './calls/users.ts';
+import { ConnectionPool, type DirectAdminOptions } from './connection-pool.ts';
+import { MemberQuestions } from './member-questions.ts';
+import { type Member, type MemberState, readMemberState } from './member-state.ts';
+import { queryMessages } from './message-search.ts';
+import { Server } from './server.ts';
 
-const { TOPIC_NOT_EXIST, CONSUMER_NOT_ONLINE, QUERY_NOT_FOUND } = responseCodes;
+type Methods<Calls> = {
+  -readonly [N in keyof Calls]: Calls[N] extends (server: Server, ...args: infer A) => infer R
+    ? (address: string, ...args: [...A, limits?: CallOptions]) => R
+    : never;
+};
 
-/** A consumer group with all its settings on one broker. */
-export type GroupConfig = AnsweredGroup;
-
-/** A group in one queue of a broker. */
-export interface GroupQueue {
-  readonly group: string;
-  readonly topic: string;
-  readonly queueId: number;
+interface NamedBroker {
+  readonly address: string;
+  readonly brokerName: string;
 }
 
-/** The leader of the controllers, as one controller sees it. */
-export interface ControllerState {
-  /** Undefined while there is no leader. */
-  readonly leader: string | undefined;
-  readonly leaderAddress?: string | undefined;
-  /** The ids of all controllers. */
-  readonly members: readonly string[];
-  readonly term: number | undefined;
-}
+class PoolClient implements AsyncDisposable {
+  protected readonly pool: ConnectionPool;
+  readonly #limits: CallOptions;
 
-/** The replicas of broker groups, by the name of the group. */
-export type ReplicasByGroup = BrokerReplicas['replicasInfoTable'];
-
-/** The wanted settings of a topic. Attributes that are not named stay unchanged. */
-export interface TopicUpdate extends Omit<TopicConfig, 'attributes'> {
-  readonly attributes: AttributeChanges;
-}
-
-/** About 4 MiB. */
-const ENTRIES_PER_PAGE = 10_000;
-/** An entry has the offsets of all queues of a topic. */
-const OFFSETS_PER_PAGE = 2000;
-
-export class DirectAdmin implements AsyncDisposable {
-  readonly site: SiteAdmin;
-  readonly #calls: DirectCalls;
-
-  private constructor(runtime: Runtime, options: DirectAdminOptions) {
-    this.#calls = new DirectCalls(runtime, options);
-    this.site = new SiteAdmin(this.#calls);
+  constructor(pool: ConnectionPool, limits: CallOptions = {}) {
+    this.pool = pool;
+    this.#limits = limits;
   }
 
-  static start(options: DirectAdminOptions): DirectAdmin;
-  static start(runtime: Runtime, options: DirectAdminOptions): DirectAdmin;
-  static start(...given: StartArguments<DirectAdminOptions>): DirectAdmin {
-    return new DirectAdmin(...withRuntime(given));
-  }
-
-  /** The broker's description of itself, by RocketMQ's names. */
-  async runtimeInfo(broker: string, limits: CallOptions): Promise<ReadonlyMap<string, string>> {
-    const { GET_BROKER_RUNTIME_INFO } = brokerRequests;
-    const request = { header: {}, what: 'read the state of a broker', ...limits };
-    return kvTable.decode((await this.#calls.ask(broker, GET_BROKER_RUNTIME_INFO, request)).body)
-      .table;
-  }
-
-  async brokerConfig(broker: string, limits: CallOptions): Promise<Map<string, string>> {
-    const request = { header: {}, what: 'read the settings of a broker', ...limits };
-    return parseSettings(
-      (await this.#calls.ask(broker, brokerRequests.GET_BROKER_CONFIG, request)).body,
-    );
-  }
-
-  /** Makes either all changes or none. */
-  async updateBrokerConfig(
-    broker: string,
-    changes: Readonly<Record<string, string>>,
-    limits: CallOptions,
-  ): Promise<void> {
-    const body = printSettings(changes);
-    const request = { header: {}, body, what: 'change settings of a broker', ...limits };
-    await this.#calls.ask(broker, brokerRequests.UPDATE_BROKER_CONFIG, request);
-  }
-
-  /** The brokers that a name server knows. */
-  async clusterInfo(nameServer: string, limits: CallOptions): Promise<ClusterInfo> {
-    const { GET_BROKER_CLUSTER_INFO } = nameServerRequests;
-    const request = { header: {}, what: 'list the clusters', ...limits };
-    const { body } = await this.#calls.ask(nameServer, GET_BROKER_CLUSTER_INFO, request);
-    return clusterInfoOf(clusterInfo.decode(body));
-  }
-
-  async nameServerConfig(nameServer: string, limits: CallOptions): Promise<Map<string, string>> {
-    const { GET_NAMESRV_CONFIG } = nameServerRequests;
-    const request = { header: {}, what: 'read the settings of a name server', ...limits };
-    return parseSettings((await this.#calls.ask(nameServer, GET_NAMESRV_CONFIG, request)).body);
-  }
-
-  async updateNameServerConfig(
-    nameServer: string,
-    changes: Readonly<Record<string, string>>,
-    limits: CallOptions,
-  ): Promise<void> {
-    const body = printSettings(changes);
-    const request = { header: {}, body, what: 'change settings of a name server', ...limits };
-    await this.#calls.ask(nameServer, nameServerRequests.UPDATE_NAMESRV_CONFIG, request);
-  }
-
-  /** Removes a topic from the routes of a cluster. */
-  async deleteRoute(
-    nameServer: string,
-    { topic, clusterName }: { readonly topic: string; readonly clusterName: string },
-    limits: CallOptions,
-  ): Promise<void> {
-    const what = `delete topic "${topic}" from the routes`;
-    const request = { header: { topic, clusterName }, what, ...limits };
-    await this.#calls.ask(nameServer, nameServerRequests.DELETE_TOPIC_IN_NAMESRV, request);
-  }
-
-  /** Every topic of a broker, including its internal topics. */
-  async topicConfigs(broker: string, limits: CallOptions): Promise<TopicDetails[]> {
-    const mapped = new Set<string>();
-    const topics = await readPages(ENTRIES_PER_PAGE, async ({ first, count, dataVersion }) => {
-      const { body, header } = await this.#calls.ask(broker, brokerRequests.GET_ALL_TOPIC_CONFIG, {
-        header: { topicSeq: first, maxTopicNum: count, dataVersion },
-        what: 'list the topics of a broker',
-        ...limits,
-      });
-      const table = topicConfigTable.decode(body);
-      for (const topic of table.topicQueueMappingDetailMap?.keys() ?? []) mapped.add(topic);
-      return { ...table, entries: table.topicConfigTable, total: header.totalTopicNum };
-    });
-    return Array.from(topics, ([topicName, config]) => ({
-      ...topicDetails({ ...config, topicName }),
-      ...(mapped.has(topicName) && { isStatic: true }),
-    }));
-  }
-
-  /** The settings of a topic on a broker; undefined if the broker does not have it. */
-  async findTopic(
-    broker: string,
-    topic: string,
-    limits: CallOptions,
-  ): Promise<TopicDetails | undefined> {
-    const { code, body } = await this.#calls.ask(broker, brokerRequests.GET_TOPIC_CONFIG, {
-      header: { topic, lo: true },
-      outcomes: [TOPIC_NOT_EXIST],
-      what: `read topic "${topic}"`,
-      ...limits,
-    });
-    if (code === TOPIC_NOT_EXIST) return undefined;
-    const { mappingDetail, ...config } = topicConfigAndQueueMapping.decode(body);
-    return { ...topicDetails(config), ...(mappingDetail !== undefined && { isStatic: true }) };
-  }
-
-  /** The names of a broker's internal topics. */
-  async ownTopics(broker: string, limits: CallOptions): Promise<readonly string[]> {
-    const { GET_SYSTEM_TOPIC_LIST_FROM_BROKER } = brokerRequests;
-    const request = { header: {}, what: 'list the own topics of a broker', ...limits };
-    const { body } = await this.#calls.ask(broker, GET_SYSTEM_TOPIC_LIST_FROM_BROKER, request);
-    return topicList.decode(body).topicList;
-  }
-
-  async putTopic(broker: string, wish: TopicUpdate, limits: CallOptions): Promise<void> {
-    const request = { header: topicHeader(wish), what: `make topic "${wish.topic}"`, ...limits };
-    await this.#calls.ask(broker, brokerRequests.UPDATE_AND_CREATE_TOPIC, request);
-  }
-
-  /** Removes a topic and its messages. The topic need not exist. */
-  async deleteTopic(broker: string, topic: string, limits: CallOptions): Promise<void> {
-    const request = { header: { topic }, what: `delete topic "${topic}"`, ...limits };
-    await this.#calls.ask(broker, brokerRequests.DELETE_TOPIC_IN_BROKER, request);
-  }
-
-  /** Like `deleteTopic` in one request, which RocketMQ knows since 5.5.1. */
-  async deleteTopics(
-    broker: string,
-    topics: readonly string[],
-    limits: CallOptions,
-  ): Promise<void> {
-    const body = topicList.encode({ topicList: [...topics] });
-    const request = { header: {}, body, what: `delete ${topics.length} topics`, ...limits };
-    await this.#calls.ask(broker, brokerRequests.DELETE_TOPIC_IN_BROKER_LIST, request);
-  }
-
-  /** The offsets of a topic's queues on a broker; undefined if the broker has no such topic. */
-  async findTopicStatus(
-    broker: string,
-    topic: string,
-    limits: CallOptions,
-  ): Promise<QueueStatus[] | undefined> {
-    const { code, body } = await this.#calls.ask(broker, brokerRequests.GET_TOPIC_STATS_INFO, {
-      header: { topic },
-      outcomes: [TOPIC_NOT_EXIST],
-      what: `read the state of topic "${topic}"`,
-      ...limits,
-    });
-    return code === TOPIC_NOT_EXIST ? undefined : queueStatuses(topicStatsTable.decode(body));
-  }
-
-  /** The offsets of every group in every topic of a broker. */
-  async consumerOffsets(broker: string, limits: CallOptions): Promise<CommittedOffset[]> {
-    const { GET_ALL_CONSUMER_OFFSET: row } = brokerRequests;
-    const offsetTable = await readPages(OFFSETS_PER_PAGE, async ({ first, count }) => {
-      const { body, header } = await this.#calls.ask(broker, row, {
-        header: { offsetSeq: first, maxOffsetNum: count },
-        what: 'read the offsets of a broker',
-        ...limits,
-      });
-      return {
-        entries: consumerOffsetTable.decode(body).offsetTable,
-        total: header.totalOffsetNum,
-      };
-    });
-    return committedOffsets(offsetTable);
-  }
-
-  /** What is unread in light queues. Empty if the broker does not know the request, as RocketMQ. */
-  async lightBacklogs(broker: string, limits: CallOptions): Promise<readonly LightBacklog[]> {
-    const { REQUEST_CODE_NOT_SUPPORTED: unknown } = responseCodes;
-    const request = { header: {}, outcomes: [unknown], what: 'read the light queues', ...limits };
-    const { body, code } = await this.#calls.ask(broker, brokerRequests.GET_LIGHT_BACKLOG, request);
-    return code === unknown ? [] : lightBacklogs.decode(body).backlogs;
-  }
-
-  /** Every consumer group of a broker, including its internal groups. */
-  async groupConfigs(broker: string, limits: CallOptions): Promise<GroupConfig[]> {
-    const { GET_ALL_SUBSCRIPTIONGROUP_CONFIG: row } = brokerRequests;
-    const groups = await readPages(ENTRIES_PER_PAGE, async ({ first, count, dataVersion }) => {
-      const { body, header } = await this.#calls.ask(broker, row, {
-        header: { groupSeq: first, maxGroupNum: count, dataVersion },
-        what: 'list the groups of a broker',
-        ...limits,
-      });
-      const table = subscriptionGroupTable.decode(body);
-      return { ...table, entries: table.subscriptionGroupTable, total: header.totalGroupNum };
-    });
-    return Array.from(groups, ([groupName, config]) => ({ ...config, groupName }));
-  }
-
-  /** Creates or changes groups: either all or none. */
-  async putGroups(
-    broker: string,
-    groups: readonly GroupConfig[],
-    limits: CallOptions,
-  ): Promise<void> {
-    const { UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST } = brokerRequests;
-    const body = subscriptionGroupList.encode({ groupConfigList: groups.map(groupRequest) });
-    const request = { header: {}, body, what: 'make consumer groups', ...limits };
-    await this.#calls.ask(broker, UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, request);
-  }
-
-  /** Removes a group, and its offsets unless `keepOffsets` is set. The group need not exist. */
-  async deleteGroup(
-    broker: string,
-    group: string,
-    { keepOffsets = false, ...limits }: CallOptions & { readonly keepOffsets?: boolean },
-  ): Promise<void> {
-    const header = { groupName: group, cleanOffset: !keepOffsets };
-    const request = { header, what: `delete group "${group}"`, ...limits };
-    await this.#calls.ask(broker, brokerRequests.DELETE_SUBSCRIPTIONGROUP, request);
-  }
-
-  /** Like `deleteGroup` in one request, which RocketMQ knows since 5.5.1. */
-  async deleteGroups(
-    broker: string,
-    groups: readonly string[],
-    { keepOffsets = false, ...limits }: CallOptions & { readonly keepOffsets?: boolean },
-  ): Promise<void> {
-    const body = groupDeletions.encode({ groupNameList: [...groups], cleanOffset: !keepOffsets });
-    const request = { header: {}, body, what: `delete ${groups.length} groups`, ...limits };
-    await this.#calls.ask(broker, brokerRequests.DELETE_SUBSCRIPTION_GROUP_LIST, request);
-  }
-
-  /** The members of a group on a broker; undefined if there are none. */
-  async findMembers(
-    broker: string,
-    group: string,
-    limits: CallOptions,
-  ): Promise<GroupMembers | undefined> {
-    const { GET_CONSUMER_CONNECTION_LIST } = brokerRequests;
-    const { code, body } = await this.#calls.ask(broker, GET_CONSUMER_CONNECTION_LIST, {
-      header: { consumerGroup: group },
-      outcomes: [CONSUMER_NOT_ONLINE],
-      what: `list the members of group "${group}"`,
-      ...limits,
-    });
-    return code === CONSUMER_NOT_ONLINE ? undefined : groupMembers(consumerConnection.decode(body));
-  }
-
-  /** The group's offset in a queue; undefined if the group has never committed one. */
-  async findOffset(
-    broker: string,
-    { group, topic, queueId }: GroupQueue,
-    limits: CallOptions,
-  ): Promise<number | undefined> {
-    const { header } = await this.#calls.ask(broker, brokerRequests.QUERY_CONSUMER_OFFSET, {
-      header: { consumerGroup: group, topic, queueId, setZeroIfNotFound: false },
-      outcomes: [QUERY_NOT_FOUND],
-      what: `look up the offset of group "${group}"`,
-      ...limits,
-    });
-    return header.offset;
-  }
-
-  /** Moves a group to another offset. Its members continue from there with their next pull. */
-  async resetOffset(
-    broker: string,
-    { group, topic, queueId }: GroupQueue,
-    { offset, ...limits }: CallOptions & { readonly offset: number },
-  ): Promise<void> {
-    await this.#calls.ask(broker, brokerRequests.INVOKE_BROKER_TO_RESET_OFFSET, {
-      header: { group, topic, queueId, offset, timestamp: -1, isForce: true },
-      what: `reset the offset of group "${group}" in queue ${queueId} of "${topic}"`,
-      ...limits,
-    });
-  }
-
-  /**
-   * Sets where a group begins in a queue that it has not consumed yet. Creates the group if
-   * necessary, on brokers that create groups on first use. Rejects if the offset is not taken.
-   */
-  async beginAt(
-    broker: string,
-    { group, topic, queueId }: GroupQueue,
-    { offset, ...limits }: CallOptions & { readonly offset: number },
-  ): Promise<void> {
-    await commitFirstOffset(this.#calls, broker, { group, topic, queueId, offset }, limits);
-  }
-
-  /** The offset of the first message in a queue that was stored at `timestamp` or later. */
-  async offsetByTime(
-    broker: string,
-    { topic, queueId }: Omit<GroupQueue, 'group'>,
-    { timestamp, ...limits }: CallOptions & { readonly timestamp: number },
-  ): Promise<number> {
-    const { header } = await this.#calls.ask(broker, brokerRequests.SEARCH_OFFSET_BY_TIMESTAMP, {
-      header: { topic, queueId, timestamp },
-      what: `find a time in "${topic}"`,
-      ...limits,
-    });
-    return header.offset ?? 0;
-  }
-
-  /** The master at `broker` lets a replica that is in sync take its place. */
-  async handOver(broker: string, limits: CallOptions, to?: number): Promise<void> {
-    const request = { header: { brokerId: to }, what: 'hand over', ...limits };
-    await this.#calls.ask(broker, brokerRequests.HAND_OVER, request);
-  }
-
-  async controllerState(controller: string, limits: CallOptions): Promise<ControllerState> {
-    const { CONTROLLER_GET_METADATA_INFO } = controllerRequests;
-    const request = { header: {}, what: 'read who leads the controllers', ...limits };
-    const { header } = await this.#calls.ask(controller, CONTROLLER_GET_METADATA_INFO, request);
-    const members = (header.peers ?? '').split(';').filter((peer) => peer !== '');
-    return {
-      leader: header.controllerLeaderId,
-      members: members.map((peer) => peer.slice(0, peer.indexOf(':'))),
-      term: header.term,
-      leaderAddress: header.controllerLeaderAddress,
-    };
-  }
-
-  async controllerConfig(controller: string, limits: CallOptions): Promise<Map<string, string>> {
-    const { GET_CONTROLLER_CONFIG } = controllerRequests;
-    const request = { header: {}, what: 'read the settings of a controller', ...limits };
-    return parseSettings((await this.#calls.ask(controller, GET_CONTROLLER_CONFIG, request)).body);
-  }
-
-  async updateControllerConfig(
-    controller: string,
-    changes: Readonly<Record<string, string>>,
-    limits: CallOptions,
-  ): Promise<void> {
-    const body = printSettings(changes);
-    const request = { header: {}, body, what: 'change settings of a controller', ...limits };
-    await this.#calls.ask(controller, controllerRequests.UPDATE_CONTROLLER_CONFIG, request);
-  }
-
-  /** Only the leading controller answers. Groups that it does not know are left out. */
-  async replicas(
-    controller: string,
-    groups: readonly string[],
-    limits: CallOptions,
-  ): Promise<ReplicasByGroup> {
-    const { CONTROLLER_GET_SYNC_STATE_DATA } = controllerRequests;
-    const body = brokerNames.encode([...groups]);
-    const request = { header: {}, body, what: 'list the replicas of groups', ...limits };
-    const answer = await this.#calls.ask(controller, CONTROLLER_GET_SYNC_STATE_DATA, request);
-    return brokerReplicas.decode(answer.body).replicasInfoTable;
-  }
-
-  /**
-   * Elects a broker of the group even if it lacks messages. Without `masterEpoch` it changes nothing,
-   * and returns what would happen. Only the leading controller answers.
-   */
-  async forceElection(
-    controller: string,
-    header: RequestHeader<typeof controllerRequests, 'CONTROLLER_FORCE_ELECTION'>,
-    limits: CallOptions,
-  ): Promise<ForcedElection> {
-    const request = {
-      header,
-      what: `force an election in group "${header.brokerName}"`,
-      ...limits,
-    };
-    const { CONTROLLER_FORCE_ELECTION: row } = controllerRequests;
-    return forcedElection.decode((await this.#calls.ask(controller, row, request)).body);
-  }
-
-  /** Removes dead brokers from the controllers' state, or a whole group if no ids are given. */
-  async forgetReplicas(
-    controller: string,
-    { group, ids }: { readonly group: string; readonly ids?: readonly number[] | undefined },
-    limits: CallOptions,
-  ): Promise<void> {
-    await this.#calls.ask(controller, controllerRequests.CLEAN_BROKER_DATA, {
-      header: { brokerName: group, brokerControllerIdsToClean: ids?.join(';') },
-      what: `remove brokers of group "${group}"`,
-      ...limits,
-    });
+  /** The process at `address`, for a request of the tables that has no method. */
+  at(address: string, limits: CallOptions = {}): Server {
+    const { signal = this.#limits.signal, timeoutMs = this.#limits.timeoutMs } = limits;
+    return new Server(this.pool, address, { signal, timeoutMs });
   }
 
   /** The addresses that have a connection. */
   get connected(): string[] {
-    return this.#calls.connected;
+    return this.pool.connected;
   }
 
-  async close(): Promise<void> {
-    await this.#calls.close();
+  close(): Promise<void> {
+    return this.pool.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -481,7 +64,102 @@ export class DirectAdmin implements AsyncDisposable {
   }
 }
 
-/** A group with every setting at its default. */
-export function newGroupConfig(group: string): GroupConfig {
-  return { ...subscriptionGroupConfig.fallback(), groupName: group };
+type Calls = typeof servers & typeof topics & typeof groups & typeof messages & typeof users;
+
+export class DirectAdmin extends clientWith<Calls>({
+  ...servers,
+  ...topics,
+  ...groups,
+  ...messages,
+  ...users,
+}) {
+  readonly groups: Methods<typeof groupState> = methodsOf(groupState, this);
+  readonly lite: Methods<typeof lite> = methodsOf(lite, this);
+  readonly site: Methods<typeof site> = methodsOf(site, this);
+  #questions = new MemberQuestions<MemberState>();
+
+  static start(options: DirectAdminOptions): DirectAdmin;
+  static start(runtime: Runtime, options: DirectAdminOptions): DirectAdmin;
+  static start(...given: StartArguments<DirectAdminOptions>): DirectAdmin {
+    return new DirectAdmin(new ConnectionPool(...withRuntime(given)));
+  }
+
+  /** A client on the same connections, whose calls have these limits unless they give their own. */
+  within(limits: CallOptions): DirectAdmin {
+    const limited = new DirectAdmin(this.pool, limits);
+    limited.#questions = this.#questions;
+    return limited;
+  }
+
+  /** The copies of a message with this `messageId` that a topic has on the broker. */
+  async findCopies(broker: NamedBroker, topic: string, id: string): Promise<ReceivedMessage[]> {
+    const query = { topic, key: id, _UNIQUE_KEY_QUERY: true };
+    const found = await queryMessages(this.at(broker.address), broker.brokerName, query);
+    return found.filter(({ messageId }) => messageId === id);
+  }
+
+  /** The newest messages with this key that a topic has on the broker. */
+  async findByKey(broker: NamedBroker, topic: string, key: string): Promise<ReceivedMessage[]> {
+    const found = await queryMessages(this.at(broker.address), broker.brokerName, { topic, key });
+    return found.filter(({ keys }) => keys.includes(key));
+  }
+
+  /**
+   * The state that a group member reports about itself. Rejects if it does not answer. Questions to
+   * one client wait for each other, unless `isGrpc` says that its proxy answers them.
+   */
+  memberState(
+    broker: string,
+    { group, clientId }: Member,
+    { withStacks, isGrpc = false }: { readonly withStacks: boolean; readonly isGrpc?: boolean },
+  ): Promise<MemberState> {
+    const call = () => readMemberState(this.at(broker), { group, clientId }, withStacks);
+    return isGrpc ? call() : this.#questions.ask(clientId, `${group} ${withStacks}`, call);
+  }
+
+  /** If it grows while `memberState` waits, the client is answering the questions before that one. */
+  countMemberAnswers(clientId: string): number {
+    return this.#questions.countAnswers(clientId);
+  }
+
+  /** @deprecated Use `resumeTransactionCheck`. */
+  askProducerAgain(broker: string, topic: string, id: string): Promise<void> {
+    return this.resumeTransactionCheck(broker, topic, id);
+  }
+}
+
+/** Reads whole tables and histories, on connections that short calls do not share. */
+export class SurveyClient extends clientWith<typeof survey>(survey) {
+  static start(runtime: Runtime, options: DirectAdminOptions): SurveyClient {
+    return new SurveyClient(new ConnectionPool(runtime, options));
+  }
+}
+
+type ClientWith<C> = new (pool: ConnectionPool, limits?: CallOptions) => PoolClient & Methods<C>;
+
+function clientWith<C extends object>(calls: C): ClientWith<C> {
+  class Client extends PoolClient {}
+  Object.assign(Client.prototype, methodsOf(calls));
+  return Client as unknown as ClientWith<C>;
+}
+
+/** Without a `client`, the methods are for the prototype of one. */
+function methodsOf<C extends object>(calls: C, client?: PoolClient): Methods<C> {
+  const all = Object.entries(calls as Record<string, (...args: unknown[]) => unknown>);
+  const methods = all.map(([name, call]) => {
+    function method(this: PoolClient, address: string, ...args: unknown[]): unknown {
+      return call((client ?? this).at(address, limitsIn(args)), ...args);
+    }
+    return [name, method] as const;
+  });
+  return Object.fromEntries(methods) as Methods<C>;
+}
+
+/** Settings may have any keys, but their values are texts. */
+function limitsIn(args: readonly unknown[]): CallOptions {
+  const { signal, timeoutMs }: CallOptions = args.findLast((one) => typeof one === 'object') ?? {};
+  return {
+    signal: typeof signal === 'object' ? signal : undefined,
+    timeoutMs: typeof timeoutMs === 'number' ? timeoutMs : undefined,
+  };
 }

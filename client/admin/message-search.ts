@@ -3,21 +3,16 @@
  * brokers are checked again here: brokers look keys up by hash, and an id contains a log offset but
  * does not prove which broker's log is meant.
  */
-import { clusterInfo } from '../../protocol/bodies/mod.ts';
 import {
-  brokerRequests,
   decodeLastKey,
   encodeLastKey,
   Failure,
   formatIp,
   INDEX_TYPE,
   MalformedFrame,
-  nameServerRequests,
   parseOffsetMessageId,
   requireTopicName,
-  responseCodes,
 } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
 import { formatAddress, type Runtime } from '../../runtime/mod.ts';
 import type { BodyOptions, ReceivedMessage } from '../messages/message.ts';
 import { inspectMessages } from '../messages/message-decoding.ts';
@@ -25,12 +20,11 @@ import type { ClientOptions } from '../session/options.ts';
 import { MASTER_ID } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
+import { clusterInfo } from './calls/servers.ts';
+import { type Server, serversOf } from './server.ts';
 
 const TIMEOUT_MS = 5000;
 const MESSAGES_MAX = 32;
-
-const { QUERY_MESSAGE, VIEW_MESSAGE_BY_ID } = brokerRequests;
-const { SYSTEM_ERROR, QUERY_NOT_FOUND } = responseCodes;
 
 export interface KeyQuery {
   readonly topic: string;
@@ -59,10 +53,12 @@ export interface MessagePage {
   readonly next: SearchPosition | undefined;
 }
 
-/** The fields of a request that say what to search; undefined to leave a broker group out. */
-type SearchFields = (
-  brokerName: string,
-) => { _UNIQUE_KEY_QUERY?: boolean; indexType?: string; lastKey?: string | undefined } | undefined;
+/** The fields of a request that say which index to search, and from where. */
+interface SearchFields {
+  readonly _UNIQUE_KEY_QUERY?: boolean;
+  readonly indexType?: string;
+  readonly lastKey?: string | undefined;
+}
 
 interface ListedBroker {
   readonly brokerName: string;
@@ -77,12 +73,12 @@ interface SearchTarget {
 }
 
 export class MessageSearch implements AsyncDisposable {
-  readonly #bodies: BodyOptions['bodies'];
   readonly #session: Session;
+  readonly #servers: ReturnType<typeof serversOf>;
 
   private constructor(runtime: Runtime, { bodies, ...options }: ClientOptions & BodyOptions) {
-    this.#bodies = bodies;
     this.#session = new Session(runtime, { requestTimeoutMs: TIMEOUT_MS, ...options });
+    this.#servers = serversOf(this.#session, bodies);
   }
 
   /** Throws a `Failure` if an option is wrong. Connections are opened when first needed. */
@@ -163,33 +159,24 @@ export class MessageSearch implements AsyncDisposable {
     return this.close();
   }
 
-  async #query(query: KeyQuery, fieldsFor: SearchFields): Promise<ReceivedMessage[]> {
-    const { topic, key, messagesMax = MESSAGES_MAX } = query;
+  /** `fieldsFor` returns undefined to leave a broker group out. */
+  async #query(
+    query: KeyQuery,
+    fieldsFor: (brokerName: string) => SearchFields | undefined,
+  ): Promise<ReceivedMessage[]> {
+    const { topic } = query;
     requireTopicName(topic);
     const route = await this.#session.nameServers.findRoute(topic);
     if (route === undefined) {
       throw new Failure('TopicNotFound', `Cannot search "${topic}": no broker has the topic`);
     }
-    const header = {
-      topic,
-      key,
-      maxNum: messagesMax,
-      beginTimestamp: query.fromTimestamp ?? 0,
-      endTimestamp: query.toTimestamp ?? Number.MAX_SAFE_INTEGER,
-    };
     const answers = route.brokers.map(async ({ brokerName, addresses }) => {
       const address = addresses.get(MASTER_ID);
       const fields = fieldsFor(brokerName);
       if (address === undefined || fields === undefined) return [];
-      const request = { header: { ...header, ...fields }, what: `search "${topic}"` };
-      const { remoting } = this.#session;
-      const body = await remoting
-        .request(address, QUERY_MESSAGE, request)
-        .then((reply) => reply.body, nothingFound);
-      return inspectMessages(body, brokerName, this.#bodies);
+      return queryMessages(this.#servers.at(address), brokerName, { ...query, ...fields });
     });
-    // The index has only a hash of topic and key.
-    return (await Promise.all(answers)).flat().filter((message) => message.topic === topic);
+    return (await Promise.all(answers)).flat();
   }
 
   /** An unreachable broker is an error only if no other broker has the message. */
@@ -211,26 +198,19 @@ export class MessageSearch implements AsyncDisposable {
     { address, brokerName }: ListedBroker,
     { id, logOffset }: SearchTarget,
   ): Promise<ReceivedMessage | undefined> {
-    const { body, code } = await this.#session.remoting.request(address, VIEW_MESSAGE_BY_ID, {
-      header: { offset: logOffset },
-      outcomes: [SYSTEM_ERROR],
-      what: `find message ${id}`,
+    const broker = this.#servers.at(address);
+    const body = await broker.find('VIEW_MESSAGE_BY_ID', `find message ${id}`, {
+      offset: logOffset,
     });
-    if (code === SYSTEM_ERROR) return undefined;
-    return decodeAny(body, brokerName, this.#bodies).find(
-      ({ offsetMessageId }) => offsetMessageId === id,
-    );
+    const found = body && decodeAny(body, brokerName, broker.link.bodies);
+    return found?.find(({ offsetMessageId }) => offsetMessageId === id);
   }
 
   async #listBrokers(): Promise<ListedBroker[]> {
-    const { body } = await this.#session.nameServers.request(
-      nameServerRequests.GET_BROKER_CLUSTER_INFO,
-      { header: {}, what: 'list the brokers' },
-    );
-    const { brokerAddrTable } = clusterInfo.decode(body);
-    return [...brokerAddrTable].flatMap(([brokerName, { brokerAddrs }]) => {
-      const first = Math.min(...brokerAddrs.keys());
-      return Array.from(brokerAddrs, ([brokerId, address]) => ({
+    const { brokers } = await clusterInfo(this.#servers.nameServer);
+    return [...brokers].flatMap(([brokerName, { addresses }]) => {
+      const first = Math.min(...addresses.keys());
+      return Array.from(addresses, ([brokerId, address]) => ({
         brokerName,
         address,
         isFirst: brokerId === first,
@@ -239,18 +219,26 @@ export class MessageSearch implements AsyncDisposable {
   }
 }
 
-/** The rest of a search for all copies of a message by its unique key. */
-export const uniqueQuery = {
-  maxNum: MESSAGES_MAX,
-  beginTimestamp: 0,
-  endTimestamp: Number.MAX_SAFE_INTEGER,
-  _UNIQUE_KEY_QUERY: true,
-} as const;
-
-/** Not listed as an outcome, because this answer comes without a header. */
-export function nothingFound(error: unknown): Buffer {
-  if (error instanceof RemoteRefusal && error.code === QUERY_NOT_FOUND) return Buffer.alloc(0);
-  throw error;
+/** What the index of one broker has for a key. The caller checks that each message has the key. */
+export async function queryMessages(
+  broker: Server,
+  brokerName: string,
+  query: KeyQuery & SearchFields,
+): Promise<ReceivedMessage[]> {
+  const { topic, key, _UNIQUE_KEY_QUERY, indexType, lastKey } = query;
+  const body = await broker.find('QUERY_MESSAGE', `search "${topic}"`, {
+    topic,
+    key,
+    maxNum: query.messagesMax ?? MESSAGES_MAX,
+    beginTimestamp: query.fromTimestamp ?? 0,
+    endTimestamp: query.toTimestamp ?? Number.MAX_SAFE_INTEGER,
+    _UNIQUE_KEY_QUERY,
+    indexType,
+    lastKey,
+  });
+  const found = body ? inspectMessages(body, brokerName, broker.link.bodies) : [];
+  // The index has only a hash of topic and key.
+  return found.filter((message) => message.topic === topic);
 }
 
 /** If no message begins at the offset, a broker may answer with any bytes. */

@@ -46,7 +46,7 @@ function planOf(call: Call, grant: Grant): Omit<Plan, 'command'> {
     managed: { object: managed.find('topics', topic) },
     apply: async () => {
       const masters = await mastersFor(call, owner);
-      await changeUsers(masters, (address) => masters.users.putGrant(address, grant));
+      await changeUsers(masters, (address) => masters.direct.putGrant(address, grant));
       await tenants.refresh();
     },
   };

@@ -77,7 +77,7 @@ export const topicActions = {
       requireOwnTopic(collector, topic);
       const masters = await admin.requireMastersOfOneCluster(connection, { cluster, broker });
       const found = await Promise.all(
-        masters.map(({ address }) => connection.direct.findTopic(address, topic, {})),
+        masters.map(({ address }) => connection.direct.findTopic(address, topic)),
       );
       const present = found.flatMap((one) => (one ? presentOf(one) : []));
       if (present.length === 0) throw new ApiError('NotFound', `There is no topic "${topic}"`);

@@ -182,7 +182,7 @@ function flagsOf(settings: Settings) {
 function onAllMasters(
   call: Call,
   user: string,
-  change: (users: admin.Connection['users'], address: string) => Promise<void>,
+  change: (users: admin.Connection['direct'], address: string) => Promise<void>,
 ): Pick<Plan, 'managed' | 'apply'> {
   return {
     managed: { object: call.managed.find('users', user) },
@@ -190,7 +190,7 @@ function onAllMasters(
       const present = await findUser(call, user);
       const masters = await mastersFor(call, present[0]?.tenant);
       const having = masters.all.filter(({ brokerName }) => hasUser(present, brokerName));
-      await admin.changeUsers(masters, (address) => change(masters.users, address), having);
+      await admin.changeUsers(masters, (address) => change(masters.direct, address), having);
     },
   };
 }

@@ -118,10 +118,10 @@ function readerOfSettings({ collector, connection: { direct } }: Call, address: 
   const { brokerGroups, controllers, nameServers } = collector.topology;
   const isAmong = (servers: readonly { readonly address: string }[]): boolean =>
     servers.some((server) => server.address === address);
-  if (isAmong(nameServers)) return () => direct.nameServerConfig(address, {});
-  if (isAmong(controllers)) return () => direct.controllerConfig(address, {});
+  if (isAmong(nameServers)) return () => direct.nameServerConfig(address);
+  if (isAmong(controllers)) return () => direct.controllerConfig(address);
   if (brokerGroups.some(({ replicas }) => isAmong(replicas))) {
-    return () => direct.brokerConfig(address, {});
+    return () => direct.brokerConfig(address);
   }
   throw new ApiError('NotFound', `The cluster has no server at ${address}`);
 }

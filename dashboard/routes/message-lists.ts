@@ -91,7 +91,7 @@ async function select({ collector, connection }: Call, topic: string, input: Lis
   const masters = liveMasters(connection, collector.topology);
   const { rows, gaps } = await gather(
     masters,
-    async ({ address }) => (await connection.direct.findTopicStatus(address, topic, {})) ?? [],
+    async ({ address }) => (await connection.direct.findTopicStatus(address, topic)) ?? [],
   );
   const { brokerName, queueId, from: fromTimestamp, to: toTimestamp, tag, text, sql } = input;
   const isOfBroker = (one: { readonly brokerName: string }): boolean =>

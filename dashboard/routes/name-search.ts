@@ -52,7 +52,7 @@ async function readMembers({ collector, connection, person }: Call): Promise<Hit
     async ({ address }) => {
       const hits: Hit[] = [];
       for (const { group: name } of groups.slice(0, GROUPS_MAX)) {
-        const { members = [] } = (await connection.direct.findMembers(address, name, {})) ?? {};
+        const { members = [] } = (await connection.direct.findMembers(address, name)) ?? {};
         for (const { clientId } of members) hits.push({ type: 'member', name, detail: clientId });
       }
       return hits;

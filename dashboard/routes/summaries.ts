@@ -73,7 +73,7 @@ export class Summaries {
     if (this.#person.hasEverywhere('viewer')) return;
     requireGroupName(group);
     const { all, direct } = await admin.lookUpMasters(this.#personal);
-    await Promise.any(all.map(({ address }) => direct.findMembers(address, group, {}))).catch(
+    await Promise.any(all.map(({ address }) => direct.findMembers(address, group))).catch(
       (error: unknown) => {
         const errors: unknown[] = (error as AggregateError).errors;
         throw errors.find((one) => one instanceof RemoteRefusal) ?? errors[0];

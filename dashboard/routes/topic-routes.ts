@@ -116,7 +116,7 @@ function readLiteTopics({ collector, connection }: Call, topic: string, liteTopi
   requireTopicName(topic);
   const { direct, inspector } = connection;
   return gather(liveMasters(connection, collector.topology), async ({ address, brokerName }) => {
-    const config = await direct.findTopic(address, topic, {});
+    const config = await direct.findTopic(address, topic);
     if (config?.attributes.get('message.type') !== 'LITE') return [];
     const [{ liteTopicCount: count }, state] = await Promise.all([
       inspector.lite.parent(address, topic),
@@ -132,8 +132,8 @@ async function readTopic({ collector, connection }: Call, topic: string) {
   const masters = liveMasters(connection, collector.topology);
   const { rows, gaps } = await gather(masters, async ({ address, brokerName }) => {
     const [config, queues = []] = await Promise.all([
-      direct.findTopic(address, topic, {}),
-      direct.findTopicStatus(address, topic, {}),
+      direct.findTopic(address, topic),
+      direct.findTopicStatus(address, topic),
     ]);
     if (config === undefined) return [];
     const attributes = Array.from(config.attributes, ([key, value]) => ({ key, value }));

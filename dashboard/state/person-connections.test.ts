@@ -16,10 +16,10 @@ test('a connection stays while a job uses it, and is closed when nobody does', (
     const [busy, idle] = [connections.of('name=busy'), connections.of('name=idle')];
     for (let step = 0; step < 4; step++) {
       await sleep(runtime.clock, 300_000);
-      await busy.direct.clusterInfo('names:9876', {});
+      await busy.direct.clusterInfo('names:9876');
     }
     expect(connections.of('name=busy')).toBe(busy);
-    await expect(idle.direct.clusterInfo('names:9876', {})).rejects.toThrow('closed');
+    await expect(idle.direct.clusterInfo('names:9876')).rejects.toThrow('closed');
     await connections.close();
   };
   return simulation.settle(run(), 3_600_000);

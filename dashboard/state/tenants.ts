@@ -48,7 +48,7 @@ export class Tenants {
   async readUse(): Promise<ReadonlyMap<string, Record<TenantLimit, number>>> {
     const masters = this.#masters();
     const { gaps, rows } = await gather(masters, async ({ address }) => [
-      await masters.users.tenantUse(address),
+      await masters.direct.tenantUse(address),
     ]);
     return clusterUseOf(gaps.length === 0 ? rows : []);
   }
@@ -61,7 +61,7 @@ export class Tenants {
     const startMs = this.#runtime.clock.monotonicMs();
     const masters = this.#masters();
     const { rows } = await gather(masters, async ({ address }) => [
-      await masters.users.tenants(address),
+      await masters.direct.tenants(address),
     ]);
     if (rows.length === 0 || startMs < this.#readMs) return;
     this.#all = agreedTenants(rows);

@@ -19,7 +19,7 @@ import type {
   RetryPauses,
   TopicContents,
   TopicSettings,
-} from './cluster-access.ts';
+} from './facts.ts';
 
 /** Undefined if the broker does not report its identity. */
 export function brokerFactsOf(

@@ -1,198 +1,54 @@
 /**
- * The interface through which reconcilers call running brokers and name servers, each by the
- * `host:port` of its pod.
+ * The table of the calls that reconcilers make to running brokers, name servers and controllers, each
+ * by the `host:port` of its pod. `ClusterAccess`, and what needs the leadership, are derived from it.
  *
  * Invariant: a missing answer (no connection, too late, aborted) is `undefined`, which means
  * unknown and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`.
- * Every call has a short timeout and is cancelled by its signal.
+ * Every call has a short timeout, and takes a signal as its last argument.
  */
-import type { SiteGroup, TierFacts } from '../../admin/mod.ts';
-import type {
-  Credentials,
-  ElectionLoss,
-  Grant,
-  LightBacklog,
-  TenantChange,
-  TenantInfo,
-  TenantUse,
-  TlsOptions,
-  UserInfo,
-  WholeUser,
+import {
+  AdminError,
+  applyPromotion,
+  judgeSite,
+  readSiteGroups,
+  type SiteConnection,
+  type SiteGroup,
+  switchOver,
+} from '../../admin/mod.ts';
+import {
+  type Credentials,
+  type Grant,
+  isOwnGroup,
+  lossOfElection,
+  newGroupConfig,
+  type TenantChange,
+  type TlsOptions,
+  type WholeUser,
 } from '../../client/mod.ts';
-import type { BackupFacts } from './backup-facts.ts';
+import {
+  brokerFactsOf,
+  groupSettingsOf,
+  replicaSetsOf,
+  topicSettingsOf,
+  withSettings,
+} from './answers.ts';
+import { asks, type Call, type Clients, changes, changesMany, polls } from './call-kinds.ts';
+import { readContents, readInventory, withDeletedGroups, withUnpulled } from './contents.ts';
+import type * as facts from './facts.ts';
+import { alignUsers, leftoverUsers, removeTopicsAndGroups } from './leftovers.ts';
+import { copyGroups, copyTopics, userTopics } from './metadata-copy.ts';
+import { copyReaders } from './reader-copy.ts';
+import { topicRequest } from './topic-request.ts';
 
-export interface ClusterAccess extends AsyncDisposable {
+type Methods = {
+  readonly [N in keyof typeof CALLS]: (typeof CALLS)[N] extends Call<infer A, infer T>
+    ? (...args: [...A, signal?: AbortSignal]) => Promise<T | undefined>
+    : never;
+};
+
+export interface ClusterAccess extends Methods, AsyncDisposable {
   /** The same access for the servers of a closed cluster. It is closed together with this one. */
   as(caller: Caller): ClusterAccess;
-
-  /** The identity of a broker and how full its log is. */
-  brokerFacts(address: string, signal?: AbortSignal): Promise<BrokerFacts | undefined>;
-  brokerConfig(address: string, signal?: AbortSignal): Promise<Settings | undefined>;
-  /** All of the changes are made, or none. */
-  updateBrokerConfig(
-    address: string,
-    changes: Settings,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-
-  /** The master lets a replica that is in sync take its place; senders wait for a moment. */
-  handOver(address: string, to?: number, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
-
-  /** The current leader, as the controller at this address sees it. */
-  controllerFacts(address: string, signal?: AbortSignal): Promise<ControllerFacts | undefined>;
-  controllerConfig(address: string, signal?: AbortSignal): Promise<Settings | undefined>;
-  updateControllerConfig(
-    address: string,
-    changes: Settings,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  /** The replicas of the groups that controllers know; only the leading controller answers. */
-  replicas(
-    controller: string,
-    groups: readonly string[],
-    signal?: AbortSignal,
-  ): Promise<ReadonlyMap<string, ReplicaSet> | undefined>;
-  /** Controllers forget replicas that are not alive, or a whole group if no ids are given. */
-  forgetReplicas(
-    controller: string,
-    replicas: ForgottenReplicas,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-
-  /** What a forced election would do now; undefined also if no broker of the group is alive. */
-  previewElection(
-    controller: string,
-    group: string,
-    signal?: AbortSignal,
-  ): Promise<ElectionPreview | undefined>;
-  /** Elects a broker that may lack messages, unless there was an election since `masterEpoch`. */
-  forceElection(
-    controller: string,
-    election: { readonly group: string; readonly brokerId: number; readonly masterEpoch: number },
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-
-  /** `'none'`: the broker has no second site. Only an elected one knows the role of its site. */
-  siteOfBroker(address: string, signal?: AbortSignal): Promise<Found<BrokerSite>>;
-  siteGroups(brokers: SiteBrokers, signal?: AbortSignal): Promise<readonly SiteGroup[] | undefined>;
-  /** The site of these brokers takes over without loss. This and `promote` may take 30 seconds. */
-  switchOver(brokers: SiteBrokers, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
-  promote(
-    brokers: SiteBrokers,
-    shown: readonly SiteGroup[],
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-
-  /** The brokers a name server knows, by broker name. */
-  routedBrokers(
-    nameServer: string,
-    signal?: AbortSignal,
-  ): Promise<readonly RoutedBroker[] | undefined>;
-  nameServerConfig(nameServer: string, signal?: AbortSignal): Promise<Settings | undefined>;
-  updateNameServerConfig(
-    nameServer: string,
-    changes: Settings,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  /** Removes a topic from the routes of one cluster. */
-  forgetTopic(
-    nameServer: string,
-    topic: TopicOfCluster,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-
-  /** The user topics on a broker: no system, retry or dead-letter topics. */
-  topics(address: string, signal?: AbortSignal): Promise<readonly TopicSettings[] | undefined>;
-  findTopic(address: string, topic: string, signal?: AbortSignal): Promise<Found<TopicSettings>>;
-  putTopic(
-    address: string,
-    topic: TopicSettings,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  /** Removes a topic with its messages; succeeds if there is none. */
-  removeTopic(
-    address: string,
-    topic: string,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  /** The queues of one topic, and how far each group has consumed it. */
-  findTopicContents(
-    address: string,
-    topic: string,
-    signal?: AbortSignal,
-  ): Promise<Found<TopicContents>>;
-
-  /** The consumer groups of users on a broker. */
-  groups(address: string, signal?: AbortSignal): Promise<readonly GroupSettings[] | undefined>;
-  findGroup(address: string, group: string, signal?: AbortSignal): Promise<Found<GroupSettings>>;
-  /** Creates or changes a group; settings that `GroupSettings` does not name keep their values. */
-  putGroup(
-    address: string,
-    group: GroupSettings,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  /** Removes a group with its offsets; succeeds if there is none. */
-  removeGroup(
-    address: string,
-    group: string,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-
-  /** With its passwords, which a broker tells only to the user of the servers. */
-  findUser(address: string, name: string, signal?: AbortSignal): Promise<Found<WholeUser>>;
-  putUser(
-    address: string,
-    user: NamedUser,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  /** Changes of users no longer wait for that group. */
-  forgetBrokerGroup(
-    address: string,
-    group: string,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  /** Without passwords and rules. */
-  users(address: string, signal?: AbortSignal): Promise<readonly UserInfo[] | undefined>;
-  disableUser(
-    address: string,
-    name: string,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  removeUser(
-    address: string,
-    name: string,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-
-  /** Older brokers have none. */
-  tenants(address: string, signal?: AbortSignal): Promise<readonly TenantInfo[] | undefined>;
-  tenantUse(address: string, signal?: AbortSignal): Promise<TenantUse | undefined>;
-  putTenant(
-    address: string,
-    tenant: NamedTenant,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  removeTenant(
-    address: string,
-    name: string,
-    signal?: AbortSignal,
-  ): Promise<ChangeAnswer | undefined>;
-  /** Without actions, removes the grant. */
-  putGrant(address: string, grant: Grant, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
-
-  /** Everything stored on a broker: the proof that it is empty, or what is on it. */
-  contents(address: string, signal?: AbortSignal): Promise<readonly TopicContents[] | undefined>;
-  inventory(address: string, signal?: AbortSignal): Promise<Inventory | undefined>;
-  /** The groups that read a topic at `from` get an offset in each of its queues at `to`. */
-  copyReaders(route: ReadersRoute, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
-  /** The users that no witness has, or that have another password or other rules there. */
-  leftoverUsers(groups: Compared, signal?: AbortSignal): Promise<readonly string[] | undefined>;
-  removeLeftovers(leftovers: Leftovers, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
-  /**
-   * Copies users, consumer groups and then topics from `from` to `to`, and reads them
-   * back. Ordered topics (FIFO, `order`) and compacted ones stay where they are. May be repeated.
-   */
-  copyMetadata(route: CopyRoute, signal?: AbortSignal): Promise<Copied | Refused | undefined>;
 }
 
 export interface Caller {
@@ -200,230 +56,217 @@ export interface Caller {
   readonly credentials?: Credentials;
 }
 
-/** The addresses of a site's brokers, by group. */
-export type SiteBrokers = ReadonlyMap<string, readonly string[]>;
+/** A master waits for its replicas before it hands over, for three seconds at most. */
+const HANDOVER_TIMEOUT_MS = 10_000;
+const NONE = 'none' as const;
 
-export type BrokerSite = Pick<SiteGroup, 'role'> &
-  Pick<
-    NonNullable<SiteGroup['elected']>,
-    'lostMessages' | 'own' | 'peer' | 'peerAddress' | 'peerGroups' | 'problem'
-  >;
+export const CALLS = {
+  /** The identity of a broker and how full its log is. */
+  brokerFacts: polls(async (admin, address) =>
+    brokerFactsOf(await admin.brokerConfig(address), await admin.runtimeInfo(address)),
+  ),
+  brokerConfig: polls((admin, address) => admin.brokerConfig(address).then(settingsOf)),
+  /** All of the changes are made, or none. */
+  updateBrokerConfig: changes(({ admin }, address: string, settings: facts.Settings) =>
+    admin.updateBrokerConfig(address, settings),
+  ),
+  /** The master lets a replica that is in sync take its place; senders wait for a moment. */
+  handOver: changes(({ admin }, address: string, to?: number) =>
+    admin.handOver(address, { timeoutMs: HANDOVER_TIMEOUT_MS }, to),
+  ),
 
-export type NamedTenant = TenantChange & { readonly name: string };
+  /** The current leader, as the controller at this address sees it. */
+  controllerFacts: polls<facts.ControllerFacts>((admin, address) => admin.controllerState(address)),
+  controllerConfig: polls((admin, address) => admin.controllerConfig(address).then(settingsOf)),
+  updateControllerConfig: changes(({ admin }, address: string, settings: facts.Settings) =>
+    admin.updateControllerConfig(address, settings),
+  ),
+  /** Only the leading controller answers. Not `polls`: a refusal must not count as a timeout. */
+  replicas: asks(({ admin }, controller: string, groups: readonly string[]) =>
+    admin.replicas(controller, groups).then(replicaSetsOf),
+  ),
+  /** Controllers forget replicas that are not alive, or a whole group if no ids are given. */
+  forgetReplicas: changes(({ admin }, controller: string, replicas: facts.ForgottenReplicas) =>
+    admin.forgetReplicas(controller, replicas),
+  ),
+  /** What a forced election would do now; undefined also if no broker of the group is alive. */
+  previewElection: asks(
+    async ({ admin }, controller: string, brokerName: string): Promise<facts.ElectionPreview> => {
+      const election = await admin.forceElection(controller, { brokerName });
+      const { brokerId, masterEpoch, replicas } = election;
+      const hasCompleteBroker = replicas.some((one) => one.isAlive && one.wasComplete);
+      return { brokerId, masterEpoch, hasCompleteBroker, ...lossOfElection(election) };
+    },
+  ),
+  /** Elects a broker that may lack messages, unless there was an election since `masterEpoch`. */
+  forceElection: changes(({ admin }, controller: string, election: facts.ForcedElection) => {
+    const { group: brokerName, brokerId, masterEpoch } = election;
+    return admin.forceElection(controller, { brokerName, brokerId, masterEpoch });
+  }),
 
-export interface NamedUser {
-  readonly name: string;
-  readonly user: WholeUser;
+  /** `'none'`: the broker has no second site. Only an elected one knows the role of its site. */
+  siteOfBroker: polls<facts.Found<facts.BrokerSite>>(async (admin, address) => {
+    const status = await admin.site.findStatus(address);
+    return status === undefined ? NONE : { ...status, ...judgeSite(status) };
+  }),
+  siteGroups: asks(async (clients, brokers: facts.SiteBrokers) => {
+    const answer = await readSiteGroups(siteOf(clients, brokers)).catch(refusalOf);
+    return Array.isArray(answer) ? (answer as readonly SiteGroup[]) : undefined;
+  }),
+  /** The site of these brokers takes over without loss. This and `promote` may take 30 seconds. */
+  switchOver: changesMany((clients, brokers: facts.SiteBrokers) =>
+    switchOver(siteOf(clients, brokers)).then(succeed, refusalOf),
+  ),
+  promote: changesMany((clients, brokers: facts.SiteBrokers, shown: readonly SiteGroup[]) =>
+    applyPromotion(siteOf(clients, brokers), shown).then(succeed, refusalOf),
+  ),
+
+  /** The brokers that a name server knows. */
+  routedBrokers: polls<readonly facts.RoutedBroker[]>(async (admin, nameServer) => {
+    const { brokers } = await admin.clusterInfo(nameServer);
+    return Array.from(brokers.values(), ({ brokerName, cluster, addresses }) => {
+      return { brokerName, clusterName: cluster, addresses };
+    });
+  }),
+  nameServerConfig: polls((admin, address) => admin.nameServerConfig(address).then(settingsOf)),
+  updateNameServerConfig: changes(({ admin }, nameServer: string, settings: facts.Settings) =>
+    admin.updateNameServerConfig(nameServer, settings),
+  ),
+  /** Removes a topic from the routes of one cluster. */
+  forgetTopic: changes(({ admin }, nameServer: string, topic: facts.TopicOfCluster) =>
+    admin.deleteRoute(nameServer, topic),
+  ),
+
+  /** The user topics on a broker: no system, retry or dead-letter topics. */
+  topics: asks(({ admin }, address: string) => userTopics(admin, address)),
+  findTopic: asks(async ({ admin }, address: string, topic: string) => {
+    const found = await admin.findTopic(address, topic);
+    return found === undefined ? NONE : topicSettingsOf(found);
+  }),
+  putTopic: changes(async ({ admin }, address: string, topic: facts.TopicSettings) => {
+    await admin.putTopic(address, topicRequest(topic, await admin.findTopic(address, topic.topic)));
+  }),
+  /** Removes a topic with its messages; succeeds if there is none. */
+  removeTopic: changes(({ admin }, address: string, topic: string) =>
+    admin.deleteTopic(address, topic),
+  ),
+  /** The queues of one topic, and how far each group has consumed it. */
+  findTopicContents: asks(async ({ admin }, address: string, topic: string) => {
+    const config = await admin.findTopic(address, topic);
+    const [found] = config ? await readContents(admin, address, config) : [];
+    return found ?? NONE;
+  }),
+
+  /** The consumer groups of users on a broker. */
+  groups: asks(async ({ admin }, address: string) => {
+    const groups = await admin.groupConfigs(address);
+    return groups.filter(({ groupName }) => !isOwnGroup(groupName)).map(groupSettingsOf);
+  }),
+  findGroup: asks(async ({ admin }, address: string, group: string) => {
+    const found = (await admin.groupConfigs(address)).find(({ groupName }) => groupName === group);
+    return found === undefined ? NONE : groupSettingsOf(found);
+  }),
+  /** Creates or changes a group; settings that `GroupSettings` does not name keep their values. */
+  putGroup: changes(async ({ admin }, address: string, group: facts.GroupSettings) => {
+    const groups = await admin.groupConfigs(address);
+    const before = groups.find(({ groupName }) => groupName === group.group);
+    await admin.putGroups(address, [withSettings(before ?? newGroupConfig(group.group), group)]);
+  }),
+  /** Removes a group with its offsets; succeeds if there is none. */
+  removeGroup: changes(({ admin }, address: string, group: string) =>
+    admin.deleteGroup(address, group),
+  ),
+
+  /** Without passwords and rules. */
+  users: asks(({ users }, address: string) => users.users(address)),
+  /** With its passwords, which a broker tells only to the user of the servers. */
+  findUser: asks(
+    async ({ users }, address: string, name: string) =>
+      (await users.findUser(address, name)) ?? NONE,
+  ),
+  putUser: changes(({ users }, address: string, named: { name: string; user: WholeUser }) =>
+    users.putUser(address, named.name, named.user),
+  ),
+  disableUser: changes(({ users }, address: string, name: string) =>
+    users.updateUser(address, name, { userStatus: 'disable' }),
+  ),
+  removeUser: changes(({ users }, address: string, name: string) =>
+    users.deleteUser(address, name),
+  ),
+  /** Changes of users no longer wait for that group. */
+  forgetBrokerGroup: changes(async ({ users }, address: string, group: string) => {
+    const known = await users.brokerGroups(address);
+    if (known.includes(group)) await users.forgetBrokerGroup(address, group);
+  }),
+
+  /** Older brokers have none. */
+  tenants: asks(({ users }, address: string) => users.tenants(address)),
+  tenantUse: asks(({ users }, address: string) => users.tenantUse(address)),
+  putTenant: changes(({ users }, address: string, tenant: TenantChange & { name: string }) =>
+    users.putTenant(address, tenant.name, tenant),
+  ),
+  removeTenant: changes(({ users }, address: string, name: string) =>
+    users.deleteTenant(address, name),
+  ),
+  /** Without actions, removes the grant. */
+  putGrant: changes(({ users }, address: string, grant: Grant) => users.putGrant(address, grant)),
+
+  /** Everything stored on a broker: the proof that it is empty, or what is on it. */
+  contents: asks(async ({ admin }, address: string): Promise<readonly facts.TopicContents[]> => {
+    const stored = await readContents(admin, address, undefined);
+    return withUnpulled(admin, address, await withDeletedGroups(admin, address, stored));
+  }),
+  inventory: asks(({ admin }, address: string) => readInventory(admin, address)),
+  /** The groups that read a topic at `from` get an offset in each of its queues at `to`. */
+  copyReaders: changes(({ admin }, route: facts.ReadersRoute) => copyReaders(admin, route)),
+  /** The users that no witness has, or that have another password or other rules there. */
+  leftoverUsers: asks(({ signal, users }, groups: facts.Compared) =>
+    leftoverUsers(users, groups, signal),
+  ),
+  removeLeftovers: changes(async ({ admin, signal, users }, leftovers: facts.Leftovers) => {
+    await removeTopicsAndGroups(admin, leftovers);
+    await alignUsers(users, leftovers, signal);
+  }),
+  /**
+   * Copies users, consumer groups and then topics from `from` to `to`, and reads them
+   * back. Ordered topics (FIFO, `order`) and compacted ones stay where they are. May be repeated.
+   */
+  copyMetadata: changesMany(async ({ admin, signal, signs, users }, route: facts.CopyRoute) => {
+    const { from, to, exceptTopics = [], onlyAdds = false, isReturning = false } = route;
+    // Among groups that share users, a copy would count as a change, and reach them all.
+    const needsUsers = signs && !(await users.sharesUsers(from, to));
+    if (needsUsers) await users.copyUsers(from, to, signal, onlyAdds || isReturning);
+    // Groups first: consumers rebalance as soon as there is a route to the new topic.
+    const groups = await copyGroups(admin, { from, to, onlyAdds });
+    const all = await userTopics(admin, from);
+    const topics = all.filter(({ topic }) => !exceptTopics.includes(topic));
+    return { groups, topics: await copyTopics(admin, { to, onlyAdds, topics }) };
+  }),
+};
+
+function settingsOf(settings: ReadonlyMap<string, string>): facts.Settings {
+  return Object.fromEntries(settings);
 }
 
-export type Settings = Readonly<Record<string, string>>;
-
-/** Why a process refused the request. */
-export interface Refused {
-  readonly refused: string;
+/** For the operations of `gantry admin site`. */
+function siteOf({ runtime, sites }: Clients, brokers: facts.SiteBrokers): SiteConnection {
+  const routes = Array.from(brokers, ([brokerName, all]) => {
+    return [brokerName, { brokerName, cluster: '', addresses: new Map(all.entries()) }] as const;
+  });
+  return {
+    direct: sites,
+    runtime,
+    nameServers: [],
+    onProgress: () => undefined,
+    knownBrokers: () => ({ clusters: new Map(), brokers: new Map(routes) }),
+  };
 }
 
-export type ChangeAnswer = 'done' | Refused;
-
-/** `'none'`: the process answered that it has no such thing; undefined: unknown. */
-export type Found<T> = T | 'none' | undefined;
-
-export interface BrokerFacts {
-  readonly brokerName: string;
-  readonly clusterName: string;
-  /** 0: the master. */
-  readonly brokerId: number;
-  /** The wire protocol's version, such as `V5_3_3`. */
-  readonly version: string;
-  /** Offsets of the log, in bytes. */
-  readonly offsetMin: number;
-  readonly offsetMax: number;
-  /** Store time of the oldest message; the present if there is none. */
-  readonly oldestMessageMs: number;
-  /** False while the store refuses messages, as on a full disk. */
-  readonly isWritable: boolean;
-  /** Share of the volume that is used, 0 to 1; undefined when the broker cannot tell. */
-  readonly diskUsed: number | undefined;
-  readonly bootTimestamp: number;
-  readonly pending: PendingMessages;
-  readonly backup?: BackupFacts;
-  readonly tier?: TierFacts;
-  /** How many it keeps that the other site lacked at a promotion; absent if there are none. */
-  readonly lostMessages?: number;
+function succeed(): facts.ChangeAnswer {
+  return 'done';
 }
 
-/** Messages that a broker keeps for itself, until it delivers them to their topics. */
-export interface PendingMessages {
-  /** By their delay, such as `5m`. */
-  readonly delayed: ReadonlyMap<string, number>;
-  /** Messages with a delivery time. */
-  readonly timed: number;
-  /** Open transactions; undefined if the broker does not count them. */
-  readonly transactions: number | undefined;
-  /** Messages that POP groups have not acknowledged; undefined if the broker does not count them. */
-  readonly popped?: number | undefined;
-}
-
-export interface ControllerFacts {
-  /** The id of the leading controller; undefined while there is none. */
-  readonly leader: string | undefined;
-  readonly members: readonly string[];
-  readonly term: number | undefined;
-}
-
-/** The replicas of one broker group, as the controllers know them. */
-export interface ReplicaSet {
-  /** Undefined while there is no master. */
-  readonly masterId: number | undefined;
-  readonly masterEpoch: number;
-  readonly syncStateSetEpoch: number;
-  readonly replicas: readonly Replica[];
-}
-
-export interface Replica {
-  readonly id: number;
-  /** The address that it gives to clients. */
-  readonly address: string;
-  readonly isAlive: boolean;
-  /** Whether it is in the SyncStateSet. */
-  readonly isInSync: boolean;
-}
-
-export interface ElectionPreview extends ElectionLoss {
-  readonly masterEpoch: number;
-  /** The broker that would be elected. */
-  readonly brokerId: number;
-  /** Whether a running broker had every confirmed record when it last served. */
-  readonly hasCompleteBroker: boolean;
-}
-
-export interface ForgottenReplicas {
-  readonly group: string;
-  readonly ids?: readonly number[];
-}
-
-export interface RoutedBroker {
-  readonly brokerName: string;
-  readonly clusterName: string;
-  /** `host:port` by broker id. */
-  readonly addresses: ReadonlyMap<number, string>;
-}
-
-export interface TopicOfCluster {
-  readonly topic: string;
-  readonly clusterName: string;
-}
-
-export interface TopicSettings {
-  readonly topic: string;
-  readonly readQueues: number;
-  readonly writeQueues: number;
-  /** 2 write, 4 read, 6 both. */
-  readonly perm: number;
-  readonly order: boolean;
-  /** Such as `message.type`. */
-  readonly attributes: Readonly<Record<string, string>>;
-}
-
-export interface GroupSettings {
-  readonly group: string;
-  readonly consumeEnabled: boolean;
-  readonly consumeBroadcast: boolean;
-  readonly consumeOrderly: boolean;
-  readonly retryTimesMax: number;
-  readonly retryQueues: number;
-  /** Absent when read: the defaults. Absent when written: the broker keeps what it has. */
-  readonly retryPauses?: RetryPauses;
-  /** When written, an undefined value removes one, and those that are not named stay. */
-  readonly attributes?: Readonly<Record<string, string | undefined>>;
-}
-
-/** In milliseconds: a list, or pauses that grow. */
-export type RetryPauses =
-  | { readonly next: readonly number[] }
-  | { readonly initial: number; readonly max: number; readonly multiplier: number };
-
-export interface TopicContents {
-  readonly topic: string;
-  readonly kind: 'user' | 'retry' | 'deadLetter' | 'system';
-  readonly queues: readonly QueueContents[];
-  /** The store time of its newest message; absent if there is none, or the broker does not tell it. */
-  readonly newestMs?: number;
-  /** Its `retention.hours`. */
-  readonly retentionHours?: number;
-  /** Its keys are meant to stay, also after every group has read them. */
-  readonly isCompacted?: boolean;
-  /** Its lite topics. All other light queues are in the topic `%LMQ%`, which has no queues. */
-  readonly light?: Omit<LightBacklog, 'topic'>;
-  /** Its type is `LITE`, so its messages are meant to be read from its lite topics. */
-  readonly isLiteParent?: boolean;
-  /** What connected groups without offsets, such as broadcasting ones, have not pulled yet. */
-  readonly unpulled?: ReadonlyMap<string, number>;
-  /** Groups that were deleted and have left their offsets. */
-  readonly deletedReaders?: readonly string[];
-  /** It holds the retries of a group that was deleted. */
-  readonly isOrphaned?: boolean;
-}
-
-/** The names that a broker group knows, and who reads what there. */
-export interface Inventory {
-  /** Of all kinds. */
-  readonly topics: ReadonlySet<string>;
-  /** The consumer groups of users. */
-  readonly groups: ReadonlySet<string>;
-  /** Those that have offsets, by topic. */
-  readonly readers: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Those that have one in every queue, for each topic to which readers can be copied. */
-  readonly begun: ReadonlyMap<string, ReadonlySet<string>>;
-  readonly light: readonly LightBacklog[];
-}
-
-export interface Compared {
-  readonly address: string;
-  /** Addresses of the masters of all other groups; at least one. */
-  readonly witnesses: readonly string[];
-}
-
-/** What only the broker at `address` has, and a person has given up. */
-export interface Leftovers extends Compared {
-  readonly topics: readonly string[];
-  readonly groups: readonly string[];
-  readonly users: readonly string[];
-  /** Its own name and those of the witnesses. */
-  readonly brokerNames: readonly string[];
-  readonly nameServers: readonly string[];
-  readonly clusterName: string;
-}
-
-export interface QueueContents {
-  readonly queueId: number;
-  /** Messages `[offsetMin, offsetMax)` are there. */
-  readonly offsetMin: number;
-  readonly offsetMax: number;
-  /** The next message of each group that has consumed the topic on this broker. */
-  readonly consumerOffsets: ReadonlyMap<string, number>;
-}
-
-interface Route {
-  readonly from: string;
-  readonly to: string;
-  /** `to` has old data: its users stay as they are, and new readers begin after its messages. */
-  readonly isReturning?: boolean;
-}
-
-export interface ReadersRoute extends Route {
-  /** Without it, all topics that `to` has. */
-  readonly topic?: string;
-}
-
-export interface CopyRoute extends Route {
-  /** Topics that are not copied. */
-  readonly exceptTopics?: readonly string[];
-  /** Nothing that `to` already has is changed. */
-  readonly onlyAdds?: boolean;
-}
-
-export interface Copied {
-  readonly topics: number;
-  readonly groups: number;
+function refusalOf(error: unknown) {
+  if (error instanceof AdminError) return { refused: error.message };
+  throw error;
 }

@@ -2,7 +2,7 @@
  * Counts the messages of a topic that consumer groups have not read yet. A group that has read one
  * queue of a topic reads all of them, so a queue where it has no offset is unread. Pure.
  */
-import type { QueueContents, TopicContents } from './cluster-access.ts';
+import type { QueueContents, TopicContents } from './facts.ts';
 
 /** Every group that has read any of `queues`. */
 export function readersOf(queues: readonly QueueContents[]): ReadonlySet<string> {

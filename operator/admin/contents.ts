@@ -1,6 +1,5 @@
 /** Reads what a broker stores, and how far each group has read it. */
 import {
-  type BrokerInspector,
   type CommittedOffset,
   type DirectAdmin,
   isOwnGroup,
@@ -8,8 +7,8 @@ import {
   topicKind,
 } from '../../client/mod.ts';
 import { contentsOf, offsetsByTopic } from './answers.ts';
-import type { Inventory, TopicContents } from './cluster-access.ts';
 import { readersOf, storedIn } from './consumer-lag.ts';
+import type { Inventory, TopicContents } from './facts.ts';
 import { inBatches } from './in-batches.ts';
 
 /** The broker looks at each light queue, and may have millions. */
@@ -20,18 +19,17 @@ export async function readContents(
   admin: DirectAdmin,
   address: string,
   only: TopicDetails | undefined,
-  signal: AbortSignal | undefined,
 ): Promise<TopicContents[]> {
-  const own = await admin.ownTopics(address, { signal });
-  const offsets = offsetsByTopic(await admin.consumerOffsets(address, { signal }));
-  const topics = only ? [only] : await admin.topicConfigs(address, { signal });
+  const own = await admin.ownTopics(address);
+  const offsets = offsetsByTopic(await admin.consumerOffsets(address));
+  const topics = only ? [only] : await admin.topicConfigs(address);
   const contents = await inBatches(topics, async (config) => {
-    const queues = await admin.findTopicStatus(address, config.topic, { signal });
+    const queues = await admin.findTopicStatus(address, config.topic);
     return queues
       ? [contentsOf({ config, kind: topicKind(config.topic, own), queues }, offsets)]
       : [];
   });
-  const backlogs = await admin.lightBacklogs(address, { signal, timeoutMs: BACKLOG_TIMEOUT_MS });
+  const backlogs = await admin.lightBacklogs(address, { timeoutMs: BACKLOG_TIMEOUT_MS });
   const byTopic = new Map(contents.flat().map((one) => [one.topic, one]));
   for (const { topic, ...light } of backlogs) {
     if (only !== undefined && !byTopic.has(topic)) continue;
@@ -44,9 +42,8 @@ export async function withDeletedGroups(
   admin: DirectAdmin,
   address: string,
   all: readonly TopicContents[],
-  signal: AbortSignal | undefined,
 ): Promise<TopicContents[]> {
-  const groups = await readGroupNames(admin, address, signal);
+  const groups = await readGroupNames(admin, address);
   return all.map((contents) => ({
     ...contents,
     deletedReaders: [...readersOf(contents.queues)].filter((it) => isDeleted(it, groups)),
@@ -63,20 +60,18 @@ function possibleOwners(retryTopic: string): string[] {
 }
 
 export function withUnpulled(
-  inspector: BrokerInspector,
+  admin: DirectAdmin,
   address: string,
   all: readonly TopicContents[],
-  signal: AbortSignal | undefined,
 ): Promise<TopicContents[]> {
   return inBatches(all, async (contents) => {
     const { isLiteParent, kind, queues, topic } = contents;
     if (kind === 'system' || isLiteParent === true || storedIn(queues) === 0) return contents;
-    signal?.throwIfAborted();
     const committing = readersOf(queues);
     const unpulled = new Map<string, number>();
-    for (const group of await inspector.groupsOf(address, topic)) {
+    for (const group of await admin.groupsOf(address, topic)) {
       if (committing.has(group) || isOwnGroup(group)) continue;
-      const progress = await inspector.groups.progress(address, group, topic);
+      const progress = await admin.groups.progress(address, group, topic);
       const pulled = new Map(progress.queues.map((it) => [it.queueId, it.pullOffset]));
       const rest = queues.map((it) => ({
         ...it,
@@ -88,14 +83,10 @@ export function withUnpulled(
   });
 }
 
-export async function readInventory(
-  admin: DirectAdmin,
-  address: string,
-  signal: AbortSignal | undefined,
-): Promise<Inventory> {
-  const topics = await admin.topicConfigs(address, { signal });
-  const offsets = await admin.consumerOffsets(address, { signal });
-  const groups = await readGroupNames(admin, address, signal);
+export async function readInventory(admin: DirectAdmin, address: string): Promise<Inventory> {
+  const topics = await admin.topicConfigs(address);
+  const offsets = await admin.consumerOffsets(address);
+  const groups = await readGroupNames(admin, address);
   const readers = readersByTopic(offsets, groups);
   const committed = offsetsByTopic(offsets);
   const begun = topics.filter(takesReaders).map(({ readQueues, topic, writeQueues }) => {
@@ -109,7 +100,7 @@ export async function readInventory(
     groups,
     readers,
     begun: new Map(begun),
-    light: await admin.lightBacklogs(address, { signal, timeoutMs: BACKLOG_TIMEOUT_MS }),
+    light: await admin.lightBacklogs(address, { timeoutMs: BACKLOG_TIMEOUT_MS }),
   };
 }
 
@@ -131,12 +122,8 @@ function readersByTopic(
   return readers;
 }
 
-async function readGroupNames(
-  admin: DirectAdmin,
-  address: string,
-  signal: AbortSignal | undefined,
-): Promise<Inventory['groups']> {
-  const groups = await admin.groupConfigs(address, { signal });
+async function readGroupNames(admin: DirectAdmin, address: string): Promise<Inventory['groups']> {
+  const groups = await admin.groupConfigs(address);
   return new Set(groups.map(({ groupName }) => groupName).filter((name) => !isOwnGroup(name)));
 }
 

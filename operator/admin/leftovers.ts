@@ -1,12 +1,7 @@
 /** Finds and removes what only a returning broker group has. May be repeated. */
 import { isDeepStrictEqual } from 'node:util';
-import {
-  type DirectAdmin,
-  RemoteRefusal,
-  type StoredUser,
-  type UserAdmin,
-} from '../../client/mod.ts';
-import type { Compared, Leftovers } from './cluster-access.ts';
+import { type DirectAdmin, RemoteRefusal, type StoredUser } from '../../client/mod.ts';
+import type { Compared, Leftovers } from './facts.ts';
 import { inBatches } from './in-batches.ts';
 
 type Signal = AbortSignal | undefined;
@@ -14,31 +9,30 @@ type Signal = AbortSignal | undefined;
 export async function removeTopicsAndGroups(
   admin: DirectAdmin,
   leftovers: Leftovers,
-  signal: Signal,
 ): Promise<void> {
   const { address, brokerNames, clusterName, groups, nameServers, topics, witnesses } = leftovers;
   // A name server can only forget a topic for the whole cluster, which may have further brokers.
   const forget = async (nameServer: string, topic: string): Promise<void> => {
-    const { brokers } = await admin.clusterInfo(nameServer, { signal });
+    const { brokers } = await admin.clusterInfo(nameServer);
     for (const { addresses, brokerName, cluster } of brokers.values()) {
       if (cluster !== clusterName || brokerNames.includes(brokerName)) continue;
       const master = addresses.get(0);
-      if (master === undefined || (await admin.findTopic(master, topic, { signal }))) return;
+      if (master === undefined || (await admin.findTopic(master, topic))) return;
     }
-    await admin.deleteRoute(nameServer, { topic, clusterName }, { signal });
+    await admin.deleteRoute(nameServer, { topic, clusterName });
   };
   for (const topic of topics) {
     // Somebody may be creating it right now, on one group after another.
-    const found = await Promise.all(witnesses.map((at) => admin.findTopic(at, topic, { signal })));
+    const found = await Promise.all(witnesses.map((at) => admin.findTopic(at, topic)));
     if (found.some((one) => one !== undefined)) continue;
     // A name server that does not answer now loses the topic with its next restart.
     const forgetAll = () => Promise.allSettled(nameServers.map((at) => forget(at, topic)));
     // Before, because nothing is repeated for a deleted topic; after, in case it was registered again.
     await forgetAll();
-    await admin.deleteTopic(address, topic, { signal });
+    await admin.deleteTopic(address, topic);
     await forgetAll();
   }
-  for (const group of groups) await admin.deleteGroup(address, group, { signal });
+  for (const group of groups) await admin.deleteGroup(address, group);
 }
 
 /**
@@ -46,7 +40,7 @@ export async function removeTopicsAndGroups(
  * each other (ADR 38). What is written here reaches all groups, so it must change no witness.
  */
 export async function alignUsers(
-  users: UserAdmin,
+  users: DirectAdmin,
   leftovers: Leftovers,
   signal: Signal,
 ): Promise<void> {
@@ -62,7 +56,7 @@ export async function alignUsers(
 }
 
 export async function leftoverUsers(
-  users: UserAdmin,
+  users: DirectAdmin,
   compared: Compared,
   signal: Signal,
 ): Promise<string[]> {
@@ -75,7 +69,7 @@ export async function leftoverUsers(
 
 /** The calls that would make the user as the witnesses have it. */
 async function changesOf(
-  users: UserAdmin,
+  users: DirectAdmin,
   name: string,
   { address, witnesses }: Compared,
 ): Promise<(() => Promise<void>)[]> {

@@ -8,7 +8,8 @@ import {
   withBroker,
 } from '../../test/fakes/broker-world.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
-import type { ClusterAccess, TopicSettings } from './cluster-access.ts';
+import type { ClusterAccess } from './cluster-access.ts';
+import type { TopicSettings } from './facts.ts';
 import { liveAccess } from './live-access.ts';
 
 const NOBODY = '127.0.0.1:9';

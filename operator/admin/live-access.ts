@@ -5,15 +5,11 @@
  * own, and sooner for a process that did not answer before (`answer-timeouts.ts`).
  */
 
-import { BrokerInspector, DirectAdmin, UserAdmin } from '../../client/mod.ts';
+import { DirectAdmin } from '../../client/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { startPolling } from './call-results.ts';
-import type { Caller, ClusterAccess } from './cluster-access.ts';
-import { metadataCalls } from './metadata-calls.ts';
-import { scalingCalls } from './scaling-calls.ts';
-import { controllerCalls, serverCalls } from './server-calls.ts';
-import { siteCalls } from './site-calls.ts';
-import { userCalls } from './user-calls.ts';
+import { AnswerTimeouts } from './answer-timeouts.ts';
+import type { Call } from './call-kinds.ts';
+import { CALLS, type Caller, type ClusterAccess } from './cluster-access.ts';
 
 const CONNECTIONS_MAX = 256;
 /** The connections of a caller are closed when no reconcile has used it for this time. */
@@ -36,17 +32,20 @@ export function liveAccess(runtime: Runtime): ClusterAccess {
 function open(runtime: Runtime, caller: Caller, callers: Callers): Opened {
   const options = { ...TIMEOUTS, ...caller, connectionsMax: CONNECTIONS_MAX };
   const admin = DirectAdmin.start(runtime, options);
-  const inspector = BrokerInspector.start(runtime, options);
-  const users = UserAdmin.start(runtime, options);
-  const poll = startPolling();
-  const close = () => Promise.all([admin.close(), inspector.close(), users.close()]);
+  const users = DirectAdmin.start(runtime, options);
+  const signs = caller.credentials !== undefined;
+  const shared = { runtime, signs, sites: admin, timeouts: new AnswerTimeouts(), users };
+  const methods = Object.entries(CALLS).map(([name, call]) => {
+    const method = (...args: unknown[]) => {
+      const signal = args.find((one) => one instanceof AbortSignal);
+      const clients = { ...shared, admin: admin.within({ signal }), signal };
+      return (call as Call<unknown[], unknown>).run(clients, ...args);
+    };
+    return [name, method] as const;
+  });
+  const close = () => Promise.all([admin.close(), users.close()]);
   const access: ClusterAccess = {
-    ...serverCalls(admin, poll),
-    ...controllerCalls(admin, poll),
-    ...metadataCalls(admin),
-    ...userCalls(users),
-    ...siteCalls({ direct: admin, runtime }, poll),
-    ...scalingCalls({ admin, inspector, users, signs: caller.credentials !== undefined }),
+    ...(Object.fromEntries(methods) as Pick<ClusterAccess, keyof typeof CALLS>),
     as: (other) => accessOf(runtime, other, callers),
     [Symbol.asyncDispose]: async () => {
       await Promise.all([close(), ...Array.from(callers.values(), (one) => one.close())]);

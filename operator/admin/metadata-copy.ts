@@ -5,38 +5,38 @@
  * Invariant: entries that the target already has are not written again, so repeating a copy changes
  * nothing. The returned number is read back from the target after the copy.
  */
-import { type DirectAdmin, type GroupConfig, isOwnGroup } from '../../client/mod.ts';
-import { groupSettingsOf } from './answers.ts';
-import type { CopyRoute, TopicSettings } from './cluster-access.ts';
+import { type DirectAdmin, type GroupConfig, isOwnGroup, topicKind } from '../../client/mod.ts';
+import { groupSettingsOf, topicSettingsOf } from './answers.ts';
+import type { CopyRoute, TopicSettings } from './facts.ts';
 import { topicRequest } from './topic-request.ts';
-
-type Signal = AbortSignal | undefined;
 
 export async function copyGroups(
   admin: DirectAdmin,
   { from, to, onlyAdds }: CopyRoute,
-  signal: Signal,
 ): Promise<number> {
-  const wanted = (await admin.groupConfigs(from, { signal })).filter(
-    ({ groupName }) => !isOwnGroup(groupName),
-  );
-  const present = byName(await admin.groupConfigs(to, { signal }));
+  const wanted = (await admin.groupConfigs(from)).filter(({ groupName }) => !isOwnGroup(groupName));
+  const present = byName(await admin.groupConfigs(to));
   const missing = wanted.filter((group) =>
     onlyAdds ? !present.has(group.groupName) : !isSameGroup(group, present.get(group.groupName)),
   );
-  if (missing.length > 0) await admin.putGroups(to, missing, { signal });
-  const after = byName(await admin.groupConfigs(to, { signal }));
+  if (missing.length > 0) await admin.putGroups(to, missing);
+  const after = byName(await admin.groupConfigs(to));
   return wanted.filter((group) => isSameGroup(group, after.get(group.groupName))).length;
+}
+
+export async function userTopics(admin: DirectAdmin, address: string): Promise<TopicSettings[]> {
+  const own = await admin.ownTopics(address);
+  const topics = await admin.topicConfigs(address);
+  return topics.filter(({ topic }) => topicKind(topic, own) === 'user').map(topicSettingsOf);
 }
 
 export async function copyTopics(
   admin: DirectAdmin,
   { to, topics, onlyAdds }: Omit<CopyRoute, 'from'> & { readonly topics: readonly TopicSettings[] },
-  signal: Signal,
 ): Promise<number> {
   const wanted = topics.filter((topic) => !staysInPlace(topic));
   const present = new Map(
-    (await admin.topicConfigs(to, { signal })).map((topic) => [topic.topic, topic] as const),
+    (await admin.topicConfigs(to)).map((topic) => [topic.topic, topic] as const),
   );
   for (const source of wanted) {
     const before = present.get(source.topic);
@@ -49,9 +49,9 @@ export async function copyTopics(
       before.perm === topic.perm &&
       before.order === topic.order &&
       Object.keys(wish.attributes).length === 0;
-    if (!isSame) await admin.putTopic(to, wish, { signal });
+    if (!isSame) await admin.putTopic(to, wish);
   }
-  const after = new Set((await admin.topicConfigs(to, { signal })).map(({ topic }) => topic));
+  const after = new Set((await admin.topicConfigs(to)).map(({ topic }) => topic));
   return wanted.filter(({ topic }) => after.has(topic)).length;
 }
 

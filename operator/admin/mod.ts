@@ -1,9 +1,10 @@
 export { generationOf, type SiteGroup, UPLOAD_OVERDUE_MS } from '../../admin/mod.ts';
+export { CALLS, type ClusterAccess } from './cluster-access.ts';
+export { readersOf, storedIn, unclaimedIn, unreadBy, unreadInLight } from './consumer-lag.ts';
 export type {
   BrokerFacts,
   BrokerSite,
   ChangeAnswer,
-  ClusterAccess,
   ControllerFacts,
   Copied,
   CopyRoute,
@@ -23,8 +24,7 @@ export type {
   TopicContents,
   TopicOfCluster,
   TopicSettings,
-} from './cluster-access.ts';
-export { readersOf, storedIn, unclaimedIn, unreadBy, unreadInLight } from './consumer-lag.ts';
+} from './facts.ts';
 export { liveAccess } from './live-access.ts';
 export { isOrdered, staysInPlace } from './metadata-copy.ts';
 export { FIXED_ATTRIBUTES } from './topic-request.ts';

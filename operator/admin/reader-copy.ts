@@ -7,22 +7,15 @@
  * of such copies may follow each other.
  */
 import {
-  type BrokerInspector,
   type CommittedOffset,
   type DirectAdmin,
   isOwnGroup,
   type TopicDetails,
 } from '../../client/mod.ts';
 import { type CommittedOffsets, offsetsByTopic } from './answers.ts';
-import type { ReadersRoute } from './cluster-access.ts';
 import { takesReaders } from './contents.ts';
+import type { ReadersRoute } from './facts.ts';
 import { inBatches } from './in-batches.ts';
-
-interface Asking {
-  readonly admin: DirectAdmin;
-  readonly inspector: BrokerInspector;
-  readonly signal: AbortSignal | undefined;
-}
 
 interface Progress {
   readonly topics: readonly TopicDetails[];
@@ -32,51 +25,48 @@ interface Progress {
 type Place = Omit<CommittedOffset, 'offset'>;
 
 export async function copyReaders(
-  asking: Asking,
+  admin: DirectAdmin,
   { from, to, isReturning, topic: only }: ReadersRoute,
 ): Promise<void> {
-  const { admin, signal } = asking;
-  const source = await readProgress(asking, from, only);
-  const missing = missingOffsets(source, await readProgress(asking, to, only));
+  const source = await readProgress(admin, from, only);
+  const missing = missingOffsets(source, await readProgress(admin, to, only));
   if (missing.length === 0) return;
   const readers = new Set(missing.map(({ group }) => group));
   // A deleted group may have left its offsets behind.
-  const groups = (await admin.groupConfigs(from, { signal })).filter(({ groupName }) =>
-    readers.has(groupName),
-  );
+  const groups = (await admin.groupConfigs(from)).filter(({ groupName }) => readers.has(groupName));
   const existing = new Set(groups.map(({ groupName }) => groupName));
-  const known = new Set((await admin.groupConfigs(to, { signal })).map((it) => it.groupName));
+  const known = new Set((await admin.groupConfigs(to)).map((it) => it.groupName));
   const unknown = groups.filter(({ groupName }) => !known.has(groupName));
-  if (unknown.length > 0) await admin.putGroups(to, unknown, { signal });
+  if (unknown.length > 0) await admin.putGroups(to, unknown);
   const due = missing.filter(({ group }) => existing.has(group));
   for (const [topic, places] of Map.groupBy(due, (it) => it.topic)) {
-    const queues = (await admin.findTopicStatus(to, topic, { signal })) ?? [];
+    const queues = (await admin.findTopicStatus(to, topic)) ?? [];
     const starts = new Map(
       queues.map((it) => [it.queueId, Math.max(0, isReturning ? it.offsetMax : it.offsetMin)]),
     );
     await inBatches(places, async (place) => {
       const offset = starts.get(place.queueId);
-      if (offset !== undefined) await admin.beginAt(to, place, { offset, signal });
+      if (offset !== undefined) await admin.beginAt(to, place, { offset });
     });
   }
 }
 
 async function readProgress(
-  { admin, inspector, signal }: Asking,
+  admin: DirectAdmin,
   address: string,
   only: string | undefined,
 ): Promise<Progress> {
   if (only === undefined) {
     return {
-      topics: (await admin.topicConfigs(address, { signal })).filter(takesReaders),
-      offsets: offsetsByTopic(await admin.consumerOffsets(address, { signal })),
+      topics: (await admin.topicConfigs(address)).filter(takesReaders),
+      offsets: offsetsByTopic(await admin.consumerOffsets(address)),
     };
   }
-  const config = await admin.findTopic(address, only, { signal });
+  const config = await admin.findTopic(address, only);
   if (config === undefined || config.isStatic === true) return { topics: [], offsets: new Map() };
-  const places = placesIn(config, await inspector.groupsOf(address, only));
+  const places = placesIn(config, await admin.groupsOf(address, only));
   const offsets = await inBatches(places, async (place) => {
-    const offset = await admin.findOffset(address, place, { signal });
+    const offset = await admin.findOffset(address, place);
     return offset === undefined ? [] : [{ ...place, offset }];
   });
   return { topics: [config], offsets: offsetsByTopic(offsets.flat()) };

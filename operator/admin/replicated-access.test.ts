@@ -2,7 +2,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { brokerProgram, controllerProgram } from '../../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../../simulation/mod.ts';
-import type { ClusterAccess, ReplicaSet } from './cluster-access.ts';
+import type { ClusterAccess } from './cluster-access.ts';
+import type { ReplicaSet } from './facts.ts';
 import { liveAccess } from './live-access.ts';
 
 const CONTROLLERS = ['n0', 'n1', 'n2'];

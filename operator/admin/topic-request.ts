@@ -1,6 +1,6 @@
 /** The request that changes a topic from its current settings to the wanted ones. Pure. */
 import type { TopicDetails, TopicUpdate } from '../../client/mod.ts';
-import type { TopicSettings } from './cluster-access.ts';
+import type { TopicSettings } from './facts.ts';
 
 /**
  * These decide how messages are stored: a broker refuses to set them again, even to the same value.

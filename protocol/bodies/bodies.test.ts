@@ -46,9 +46,9 @@ test('a table inside another object is also written in small parts', () => {
   expect(Math.max(...parts.map(({ length }) => length))).toBeLessThan(70_000);
 });
 
-test('there is a sample of every body', () => {
+test('there is a sample of every JSON body', () => {
   const codecs = Object.values(bodies).filter(
-    (value): value is BodyCodec<never> => typeof value === 'object' && 'decode' in value,
+    (value): value is BodyCodec<never> => typeof value === 'object' && 'decodeInSlices' in value,
   );
   // These are parts of other bodies and are covered by their samples.
   const parts: unknown[] = [bodies.brokerData, bodies.queueData, bodies.consumerData];

@@ -12,6 +12,7 @@ export * from './pop.ts';
 export * from './registration.ts';
 export * from './rocketmq-tier.ts';
 export * from './route.ts';
+export * from './settings.ts';
 export * from './shared-types.ts';
 export * from './site.ts';
 export * from './site-health.ts';

@@ -1,4 +1,5 @@
 /** Requests of operators to a broker about users, access rules and tenants. */
+import * as bodies from '../bodies/mod.ts';
 import { flag, long, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -17,6 +18,7 @@ export const accessRequests = {
     actions: ['update'],
     request: user,
     response: nothing,
+    requestBody: bodies.userInfo,
   },
   AUTH_UPDATE_USER: {
     code: 3002,
@@ -26,6 +28,7 @@ export const accessRequests = {
     actions: ['update'],
     request: user,
     response: nothing,
+    requestBody: bodies.userInfo,
   },
   AUTH_DELETE_USER: {
     code: 3003,
@@ -48,6 +51,8 @@ export const accessRequests = {
       mayWithhold: optional(flag),
     }),
     response: nothing,
+    responseBody: bodies.userInfo,
+    whenAbsent: ['SUCCESS'],
   },
   AUTH_LIST_USER: {
     code: 3005,
@@ -57,6 +62,8 @@ export const accessRequests = {
     actions: ['get'],
     request: header({ filter: optional(text) }),
     response: nothing,
+    responseBody: bodies.userList,
+    whenAbsent: ['SUCCESS'],
   },
   AUTH_CREATE_ACL: {
     code: 3006,
@@ -66,6 +73,7 @@ export const accessRequests = {
     actions: ['update'],
     request: subject,
     response: nothing,
+    requestBody: bodies.aclInfo,
   },
   AUTH_UPDATE_ACL: {
     code: 3007,
@@ -93,6 +101,8 @@ export const accessRequests = {
     actions: ['get'],
     request: subject,
     response: nothing,
+    responseBody: bodies.aclInfo,
+    whenAbsent: ['SUCCESS'],
   },
   AUTH_LIST_ACL: {
     code: 3010,
@@ -102,6 +112,8 @@ export const accessRequests = {
     actions: ['get'],
     request: header({ subjectFilter: optional(text), resourceFilter: optional(text) }),
     response: nothing,
+    responseBody: bodies.aclList,
+    whenAbsent: ['SUCCESS'],
   },
   AUTH_LIST_BROKER_GROUPS: {
     code: 52_060,
@@ -111,6 +123,8 @@ export const accessRequests = {
     actions: ['get', 'update'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.brokerGroupList,
+    whenAbsent: ['REQUEST_CODE_NOT_SUPPORTED'],
   },
   AUTH_FORGET_BROKER_GROUP: {
     code: 52_061,
@@ -145,6 +159,7 @@ export const accessRequests = {
     actions: ['update'],
     request: subject,
     response: nothing,
+    requestBody: bodies.tenantChange,
   },
   AUTH_DELETE_TENANT: {
     code: 52_064,
@@ -162,6 +177,8 @@ export const accessRequests = {
     actions: ['get'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.tenantList,
+    whenAbsent: ['REQUEST_CODE_NOT_SUPPORTED'],
   },
   GET_TENANT_USE: {
     code: 52_080,
@@ -171,6 +188,8 @@ export const accessRequests = {
     actions: ['get'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.tenantUse,
+    whenAbsent: ['REQUEST_CODE_NOT_SUPPORTED'],
   },
   COPY_TENANT_USE: {
     code: 52_081,

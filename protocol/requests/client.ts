@@ -1,4 +1,5 @@
 /** Requests of a server to a client, on the client's own connection. */
+import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -20,6 +21,9 @@ export const relayedRequests = {
       ...addressed,
     }),
     response: nothing,
+    responseBody: bodies.consumerRunningInfo,
+    /** A broker waits ten seconds for the client. */
+    timeoutMs: 11_000,
   },
   CONSUME_MESSAGE_DIRECTLY: {
     code: 309,
@@ -37,6 +41,9 @@ export const relayedRequests = {
       ...topicAddressed,
     }),
     response: nothing,
+    responseBody: bodies.consumeResult,
+    /** A broker waits ten seconds for the client. */
+    timeoutMs: 11_000,
   },
 } as const satisfies RequestTable;
 

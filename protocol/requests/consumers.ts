@@ -20,6 +20,7 @@ export const consumerRequests = {
       ...topicAddressed,
     }),
     response: header({ offset: optional(long) }),
+    whenAbsent: ['QUERY_NOT_FOUND'],
   },
   UPDATE_CONSUMER_OFFSET: {
     code: 15,

@@ -1,4 +1,5 @@
 /** Requests to a controller, which knows each broker group's master and in-sync replicas. */
+import * as bodies from '../bodies/mod.ts';
 import { flag, int, long, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -119,6 +120,8 @@ export const controllerRequests = {
     servedBy,
     request: nothing,
     response: nothing,
+    requestBody: bodies.brokerNames,
+    responseBody: bodies.brokerReplicas,
   },
   UPDATE_CONTROLLER_CONFIG: {
     code: 1009,
@@ -127,6 +130,7 @@ export const controllerRequests = {
     actions: ['update'],
     request: nothing,
     response: nothing,
+    requestBody: bodies.settingChanges,
   },
   GET_CONTROLLER_CONFIG: {
     code: 1010,
@@ -135,6 +139,7 @@ export const controllerRequests = {
     actions: ['get'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.settingLines,
   },
   CLEAN_BROKER_DATA: {
     code: 1011,
@@ -198,6 +203,7 @@ export const controllerRequests = {
     actions: ['update'],
     request: header({ brokerName: text, brokerId: optional(long), masterEpoch: optional(int) }),
     response: nothing,
+    responseBody: bodies.forcedElection,
   },
   /** Only in Gantry. */
   CONTROLLER_GET_ELECTION_HISTORY: {
@@ -207,5 +213,6 @@ export const controllerRequests = {
     actions: ['get'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.electionHistory,
   },
 } as const satisfies RequestTable;

@@ -1,4 +1,5 @@
 /** Requests of operators to a broker about consumer groups and their clients. */
+import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -14,6 +15,7 @@ export const groupRequests = {
     actions: ['create', 'update'],
     request: nothing,
     response: nothing,
+    requestBody: bodies.subscriptionGroupConfig,
   },
   GET_ALL_SUBSCRIPTIONGROUP_CONFIG: {
     code: 201,
@@ -27,6 +29,7 @@ export const groupRequests = {
       ...changesCursor,
     }),
     response: header({ totalGroupNum: optional(int), ...changesCursor }),
+    responseBody: bodies.subscriptionGroupTable,
   },
   GET_CONSUMER_CONNECTION_LIST: {
     code: 203,
@@ -35,6 +38,8 @@ export const groupRequests = {
     actions: ['get'],
     request: header({ consumerGroup: group, ...addressed }),
     response: nothing,
+    responseBody: bodies.consumerConnection,
+    whenAbsent: ['CONSUMER_NOT_ONLINE'],
   },
   GET_PRODUCER_CONNECTION_LIST: {
     code: 204,
@@ -59,6 +64,7 @@ export const groupRequests = {
     actions: ['delete'],
     request: nothing,
     response: nothing,
+    requestBody: bodies.groupDeletions,
   },
   GET_CONSUME_STATS: {
     code: 208,
@@ -72,6 +78,8 @@ export const groupRequests = {
       ...topicAddressed,
     }),
     response: nothing,
+    responseBody: bodies.consumeStats,
+    whenAbsent: ['CONSUMER_NOT_ONLINE'],
   },
   INVOKE_BROKER_TO_RESET_OFFSET: {
     code: 222,
@@ -104,6 +112,7 @@ export const groupRequests = {
     actions: ['create', 'update'],
     request: nothing,
     response: nothing,
+    requestBody: bodies.subscriptionGroupList,
   },
   QUERY_CONSUME_TIME_SPAN: {
     code: 303,
@@ -112,6 +121,8 @@ export const groupRequests = {
     actions: ['get'],
     request: header({ topic, group, ...topicAddressed }),
     response: nothing,
+    responseBody: bodies.consumeTimeSpans,
+    whenAbsent: ['TOPIC_NOT_EXIST'],
   },
   QUERY_CORRECTION_OFFSET: {
     code: 308,
@@ -155,6 +166,7 @@ export const groupRequests = {
     actions: ['get'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.producerTable,
   },
   QUERY_TOPICS_BY_CONSUMER: {
     code: 343,
@@ -200,6 +212,7 @@ export const groupRequests = {
       queueOffset: optional(long),
     }),
     response: nothing,
+    responseBody: bodies.popGroupState,
   },
   FIND_SUBSCRIPTIONGROUP: {
     code: 52_021,
@@ -208,5 +221,6 @@ export const groupRequests = {
     actions: ['get'],
     request: header({ group }),
     response: nothing,
+    responseBody: bodies.subscriptionGroupTable,
   },
 } as const satisfies RequestTable;

@@ -1,4 +1,5 @@
 /** Requests about lite topics. Their messages are acknowledged like other popped ones (`pop.ts`). */
+import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -57,6 +58,7 @@ export const liteRequests = {
     actions: ['get'],
     request: header({ topic }),
     response: nothing,
+    responseBody: bodies.parentTopicInfo,
   },
   GET_LITE_TOPIC_INFO: {
     code: 200_076,
@@ -65,6 +67,7 @@ export const liteRequests = {
     actions: ['get'],
     request: header({ parentTopic: topic, liteTopic: text }),
     response: nothing,
+    responseBody: bodies.liteTopicInfo,
   },
   GET_LITE_CLIENT_INFO: {
     code: 200_077,
@@ -73,6 +76,7 @@ export const liteRequests = {
     actions: ['get'],
     request: header({ parentTopic: topic, group, clientId: text, maxCount: optional(int) }),
     response: nothing,
+    responseBody: bodies.liteClientInfo,
   },
   GET_LITE_GROUP_INFO: {
     code: 200_078,
@@ -81,6 +85,8 @@ export const liteRequests = {
     actions: ['get'],
     request: header({ group, liteTopic: optional(text), topK: optional(int) }),
     response: nothing,
+    responseBody: bodies.liteGroupInfo,
+    whenAbsent: ['TOPIC_NOT_EXIST'],
   },
   GET_LIGHT_BACKLOG: {
     code: 52_050,
@@ -89,6 +95,8 @@ export const liteRequests = {
     actions: ['get'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.lightBacklogs,
+    whenAbsent: ['REQUEST_CODE_NOT_SUPPORTED'],
   },
   TRIGGER_LITE_DISPATCH: {
     code: 200_079,

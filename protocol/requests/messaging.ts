@@ -113,6 +113,7 @@ export const messagingRequests = {
       ...topicAddressed,
     }),
     response: header({ indexLastUpdateTimestamp: long, indexLastUpdatePhyoffset: long }),
+    whenAbsent: ['QUERY_NOT_FOUND'],
   },
   VIEW_MESSAGE_BY_ID: {
     code: 33,
@@ -121,6 +122,7 @@ export const messagingRequests = {
     actions: ['sub', 'get'],
     request: header({ topic: optional(topic), offset: long }),
     response: nothing,
+    whenAbsent: ['SYSTEM_ERROR'],
   },
   CONSUMER_SEND_MSG_BACK: {
     code: 36,

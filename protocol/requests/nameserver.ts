@@ -1,4 +1,5 @@
 /** All requests that a name server answers. */
+import * as bodies from '../bodies/mod.ts';
 import { flag, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -92,6 +93,7 @@ export const nameServerRequests = {
     servedBy,
     request: nothing,
     response: nothing,
+    responseBody: bodies.clusterInfo,
   },
   WIPE_WRITE_PERM_OF_BROKER: {
     code: 205,
@@ -107,6 +109,7 @@ export const nameServerRequests = {
     servedBy,
     request: header({ topicSeq: optional(int), maxTopicNum: optional(int) }),
     response: header({ totalTopicNum: optional(int) }),
+    responseBody: bodies.topicList,
   },
   DELETE_TOPIC_IN_NAMESRV: {
     code: 216,
@@ -174,6 +177,7 @@ export const nameServerRequests = {
     actions: ['update'],
     request: nothing,
     response: nothing,
+    requestBody: bodies.settingChanges,
   },
   GET_NAMESRV_CONFIG: {
     code: 319,
@@ -182,6 +186,7 @@ export const nameServerRequests = {
     actions: ['get'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.settingLines,
   },
   QUERY_DATA_VERSION: {
     code: 322,

@@ -1,4 +1,5 @@
 /** Requests about a broker as a whole, from operators and from other brokers. */
+import * as bodies from '../bodies/mod.ts';
 import { flag, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -29,6 +30,7 @@ export const operationRequests = {
     doc: 'Changes settings of the broker, or of the container.',
     servedBy: ['broker', 'fast', 'container'],
     actions: ['update'],
+    requestBody: bodies.settingChanges,
   },
   GET_BROKER_CONFIG: {
     code: 26,
@@ -37,12 +39,14 @@ export const operationRequests = {
     actions: ['get'],
     request: nothing,
     response: header({ version: optional(text) }),
+    responseBody: bodies.settingLines,
   },
   GET_BROKER_RUNTIME_INFO: {
     ...bare,
     code: 28,
     doc: 'Version, rates, sizes and offsets of the broker, for people and dashboards.',
     actions: ['get'],
+    responseBody: bodies.kvTable,
   },
   GET_ALL_CONSUMER_OFFSET: {
     code: 43,
@@ -51,6 +55,7 @@ export const operationRequests = {
     actions: ['get'],
     request: header({ offsetSeq: optional(int), maxOffsetNum: optional(int), ...changesCursor }),
     response: header({ totalOffsetNum: optional(int), ...changesCursor }),
+    responseBody: bodies.consumerOffsetTable,
   },
   GET_ALL_DELAY_OFFSET: {
     ...bare,
@@ -83,6 +88,8 @@ export const operationRequests = {
     actions: ['get'],
     request: header({ statsName: text, statsKey: text }),
     response: nothing,
+    responseBody: bodies.brokerStats,
+    whenAbsent: ['SYSTEM_ERROR'],
   },
   CLEAN_UNUSED_TOPIC: {
     ...bare,
@@ -162,6 +169,7 @@ export const operationRequests = {
     code: 907,
     doc: 'The state of replication.',
     actions: ['get'],
+    responseBody: bodies.haRuntimeInfo,
   },
   RESET_MASTER_FLUSH_OFFSET: {
     code: 908,
@@ -222,6 +230,7 @@ export const operationRequests = {
     request: header({ cursor: optional(text) }),
     /** The cursor of the next page, which can be used once. The last page has none. */
     response: header({ cursor: optional(text) }),
+    responseBody: { decode: bodies.decodeSummaryPage },
   },
   /** Only in Gantry. */
   PREPARE_REPLICA: {

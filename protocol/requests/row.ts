@@ -3,6 +3,7 @@
  * control, metrics labels and the reference page are all based on these rows.
  */
 import type { Described, HeaderCodec } from '../codecs/header.ts';
+import type { ResponseCodeName } from '../failures/response-codes.ts';
 
 /** The actions that access control checks; any one of a row's actions is sufficient. */
 export type Action = 'pub' | 'sub' | 'create' | 'update' | 'delete' | 'get' | 'list';
@@ -38,6 +39,13 @@ export interface RequestRow {
   readonly oneway?: boolean;
   readonly request: HeaderCodec<unknown>;
   readonly response: HeaderCodec<unknown>;
+  /** The rest is for the admin client (`client/admin/server.ts`), in the rows that it sends. */
+  readonly requestBody?: { encode(value: never): Buffer };
+  readonly responseBody?: { decode(bytes: Buffer): unknown };
+  /** The answers that mean "there is no such thing". `SUCCESS` means that only without a body. */
+  readonly whenAbsent?: readonly ResponseCodeName[];
+  /** For a request that takes the server longer than others. */
+  readonly timeoutMs?: number;
 }
 
 export type RequestTable = Readonly<Record<string, RequestRow>>;

@@ -1,4 +1,5 @@
 /** Only in Gantry: requests between two sites, and those that change which one is the primary. */
+import * as bodies from '../bodies/mod.ts';
 import { flag, int, long, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -7,7 +8,13 @@ import { nothing } from './shared-fields.ts';
 const bare = { servedBy: ['broker', 'fast'], request: nothing, response: nothing } as const;
 const betweenSites = { ...bare, isRoutine: true, onlyFrom: 'broker', actions: ['update'] } as const;
 /** It names the present generation of the site, so a late or repeated request changes nothing. */
-const change = { ...bare, actions: ['update'], request: header({ generation: int }) } as const;
+const change = {
+  ...bare,
+  actions: ['update'],
+  request: header({ generation: int }),
+  /** A change includes an election, and replicas that connect again. */
+  timeoutMs: 8000,
+} as const;
 /** The lists have keys of all topics and names of users, so the right to read the cluster is too little. */
 const lost = { ...bare, actions: ['update'] } as const;
 const tail = { epoch: int, from: long, end: long };
@@ -29,6 +36,8 @@ export const siteRequests = {
     code: 52_102,
     doc: 'The role of this site for the group, and how current the standby is. Empty without a second site.',
     actions: ['get'],
+    responseBody: bodies.siteStatus,
+    whenAbsent: ['SUCCESS', 'REQUEST_CODE_NOT_SUPPORTED'],
   },
   SWITCH_SITE: {
     ...change,
@@ -44,18 +53,24 @@ export const siteRequests = {
     ...lost,
     code: 52_110,
     doc: 'The ends of its log that this broker has given up for the log of the other site.',
+    responseBody: bodies.lostTails,
+    whenAbsent: ['SUCCESS', 'REQUEST_CODE_NOT_SUPPORTED'],
   },
   LIST_LOST_MESSAGES: {
     ...paged,
     code: 52_111,
     doc: 'One page of the messages in such an end, without their bodies.',
     request: header({ ...tail, offset: long }),
+    responseBody: bodies.lostMessages,
   },
   RESEND_LOST_MESSAGES: {
     ...paged,
     code: 52_112,
     doc: 'The broker sends the messages of one such page to the primary, or its recalls.',
     request: header({ ...tail, offset: long, recalls: flag }),
+    responseBody: bodies.resendResult,
+    /** The broker waits for the other site. */
+    timeoutMs: 30_000,
   },
   STORE_LOST_MESSAGES: {
     ...betweenSites,

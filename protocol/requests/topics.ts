@@ -1,4 +1,5 @@
 /** Requests of operators to a broker about topics and groups. */
+import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic, topicFilter } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
@@ -49,6 +50,7 @@ export const topicRequests = {
       ...changesCursor,
     }),
     response: header({ totalTopicNum: optional(int), ...changesCursor }),
+    responseBody: bodies.topicConfigTable,
   },
   GET_TOPIC_STATS_INFO: {
     code: 202,
@@ -57,6 +59,8 @@ export const topicRequests = {
     actions: ['get'],
     request: header({ topic, ...topicAddressed }),
     response: nothing,
+    responseBody: bodies.topicStatsTable,
+    whenAbsent: ['TOPIC_NOT_EXIST'],
   },
   DELETE_TOPIC_IN_BROKER: {
     code: 215,
@@ -73,6 +77,7 @@ export const topicRequests = {
     actions: ['delete'],
     request: nothing,
     response: nothing,
+    requestBody: bodies.topicList,
   },
   QUERY_TOPIC_CONSUME_BY_WHO: {
     code: 300,
@@ -81,6 +86,7 @@ export const topicRequests = {
     actions: ['get'],
     request: header({ topic, ...topicAddressed }),
     response: nothing,
+    responseBody: bodies.groupList,
   },
   GET_SYSTEM_TOPIC_LIST_FROM_BROKER: {
     code: 305,
@@ -89,6 +95,7 @@ export const topicRequests = {
     actions: ['list'],
     request: nothing,
     response: nothing,
+    responseBody: bodies.topicList,
   },
   QUERY_CONSUME_QUEUE: {
     code: 321,
@@ -104,6 +111,8 @@ export const topicRequests = {
       ...topicAddressed,
     }),
     response: nothing,
+    responseBody: bodies.consumeQueueAnswer,
+    whenAbsent: ['SUCCESS'],
   },
   GET_TOPIC_CONFIG: {
     code: 351,
@@ -112,6 +121,8 @@ export const topicRequests = {
     actions: ['get'],
     request: header({ topic, ...topicAddressed }),
     response: nothing,
+    responseBody: bodies.topicConfigAndQueueMapping,
+    whenAbsent: ['TOPIC_NOT_EXIST'],
   },
   UPDATE_AND_CREATE_STATIC_TOPIC: {
     code: 513,

@@ -1,7 +1,7 @@
 /** A tenant's administrator in the browser, on a closed cluster, with a hash from the command. */
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { UserAdmin } from '../../client/mod.ts';
+import { DirectAdmin } from '../../client/mod.ts';
 import { signing } from '../../remoting/mod.ts';
 import { consoleLog, nodeRuntime } from '../../runtime/node/mod.ts';
 import { root } from '../../tools/tree.ts';
@@ -34,7 +34,7 @@ async function startCluster(stack: AsyncDisposableStack): Promise<void> {
       options: closed,
     }),
   );
-  await using users = UserAdmin.start(
+  await using users = DirectAdmin.start(
     signing(nodeRuntime({ log: consoleLog() }), { accessKey: 'servers', secretKey: PASSWORD }),
     { connectTimeoutMs: 10_000, callTimeoutMs: 10_000, connectionsMax: 1 },
   );

@@ -1,7 +1,7 @@
 /** A name server, a broker and a proxy that have a certificate and check users and rules. */
 import { writeFileSync } from 'node:fs';
 import { vi } from 'vitest';
-import { Admin, UserAdmin } from '../../client/mod.ts';
+import { Admin, DirectAdmin } from '../../client/mod.ts';
 import { type UserInfo } from '../../protocol/bodies/mod.ts';
 import { makeCertificate } from '../../runtime/mod.ts';
 import { runBroker, startNameServer, startProxy } from '../processes/gantry.ts';
@@ -92,7 +92,7 @@ export class ClosedServers implements AsyncDisposable {
     // Consumers would find a new retry topic only after half a minute.
     await admin.putTopic({ topic: `%RETRY%${name}`, broker: this.broker });
     const limits = { connectTimeoutMs: 30_000, callTimeoutMs: 30_000, connectionsMax: 1 };
-    await using users = UserAdmin.start({ ...limits, ...this.#security() });
+    await using users = DirectAdmin.start({ ...limits, ...this.#security() });
     await users.createUser(this.broker, name, settings);
     const entries = [
       { resource: `Topic:${name}`, actions: ['Pub', 'Sub'], decision: 'Allow' },

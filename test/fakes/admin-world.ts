@@ -1,7 +1,7 @@
 /** A small real cluster with messages in every state that an operator may meet. */
 
 import type { OutputForm } from '../../cli/output.ts';
-import { Admin, BrokerInspector, Producer, type ReceivedMessage } from '../../client/mod.ts';
+import { Admin, DirectAdmin, Producer, type ReceivedMessage } from '../../client/mod.ts';
 import { consumerRunningInfo, kvTable } from '../../protocol/bodies/mod.ts';
 import {
   ANSWER_FLAG,
@@ -61,7 +61,7 @@ export class AdminWorld {
 
   /** The messages in the first broker's queue of a topic. */
   async stored(topic: string): Promise<ReceivedMessage[]> {
-    await using inspector = BrokerInspector.start(this.runtime, LIMITS);
+    await using inspector = DirectAdmin.start(this.runtime, LIMITS);
     const queue = { topic, brokerName: 'broker-a', queueId: 0 };
     return await inspector.readMessages(FIRST_BROKER, queue, { from: 0, to: 1000 });
   }

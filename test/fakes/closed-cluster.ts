@@ -1,7 +1,7 @@
 /** A simulated cluster with authentication: a name server, controllers, two brokers and a proxy. */
 import { createHmac } from 'node:crypto';
 import type { Broker } from '../../broker/mod.ts';
-import { UserAdmin } from '../../client/mod.ts';
+import { DirectAdmin } from '../../client/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import { containerSchema, startContainer } from '../../container/mod.ts';
 import type { PolicyEntry, TenantChange } from '../../protocol/bodies/mod.ts';
@@ -86,9 +86,9 @@ export class ClosedCluster {
     return `${this.masterHost.name}:10911`;
   }
 
-  get users(): UserAdmin {
+  get users(): DirectAdmin {
     const limits = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 4 };
-    return UserAdmin.start(this.runtimeOf(ADMIN), limits);
+    return DirectAdmin.start(this.runtimeOf(ADMIN), limits);
   }
 
   /** Whether both brokers have the same log. */

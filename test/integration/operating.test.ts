@@ -1,7 +1,7 @@
 /** The page about looking into a cluster: every command on it, against real servers. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { BrokerInspector, Consumer, Producer } from '../../client/mod.ts';
+import { Consumer, DirectAdmin, Producer } from '../../client/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
@@ -76,7 +76,7 @@ async function populate(): Promise<void> {
     },
   });
   await consumed.promise;
-  await using inspector = BrokerInspector.start(runtime, LIMITS);
+  await using inspector = DirectAdmin.start(runtime, LIMITS);
   await using remoting = new RemotingClient(runtime, { callTimeoutMs: 5000 });
   const address = { address: BROKER, brokerName: queue.brokerName };
   const [failed] = await inspector.findCopies(address, TOPIC, failedId);

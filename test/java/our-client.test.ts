@@ -1,13 +1,6 @@
 /** Transactions and SQL92 filters of our client, and the survey of a cluster, against the Java servers. */
 import { expect, test } from 'vitest';
-import {
-  Admin,
-  BrokerInspector,
-  Consumer,
-  DirectAdmin,
-  Producer,
-  TransactionProducer,
-} from '../../client/mod.ts';
+import { Admin, Consumer, DirectAdmin, Producer, TransactionProducer } from '../../client/mod.ts';
 import { startJavaBroker, startJavaNameServer } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { surveyOf } from '../processes/survey.ts';
@@ -93,7 +86,7 @@ async function expectBursts(admin: Admin): Promise<void> {
       }),
     );
   const sent = [...(await sendAll(10)), ...(await sendAll(3000))];
-  await using inspector = BrokerInspector.start(LIMITS);
+  await using inspector = DirectAdmin.start(LIMITS);
   const queue = { topic: burst, brokerName: 'broker-a', queueId: 0 };
   await expect
     .poll(() => inspector.readMessages(address, queue, { from: 0, to: 100 }), POLLING)

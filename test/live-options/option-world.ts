@@ -1,6 +1,6 @@
 /** A broker that runs with one set of options, and what its clients see of them. */
 
-import { UserAdmin } from '../../client/mod.ts';
+import { DirectAdmin } from '../../client/mod.ts';
 import { heartbeatData } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -77,7 +77,7 @@ export class OptionWorld {
 
   async addTenant(): Promise<void> {
     const limits = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 1 };
-    await using users = UserAdmin.start(this.runtime, limits);
+    await using users = DirectAdmin.start(this.runtime, limits);
     await users.putTenant(BROKER_AT, 'shop', { prefixes: ['orders'] });
   }
 

@@ -37,7 +37,7 @@ test('the attributes of a group are set and removed, also where a broker lacks t
     await createGroup(it.terminal(), 'g', options);
     await using connection = admin.connect(it.runtime, { nameServers: [nameServers] });
     expect(await admin.readGroupSettings(connection, 'g')).toMatchObject([options, options]);
-    await connection.direct.deleteGroup('127.0.0.1:11011', 'g', {});
+    await connection.direct.deleteGroup('127.0.0.1:11011', 'g');
     const terminal = it.terminal();
     const attribute = { 'priority.factor': '' };
     await updateGroup(terminal, 'g', { wildcard: false, exclusive: true, attribute });

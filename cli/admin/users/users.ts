@@ -182,7 +182,7 @@ export async function removeRule(invocation: Invocation, options: RuleOptions): 
     );
     return admin.changeUsers(
       masters,
-      (address) => masters.users.deleteRules(address, user, which),
+      (address) => masters.direct.deleteRules(address, user, which),
       having,
     );
   });
@@ -235,10 +235,10 @@ export function withMasters<T>(
 export function onAll(
   invocation: Invocation,
   selection: Selection,
-  change: (users: admin.Masters['users'], address: string) => Promise<void>,
+  change: (users: admin.Masters['direct'], address: string) => Promise<void>,
 ): Promise<string[]> {
   return withMasters(invocation, selection, (masters) =>
-    admin.changeUsers(masters, (address) => change(masters.users, address)),
+    admin.changeUsers(masters, (address) => change(masters.direct, address)),
   );
 }
 

@@ -1,6 +1,6 @@
 /** The life of a set with `tiering`, with simulated brokers and a bucket in memory. */
 import { expect, test } from 'vitest';
-import { BrokerInspector } from '../../../client/mod.ts';
+import { DirectAdmin } from '../../../client/mod.ts';
 import { annotations } from '../../../manifest/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { at, BROKER_KEYS, ScaledCluster } from '../../../test/fakes/scaled-cluster.ts';
@@ -38,7 +38,7 @@ async function goOn(it: ScaledCluster, ms: number): Promise<void> {
 }
 
 async function countAt(it: ScaledCluster, brokerName: string): Promise<number> {
-  await using inspector = BrokerInspector.start(it.runtime, LIMITS);
+  await using inspector = DirectAdmin.start(it.runtime, LIMITS);
   const queue = { topic: 'orders', brokerName, queueId: 0 };
   return (await inspector.readMessages(at(brokerName), queue, { from: 0, to: 100 })).length;
 }

@@ -4,9 +4,9 @@ import { usersOfPlainAcl } from '../../../admin/users/plain-acl.ts';
 import { parseTime } from '../../../broker/options/times.ts';
 import { parseAttributes } from '../../../broker/topics/attributes.ts';
 import { parseTime as parseTypedTime } from '../../../cli/admin/times.ts';
-import { parseSettings } from '../../../client/admin/settings.ts';
 import { parseTrace } from '../../../client/messages/trace-records.ts';
 import { parseLabels } from '../../../metrics/mod.ts';
+import { settingLines } from '../../../protocol/bodies/mod.ts';
 import {
   decodeHandle,
   decodeLastKey,
@@ -66,7 +66,7 @@ export const parsers: Parsers = {
     ['2030-01-31T12:00:00.5+01:00', '2030-01-31 12:00', '1700000000000'],
   ),
   pairs: textParser(
-    (text) => [parseAttributes(text), parseLabels(text), parseSettings(Buffer.from(text))],
+    (text) => [parseAttributes(text), parseLabels(text), settingLines.decode(Buffer.from(text))],
     ['+a=b,-c,d:e\nf=g'],
   ),
   trace: {

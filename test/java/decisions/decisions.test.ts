@@ -3,7 +3,7 @@
  * takes the users over from RocketMQ's, and must decide as before.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { UserAdmin } from '../../../client/mod.ts';
+import { DirectAdmin } from '../../../client/mod.ts';
 import { byForm, firstSeed } from '../../form.ts';
 import type { BrokerProcess } from '../../processes/broker-process.ts';
 import { gantry, startBroker, startNameServer } from '../../processes/gantry.ts';
@@ -38,9 +38,9 @@ function closedFor({ accessKey: username, secretKey: password }: typeof OUR_ADMI
   };
 }
 
-function adminOf(credentials: typeof OUR_ADMIN): UserAdmin {
+function adminOf(credentials: typeof OUR_ADMIN): DirectAdmin {
   const limits = { connectTimeoutMs: 30_000, callTimeoutMs: 60_000, connectionsMax: 1 };
-  return UserAdmin.start({ ...limits, credentials });
+  return DirectAdmin.start({ ...limits, credentials });
 }
 
 async function createUsers(address: string, credentials: typeof OUR_ADMIN): Promise<void> {

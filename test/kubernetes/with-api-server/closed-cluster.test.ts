@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type ClientOptions, Producer, UserAdmin } from '../../../client/mod.ts';
+import { type ClientOptions, DirectAdmin, Producer } from '../../../client/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { converged } from '../campaigns/operations.ts';
 import { DashboardPage } from '../dashboard-page.ts';
@@ -212,7 +212,7 @@ test('a new group gets the users that were made by hand', async () => {
   const tls = { ...(await ofShop()).tls, certificate, key };
   const { password = '' } = await secret('it-admin');
   const options = { connectTimeoutMs: 3000, callTimeoutMs: 3000, connectionsMax: 2, tls };
-  await using admin = UserAdmin.start({
+  await using admin = DirectAdmin.start({
     ...options,
     credentials: { accessKey: 'admin', secretKey: password },
   });

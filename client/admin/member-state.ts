@@ -1,7 +1,12 @@
-/** The result types of `BrokerInspector`, and their conversion from the answers of brokers. */
-import type { ConsumerRunningInfo, HaRuntimeInfo } from '../../protocol/bodies/mod.ts';
+/** What a member of a consumer group reports about itself. */
 import type { MessageQueue } from '../messages/message.ts';
-import type { GroupSubscription } from './group-answers.ts';
+import type { GroupSubscription } from './calls/groups.ts';
+import type { Server } from './server.ts';
+
+export interface Member {
+  readonly group: string;
+  readonly clientId: string;
+}
 
 /** A queue that is assigned to a member. Times are 0 for never. */
 export interface AssignedQueue extends MessageQueue {
@@ -42,30 +47,14 @@ export interface MemberState {
   readonly isOrdered: boolean;
 }
 
-export interface Rates {
-  /** Over the last minute. */
-  readonly perSecond: number;
-  /** Since the broker's start, if that was less than a day ago. */
-  readonly lastDay: number;
-}
-
-export interface ReplicaState {
-  readonly address: string;
-  readonly behindBytes: number;
-  readonly isInSync: boolean;
-}
-
-export interface Replication {
-  readonly isMaster: boolean;
-  /** Only for a master. */
-  readonly replicas: readonly ReplicaState[];
-  /** Only for a replica that follows a master. */
-  readonly master: string | undefined;
-  /** End of the log. */
-  readonly logEnd: number;
-}
-
-export function memberState(info: ConsumerRunningInfo): MemberState {
+export async function readMemberState(
+  broker: Server,
+  { group, clientId }: Member,
+  withStacks: boolean,
+): Promise<MemberState> {
+  const what = `ask member ${clientId} of group "${group}" for its state`;
+  const header = { consumerGroup: group, clientId, jstackEnable: withStacks };
+  const info = await broker.ask('GET_CONSUMER_RUNNING_INFO', what, header);
   const { properties, mqTable, statusTable, jstack, subscriptionSet } = info;
   const isGrpc = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_POP';
   const pulls = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_ACTIVELY';
@@ -97,17 +86,5 @@ export function memberState(info: ConsumerRunningInfo): MemberState {
     protocol: isGrpc ? 'grpc' : 'remoting',
     mode: isGrpc || info.mqPopTable.size > 0 ? 'pop' : assignedMode,
     isOrdered: properties.get('PROP_CONSUMEORDERLY') === 'true',
-  };
-}
-
-export function replicationOf(info: HaRuntimeInfo): Replication {
-  const { master: isMaster, haConnectionInfo, haClientRuntimeInfo } = info;
-  return {
-    isMaster,
-    replicas: haConnectionInfo.map(({ addr = '?', diff, inSync }) => {
-      return { address: addr, behindBytes: diff, isInSync: inSync };
-    }),
-    master: isMaster ? undefined : haClientRuntimeInfo?.masterAddr,
-    logEnd: isMaster ? info.masterCommitLogMaxOffset : (haClientRuntimeInfo?.maxOffset ?? 0),
   };
 }

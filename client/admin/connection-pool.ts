@@ -6,15 +6,14 @@ import {
   type ClientCredentials,
   clientTls,
   RemotingClient,
-  type Reply,
   signing,
   type TlsOptions,
-  type TypedRequest,
-  type TypedRow,
 } from '../../remoting/mod.ts';
-import type { Log, Runtime } from '../../runtime/mod.ts';
+import type { Clock, Log, Runtime } from '../../runtime/mod.ts';
+import type { BodyOptions } from '../messages/message.ts';
+import type { Link } from './server.ts';
 
-export interface DirectAdminOptions {
+export interface DirectAdminOptions extends BodyOptions {
   readonly connectTimeoutMs: number;
   readonly callTimeoutMs: number;
   readonly connectionsMax: number;
@@ -25,10 +24,9 @@ export interface DirectAdminOptions {
   readonly log?: Log;
 }
 
-/** Sends a request to the process at an address. */
-export type Calls = Pick<DirectCalls, 'ask'>;
-
-export class DirectCalls {
+export class ConnectionPool implements Link {
+  readonly bodies: BodyOptions['bodies'];
+  readonly clock: Clock;
   readonly #remoting: RemotingClient;
   readonly #connectionsMax: number;
   /** Number of running calls by address, the least recently used address first. */
@@ -36,13 +34,15 @@ export class DirectCalls {
 
   constructor(
     runtime: Runtime,
-    { connectionsMax, credentials, tls, ...timeouts }: DirectAdminOptions,
+    { bodies, connectionsMax, credentials, tls, ...timeouts }: DirectAdminOptions,
   ) {
     this.#remoting = new RemotingClient(signing(runtime, credentials), {
       ...timeouts,
       tls: tls && clientTls(tls, runtime),
     });
     this.#connectionsMax = connectionsMax;
+    this.bodies = bodies;
+    this.clock = runtime.clock;
   }
 
   /** The addresses that have a connection. */
@@ -50,11 +50,7 @@ export class DirectCalls {
     return this.#remoting.connected;
   }
 
-  async ask<Q, A>(
-    address: string,
-    row: TypedRow<Q, A>,
-    request: TypedRequest<Q>,
-  ): Promise<Reply<A>> {
+  readonly request: Link['request'] = async (address, row, request) => {
     this.#begin(address);
     try {
       return await this.#remoting.request(address, row, request);
@@ -62,7 +58,7 @@ export class DirectCalls {
       const running = this.#running.get(address) ?? 1;
       this.#running.set(address, running - 1);
     }
-  }
+  };
 
   async close(): Promise<void> {
     await this.#remoting.close();

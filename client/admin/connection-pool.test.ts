@@ -2,19 +2,19 @@ import { expect, test } from 'vitest';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
-import { DirectCalls } from './direct-calls.ts';
+import { ConnectionPool } from './connection-pool.ts';
 
 type Ask = (address: string) => Promise<unknown>;
 
 /** Three brokers, and calls that may have two connections. */
-function world(body: (calls: DirectCalls, ask: Ask, brokers: string[]) => Promise<void>) {
+function world(body: (calls: ConnectionPool, ask: Ask, brokers: string[]) => Promise<void>) {
   return simulated(1, async (runtime) => {
     await using cluster = await FakeCluster.start(runtime, 3);
     const limits = { connectTimeoutMs: 1000, callTimeoutMs: 2000, connectionsMax: 2 };
-    const calls = new DirectCalls(runtime, limits);
+    const calls = new ConnectionPool(runtime, limits);
     const { GET_BROKER_RUNTIME_INFO: row } = brokerRequests;
     const addresses = cluster.brokers.map(({ address }) => address);
-    await body(calls, (address) => calls.ask(address, row, { header: {} }), addresses);
+    await body(calls, (address) => calls.request(address, row, { header: {} }), addresses);
     await calls.close();
   });
 }

@@ -1,0 +1,136 @@
+/** The consumer groups of one broker: their settings, members and offsets. */
+import { halvesOf } from '../../../protocol/mod.ts';
+import { type CallOptions, RemoteRefusal } from '../../../remoting/mod.ts';
+import { type GroupConfig, groupRequest } from '../group-config.ts';
+import type { Server } from '../server.ts';
+import { readGroups, readOffsets } from '../tables.ts';
+
+export interface GroupMember {
+  readonly clientId: string;
+  /** The `host:port` that the member connects from. */
+  readonly address: string;
+  readonly language: string;
+  /** RocketMQ's number for the client's version. */
+  readonly version: number;
+}
+
+export interface GroupSubscription {
+  readonly topic: string;
+  /** For example `TagA || TagB`. */
+  readonly expression: string;
+  readonly expressionType: string;
+}
+
+/** A group with members on one broker. */
+export interface GroupMembers {
+  readonly members: readonly GroupMember[];
+  readonly subscriptions: readonly GroupSubscription[];
+  readonly messageModel: 'CLUSTERING' | 'BROADCASTING' | undefined;
+}
+
+/** A group in one queue of a broker. */
+export interface GroupQueue {
+  readonly group: string;
+  readonly topic: string;
+  readonly queueId: number;
+}
+
+/** The offset of the next message that a group wants from a queue. */
+export interface CommittedOffset extends GroupQueue {
+  readonly offset: number;
+}
+
+type Deletion = CallOptions & { readonly keepOffsets?: boolean };
+type Target = CallOptions & { readonly offset: number };
+
+/** Every consumer group of a broker, including its internal groups. */
+export async function groupConfigs(broker: Server): Promise<GroupConfig[]> {
+  const { subscriptionGroupTable } = await readGroups(broker);
+  return Array.from(subscriptionGroupTable, ([groupName, config]) => ({ ...config, groupName }));
+}
+
+/** Creates or changes groups: either all or none. */
+export async function putGroups(broker: Server, groups: readonly GroupConfig[]): Promise<void> {
+  const body = { groupConfigList: groups.map(groupRequest) };
+  await broker.send('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST', 'make consumer groups', {}, body);
+}
+
+/** Removes a group, and its offsets unless `keepOffsets` is set. The group need not exist. */
+export async function deleteGroup(broker: Server, group: string, how?: Deletion): Promise<void> {
+  const header = { groupName: group, cleanOffset: !how?.keepOffsets };
+  await broker.send('DELETE_SUBSCRIPTIONGROUP', `delete group "${group}"`, header);
+}
+
+/** Like `deleteGroup` in one request, which RocketMQ knows since 5.5.1. */
+export async function deleteGroups(
+  broker: Server,
+  groups: readonly string[],
+  how?: Deletion,
+): Promise<void> {
+  const body = { groupNameList: [...groups], cleanOffset: !how?.keepOffsets };
+  await broker.send('DELETE_SUBSCRIPTION_GROUP_LIST', `delete ${groups.length} groups`, {}, body);
+}
+
+/** The members of a group on a broker; undefined if there are none. */
+export async function findMembers(
+  broker: Server,
+  group: string,
+): Promise<GroupMembers | undefined> {
+  const what = `list the members of group "${group}"`;
+  const answer = await broker.find('GET_CONSUMER_CONNECTION_LIST', what, { consumerGroup: group });
+  if (answer === undefined) return undefined;
+  const { connectionSet, subscriptionTable, messageModel } = answer;
+  return {
+    members: connectionSet.map(({ clientId, clientAddr, language, version }) => {
+      return { clientId, address: clientAddr, language, version };
+    }),
+    subscriptions: Array.from(subscriptionTable, ([topic, { subString, expressionType }]) => {
+      return { topic, expression: subString, expressionType };
+    }),
+    messageModel,
+  };
+}
+
+/** The offsets of every group in every topic of a broker. */
+export async function consumerOffsets(broker: Server): Promise<CommittedOffset[]> {
+  return [...(await readOffsets(broker))].flatMap(([key, queues]) => {
+    const [topic, group] = halvesOf(key);
+    return Array.from(queues, ([queueId, offset]) => ({ topic, group, queueId, offset }));
+  });
+}
+
+/** The group's offset in a queue; undefined if the group has never committed one. */
+export async function findOffset(
+  broker: Server,
+  { group, topic, queueId }: GroupQueue,
+): Promise<number | undefined> {
+  const what = `look up the offset of group "${group}"`;
+  const header = { consumerGroup: group, topic, queueId, setZeroIfNotFound: false };
+  return (await broker.findAnswer('QUERY_CONSUMER_OFFSET', what, header))?.header.offset;
+}
+
+/** Moves a group to another offset. Its members continue from there with their next pull. */
+export async function resetOffset(broker: Server, queue: GroupQueue, to: Target): Promise<void> {
+  const { group, topic, queueId } = queue;
+  const what = `reset the offset of group "${group}" in queue ${queueId} of "${topic}"`;
+  const header = { group, topic, queueId, offset: to.offset, timestamp: -1, isForce: true };
+  await broker.send('INVOKE_BROKER_TO_RESET_OFFSET', what, header);
+}
+
+/**
+ * Sets where a group begins in a queue that it has not consumed yet. Creates the group if
+ * necessary, on brokers that create groups on first use. Rejects if the offset is not taken.
+ */
+export async function beginAt(broker: Server, queue: GroupQueue, at: Target): Promise<void> {
+  const { group, topic, queueId } = queue;
+  const what = `set the offset of group "${group}"`;
+  await broker.send('GET_SUBSCRIPTIONGROUP_CONFIG', what, { group });
+  const header = { consumerGroup: group, topic, queueId, commitOffset: at.offset };
+  const commit = () => broker.send('UPDATE_CONSUMER_OFFSET', what, header);
+  // A broker that does not take the offset answers with success and a remark.
+  if ((await commit()).remark === '') return;
+  // After a loss, it takes any offset from a connection that has asked for the start of the queue.
+  await broker.send('GET_MIN_OFFSET', what, { topic, queueId });
+  const { command, remark } = await commit();
+  if (remark !== '') throw new RemoteRefusal(what, command);
+}

@@ -1,0 +1,229 @@
+/** The users, access rules and tenants of one broker group. The broker is its master. */
+import {
+  type AclInfo,
+  type Grant,
+  type Policy,
+  type StoredUser,
+  type TenantChange,
+  type TenantInfo,
+  type TenantUse,
+  USER_QUOTAS,
+  type UserInfo,
+} from '../../../protocol/bodies/mod.ts';
+import { Server } from '../server.ts';
+
+/** Members that are left out keep their values. An empty subject or `otherPassword`, or a quota of 0, removes it. */
+export type UserSettings = Omit<UserInfo, 'username' | 'bounds'>;
+
+/** With `hasPassword: false`, its `password` means nothing and may be empty. */
+export type WholeUser = StoredUser & Pick<UserInfo, 'hasPassword'>;
+
+export async function createUser(
+  broker: Server,
+  username: string,
+  settings: UserSettings,
+  onWarning?: (text: string) => void,
+): Promise<void> {
+  const [what, user] = [`create user "${username}"`, { ...settings, username }];
+  const { remark } = await broker.send('AUTH_CREATE_USER', what, { username }, user);
+  if (remark) onWarning?.(remark);
+}
+
+export async function updateUser(
+  broker: Server,
+  username: string,
+  settings: UserSettings,
+  onWarning?: (text: string) => void,
+): Promise<void> {
+  const [what, user] = [`change user "${username}"`, { ...settings, username }];
+  const { remark } = await broker.send('AUTH_UPDATE_USER', what, { username }, user);
+  if (remark) onWarning?.(remark);
+}
+
+/** Also deletes its rules. */
+export async function deleteUser(broker: Server, username: string): Promise<void> {
+  await broker.send('AUTH_DELETE_USER', `delete user "${username}"`, { username });
+}
+
+/** Without passwords, also from RocketMQ's brokers. */
+export async function users(broker: Server): Promise<UserInfo[]> {
+  const all = (await broker.find('AUTH_LIST_USER', 'list the users', {})) ?? [];
+  return all.map(({ password: _first, otherPassword: _second, ...shown }) => shown);
+}
+
+/** The rules replace the old ones for the same resource in the same type of policy. */
+export async function putRules(
+  broker: Server,
+  username: string,
+  policies: readonly Policy[],
+): Promise<void> {
+  const [what, subject] = [`add rules of user "${username}"`, `User:${username}`];
+  await broker.send('AUTH_CREATE_ACL', what, { subject }, { subject, policies });
+}
+
+/** Without a resource, deletes all rules of the user. */
+export async function deleteRules(
+  broker: Server,
+  username: string,
+  which?: { readonly resource?: string | undefined; readonly policyType?: string | undefined },
+): Promise<void> {
+  const header = { subject: `User:${username}`, ...which };
+  await broker.send('AUTH_DELETE_ACL', `delete rules of user "${username}"`, header);
+}
+
+export async function rules(broker: Server): Promise<readonly AclInfo[]> {
+  return (await broker.find('AUTH_LIST_ACL', 'list the access rules', {})) ?? [];
+}
+
+/**
+ * A user with its rules. The password is empty unless the broker tells it: RocketMQ's do, and
+ * Gantry's only to the user of the servers, if they have one.
+ */
+export async function findUser(broker: Server, username: string): Promise<WholeUser | undefined> {
+  const what = `read user "${username}"`;
+  const user = await broker.find('AUTH_GET_USER', what, { username });
+  if (user === undefined) return undefined;
+  const acl = await broker.find('AUTH_GET_ACL', what, { subject: `User:${username}` });
+  const { bounds: _bounds, username: _name, ...settings } = user;
+  const { password = '', userType = 'Normal', userStatus = 'enable' } = settings;
+  return { ...settings, password, userType, userStatus, policies: acl?.policies ?? [] };
+}
+
+/**
+ * Creates or changes a user, so that it has these settings and exactly these rules. Without `tenant`
+ * it stays in its tenant, and with an empty one it leaves.
+ */
+export async function putUser(broker: Server, username: string, user: WholeUser): Promise<void> {
+  const {
+    policies,
+    otherPassword = '',
+    certificateSubject = '',
+    tokenSubject = '',
+    ...given
+  } = user;
+  const quota = Object.fromEntries(USER_QUOTAS.map((name) => [name, user.quota?.[name] ?? 0]));
+  const settings = { ...given, certificateSubject, otherPassword, quota, tokenSubject };
+  const before = await findUser(broker, username);
+  // A user can join a tenant only with rules that fit there.
+  const joins = before !== undefined && Boolean(user.tenant) && user.tenant !== before.tenant;
+  const first = joins ? { ...settings, tenant: '', isTenantAdmin: false } : settings;
+  if (before === undefined) await createUser(broker, username, first);
+  else await updateUser(broker, username, first);
+  await replaceRules(broker, username, before?.policies ?? [], policies);
+  if (joins) await updateUser(broker, username, settings);
+}
+
+async function replaceRules(
+  broker: Server,
+  username: string,
+  before: readonly Policy[],
+  policies: readonly Policy[],
+): Promise<void> {
+  const wanted = keysOf(policies);
+  if (wanted.length > 0) await putRules(broker, username, policies);
+  const removed = keysOf(before).filter(
+    (old) =>
+      !wanted.some(
+        ({ resource, policyType }) => resource === old.resource && policyType === old.policyType,
+      ),
+  );
+  // Denials go last, so that nothing is allowed for a moment that is denied before and after.
+  for (const { resource, policyType } of removed.toSorted(
+    (one, other) => Number(one.isDenial) - Number(other.isDenial),
+  )) {
+    await deleteRules(broker, username, { resource, policyType });
+  }
+}
+
+/**
+ * Copies users with their passwords, rules and tenants, and returns their names. It leaves out users
+ * whose password `from` does not tell, and Super users that the other broker has already. May be repeated.
+ */
+export async function copyUsers(
+  from: Server,
+  toAddress: string,
+  signal?: AbortSignal,
+  onlyAdds = false,
+): Promise<string[]> {
+  const to = new Server(from.link, toAddress, from.limits);
+  await copyTenants(from, to);
+  const copied: string[] = [];
+  for (const { username = '' } of await users(from)) {
+    signal?.throwIfAborted();
+    const [user, present] = await Promise.all([findUser(from, username), findUser(to, username)]);
+    if (!user?.password || present?.userType === 'Super') continue;
+    if (onlyAdds && present !== undefined) continue;
+    if (JSON.stringify(user) !== JSON.stringify(present)) await putUser(to, username, user);
+    copied.push(username);
+  }
+  return copied;
+}
+
+/** Only adds. A group that shares users has newer grants perhaps, so those of its tenants stay. */
+async function copyTenants(from: Server, to: Server): Promise<void> {
+  const present = new Set((await tenants(to)).map(({ name }) => name));
+  for (const tenant of await tenants(from)) {
+    if (present.has(tenant.name)) continue;
+    await putTenant(to, tenant.name, tenant);
+    for (const grant of tenant.received) await putGrant(to, grant);
+  }
+}
+
+/** The other groups that this one knows, also those that are down. RocketMQ's brokers know none. */
+export async function brokerGroups(broker: Server): Promise<readonly string[]> {
+  return (await findBrokerGroups(broker)) ?? [];
+}
+
+/** For two groups of one cluster: whether `to` fetches the users of `from` by itself. */
+export async function sharesUsers(from: Server, to: string): Promise<boolean> {
+  if ((await brokerGroups(from)).length === 0) return false;
+  return (await findBrokerGroups(new Server(from.link, to, from.limits))) !== undefined;
+}
+
+function findBrokerGroups(broker: Server): Promise<readonly string[] | undefined> {
+  return broker.find('AUTH_LIST_BROKER_GROUPS', 'list the broker groups', {});
+}
+
+/** For a group that is gone for good. */
+export async function forgetBrokerGroup(broker: Server, subject: string): Promise<void> {
+  await broker.send('AUTH_FORGET_BROKER_GROUP', `forget broker group "${subject}"`, { subject });
+}
+
+/** Creates the tenant if it is missing. */
+export async function putTenant(broker: Server, name: string, change: TenantChange): Promise<void> {
+  await broker.send('AUTH_PUT_TENANT', `save tenant "${name}"`, { subject: name }, change);
+}
+
+/** Its topics and groups stay. */
+export async function deleteTenant(broker: Server, name: string): Promise<void> {
+  await broker.send('AUTH_DELETE_TENANT', `delete tenant "${name}"`, { subject: name });
+}
+
+/** RocketMQ's brokers and older ones have none. */
+export async function tenants(broker: Server): Promise<readonly TenantInfo[]> {
+  return (await broker.find('AUTH_LIST_TENANTS', 'list the tenants', {})) ?? [];
+}
+
+/** `clusterUseOf` combines the answers of all masters. */
+export async function tenantUse(broker: Server): Promise<TenantUse> {
+  return (await broker.find('GET_TENANT_USE', 'read the use of the tenants', {})) ?? new Map();
+}
+
+/** Without actions, removes the grant. */
+export async function putGrant(broker: Server, { actions, tenant, topic }: Grant): Promise<void> {
+  const header = { subject: tenant, resource: topic, actions: actions.join(',') || undefined };
+  await broker.send('AUTH_PUT_GRANT', `change the grant of "${topic}"`, header);
+}
+
+function keysOf(policies: readonly Policy[]) {
+  return policies.flatMap(({ policyType = 'Custom', entries }) =>
+    Array.from(
+      Map.groupBy(entries, ({ resource }) => resource),
+      ([resource, same]) => ({
+        resource,
+        policyType,
+        isDenial: same.some(({ decision }) => decision === 'Deny'),
+      }),
+    ),
+  );
+}

@@ -1,0 +1,116 @@
+/**
+ * The one way in which admin code asks a server. The name of a request selects its row in
+ * `protocol/requests`, which gives the types and codecs of both headers and both bodies.
+ */
+import {
+  brokerRequests,
+  controllerRequests,
+  nameServerRequests,
+  type RequestHeader,
+  type RequestRow,
+  type ResponseHeader,
+  responseCodes,
+} from '../../protocol/mod.ts';
+import {
+  type CallOptions,
+  RemoteRefusal,
+  type Reply,
+  type TypedRequest,
+  type TypedRow,
+} from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { BodyOptions } from '../messages/message.ts';
+import type { Session } from '../session/session.ts';
+
+/** A request that several kinds of servers answer has the row of the last table. */
+type Rows = Omit<typeof brokerRequests, keyof typeof controllerRequests> &
+  Omit<typeof nameServerRequests, keyof typeof controllerRequests> &
+  typeof controllerRequests;
+const ROWS: Rows = { ...brokerRequests, ...nameServerRequests, ...controllerRequests };
+
+type Name = keyof Rows;
+/** What follows the name: the text that completes "Cannot …", the header, and the body if any. */
+type Request<N extends Name> = Rows[N] extends { requestBody: { encode(value: infer B): Buffer } }
+  ? [what: string, header: RequestHeader<Rows, N>, body: B]
+  : [what: string, header: RequestHeader<Rows, N>];
+type Body<N extends Name> = Rows[N] extends { responseBody: { decode(bytes: Buffer): infer B } }
+  ? B
+  : Buffer;
+
+interface Answer<N extends Name> extends Reply<ResponseHeader<Rows, N>> {
+  /** Decodes the body. */
+  readonly read: () => Body<N>;
+}
+
+/** How servers are reached, and what all calls to them share. */
+export interface Link extends BodyOptions {
+  readonly clock: Clock;
+  readonly request: <Q, A>(
+    address: string,
+    row: TypedRow<Q, A>,
+    request: TypedRequest<Q>,
+  ) => Promise<Reply<A>>;
+}
+
+export class Server {
+  readonly link: Link;
+  readonly address: string;
+  /** They apply to each single request. */
+  readonly limits: CallOptions;
+
+  constructor(link: Link, address: string, limits: CallOptions = {}) {
+    this.link = link;
+    this.address = address;
+    this.limits = limits;
+  }
+
+  /** The whole answer. Rejects with a `RemoteRefusal` unless it is a success. */
+  async send<N extends Name>(name: N, ...[what, header, value]: Request<N>): Promise<Answer<N>> {
+    const row: RequestRow = ROWS[name];
+    const { signal, timeoutMs = row.timeoutMs } = this.limits;
+    const body = row.requestBody && { body: row.requestBody.encode(value as never) };
+    const request = { header, ...body, what, signal, timeoutMs };
+    const reply = await this.link.request(this.address, row, request);
+    const read = () => (row.responseBody ? row.responseBody.decode(reply.body) : reply.body);
+    return { ...reply, read } as Answer<N>;
+  }
+
+  /** The decoded body of the answer. */
+  async ask<N extends Name>(name: N, ...request: Request<N>): Promise<Body<N>> {
+    return (await this.send(name, ...request)).read();
+  }
+
+  /** Like `send`, but undefined for the answers that the row lists in `whenAbsent`. */
+  async findAnswer<N extends Name>(name: N, ...request: Request<N>) {
+    const { whenAbsent = [] }: RequestRow = ROWS[name];
+    const isAbsent = (code: number) => whenAbsent.some((one) => responseCodes[one] === code);
+    try {
+      const answer = await this.send(name, ...request);
+      return answer.body.length === 0 && isAbsent(answer.code) ? undefined : answer;
+    } catch (error) {
+      if (error instanceof RemoteRefusal && isAbsent(error.code)) return undefined;
+      throw error;
+    }
+  }
+
+  /** Like `ask`, but undefined for the answers that the row lists in `whenAbsent`. */
+  async find<N extends Name>(name: N, ...request: Request<N>): Promise<Body<N> | undefined> {
+    return (await this.findAnswer(name, ...request))?.read();
+  }
+}
+
+/** The servers that a session reaches. */
+export function serversOf(session: Session, bodies?: BodyOptions['bodies']) {
+  const { nameServers, remoting, runtime } = session;
+  const link: Link = {
+    bodies,
+    clock: runtime.clock,
+    request: (...all) => remoting.request(...all),
+  };
+  const request: Link['request'] = (_any, ...rest) => nameServers.request(...rest);
+  return {
+    at: (address: string, limits?: CallOptions) => new Server(link, address, limits),
+    /** Any name server that can be reached. */
+    nameServer: new Server({ ...link, request }, ''),
+  };
+}

@@ -1,0 +1,89 @@
+/**
+ * The kinds of calls in `cluster-access.ts`. A kind gives a call its time limit, and turns its errors
+ * into results: no answer, or a refusal.
+ */
+import { type DirectAdmin, Failure, RemoteRefusal } from '../../client/mod.ts';
+import { NetworkError, type Runtime } from '../../runtime/mod.ts';
+import type { AnswerTimeouts } from './answer-timeouts.ts';
+import type { ChangeAnswer, Refused } from './facts.ts';
+
+/** What one call works with. */
+export interface Clients {
+  /** Its requests are cancelled by `signal`. */
+  readonly admin: DirectAdmin;
+  /** Its requests are not, so that a switchover is not left half done. */
+  readonly sites: DirectAdmin;
+  /** Nor are these, for the same reason. It has connections of its own. */
+  readonly users: DirectAdmin;
+  /** Whether they have credentials. */
+  readonly signs: boolean;
+  readonly runtime: Runtime;
+  readonly signal: AbortSignal | undefined;
+  readonly timeouts: AnswerTimeouts;
+}
+
+type Work<A extends unknown[], T> = (clients: Clients, ...args: A) => Promise<T>;
+
+export interface Call<A extends unknown[], T> {
+  /** Only the leading operator may make it. */
+  readonly isChange: boolean;
+  readonly run: Work<A, T | undefined>;
+}
+
+/** A refusal counts as no answer. Errors that are bugs are thrown. */
+export function asks<A extends unknown[], T>(work: Work<A, T>): Call<A, T> {
+  const run = async (clients: Clients, ...args: A) => {
+    try {
+      return await work(clients, ...args);
+    } catch (error) {
+      if (clients.signal?.aborted === true || isUnknown(error)) return undefined;
+      throw error;
+    }
+  };
+  return { isChange: false, run };
+}
+
+/** A question of every reconcile. It waits less for a process that did not answer before. */
+export function polls<T>(
+  work: (admin: DirectAdmin, address: string) => Promise<T>,
+): Call<[address: string], T> {
+  const { run } = asks(({ admin, signal, timeouts }, address: string) => {
+    return work(admin.within({ signal, timeoutMs: timeouts.timeoutMsFor(address) }), address);
+  });
+  return {
+    isChange: false,
+    run: async (clients, address) => {
+      const answer = await run(clients, address);
+      if (answer !== undefined) clients.timeouts.onAnswer(address);
+      else if (clients.signal?.aborted !== true) clients.timeouts.onTimeout(address);
+      return answer;
+    },
+  };
+}
+
+/** A refusal has the words of the server. */
+export function changes<A extends unknown[]>(work: Work<A, unknown>): Call<A, ChangeAnswer> {
+  const done = (clients: Clients, ...args: A) => work(clients, ...args).then(() => 'done' as const);
+  return changesMany(done, (refusal) => refusal.remark || refusal.message);
+}
+
+/** For several requests, so a refusal says which one it was. */
+export function changesMany<A extends unknown[], T>(
+  work: Work<A, T>,
+  reasonOf = (refusal: RemoteRefusal) => refusal.message,
+): Call<A, T | Refused> {
+  const { run } = asks((clients, ...args: A) =>
+    work(clients, ...args).catch((error: unknown) => {
+      if (error instanceof RemoteRefusal) return { refused: reasonOf(error) };
+      throw error;
+    }),
+  );
+  return { isChange: true, run };
+}
+
+/** No connection, no answer in time, a refusal, or an unreadable answer. */
+function isUnknown(error: unknown): boolean {
+  return (
+    error instanceof NetworkError || error instanceof RemoteRefusal || error instanceof Failure
+  );
+}

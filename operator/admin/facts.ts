@@ -1,0 +1,231 @@
+/** The arguments and results of the calls in `cluster-access.ts`. */
+import type { SiteGroup, TierFacts } from '../../admin/mod.ts';
+import type { ElectionLoss, LightBacklog } from '../../client/mod.ts';
+import type { BackupFacts } from './backup-facts.ts';
+
+/** The addresses of a site's brokers, by group. */
+export type SiteBrokers = ReadonlyMap<string, readonly string[]>;
+
+export type BrokerSite = Pick<SiteGroup, 'role'> &
+  Pick<
+    NonNullable<SiteGroup['elected']>,
+    'lostMessages' | 'own' | 'peer' | 'peerAddress' | 'peerGroups' | 'problem'
+  >;
+
+export type Settings = Readonly<Record<string, string>>;
+
+/** Why a process refused the request. */
+export interface Refused {
+  readonly refused: string;
+}
+
+export type ChangeAnswer = 'done' | Refused;
+
+/** `'none'`: the process answered that it has no such thing; undefined: unknown. */
+export type Found<T> = T | 'none' | undefined;
+
+export interface BrokerFacts {
+  readonly brokerName: string;
+  readonly clusterName: string;
+  /** 0: the master. */
+  readonly brokerId: number;
+  /** The wire protocol's version, such as `V5_3_3`. */
+  readonly version: string;
+  /** Offsets of the log, in bytes. */
+  readonly offsetMin: number;
+  readonly offsetMax: number;
+  /** Store time of the oldest message; the present if there is none. */
+  readonly oldestMessageMs: number;
+  /** False while the store refuses messages, as on a full disk. */
+  readonly isWritable: boolean;
+  /** Share of the volume that is used, 0 to 1; undefined when the broker cannot tell. */
+  readonly diskUsed: number | undefined;
+  readonly bootTimestamp: number;
+  readonly pending: PendingMessages;
+  readonly backup?: BackupFacts;
+  readonly tier?: TierFacts;
+  /** How many it keeps that the other site lacked at a promotion; absent if there are none. */
+  readonly lostMessages?: number;
+}
+
+/** Messages that a broker keeps for itself, until it delivers them to their topics. */
+export interface PendingMessages {
+  /** By their delay, such as `5m`. */
+  readonly delayed: ReadonlyMap<string, number>;
+  /** Messages with a delivery time. */
+  readonly timed: number;
+  /** Open transactions; undefined if the broker does not count them. */
+  readonly transactions: number | undefined;
+  /** Messages that POP groups have not acknowledged; undefined if the broker does not count them. */
+  readonly popped?: number | undefined;
+}
+
+export interface ControllerFacts {
+  /** The id of the leading controller; undefined while there is none. */
+  readonly leader: string | undefined;
+  readonly members: readonly string[];
+  readonly term: number | undefined;
+}
+
+/** The replicas of one broker group, as the controllers know them. */
+export interface ReplicaSet {
+  /** Undefined while there is no master. */
+  readonly masterId: number | undefined;
+  readonly masterEpoch: number;
+  readonly syncStateSetEpoch: number;
+  readonly replicas: readonly Replica[];
+}
+
+export interface Replica {
+  readonly id: number;
+  /** The address that it gives to clients. */
+  readonly address: string;
+  readonly isAlive: boolean;
+  /** Whether it is in the SyncStateSet. */
+  readonly isInSync: boolean;
+}
+
+export interface ElectionPreview extends ElectionLoss {
+  readonly masterEpoch: number;
+  /** The broker that would be elected. */
+  readonly brokerId: number;
+  /** Whether a running broker had every confirmed record when it last served. */
+  readonly hasCompleteBroker: boolean;
+}
+
+export interface ForcedElection {
+  readonly group: string;
+  readonly brokerId: number;
+  readonly masterEpoch: number;
+}
+
+export interface ForgottenReplicas {
+  readonly group: string;
+  readonly ids?: readonly number[];
+}
+
+export interface RoutedBroker {
+  readonly brokerName: string;
+  readonly clusterName: string;
+  /** `host:port` by broker id. */
+  readonly addresses: ReadonlyMap<number, string>;
+}
+
+export interface TopicOfCluster {
+  readonly topic: string;
+  readonly clusterName: string;
+}
+
+export interface TopicSettings {
+  readonly topic: string;
+  readonly readQueues: number;
+  readonly writeQueues: number;
+  /** 2 write, 4 read, 6 both. */
+  readonly perm: number;
+  readonly order: boolean;
+  /** Such as `message.type`. */
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
+export interface GroupSettings {
+  readonly group: string;
+  readonly consumeEnabled: boolean;
+  readonly consumeBroadcast: boolean;
+  readonly consumeOrderly: boolean;
+  readonly retryTimesMax: number;
+  readonly retryQueues: number;
+  /** Absent when read: the defaults. Absent when written: the broker keeps what it has. */
+  readonly retryPauses?: RetryPauses;
+  /** When written, an undefined value removes one, and those that are not named stay. */
+  readonly attributes?: Readonly<Record<string, string | undefined>>;
+}
+
+/** In milliseconds: a list, or pauses that grow. */
+export type RetryPauses =
+  | { readonly next: readonly number[] }
+  | { readonly initial: number; readonly max: number; readonly multiplier: number };
+
+export interface TopicContents {
+  readonly topic: string;
+  readonly kind: 'user' | 'retry' | 'deadLetter' | 'system';
+  readonly queues: readonly QueueContents[];
+  /** The store time of its newest message; absent if there is none, or the broker does not tell it. */
+  readonly newestMs?: number;
+  /** Its `retention.hours`. */
+  readonly retentionHours?: number;
+  /** Its keys are meant to stay, also after every group has read them. */
+  readonly isCompacted?: boolean;
+  /** Its lite topics. All other light queues are in the topic `%LMQ%`, which has no queues. */
+  readonly light?: Omit<LightBacklog, 'topic'>;
+  /** Its type is `LITE`, so its messages are meant to be read from its lite topics. */
+  readonly isLiteParent?: boolean;
+  /** What connected groups without offsets, such as broadcasting ones, have not pulled yet. */
+  readonly unpulled?: ReadonlyMap<string, number>;
+  /** Groups that were deleted and have left their offsets. */
+  readonly deletedReaders?: readonly string[];
+  /** It holds the retries of a group that was deleted. */
+  readonly isOrphaned?: boolean;
+}
+
+/** The names that a broker group knows, and who reads what there. */
+export interface Inventory {
+  /** Of all kinds. */
+  readonly topics: ReadonlySet<string>;
+  /** The consumer groups of users. */
+  readonly groups: ReadonlySet<string>;
+  /** Those that have offsets, by topic. */
+  readonly readers: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Those that have one in every queue, for each topic to which readers can be copied. */
+  readonly begun: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly light: readonly LightBacklog[];
+}
+
+export interface Compared {
+  readonly address: string;
+  /** Addresses of the masters of all other groups; at least one. */
+  readonly witnesses: readonly string[];
+}
+
+/** What only the broker at `address` has, and a person has given up. */
+export interface Leftovers extends Compared {
+  readonly topics: readonly string[];
+  readonly groups: readonly string[];
+  readonly users: readonly string[];
+  /** Its own name and those of the witnesses. */
+  readonly brokerNames: readonly string[];
+  readonly nameServers: readonly string[];
+  readonly clusterName: string;
+}
+
+export interface QueueContents {
+  readonly queueId: number;
+  /** Messages `[offsetMin, offsetMax)` are there. */
+  readonly offsetMin: number;
+  readonly offsetMax: number;
+  /** The next message of each group that has consumed the topic on this broker. */
+  readonly consumerOffsets: ReadonlyMap<string, number>;
+}
+
+interface Route {
+  readonly from: string;
+  readonly to: string;
+  /** `to` has old data: its users stay as they are, and new readers begin after its messages. */
+  readonly isReturning?: boolean;
+}
+
+export interface ReadersRoute extends Route {
+  /** Without it, all topics that `to` has. */
+  readonly topic?: string;
+}
+
+export interface CopyRoute extends Route {
+  /** Topics that are not copied. */
+  readonly exceptTopics?: readonly string[];
+  /** Nothing that `to` already has is changed. */
+  readonly onlyAdds?: boolean;
+}
+
+export interface Copied {
+  readonly topics: number;
+  readonly groups: number;
+}

@@ -13,6 +13,7 @@ spec:
       # One group of brokers: `kubectl scale` changes that, as long as `groups` is not written here.
       replicas: 1 # One copy of each message: losing the disk loses the messages.
       durability: Async
-  proxy: # For gRPC clients.
+  proxy: # For gRPC clients and for HTTP.
     replicas: 1
+    config: { httpEnabled: "true" }
   dashboard: {} # A web page that shows the cluster.

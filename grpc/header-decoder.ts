@@ -25,6 +25,8 @@ const scratch = Buffer.allocUnsafeSlow(Math.ceil((HEADER_BLOCK_BYTES_MAX * 8) / 
 export class HeaderDecoder {
   /** The values of the last block, by slot. If a name is repeated, the last value counts. */
   readonly values: HeaderValue[];
+  /** The names and values of its listed fields, in turns. Those beyond the size limit are missing. */
+  readonly listed: string[] = [];
   /** The size of the last block's fields. */
   listBytes = 0;
   /** The last block has a forbidden name or value, or a pseudo-header that is repeated or comes late. */
@@ -52,6 +54,7 @@ export class HeaderDecoder {
   decode(block: Buffer, start: number, end: number): void {
     const { values } = this;
     for (let slot = 0; slot < values.length; slot++) values[slot] = undefined;
+    if (this.listed.length > 0) this.listed.length = 0;
     this.listBytes = 0;
     this.isMalformed = false;
     this.#hasRegularField = false;
@@ -71,9 +74,12 @@ export class HeaderDecoder {
     const { slot } = field;
     this.listBytes += sizeOf(field);
     if (slot === SLOT.FORBIDDEN || !field.hasValidValue) this.isMalformed = true;
-    else if (slot === SLOT.IGNORED || slot > SLOT.AUTHORITY) this.#hasRegularField = true;
+    else if (slot < 0 || slot > SLOT.AUTHORITY) this.#hasRegularField = true;
     else if (this.#hasRegularField || this.values[slot] !== undefined) this.isMalformed = true;
     if (slot >= 0) this.values[slot] = field.value;
+    else if (slot === SLOT.LISTED && this.listBytes <= HEADER_LIST_BYTES_MAX) {
+      this.listed.push(field.name, field.value as string);
+    }
   }
 
   #readLiteral(block: Buffer, isIndexed: boolean): void {
@@ -84,9 +90,12 @@ export class HeaderDecoder {
       const name = this.#expandString(block);
       field.slot = this.#names.slotOf(name, this.#textStart, this.#textEnd);
       field.nameBytes = this.#textEnd - this.#textStart;
+      const isListed = field.slot === SLOT.LISTED;
+      field.name = isListed ? name.toString('latin1', this.#textStart, this.#textEnd) : '';
     } else {
       const named = this.#table.require(nameIndex);
       field.slot = named.slot;
+      field.name = named.name;
       field.nameBytes = named.nameBytes;
     }
     this.#readValue(block);
@@ -112,6 +121,8 @@ export class HeaderDecoder {
     } else if (isText) {
       field.value = text.toString('latin1', this.#textStart, this.#textEnd);
       if (field.hasValidValue) this.#literals.add(block, start, this.#at, field.value);
+    } else if (field.slot === SLOT.LISTED) {
+      field.value = text.toString('latin1', this.#textStart, this.#textEnd);
     }
   }
 

@@ -4,6 +4,8 @@
  */
 
 export const SLOT = {
+  /** Has no position, and is listed with its name. */
+  LISTED: -3,
   /** Not allowed in an HTTP/2 request. */
   FORBIDDEN: -2,
   IGNORED: -1,
@@ -38,6 +40,8 @@ const HTTP1_NAMES = [
   'upgrade',
 ];
 
+const HYPHEN = 0x2d;
+
 /** RFC 7541, appendix A. Indexes start at 1. */
 const STATIC_TABLE = `:authority|:method=GET|:method=POST|:path=/|:path=/index.html|:scheme=http
 :scheme=https|:status=200|:status=204|:status=206|:status=304|:status=400|:status=404|:status=500
@@ -54,6 +58,8 @@ export type HeaderValue = string | number | undefined;
 
 export interface HeaderField {
   slot: number;
+  /** Only for `SLOT.LISTED`. */
+  name: string;
   nameBytes: number;
   valueBytes: number;
   value: HeaderValue;
@@ -64,17 +70,26 @@ export class HeaderNames {
   readonly slotCount: number;
   readonly metadataSlots: readonly number[];
   readonly staticTable: readonly HeaderField[];
+  /** The wanted headers of plain HTTP that have a slot. */
+  readonly httpSlots: readonly (readonly [name: string, slot: number])[];
   readonly #known: readonly Buffer[];
+  readonly #listed: readonly Buffer[];
 
-  constructor(metadataNames: readonly string[]) {
+  /** `httpNames` are the names and prefixes of an `HttpService`. */
+  constructor(metadataNames: readonly string[], httpNames: readonly string[] = []) {
     const names = [...new Set([...OWN_NAMES, ...metadataNames])];
+    this.httpSlots = names.flatMap((name, slot) =>
+      httpNames.includes(name) ? [[name, slot]] : [],
+    );
+    this.#listed = httpNames.map((name) => Buffer.from(name));
     this.slotCount = names.length;
     this.metadataSlots = metadataNames.map((name) => names.indexOf(name));
     this.#known = [...names, ...HTTP1_NAMES].map((name) => Buffer.from(name));
     this.staticTable = STATIC_TABLE.split(/[|\n]/).map((row) => {
       const [name = '', value = ''] = row.split('=');
       const slot = this.slotOf(Buffer.from(name), 0, name.length);
-      return { slot, nameBytes: name.length, valueBytes: value.length, value, hasValidValue: true };
+      const sizes = { nameBytes: name.length, valueBytes: value.length };
+      return { slot, name, ...sizes, value, hasValidValue: true };
     });
   }
 
@@ -86,7 +101,12 @@ export class HeaderNames {
         return slot < this.slotCount ? slot : SLOT.FORBIDDEN;
       }
     }
-    return isValidName(buffer, start, end) ? SLOT.IGNORED : SLOT.FORBIDDEN;
+    if (!isValidName(buffer, start, end)) return SLOT.FORBIDDEN;
+    for (const name of this.#listed) {
+      const stop = name[name.length - 1] === HYPHEN ? Math.min(end, start + name.length) : end;
+      if (hasBytes(name, buffer, start, stop)) return SLOT.LISTED;
+    }
+    return SLOT.IGNORED;
   }
 }
 

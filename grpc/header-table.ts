@@ -35,6 +35,7 @@ export class HeaderTable {
     if (bytes > this.#bytesMax) return;
     const entry = (this.#ring[this.#next] ??= emptyField());
     entry.slot = field.slot;
+    entry.name = field.name;
     entry.nameBytes = field.nameBytes;
     entry.valueBytes = field.valueBytes;
     entry.value = field.value;
@@ -58,6 +59,7 @@ export class HeaderTable {
   #evictTo(bytes: number): void {
     while (this.#count > 0 && this.#bytes > bytes) {
       const oldest = this.require(this.#static.length + this.#count);
+      oldest.name = '';
       oldest.value = undefined;
       this.#bytes -= sizeOf(oldest);
       this.#count--;
@@ -66,7 +68,7 @@ export class HeaderTable {
 }
 
 export function emptyField(): HeaderField {
-  return { slot: 0, nameBytes: 0, valueBytes: 0, value: undefined, hasValidValue: true };
+  return { slot: 0, name: '', nameBytes: 0, valueBytes: 0, value: undefined, hasValidValue: true };
 }
 
 /** How a field counts towards the limits of the table and of a header list. */

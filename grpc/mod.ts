@@ -1,2 +1,10 @@
 export { type Call, GRPC_STATUS, type Method } from './call.ts';
+export type {
+  BodyReader,
+  HttpCall,
+  HttpService,
+  RefusalStatus,
+  RequestHead,
+  ResponseHeaders,
+} from './http-call.ts';
 export { GrpcServer, type GrpcServerOptions } from './server.ts';

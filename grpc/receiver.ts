@@ -5,18 +5,22 @@
  * messages has no effect. A message is copied only if it spans frames, if the end of its request
  * comes in a later read, or if it waits for its turn. All copies share one budget. When it is used
  * up, the call with one of the largest unfinished messages fails.
+ *
+ * The body of a plain HTTP request gets the head of a gRPC message, and is then treated like one.
  */
 import { type Address, type Clock, DueWork, Holders } from '../runtime/mod.ts';
 import { type Budget, ByteQueue } from './byte-queue.ts';
 import { GRPC_STATUS } from './call.ts';
 import { MESSAGE_HEAD_BYTES } from './frames.ts';
 import { GzipTurns, gunzip, SMALL_BYTES_MAX, statedSizeOf } from './gzip.ts';
+import type { HttpStream } from './http-stream.ts';
 import type { Stream } from './stream.ts';
 
 const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
 
 /** A larger request may be a batch that takes long to decode, so such requests take turns. */
 const CHEAP_BYTES_MAX = 4096;
+const EMPTY_MESSAGE = Buffer.alloc(MESSAGE_HEAD_BYTES);
 
 export class Receiver {
   readonly #messageBytesMax: number;
@@ -79,6 +83,34 @@ export class Receiver {
     else stream.method.onLastMessage(stream);
   }
 
+  /** Called at the head of a plain HTTP request. The stream stays open if its body is wanted. */
+  openBody(stream: HttpStream): void {
+    stream.open();
+    if (stream.isOpen) this.#checkBody(stream, stream.contentBytes ?? 0);
+  }
+
+  receiveBody(stream: HttpStream, buffer: Buffer, start: number, end: number): void {
+    if (!stream.isOpen || end === start) return;
+    const bytes = (stream.input?.length ?? MESSAGE_HEAD_BYTES) - MESSAGE_HEAD_BYTES + end - start;
+    if (!this.#checkBody(stream, bytes)) return;
+    stream.stalledSweeps = 0;
+    stream.input ??= new ByteQueue(this.#budget);
+    const { input } = stream;
+    const finalBytes = MESSAGE_HEAD_BYTES + (stream.contentBytes ?? this.#bodyBytesMaxOf(stream));
+    this.#append(stream, () => {
+      if (input.length === 0 && !input.append(EMPTY_MESSAGE, 0, MESSAGE_HEAD_BYTES)) return false;
+      input.buffer.writeUInt32BE(stream.contentBytes ?? bytes, 1);
+      return input.append(buffer, start, end, finalBytes);
+    });
+  }
+
+  /** Called after the last `receiveBody` of a stream. */
+  endBody(stream: HttpStream): void {
+    if (!stream.isOpen) return;
+    stream.request = stream.input?.buffer ?? EMPTY_MESSAGE;
+    this.#deliver(stream, stream.request, 0);
+  }
+
   release(stream: Stream): void {
     if (stream.input !== undefined) this.#holders.delete(stream);
     if (stream.isGzip) this.#gzipTurns.remove(stream);
@@ -131,6 +163,18 @@ export class Receiver {
     }
     this.#holders.note(stream);
     return true;
+  }
+
+  /** False: the call has failed. */
+  #checkBody(stream: HttpStream, bytes: number): boolean {
+    const bytesMax = this.#bodyBytesMaxOf(stream);
+    if (bytes <= bytesMax) return true;
+    stream.refuse(413, `Cannot read the request: expected a body of at most ${bytesMax} bytes`);
+    return false;
+  }
+
+  #bodyBytesMaxOf({ reader }: HttpStream): number {
+    return Math.min(reader?.bytesMax ?? 0, this.#messageBytesMax);
   }
 
   /** False: the call has failed. */

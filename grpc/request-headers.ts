@@ -1,10 +1,12 @@
 /**
- * Interprets the last header block of a connection as a gRPC call, or finds a reason to refuse it.
+ * Interprets the last header block of a connection as a gRPC call or a plain HTTP request, or finds
+ * a reason to refuse it.
  */
 import { GRPC_STATUS } from './call.ts';
 import { HEADER_LIST_BYTES_MAX } from './frames.ts';
 import { HeaderDecoder } from './header-decoder.ts';
 import { type HeaderNames, SLOT } from './header-names.ts';
+import type { RequestHead } from './http-call.ts';
 import { refusalHeaders } from './response-headers.ts';
 import { INVALID_TIMEOUT } from './timeout.ts';
 
@@ -12,12 +14,14 @@ const { INTERNAL, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
 
 export class RequestHeaders extends HeaderDecoder {
   readonly #metadataSlots: readonly number[];
+  readonly #httpSlots: HeaderNames['httpSlots'];
   #metadata: readonly (string | undefined)[];
   #acceptedType = 'application/grpc';
 
   constructor(names: HeaderNames) {
     super(names);
     this.#metadataSlots = names.metadataSlots;
+    this.#httpSlots = names.httpSlots;
     this.#metadata = this.#copyMetadata();
   }
 
@@ -44,6 +48,23 @@ export class RequestHeaders extends HeaderDecoder {
 
   get path(): string {
     return this.#text(SLOT.PATH) ?? '';
+  }
+
+  get hasGrpcType(): boolean {
+    return /^application\/grpc/i.test(this.#text(SLOT.CONTENT_TYPE) ?? '');
+  }
+
+  get head(): RequestHead {
+    const headers = new Map<string, string>();
+    for (const [name, slot] of this.#httpSlots) {
+      const value = this.#text(slot);
+      if (value !== undefined) headers.set(name, value);
+    }
+    for (let index = 0; index < this.listed.length; index += 2) {
+      const [name = '', value = ''] = this.listed.slice(index, index + 2);
+      headers.set(name, headers.has(name) ? `${headers.get(name)}, ${value}` : value);
+    }
+    return { method: this.#text(SLOT.METHOD) ?? '', target: this.path, headers };
   }
 
   get isGzip(): boolean {

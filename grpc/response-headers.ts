@@ -31,6 +31,21 @@ export function refusalHeaders(httpStatus: number, status: number, message: stri
   ]);
 }
 
+/** The head of a response to a plain HTTP request. */
+export function httpHeaders(status: number, headers: Readonly<Record<string, string>>): Buffer {
+  let block = literalOf(':status', String(status));
+  for (const name in headers) block += literalOf(name, headers[name] ?? '');
+  return Buffer.from(block, 'latin1');
+}
+
+/** As `encodeField`, with a character for each byte. */
+function literalOf(name: string, value: string): string {
+  if (name.length >= 0x7f || value.length >= 0x7f) {
+    return String.fromCharCode(...encodeField(name, value));
+  }
+  return `\0${String.fromCharCode(name.length)}${name}${String.fromCharCode(value.length)}${value}`;
+}
+
 /** HTTP/2 forbids a space at either end of a value. */
 function encodePercent(message: string): string {
   const text = message.slice(0, MESSAGE_CHARACTERS_MAX).toWellFormed();

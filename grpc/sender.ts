@@ -5,7 +5,7 @@
  * take turns frame by frame. Queues are bounded for the connection and, by a budget, for the
  * server.
  */
-import { ByteQueue } from './byte-queue.ts';
+import { ByteQueue, NO_BYTES } from './byte-queue.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import {
   ConnectionError,
@@ -16,6 +16,7 @@ import {
   INT31_MAX,
   MESSAGE_HEAD_BYTES,
   PAYLOAD_BYTES_MAX,
+  RECEIVE_WINDOW_BYTES,
 } from './frames.ts';
 import type { OutputBudget } from './output-budget.ts';
 import { RESPONSE_HEADERS } from './response-headers.ts';
@@ -42,9 +43,9 @@ export class Sender {
     this.#onFinished = onFinished;
   }
 
-  sendHeaders(stream: Stream): void {
+  sendHeaders(stream: Stream, block: Buffer = RESPONSE_HEADERS): void {
     stream.hasSentHeaders = true;
-    this.#writer.writeHeaders(stream.id, 0, RESPONSE_HEADERS);
+    this.#writer.writeHeaders(stream.id, 0, block);
   }
 
   /** False: the queues are full, and the stream must be reset. */
@@ -52,20 +53,36 @@ export class Sender {
     if (!stream.hasSentHeaders) this.sendHeaders(stream);
     const bytes = MESSAGE_HEAD_BYTES + end - start;
     const mayGo = bytes <= this.#windowOf(stream) && stream.output === undefined;
-    if (!mayGo || !this.#writer.makeRoom(bytes)) return this.#enqueue(stream, buffer, start, end);
+    if (!mayGo || !this.#writer.makeRoom(bytes)) {
+      messageHead.writeUInt32BE(end - start, 1);
+      return this.#enqueue(stream, messageHead, buffer.subarray(start, end));
+    }
     this.#window -= bytes;
     stream.windowOffset -= bytes;
     this.#writer.writeMessage(stream.id, buffer, start, end);
     return true;
   }
 
+  /** Like `sendMessage`, for a part of the body of a plain HTTP response. */
+  sendBody(stream: Stream, body: Buffer): boolean {
+    const bytes = body.length;
+    const mayGo = bytes <= Math.min(this.#windowOf(stream), PAYLOAD_BYTES_MAX) && !stream.output;
+    if (!mayGo || !this.#writer.makeRoom(bytes)) return this.#enqueue(stream, NO_BYTES, body);
+    this.#window -= bytes;
+    stream.windowOffset -= bytes;
+    this.#writer.writeData(stream.id, body, 0, bytes);
+    return true;
+  }
+
+  /** A plain HTTP response has empty trailers. */
   sendTrailers(stream: Stream, trailers: Buffer): void {
     if (stream.output !== undefined) {
       stream.trailers = trailers;
       return;
     }
     const block = stream.hasSentHeaders ? trailers : Buffer.concat([RESPONSE_HEADERS, trailers]);
-    this.sendLastHeaders(stream.id, block, stream.hasRequestEnded);
+    if (block.length === 0) this.#endBody(stream);
+    else this.sendLastHeaders(stream.id, block, stream.hasRequestEnded);
     this.#onFinished(stream);
   }
 
@@ -115,18 +132,26 @@ export class Sender {
     this.#waiting.delete(stream);
   }
 
-  #enqueue(stream: Stream, buffer: Buffer, start: number, end: number): boolean {
+  /** curl drops a response that a reset follows. So a client may send the rest, which is ignored. */
+  #endBody({ id, hasRequestEnded }: Stream): void {
+    const allBytes = INT31_MAX - RECEIVE_WINDOW_BYTES;
+    if (!hasRequestEnded) this.#writer.writeNumber(FRAME.WINDOW_UPDATE, id, allBytes);
+    this.#writer.writeFrame(FRAME.DATA, FLAG.END_STREAM, id, NO_BYTES);
+  }
+
+  #enqueue(stream: Stream, head: Buffer, content: Buffer): boolean {
     if (this.queuedBytes >= QUEUED_BYTES_MAX) return false;
     if (stream.output === undefined) this.#budget.noteProgress(stream);
     stream.output ??= new ByteQueue(this.#budget);
     const { output } = stream;
     const bytesBefore = output.length;
-    messageHead.writeUInt32BE(end - start, 1);
-    const append = (source: Buffer, from: number, to: number): boolean => {
-      while (!output.append(source, from, to)) if (!this.#budget.evictStalled(stream)) return false;
+    const append = (source: Buffer): boolean => {
+      while (!output.append(source, 0, source.length)) {
+        if (!this.#budget.evictStalled(stream)) return false;
+      }
       return true;
     };
-    const fits = append(messageHead, 0, MESSAGE_HEAD_BYTES) && append(buffer, start, end);
+    const fits = append(head) && append(content);
     this.queuedBytes += output.length - bytesBefore;
     if (!fits) return false;
     this.#waiting.add(stream);

@@ -1,10 +1,11 @@
 /**
  * A gRPC server for connections that another server has accepted (docs/adr/0016). It owns what
  * these connections share: the methods, the memory budgets, and one timer that finds idle and dead
- * connections.
+ * connections. It also takes plain HTTP requests, by HTTP/2 and by HTTP/1 (docs/adr/0072).
  */
 import {
   type Address,
+  assert,
   type Connection,
   type ConnectionEvents,
   ConnectionLimit,
@@ -19,18 +20,28 @@ import {
 import type { Method } from './call.ts';
 import { CallTurns } from './call-turns.ts';
 import { HeaderNames } from './header-names.ts';
+import type { HttpService } from './http-call.ts';
+import { type Http1Parts, Http1Session } from './http1/session.ts';
+import { UnreadInput } from './http1/unread-input.ts';
 import { OutputBudget } from './output-budget.ts';
 import { Receiver } from './receiver.ts';
-import { Session, SWEEPS } from './session.ts';
+import { Session, type SessionOwner, SWEEPS } from './session.ts';
 import type { SharedParts } from './streams.ts';
 
 /** The size of two budgets: one for partly received messages, one for unsent responses. */
 const BUDGET_BYTES = 256 * 1024 * 1024;
 const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
 
+/** The part of a budget that the unread input of HTTP/1 gets for itself. */
+const UNREAD_SHARE = 1 / 4;
+
+type AnySession = Session | Http1Session;
+
 export interface GrpcServerOptions {
   /** By path, such as `/package.Service/Method`. */
   readonly methods: ReadonlyMap<string, Method>;
+  /** Gets the requests that have neither the path of a method nor the content type of gRPC. */
+  readonly http?: HttpService;
   /** The names of the request headers that `Call.metadata` contains, in lower case. */
   readonly metadataNames: readonly string[];
   /** For a request message, before and after decompression. */
@@ -60,8 +71,9 @@ export class GrpcServer {
   readonly counts = { connections: 0, openCalls: 0, protocolErrors: 0 };
 
   readonly #parts: SharedParts;
-  readonly #sessions = new Set<Session>();
-  readonly #limit: ConnectionLimit<Session>;
+  readonly #http1Parts: Http1Parts | undefined;
+  readonly #sessions = new Set<AnySession>();
+  readonly #limit: ConnectionLimit<AnySession>;
   readonly #onDropped: GrpcServerOptions['onDropped'];
   readonly #sweeps: Timer | undefined;
   #isDraining = false;
@@ -71,14 +83,15 @@ export class GrpcServer {
     runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>,
     options: GrpcServerOptions,
   ) {
-    const { messageBytesMax, idleMs } = options;
+    const { http, messageBytesMax, idleMs } = options;
     const freeBytes = options.budgetBytes ?? Math.max(BUDGET_BYTES, 2 * messageBytesMax);
     const warning = new SampledWarning(runtime, 'Clients broke the HTTP/2 protocol');
     this.#parts = {
       clock: runtime.clock,
       internalErrors: runtime.internalErrors,
       methods: options.methods,
-      names: new HeaderNames(options.metadataNames),
+      http,
+      names: new HeaderNames(options.metadataNames, http?.headerNames),
       receiver: new Receiver(runtime.clock, messageBytesMax, { freeBytes }, (remote) =>
         options.onDropped?.('grpcRequests', remote),
       ),
@@ -93,41 +106,37 @@ export class GrpcServer {
         warning.raise({ remote: formatAddress(remote), reason });
       },
     };
+    this.#http1Parts = http && {
+      ...this.#parts,
+      http,
+      unreadInput: new UnreadInput(freeBytes * UNREAD_SHARE),
+      onInputLost: (remote) => options.onDropped?.('grpcRequests', remote),
+    };
     this.#limit = new ConnectionLimit(options.connectionsMax ?? 20_000, options.tlsConnectionsMax);
     this.#onDropped = options.onDropped;
     this.#sweeps =
       idleMs > 0 ? runtime.clock.every(idleMs / SWEEPS, () => this.#sweep()) : undefined;
   }
 
+  /** They are among `counts.connections`. */
+  get http1Connections(): number {
+    return [...this.#sessions].filter((session) => session instanceof Http1Session).length;
+  }
+
   /** The result must get all bytes of the connection, from the preface on. */
   accept(connection: Connection, remote: Address, tls?: TlsPeer): ConnectionEvents {
-    if (this.#isClosed) {
-      connection.destroy();
-      return REFUSED;
-    }
-    const { clock } = this.#parts;
-    const leftMs = tls?.names.length ? tls.endMs - clock.wallMs() : 0;
-    const stayMs = leftMs > RECONNECT_BEFORE_MS ? leftMs - RECONNECT_BEFORE_MS : leftMs;
-    const renewal = stayMs > 0 ? clock.after(stayMs, () => session.drain()) : undefined;
-    const session: Session = new Session(
-      this.#parts,
-      connection,
-      { remote, tls },
-      {
-        onFirstCall: () => this.#drop(this.#limit.admit(session)),
-        onEnd: () => {
-          renewal?.cancel();
-          this.#sessions.delete(session);
-          this.#limit.remove(session);
-          this.counts.connections = this.#sessions.size;
-        },
-      },
-    );
-    this.#sessions.add(session);
-    this.counts.connections = this.#sessions.size;
-    this.#drop(this.#limit.add(session, tls !== undefined));
-    if (this.#isDraining) session.drain();
-    return session;
+    const make = (owner: SessionOwner) =>
+      new Session(this.#parts, connection, { remote, tls }, owner);
+    return this.#add(connection, tls, make);
+  }
+
+  /** The same for a connection that begins with a request of HTTP/1. */
+  acceptHttp1(connection: Connection, remote: Address, tls?: TlsPeer): ConnectionEvents {
+    const parts = this.#http1Parts;
+    assert(parts !== undefined, 'a service for plain HTTP');
+    const make = (owner: SessionOwner) =>
+      new Http1Session(parts, connection, { remote, tls }, owner);
+    return this.#add(connection, tls, make);
   }
 
   /** Asks all clients to leave. Open calls go on, and a connection closes after its last one. */
@@ -143,7 +152,36 @@ export class GrpcServer {
     for (const session of this.#sessions) session.close();
   }
 
-  #drop(sessions: readonly Session[]): void {
+  #add(
+    connection: Connection,
+    tls: TlsPeer | undefined,
+    make: (owner: SessionOwner) => AnySession,
+  ): ConnectionEvents {
+    if (this.#isClosed) {
+      connection.destroy();
+      return REFUSED;
+    }
+    const { clock } = this.#parts;
+    const leftMs = tls?.names.length ? tls.endMs - clock.wallMs() : 0;
+    const stayMs = leftMs > RECONNECT_BEFORE_MS ? leftMs - RECONNECT_BEFORE_MS : leftMs;
+    const renewal = stayMs > 0 ? clock.after(stayMs, () => session.drain()) : undefined;
+    const session: AnySession = make({
+      onFirstCall: () => this.#drop(this.#limit.admit(session)),
+      onEnd: () => {
+        renewal?.cancel();
+        this.#sessions.delete(session);
+        this.#limit.remove(session);
+        this.counts.connections = this.#sessions.size;
+      },
+    });
+    this.#sessions.add(session);
+    this.counts.connections = this.#sessions.size;
+    this.#drop(this.#limit.add(session, tls !== undefined));
+    if (this.#isDraining) session.drain();
+    return session;
+  }
+
+  #drop(sessions: readonly AnySession[]): void {
     for (const session of sessions) {
       this.#onDropped?.('grpcConnections', session.remote);
       session.refuse(`The server takes ${this.#limit.text}`);

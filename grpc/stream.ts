@@ -7,6 +7,8 @@ import type { ByteQueue } from './byte-queue.ts';
 import { type Call, GRPC_STATUS, type Method } from './call.ts';
 import type { RequestHeaders } from './request-headers.ts';
 
+type CallHeaders = Pick<RequestHeaders, 'metadata' | 'timeoutMs' | 'isGzip' | 'contentBytes'>;
+
 export interface StreamOwner {
   hasRoomFor(bytes: number): boolean;
   evict(stream: Stream): void;
@@ -53,7 +55,7 @@ export class Stream implements Call {
 
   readonly #owner: StreamOwner;
 
-  constructor(owner: StreamOwner, id: number, method: Method, headers: RequestHeaders) {
+  constructor(owner: StreamOwner, id: number, method: Method, headers: CallHeaders) {
     this.#owner = owner;
     this.id = id;
     this.method = method;

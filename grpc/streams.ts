@@ -12,6 +12,7 @@ import {
   type TimeAccount,
   type TlsPeer,
 } from '../runtime/mod.ts';
+import { NO_BYTES } from './byte-queue.ts';
 import { GRPC_STATUS, type Method } from './call.ts';
 import type { CallTurns } from './call-turns.ts';
 import { Deadlines } from './deadlines.ts';
@@ -22,23 +23,27 @@ import {
   ERROR,
   FLAG,
   FRAME,
+  HEADER_LIST_BYTES_MAX,
   RECEIVE_WINDOW_BYTES,
   readInt31,
   STREAMS_MAX,
 } from './frames.ts';
 import type { HeaderNames } from './header-names.ts';
+import type { HttpService, ResponseHeaders } from './http-call.ts';
+import { type HttpOwner, HttpStream } from './http-stream.ts';
 import type { OutputBudget } from './output-budget.ts';
 import type { Receiver } from './receiver.ts';
 import { RequestHeaders } from './request-headers.ts';
-import { refusalHeaders, trailersOf } from './response-headers.ts';
+import { httpHeaders, refusalHeaders, trailersOf } from './response-headers.ts';
 import { Sender } from './sender.ts';
-import { Stream, type StreamOwner } from './stream.ts';
+import { Stream } from './stream.ts';
 
 /** What all connections of a server share. */
 export interface SharedParts {
   readonly clock: Clock;
   readonly internalErrors: InternalErrors;
   readonly methods: ReadonlyMap<string, Method>;
+  readonly http: HttpService | undefined;
   readonly names: HeaderNames;
   readonly receiver: Receiver;
   readonly outputBudget: OutputBudget;
@@ -50,7 +55,7 @@ export interface SharedParts {
   readonly onProtocolError: (remote: Address, reason: string) => void;
 }
 
-export class Streams implements StreamOwner {
+export class Streams implements HttpOwner {
   readonly remote: Address;
   readonly tls: TlsPeer | undefined;
   closed = false;
@@ -85,12 +90,22 @@ export class Streams implements StreamOwner {
     return this.#parts.outputBudget.makeRoom(bytes);
   }
 
+  sendHead(stream: HttpStream, status: number, headers: ResponseHeaders): void {
+    this.#parts.receiver.release(stream);
+    this.sender.sendHeaders(stream, httpHeaders(status, headers));
+  }
+
   write(stream: Stream, buffer: Buffer, start: number, end: number): void {
-    if (!this.sender.sendMessage(stream, buffer, start, end)) this.evict(stream);
+    const fits =
+      stream instanceof HttpStream
+        ? this.sender.sendBody(stream, buffer.subarray(start, end))
+        : this.sender.sendMessage(stream, buffer, start, end);
+    if (!fits) this.evict(stream);
   }
 
   end(stream: Stream, status: number, message: string): void {
-    this.sender.sendTrailers(stream, trailersOf(status, message));
+    const trailers = stream instanceof HttpStream ? NO_BYTES : trailersOf(status, message);
+    this.sender.sendTrailers(stream, trailers);
   }
 
   onHeaders(frame: Frame): void {
@@ -122,7 +137,10 @@ export class Streams implements StreamOwner {
       stream.missingBytes -= frame.end - frame.start;
       if (stream.missingBytes < 0) this.#failLength(stream);
     }
-    this.#parts.receiver.receive(stream, frame.buffer, frame.start, frame.end);
+    const { receiver } = this.#parts;
+    if (stream instanceof HttpStream) {
+      receiver.receiveBody(stream, frame.buffer, frame.start, frame.end);
+    } else receiver.receive(stream, frame.buffer, frame.start, frame.end);
     if (isLast && stream.isOpen) this.#endRequest(stream);
   }
 
@@ -174,6 +192,11 @@ export class Streams implements StreamOwner {
       return;
     }
     const method = this.#parts.methods.get(headers.path);
+    const { http } = this.#parts;
+    if (method === undefined && http !== undefined && !headers.hasGrpcType) {
+      this.#beginHttp(new HttpStream(this, id, http, headers), isLast);
+      return;
+    }
     const refusal = headers.findRefusal();
     if (method === undefined || refusal !== undefined) {
       const unknown = `Cannot call ${headers.path}: this server has no such method`;
@@ -192,8 +215,20 @@ export class Streams implements StreamOwner {
     if (isLast) this.#endRequest(stream);
   }
 
+  #beginHttp(stream: HttpStream, isLast: boolean): void {
+    stream.hasRequestEnded = isLast;
+    this.open.set(stream.id, stream);
+    this.#parts.counts.openCalls++;
+    if (this.#headers.listBytes > HEADER_LIST_BYTES_MAX) {
+      const expected = `at most ${HEADER_LIST_BYTES_MAX} bytes of address and headers`;
+      stream.refuse(431, `Cannot read the request: expected ${expected}`);
+    } else this.#parts.receiver.openBody(stream);
+    if (isLast && stream.isOpen) this.#endRequest(stream);
+  }
+
   #endRequest(stream: Stream): void {
     if ((stream.missingBytes ?? 0) > 0) this.#failLength(stream);
+    else if (stream instanceof HttpStream) this.#parts.receiver.endBody(stream);
     else this.#parts.receiver.endRequest(stream);
   }
 

@@ -1,4 +1,4 @@
-/** The access check of a proxy, for gRPC calls and for the requests of remoting clients. */
+/** The access check of a proxy, for gRPC calls, for HTTP requests and for the requests of remoting clients. */
 import {
   type Claim,
   ConnectionQuota,
@@ -29,7 +29,7 @@ import {
 import { bufferBytesMaxOf, type NoteRefusal, type ServerConnection } from '../remoting/mod.ts';
 import { type Address, type Clock, type FairShares, type Runtime } from '../runtime/mod.ts';
 import type { CallName, Request } from './api/calls.ts';
-import { ignoreFailure, StatusError } from './api/status.ts';
+import { type CodeName, ignoreFailure, StatusError } from './api/status.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { Users } from './cluster/users.ts';
 import type { ProxyConfig } from './config.ts';
@@ -42,6 +42,17 @@ export const ACCESS_METADATA_NAMES = ['authorization', 'x-mq-date-time', 'x-mq-s
 
 interface Named {
   readonly name: string;
+}
+
+/** What a call shows to sign in. */
+export interface Shown extends Pick<Claim, 'userName' | 'token' | 'isSignedWith' | 'whyOld'> {
+  readonly clientId: string;
+  /** Why it is refused without a check. */
+  readonly whyRefused?: string | undefined;
+  /** The status for a user that has signed in, but lacks a right. */
+  readonly denial: CodeName;
+  /** The size of its request. */
+  readonly bytes: number;
 }
 
 type Fields = Readonly<Record<string, string>>;
@@ -156,9 +167,28 @@ export class ProxyAccess {
     call: Call,
     bytes: number,
   ): Fields | Promise<Fields> {
-    const [clientId = '', authorization = '', time = '', ownToken] = call.metadata;
-    const userName = AUTHORIZATION.user.exec(authorization)?.[1] ?? '';
+    const [clientId = '', authorization = '', time = '', token] = call.metadata;
     const signature = AUTHORIZATION.signature.exec(authorization)?.[1] ?? '';
+    const stream = name === 'Telemetry' ? this.#streams.get(call) : undefined;
+    return this.checkShown(name, request, call, {
+      clientId,
+      userName: AUTHORIZATION.user.exec(authorization)?.[1] ?? '',
+      token,
+      isSignedWith: (password) => time !== '' && isTextSignedWith(time, signature, password),
+      whyOld: () => this.#whyOld(time, stream?.openedMs ?? this.#clock.wallMs()),
+      denial: 'UNAUTHORIZED',
+      bytes,
+    });
+  }
+
+  /** Like `checkCall`, for a call that signs in by something else than gRPC metadata. */
+  checkShown<N extends CallName>(
+    name: N,
+    request: Request<N>,
+    call: Call,
+    shown: Shown,
+  ): Fields | Promise<Fields> {
+    const { clientId, userName, whyRefused, bytes } = shown;
     const listedAs = `apache.rocketmq.v2.${name}${name === 'Telemetry' ? 'Command' : 'Request'}`;
     const signIn = this.#guard.signInOf(call.connection);
     const stream = name === 'Telemetry' ? this.#streams.get(call) : undefined;
@@ -166,29 +196,37 @@ export class ProxyAccess {
       stream?.signedInMs === undefined ? undefined : this.#expiry.findToken(clientId, userName);
     const decide = (user: StoredUser | undefined): Fields | Promise<void> => {
       const { guard } = this.#guard;
-      const token = findLastToken() ?? ownToken;
+      const token = findLastToken() ?? shown.token;
+      const { isSignedWith, whyOld } = shown;
       const claim: Claim = {
         userName,
         user,
         token,
-        isSignedWith: (password) => time !== '' && isTextSignedWith(time, signature, password),
-        whyOld: () => this.#whyOld(time, stream?.openedMs ?? this.#clock.wallMs()),
+        isSignedWith,
+        whyOld,
         atMs: stream?.signedInMs,
       };
       const wait = guard.identifies(listedAs) ? signIn.prepare(claim) : undefined;
       if (wait !== undefined) return wait;
       const nowMs = this.#clock.wallMs();
+      let code = shown.denial;
       const refusal = guard.check({
         request: name,
         listedAs,
         remote: call.remote,
         userName,
         user,
-        identify: (refuses) => signIn.identify(claim, refuses),
+        identify(refuses) {
+          const stranger = whyRefused
+            ? { reason: whyRefused, isTold: true }
+            : signIn.identify(claim, refuses);
+          if (stranger !== undefined) code = 'UNAUTHORIZED';
+          return stranger;
+        },
         needs: () => needsOfCalls[name](request),
         isChange: false,
       });
-      if (refusal !== undefined) throw new StatusError('UNAUTHORIZED', refusal.message);
+      if (refusal !== undefined) throw new StatusError(code, refusal.message);
       if (!guard.verifies(listedAs)) return {};
       if (stream !== undefined) stream.signedInMs ??= nowMs;
       const open = WAITING_CALLS.has(name) ? call : undefined;

@@ -72,6 +72,10 @@ const network = {
     fallback: 8080,
     doc: 'Port of the remoting protocol; it serves gRPC too. 0 takes any free one.',
   }),
+  httpEnabled: flag({
+    fallback: false,
+    doc: 'Serves the HTTP interface on both ports, for the users and rules that gRPC has.',
+  }),
   useEndpointPortFromRequest: flag({
     fallback: true,
     doc: 'Routes for gRPC clients name the port that the client has dialled, so that port mappings work. With `false`, the default of RocketMQ, they name `grpcServerPort`.',
@@ -281,6 +285,10 @@ const tls = {
 const access = {
   ...accessOptions,
   ...tokenOptions,
+  passwordsWithoutTls: flag({
+    fallback: false,
+    doc: 'Accepts the passwords of HTTP requests on connections without TLS. Whoever reads such a request knows the password, so set this only if something else encrypts, such as a service mesh.',
+  }),
   enableACL: oldAclOption,
   enableAclRpcHookForClusterMode: flag({
     fallback: false,

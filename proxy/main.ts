@@ -1,5 +1,5 @@
 /**
- * A proxy: serves gRPC and remoting clients and talks remoting to name servers and brokers. It stores
+ * A proxy: serves gRPC, HTTP and remoting clients and talks remoting to name servers and brokers. It stores
  * nothing. This is the composition root.
  */
 import { ownCredentialsOf, proxySendersOf, showAccessMetrics, Tokens } from '../access/mod.ts';
@@ -37,6 +37,7 @@ import { liteHandlers } from './clients/lite-handlers.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { routeHandlers } from './cluster/route-handlers.ts';
 import type { ProxyConfig } from './config.ts';
+import { ApiService } from './http/service.ts';
 import { type ClientLabels, type ProxyMeter, proxyMetrics } from './metrics.ts';
 import { pullHandlers } from './pulling/pull-handlers.ts';
 import { consumerHandlers } from './receiving/consumer-handlers.ts';
@@ -105,7 +106,8 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
   return { address, remotingAddress, registry, ready, close, [Symbol.asyncDispose]: close };
 }
 
-function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
+/** What the handlers of all protocols share. */
+function makeShared(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
   const { clock, random } = runtime;
   const { memoryBytes } = runtime.disk;
   const bufferBytes = bufferBytesMaxOf(runtime.disk);
@@ -119,9 +121,11 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
   });
   const cluster = new Cluster(runtime, config, toBrokers);
   const settlement = new Settlement(clock, cluster, config.enableBatchAck, noteRefusal);
-  const parts = {
+  return {
     clock,
     random,
+    bufferBytes,
+    limits,
     config,
     cluster,
     settlement,
@@ -155,13 +159,21 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     leases: new ReceiptHandleRenewal(runtime, config, settlement, noteRefusal),
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
+}
+
+function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
+  const parts = makeShared(runtime, config, metrics);
+  const { bufferBytes, limits, noteRefusal } = parts;
   const access = config.authenticationEnabled
     ? new ProxyAccess({ ...parts, runtime, metrics, tokens: Tokens.open(plainOf(runtime), config) })
     : undefined;
-  const service = new Service(runtime, handlersOf(parts), parts.callLog, access);
+  const handlers = handlersOf(parts);
+  const service = new Service(runtime, handlers, parts.callLog, access);
+  const http = new ApiService({ ...parts, runtime, handlers, access });
   const health = new Health();
   const grpc = new GrpcServer(runtime, {
     methods: new Map([...service.methods, ...health.methods, ...reflectionMethods()]),
+    http,
     metadataNames: [...METADATA_NAMES, ...(access ? ACCESS_METADATA_NAMES : [])],
     // A message is copied once, when it is decoded.
     messageBytesMax: Math.min(config.grpcMaxInboundMessageSize, Math.floor(bufferBytes / 2)),
@@ -172,7 +184,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     idleMs: config.grpcClientIdleTimeMills,
   });
   const relay = new Relay(parts, bufferBytes, access);
-  return { ...parts, runtime, metrics, service, health, grpc, relay, limits };
+  return { ...parts, runtime, metrics, service, http, health, grpc, relay };
 }
 
 /** Half of the files are for connections to brokers, and a quarter for each protocol. */
@@ -206,7 +218,7 @@ function handlersOf(
   };
 }
 
-/** One server accepts on both ports, and hands connections that speak HTTP/2 to gRPC. */
+/** One server accepts on both ports, and hands connections that speak HTTP to the gRPC server. */
 async function listen({ runtime, config, relay, grpc, limits, shares }: Parts) {
   const host = config.bindAddress;
   const address = { host, port: config.remotingListenPort };
@@ -219,7 +231,12 @@ async function listen({ runtime, config, relay, grpc, limits, shares }: Parts) {
       tls: serverTlsOf(runtime, config),
       isProxySender: proxySendersOf(config),
     },
-    { dispatcher: relay, shares, http2: (...accepted) => grpc.accept(...accepted) },
+    {
+      dispatcher: relay,
+      shares,
+      http2: (...accepted) => grpc.accept(...accepted),
+      http1: (...accepted) => grpc.acceptHttp1(...accepted),
+    },
   );
   try {
     const grpcOnly = { address: { host, port: config.grpcServerPort }, codes: new Set<number>() };
@@ -254,7 +271,7 @@ async function reachNameServer(
 
 /** Sends clients to other proxies and finishes their open calls. */
 async function drain(parts: Parts, server: RemotingServer): Promise<void> {
-  const { clock, config, clients, grpc, relay, service } = parts;
+  const { clock, config, clients, grpc, http, relay, service } = parts;
   const waitWhile = async (isBusy: () => boolean, limitMs: number): Promise<void> => {
     const endMs = clock.monotonicMs() + limitMs;
     while (isBusy() && clock.monotonicMs() < endMs) await sleep(clock, DRAIN_POLL_MS);
@@ -268,7 +285,7 @@ async function drain(parts: Parts, server: RemotingServer): Promise<void> {
   clients.close();
   const endMs = clock.monotonicMs() + config.grpcShutdownTimeSeconds * 1000;
   const leftMs = (): number => endMs - clock.monotonicMs();
-  await waitWhile(() => service.openCalls + relay.openRequests > 0, leftMs());
+  await waitWhile(() => service.openCalls + http.openCalls + relay.openRequests > 0, leftMs());
   await server.close();
   // A connection ends when its client has read all responses.
   await waitWhile(() => grpc.counts.connections > 0, Math.max(DRAIN_MS, leftMs()));
@@ -298,9 +315,11 @@ function observe(parts: Parts, server: RemotingServer): void {
   showAccessMetrics(metrics);
   showInternalErrors(parts.runtime, metrics);
   metrics.rocketmq_proxy_up.labelled({ proxy_mode: config.proxyMode.toLowerCase() }).set(1);
-  metrics.gantry_proxy_connections.observe(() =>
-    byProtocol(grpc.counts.connections, server.counts.connections),
-  );
+  metrics.gantry_proxy_connections.observe(() => {
+    const value = grpc.http1Connections;
+    const others = byProtocol(grpc.counts.connections - value, server.counts.connections);
+    return [...others, { labels: { protocol: 'http' }, value }];
+  });
   metrics.gantry_proxy_protocol_errors_total.observe(() =>
     byProtocol(grpc.counts.protocolErrors, server.counts.malformedFrames),
   );

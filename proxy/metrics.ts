@@ -12,8 +12,11 @@ export const proxyMetrics = {
   ...internalErrorMetrics,
   ...refusalMetrics,
   gantry_proxy_clients: gauge('Connected clients.', clientLabels),
-  gantry_proxy_connections: gauge('Open connections of clients.', ['protocol']),
-  gantry_proxy_calls_total: counter('Finished gRPC calls and remoting requests.', [
+  gantry_proxy_connections: gauge(
+    'Open connections of clients. `http` is HTTP/1; all of HTTP/2 counts as `grpc`.',
+    ['protocol'],
+  ),
+  gantry_proxy_calls_total: counter('Finished gRPC calls, HTTP requests and remoting requests.', [
     'method',
     'code',
   ]),

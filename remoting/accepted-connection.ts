@@ -2,8 +2,8 @@
  * The layer between the network and the channel: detects the protocol of an accepted connection.
  *
  * It inspects the first bytes, reads a PROXY header and does the TLS handshake if the client sends
- * them, and then passes the connection to the channel at the first frame, or to the HTTP/2 server
- * at its preface. After that no code of this file runs.
+ * them, and then passes the connection to the channel at the first frame, or to the HTTP server
+ * at a request or the preface of HTTP/2. After that no code of this file runs.
  *
  * Bounds: it buffers at most one PROXY header. A client that has begun to send must reach its first
  * frame within `OPENING_MS_MAX`; a client that sends nothing is closed like any idle connection.
@@ -18,7 +18,7 @@ import {
   type TlsPeer,
 } from '../runtime/mod.ts';
 import { answer } from './answer.ts';
-import { detectProtocol } from './first-bytes.ts';
+import { detectProtocol, type Opening } from './first-bytes.ts';
 import { FrameCutter } from './frame-cutter.ts';
 import { readProxyHeader } from './proxy-header.ts';
 import type { ServerConnection } from './server-connection.ts';
@@ -27,10 +27,12 @@ import { type ServerTls, serveTls, type TlsLimits } from './tls-server.ts';
 const OPENING_MS_MAX = 10_000;
 const AWAITED_BYTES_MAX = 4096;
 const TLS_ONLY = 'This server takes connections with TLS only, and this one has none';
+const TLS_ONLY_JSON = `${JSON.stringify({ code: 'BAD_REQUEST', message: `${TLS_ONLY}: use https` })}\n`;
+const TLS_ONLY_RESPONSE = `HTTP/1.1 400 \r\ncontent-type: application/json\r\nconnection: close\r\ncontent-length: ${TLS_ONLY_JSON.length}\r\n\r\n${TLS_ONLY_JSON}`;
 const NOTHING = Buffer.alloc(0);
 
-/** Takes a connection over. The result gets all its bytes, from the HTTP/2 preface on. */
-export type Http2Acceptor = (
+/** Takes a connection over. The result gets all its bytes, from the preface or first request on. */
+export type HttpAcceptor = (
   connection: Connection,
   remote: Address,
   tls: TlsPeer | undefined,
@@ -43,10 +45,12 @@ export interface AcceptedParts {
   readonly tlsLimits: TlsLimits;
   readonly isProxySender: (peer: Address) => boolean;
   /** Without it, HTTP/2 is refused. */
-  readonly http2: Http2Acceptor | undefined;
+  readonly http2: HttpAcceptor | undefined;
+  /** Without it, HTTP/1 is refused. */
+  readonly http1: HttpAcceptor | undefined;
   /** A handshake begins. */
   readonly onTls: (channel: ServerConnection) => void;
-  /** The connection of this channel now belongs to the HTTP/2 server. */
+  /** The connection of this channel now belongs to the HTTP server. */
   readonly release: (channel: ServerConnection) => void;
   /** Records why the connection is about to be closed. */
   readonly refuse: (channel: ServerConnection, reason: string) => void;
@@ -91,15 +95,20 @@ export class AcceptedConnection implements ConnectionEvents {
   }
 
   #detectProtocol(bytes: Buffer): void {
-    const { http2 } = this.#parts;
     const opening = detectProtocol(bytes);
+    const accept = this.#findAcceptor(opening);
     if (opening === undefined) this.#buffer(bytes);
     else if (opening === 'frames') this.#beginFrames(bytes);
-    else if (opening === 'HTTP/2' && http2 !== undefined) this.#beginHttp2(bytes, http2);
+    else if (accept !== undefined) this.#beginHttp(bytes, opening, accept);
     else if (opening === 'PROXY protocol' && !this.#channel.isProxied && !this.#isSecure) {
       this.#takeProxyHeader(bytes);
     } else if (opening === 'TLS' && !this.#isSecure) this.#beginTls(bytes);
     else throw new MalformedFrame(`Expected frames of the remoting protocol, is ${opening}`);
+  }
+
+  #findAcceptor(opening: Opening | undefined): HttpAcceptor | undefined {
+    if (opening === 'HTTP') return this.#parts.http1;
+    return opening === 'HTTP/2' ? this.#parts.http2 : undefined;
   }
 
   /** Buffers the bytes until more arrive. The time limit runs only while bytes are buffered. */
@@ -165,9 +174,15 @@ export class AcceptedConnection implements ConnectionEvents {
     else events.onData(bytes);
   }
 
-  #beginHttp2(bytes: Buffer, accept: Http2Acceptor): void {
-    if (this.#parts.tls?.isEnforced === true && !this.#isSecure) throw new MalformedFrame(TLS_ONLY);
+  #beginHttp(bytes: Buffer, opening: Opening, accept: HttpAcceptor): void {
     this.#endWaiting();
+    if (this.#parts.tls?.isEnforced === true && !this.#isSecure) {
+      if (opening === 'HTTP/2') throw new MalformedFrame(TLS_ONLY);
+      this.#connection.write(Buffer.from(TLS_ONLY_RESPONSE));
+      this.#parts.refuse(this.#channel, TLS_ONLY);
+      this.#channel.close();
+      return;
+    }
     this.#parts.release(this.#channel);
     const events = accept(this.#connection, this.#channel.remote, this.#channel.tls);
     this.#connection.handTo(events);

@@ -33,7 +33,7 @@ import {
 import {
   AcceptedConnection,
   type AcceptedParts,
-  type Http2Acceptor,
+  type HttpAcceptor,
 } from './accepted-connection.ts';
 import { refusalFor } from './answer.ts';
 import { CHANNEL_LIMITS, type ChannelLimits } from './channel.ts';
@@ -129,7 +129,9 @@ export interface ServerParts {
   /** While it returns true, requests above 4 KiB are held back. */
   readonly hasBacklog?: () => boolean;
   /** Gets the connections that speak HTTP/2. This server then no longer counts or closes them. */
-  readonly http2?: Http2Acceptor;
+  readonly http2?: HttpAcceptor;
+  /** The same for HTTP/1. */
+  readonly http1?: HttpAcceptor;
   readonly onClosed?: (connection: ServerConnection) => void;
 }
 
@@ -196,6 +198,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       },
       isProxySender: options.isProxySender ?? (() => true),
       http2: parts.http2,
+      http1: parts.http1,
       onTls: (connection) => this.#count(connection, true),
       release: (connection) => this.#forget(connection),
       refuse: (connection, reason) => this.#refuse(connection, reason),

@@ -41,7 +41,7 @@ export interface Handshake {
   readonly clock: Clock;
   /** Absent for a port with few connections, whose owners bound their writes. */
   readonly limits?: TlsLimits;
-  /** Whether `h2` is chosen for a client that offers it by ALPN. */
+  /** Whether ALPN chooses `h2`, which gRPC needs, or else `http/1.1`. */
   readonly offersHttp2: boolean;
   /** Returns the receiver of the secure connection's events. */
   readonly onSecure: (connection: Connection, peer: TlsPeer) => ConnectionEvents;
@@ -88,7 +88,7 @@ function shakeHands(
     secureContext: tls.certificates.context,
     requestCert: tls.clientCertificate !== 'none',
     rejectUnauthorized: false,
-    ...(offersHttp2 && { ALPNProtocols: ['h2'] }),
+    ...(offersHttp2 && { ALPNProtocols: ['h2', 'http/1.1'] }),
   });
   let isOver = false;
   const fail = (reason: string): void => {

@@ -12,6 +12,7 @@ import type { Source } from './architecture.ts';
 import { chartFiles } from './charts.ts';
 import { crdFiles } from './crds.ts';
 import { layersPage, withLayers } from './diagram.ts';
+import { httpFiles } from './http-pages.ts';
 import { kindPages, operatorPage } from './operator-pages.ts';
 import {
   commandsPage,
@@ -56,6 +57,7 @@ export async function generated(): Promise<Source[]> {
     { path: 'docs/reference/exit-codes.md', text: exitCodesPage() },
     { path: 'docs/reference/operator.md', text: operatorPage() },
     ...kindPages(),
+    ...httpFiles(),
     ...schemas.map((schema) => ({
       path: `docs/reference/${schema.role}-options.md`,
       text: optionsPage(schema),

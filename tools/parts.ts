@@ -30,9 +30,10 @@ export const inside: Readonly<Record<string, Layering>> = {
       'access.ts': ['sign-in', 'api', 'config.ts', 'metrics.ts', 'cluster'],
       relay: ['api', 'config.ts', 'metrics.ts', 'call-log.ts', 'cluster', 'access.ts'],
       standard: ['api'],
+      http: ['api', 'config.ts', 'call-log.ts', 'cluster', 'access.ts'],
     },
     layers: [
-      ['sending', 'receiving', 'pulling', 'relay', 'standard'],
+      ['sending', 'receiving', 'pulling', 'relay', 'standard', 'http'],
       ['clients', 'access.ts'],
       ['cluster', 'call-log.ts', 'sign-in'],
       ['api', 'config.ts', 'metrics.ts'],

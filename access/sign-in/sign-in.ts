@@ -40,7 +40,7 @@ export interface Claim {
   readonly token: string | undefined;
   readonly isSignedWith: (password: string) => boolean;
   /** Why a right signature no longer counts. */
-  readonly whyOld?: () => string | undefined;
+  readonly whyOld?: (() => string | undefined) | undefined;
   /** For the later messages of a stream: when its first one has signed in. */
   readonly atMs?: number | undefined;
 }

@@ -40,6 +40,7 @@ export interface Setup {
   readonly hasReplica: boolean;
   readonly ofBroker: readonly string[];
   readonly ofBoth: readonly string[];
+  readonly ofProxy?: readonly string[];
   readonly limits: readonly string[];
 }
 
@@ -79,7 +80,8 @@ export async function startServers(stack: AsyncDisposableStack, setup: Setup): P
   for (const tenant of ['quiet', 'loud']) await addTenant(wire, tenant, limits);
   const loudOffset = await sendFirst(wire, 'loud');
   if (!hasProxy) return { port, ca, pids, store, loudOffset };
-  await start('proxy', ...common, `remotingListenPort=${port + 3}`, `grpcServerPort=${port + 4}`);
+  const ports = [`remotingListenPort=${port + 3}`, `grpcServerPort=${port + 4}`];
+  await start('proxy', ...common, ...ports, ...(setup.ofProxy ?? []));
   return { port: port + 3, ca, pids, store, loudOffset };
 }
 

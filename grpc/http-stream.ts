@@ -1,0 +1,87 @@
+/**
+ * A request of plain HTTP. It is a stream like that of a gRPC call, also with HTTP/1, so that the
+ * same budgets and turns apply to both.
+ */
+import type { Method } from './call.ts';
+import type {
+  BodyReader,
+  HttpCall,
+  HttpService,
+  RefusalStatus,
+  RequestHead,
+  ResponseHeaders,
+} from './http-call.ts';
+import { Stream, type StreamOwner } from './stream.ts';
+
+export interface HttpOwner extends StreamOwner {
+  /** Without `bytes`, the length of the body is not known. */
+  sendHead(stream: HttpStream, status: number, headers: ResponseHeaders, bytes?: number): void;
+}
+
+export interface HttpRequest {
+  readonly head: RequestHead;
+  /** Undefined if the request does not state the length of its body. */
+  readonly contentBytes: number | undefined;
+}
+
+const NO_METADATA: readonly string[] = [];
+const READ_BODY: Method = {
+  isClientStream: false,
+  onMessage(call, buffer, start, end) {
+    (call as HttpStream).reader?.onBody(buffer.subarray(start, end));
+  },
+};
+
+export class HttpStream extends Stream implements HttpCall {
+  readonly head: RequestHead;
+  readonly contentBytes: number | undefined;
+  reader: BodyReader | undefined;
+  readonly #owner: HttpOwner;
+  readonly #service: HttpService;
+
+  constructor(owner: HttpOwner, id: number, service: HttpService, request: HttpRequest) {
+    const { head, contentBytes } = request;
+    super(owner, id, READ_BODY, {
+      metadata: NO_METADATA,
+      timeoutMs: Infinity,
+      isGzip: false,
+      contentBytes,
+    });
+    this.head = head;
+    this.contentBytes = contentBytes;
+    this.#owner = owner;
+    this.#service = service;
+  }
+
+  /** Shows the head to the service. The call stays open if the body is wanted. */
+  open(): void {
+    this.reader = this.#service.open(this);
+  }
+
+  answer(status: number, headers: ResponseHeaders, body: string): void {
+    if (!this.isOpen) return;
+    const bytes = Buffer.from(body);
+    this.#owner.sendHead(this, status, headers, bytes.length);
+    this.write(bytes, 0, bytes.length);
+    this.end();
+  }
+
+  begin(status: number, headers: ResponseHeaders): void {
+    if (this.isOpen) this.#owner.sendHead(this, status, headers);
+  }
+
+  override write(buffer: Buffer, start: number, end: number): void {
+    if (end > start && this.head.method !== 'HEAD') super.write(buffer, start, end);
+  }
+
+  refuse(status: RefusalStatus, reason: string): void {
+    if (!this.isOpen) return;
+    this.#service.refuse(this, status, reason);
+    this.onCancel?.();
+  }
+
+  /** The receiver does this only when it lacks the memory for the body. */
+  override abort(_status: number, message: string): void {
+    this.refuse(429, message);
+  }
+}

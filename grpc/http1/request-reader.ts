@@ -1,0 +1,170 @@
+/**
+ * Reads the requests of HTTP/1.0 and HTTP/1.1 (RFC 9112). It copies nothing: an incomplete head or
+ * line is not taken, and the caller offers it again with more bytes.
+ *
+ * It is strict wherever a gateway before it might see another end of the request: lines end with
+ * CRLF, no header is folded, and a body has one length or is chunked.
+ *
+ * Bounds: `HEAD_BYTES_MAX` for a head, and for the trailers; `LINE_BYTES_MAX` before a chunk.
+ */
+import { HEADER_LIST_BYTES_MAX } from '../frames.ts';
+import type { RefusalStatus } from '../http-call.ts';
+import type { HttpRequest } from '../http-stream.ts';
+
+export const HEAD_BYTES_MAX = HEADER_LIST_BYTES_MAX;
+const LINE_BYTES_MAX = 256;
+const [CR, LF] = [0x0d, 0x0a];
+
+const REQUEST_LINE = /^([A-Z]+) (?:https?:\/\/[!-.0-~]*)?(\/[!-~\x80-\xff]*|\*) HTTP\/1\.([01])$/;
+const FIELD = /^[\w!#$%&'*+.^`|~-]+:[\t -~\x80-\xff]*$/;
+const CHUNK_SIZE = /^([\da-f]{1,12})(?:[\t ]*;[\t -~]*)?$/i;
+const CLOSE = /(?:^|[\t ,])close(?:$|[\t ,])/i;
+const KEEP_ALIVE = /(?:^|[\t ,])keep-alive(?:$|[\t ,])/i;
+
+export interface Http1Request extends HttpRequest {
+  readonly isVersion10: boolean;
+  readonly keepsAlive: boolean;
+}
+
+export interface RequestSink {
+  onHead(request: Http1Request): void;
+  onBody(buffer: Buffer, start: number, end: number): void;
+  onEnd(): void;
+}
+
+/** The client gets the status and the message, and the connection is closed. */
+export class MalformedRequest extends Error {
+  override readonly name = 'MalformedRequest';
+  readonly status: RefusalStatus;
+
+  constructor(expected: string, status: RefusalStatus = 400) {
+    super(`Cannot read the request: expected ${expected}`);
+    this.status = status;
+  }
+}
+
+type State = 'head' | 'body' | 'chunk size' | 'chunk' | 'chunk end' | 'trailers' | 'end';
+
+export class RequestReader {
+  readonly #sink: RequestSink;
+  #state: State = 'head';
+  /** What is left of the body or the chunk, or what the trailers may still take. */
+  #leftBytes = 0;
+
+  constructor(sink: RequestSink) {
+    this.#sink = sink;
+  }
+
+  /** Reads up to the end of one request, and returns how many bytes it took. Throws `MalformedRequest`. */
+  push(bytes: Buffer): number {
+    let at = 0;
+    while (this.#state !== 'end') {
+      const next = at < bytes.length ? this.#step(bytes, at) : at;
+      if (next === at) return at;
+      at = next;
+    }
+    this.#state = 'head';
+    this.#sink.onEnd();
+    return at;
+  }
+
+  #step(bytes: Buffer, start: number): number {
+    if (this.#state === 'head') return this.#readHead(bytes, start);
+    if (this.#state === 'body' || this.#state === 'chunk') return this.#readData(bytes, start);
+    const bytesMax = this.#state === 'trailers' ? this.#leftBytes : LINE_BYTES_MAX;
+    const end = bytes.indexOf(LF, start);
+    if ((end < 0 ? bytes.length : end) - start > bytesMax) {
+      throw new MalformedRequest('shorter lines between the chunks of the body, and after them');
+    }
+    if (end < 0) return start;
+    if (end === start || bytes[end - 1] !== CR) throw new MalformedRequest('CRLF after each line');
+    this.#readLine(bytes.toString('latin1', start, end - 1));
+    return end + 1;
+  }
+
+  #readHead(bytes: Buffer, start: number): number {
+    // Some clients send an empty line after a body.
+    if (bytes[start] === CR && bytes[start + 1] === LF) return start + 2;
+    const end = bytes.indexOf('\r\n\r\n', start, 'latin1');
+    if ((end < 0 ? bytes.length : end + 4) - start > HEAD_BYTES_MAX) {
+      throw new MalformedRequest(`at most ${HEAD_BYTES_MAX} bytes of address and headers`, 431);
+    }
+    if (end < 0) {
+      if (bytes.includes('\n\n', start)) throw new MalformedRequest('CRLF after each line');
+      return start;
+    }
+    const request = parseHead(bytes.toString('latin1', start, end));
+    const { contentBytes } = request;
+    this.#leftBytes = contentBytes ?? 0;
+    if (contentBytes === undefined) this.#state = 'chunk size';
+    else this.#state = contentBytes === 0 ? 'end' : 'body';
+    this.#sink.onHead(request);
+    return end + 4;
+  }
+
+  #readData(bytes: Buffer, start: number): number {
+    const end = Math.min(bytes.length, start + this.#leftBytes);
+    this.#leftBytes -= end - start;
+    if (this.#leftBytes === 0) this.#state = this.#state === 'body' ? 'end' : 'chunk end';
+    this.#sink.onBody(bytes, start, end);
+    return end;
+  }
+
+  #readLine(line: string): void {
+    if (this.#state === 'chunk end') {
+      if (line !== '') throw new MalformedRequest('as many bytes in a chunk as its size says');
+      this.#state = 'chunk size';
+    } else if (this.#state === 'chunk size') {
+      const bytes = Number.parseInt(CHUNK_SIZE.exec(line)?.[1] ?? '', 16);
+      if (Number.isNaN(bytes)) throw new MalformedRequest('the size of a chunk in hexadecimal');
+      this.#state = bytes === 0 ? 'trailers' : 'chunk';
+      this.#leftBytes = bytes === 0 ? HEAD_BYTES_MAX : bytes;
+    } else if (line === '') this.#state = 'end';
+    else if (FIELD.test(line)) this.#leftBytes -= line.length + 2;
+    else throw new MalformedRequest('trailers in the form "name: value"');
+  }
+}
+
+function parseHead(text: string): Http1Request {
+  const lines = text.split('\r\n');
+  const first = REQUEST_LINE.exec(lines[0] as string);
+  if (first === null) {
+    throw new MalformedRequest('a first line such as "POST /path HTTP/1.1", with %20 for a space');
+  }
+  const headers = new Map<string, string>();
+  for (let index = 1; index < lines.length; index++) addField(headers, lines[index] as string);
+  const isVersion10 = first[3] === '0';
+  if (!isVersion10 && !headers.has('host')) throw new MalformedRequest('the header Host');
+  const connection = headers.get('connection') ?? '';
+  return {
+    head: { method: first[1] as string, target: first[2] as string, headers },
+    contentBytes: contentBytesOf(headers, isVersion10),
+    isVersion10,
+    keepsAlive: !CLOSE.test(connection) && (!isVersion10 || KEEP_ALIVE.test(connection)),
+  };
+}
+
+/** The values of a repeated name become one list. */
+function addField(headers: Map<string, string>, line: string): void {
+  if (!FIELD.test(line)) throw new MalformedRequest('headers in the form "Name: value"');
+  const colon = line.indexOf(':');
+  let [start, end] = [colon + 1, line.length];
+  while (start < end && line.charCodeAt(start) <= 0x20) start++;
+  while (start < end && line.charCodeAt(end - 1) <= 0x20) end--;
+  const name = line.slice(0, colon).toLowerCase();
+  const value = line.slice(start, end);
+  const before = headers.get(name);
+  headers.set(name, before === undefined ? value : `${before}, ${value}`);
+}
+
+/** Undefined for a chunked body. */
+function contentBytesOf(headers: Map<string, string>, isVersion10: boolean): number | undefined {
+  const length = headers.get('content-length');
+  const coding = headers.get('transfer-encoding');
+  if (coding === undefined) {
+    if (length === undefined || /^\d{1,15}$/.test(length)) return Number(length ?? 0);
+    throw new MalformedRequest('one number in Content-Length');
+  }
+  if (length === undefined && !isVersion10 && coding.toLowerCase() === 'chunked') return undefined;
+  throw new MalformedRequest('either Content-Length, or HTTP/1.1 and "Transfer-Encoding: chunked"');
+}

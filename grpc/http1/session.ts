@@ -1,0 +1,331 @@
+/**
+ * One HTTP/1 connection. It serves one request at a time: the next one is read when the response has
+ * left. Meanwhile it reads on up to a bound, to notice a client that hangs up.
+ *
+ * If a request is answered before its body has arrived, the connection is closed after the response.
+ */
+import type {
+  Address,
+  Connection,
+  ConnectionEvents,
+  TimeAccount,
+  Timer,
+  TlsPeer,
+} from '../../runtime/mod.ts';
+import type { ByteQueue } from '../byte-queue.ts';
+import type { Waiting } from '../call-turns.ts';
+import type { HttpService, RefusalStatus, ResponseHeaders } from '../http-call.ts';
+import { type HttpOwner, HttpStream } from '../http-stream.ts';
+import { type SessionOwner, SWEEPS } from '../session.ts';
+import type { Stream } from '../stream.ts';
+import type { SharedParts } from '../streams.ts';
+import {
+  HEAD_BYTES_MAX,
+  type Http1Request,
+  MalformedRequest,
+  RequestReader,
+  type RequestSink,
+} from './request-reader.ts';
+import { ResponseWriter } from './response-writer.ts';
+import type { InputHolder, UnreadInput } from './unread-input.ts';
+
+/** A head must be complete by the second sweep. */
+const HEAD_SWEEPS_MAX = 1;
+/** A connection that must leave waits this long for a request that may be on its way. */
+const DRAIN_MS = 500;
+const UNREADABLE: Http1Request = {
+  head: { method: '', target: '', headers: new Map() },
+  contentBytes: undefined,
+  isVersion10: false,
+  keepsAlive: false,
+};
+
+export interface Http1Parts extends SharedParts {
+  readonly http: HttpService;
+  readonly unreadInput: UnreadInput;
+  readonly onInputLost: (remote: Address) => void;
+}
+
+export class Http1Session
+  implements ConnectionEvents, HttpOwner, InputHolder, RequestSink, Waiting
+{
+  readonly remote: Address;
+  readonly tls: TlsPeer | undefined;
+  closed = false;
+  account: TimeAccount | undefined;
+  unread: ByteQueue | undefined;
+  /** Sweeps without a request. */
+  quietSweeps = 0;
+
+  readonly #parts: Http1Parts;
+  readonly #connection: Connection;
+  readonly #owner: SessionOwner;
+  readonly #reader: RequestReader = new RequestReader(this);
+  readonly #writer: ResponseWriter;
+  /** From the head of a request until its response has left. */
+  #stream: HttpStream | undefined;
+  #isVersion10 = false;
+  /** The connection ends after the response to this request, or to the next if there is none. */
+  #isLast = false;
+  #hasCalled = false;
+  #hasLostInput = false;
+  #waitsForTurn = false;
+  #isPaused = false;
+  #headSweeps = 0;
+  #drainTimer: Timer | undefined;
+
+  constructor(
+    parts: Http1Parts,
+    connection: Connection,
+    { remote, tls }: { readonly remote: Address; readonly tls: TlsPeer | undefined },
+    owner: SessionOwner,
+  ) {
+    this.remote = remote;
+    this.tls = tls;
+    this.account = parts.firstAccount;
+    this.#parts = parts;
+    this.#connection = connection;
+    this.#owner = owner;
+    this.#writer = new ResponseWriter(connection, parts, () => this.#onSent());
+  }
+
+  get unsentBytes(): number {
+    return this.#writer.unsentBytes;
+  }
+
+  onData(bytes: Buffer): void {
+    if (this.closed || this.#hasLostInput) return;
+    if (this.unread === undefined) {
+      const taken = this.#read(bytes);
+      if (taken < bytes.length) this.#keep(bytes.subarray(taken));
+      // The request may have been answered before the input after it was kept.
+      if (taken > 0 && this.#stream === undefined) this.#planNext();
+    } else {
+      this.#keep(bytes);
+      this.#readKept();
+    }
+    this.#advance();
+  }
+
+  readOn(): void {
+    this.#waitsForTurn = false;
+    this.#readKept();
+    this.#advance();
+  }
+
+  onDrain(): void {
+    this.#writer.onDrain();
+  }
+
+  onClose(): void {
+    this.#end();
+    this.#owner.onEnd();
+  }
+
+  onHead(request: Http1Request): void {
+    const stream = this.#begin(request);
+    this.#parts.turns.countCalls(1);
+    if (!this.#hasCalled) {
+      this.#hasCalled = true;
+      this.#owner.onFirstCall();
+    }
+    if (stream.isOpen) this.#parts.receiver.openBody(stream);
+    const expects = request.head.headers.get('expect')?.toLowerCase() === '100-continue';
+    if (expects && stream.isOpen && !request.isVersion10) this.#writer.invite();
+  }
+
+  onBody(buffer: Buffer, start: number, end: number): void {
+    if (this.#stream?.isOpen) this.#parts.receiver.receiveBody(this.#stream, buffer, start, end);
+  }
+
+  onEnd(): void {
+    const stream = this.#stream;
+    if (stream === undefined || !stream.isOpen) return;
+    stream.hasRequestEnded = true;
+    this.#parts.receiver.endBody(stream);
+  }
+
+  onInputLost(): void {
+    this.#hasLostInput = this.#isLast = true;
+    this.#parts.onInputLost(this.remote);
+    if (this.#stream?.hasRequestEnded) return;
+    this.#refuse(429, 'Cannot read the request now: waiting requests fill the memory for them');
+  }
+
+  hasRoomFor(bytes: number): boolean {
+    return this.#parts.outputBudget.makeRoom(bytes);
+  }
+
+  sendHead(stream: HttpStream, status: number, headers: ResponseHeaders, bytes?: number): void {
+    const framing = bytes ?? (this.#isVersion10 ? 'close' : 'chunks');
+    this.#isLast ||= !stream.hasRequestEnded || framing === 'close';
+    const kept = this.#isVersion10 ? 'keep-alive' : undefined;
+    const connection = this.#isLast ? 'close' : kept;
+    stream.hasSentHeaders = true;
+    this.#writer.begin(stream, { status, headers, framing, connection });
+  }
+
+  write(stream: Stream, buffer: Buffer, start: number, end: number): void {
+    if (!this.#writer.write(stream, buffer.subarray(start, end))) this.evict(stream);
+  }
+
+  end(stream: Stream): void {
+    this.#parts.receiver.release(stream);
+    if (!this.#writer.end(stream)) this.evict(stream);
+  }
+
+  /** `onCancel` must not run inside `write`. */
+  evict(stream: Stream): void {
+    if (stream.isOpen) this.#parts.clock.endOfTurn(() => stream.onCancel?.());
+    stream.isOpen = false;
+    this.#parts.onEvicted(this.remote);
+    this.#destroy();
+  }
+
+  drain(): void {
+    this.#isLast = true;
+    if (this.closed) return;
+    this.#drainTimer ??= this.#parts.clock.after(DRAIN_MS, () => {
+      if (this.#stream === undefined && this.unread === undefined) this.close();
+    });
+  }
+
+  /** Sends what is queued, and cancels a call that is still open. */
+  close(): void {
+    this.#writer.sendRest();
+    this.#end();
+    this.#connection.close();
+  }
+
+  /** Ends the connection because the server is at a limit. */
+  refuse(reason: string): void {
+    if (this.#stream !== undefined) this.#refuse(429, reason);
+    this.close();
+  }
+
+  sweep(): void {
+    const stream = this.#stream;
+    if (this.closed || this.#waitsForTurn) return;
+    if (stream === undefined) {
+      if (this.unread !== undefined && ++this.#headSweeps > HEAD_SWEEPS_MAX) {
+        this.#refuse(408, 'Cannot read the request: its headers take too long to arrive');
+      } else if (++this.quietSweeps > SWEEPS) this.close();
+      return;
+    }
+    const waitsForClient = !stream.hasRequestEnded || this.unsentBytes > 0;
+    stream.stalledSweeps = waitsForClient ? stream.stalledSweeps + 1 : 0;
+    if (stream.stalledSweeps <= SWEEPS) return;
+    if (stream.hasSentHeaders) this.#destroy();
+    else this.#refuse(408, 'Cannot read the request: the rest of its body does not arrive');
+  }
+
+  /** Whether further input belongs to a later request, or is not wanted. */
+  get #isAnswering(): boolean {
+    const stream = this.#stream;
+    return stream !== undefined && (stream.hasRequestEnded || !stream.isOpen);
+  }
+
+  /** Returns how many bytes it took. */
+  #read(bytes: Buffer): number {
+    if (this.#waitsForTurn || this.#isAnswering) return 0;
+    const payer = this.account;
+    if (payer?.shares.begin(payer, this.#parts.clock.monotonicMs()) === false) {
+      this.#waitsForTurn = true;
+      payer.shares.wait(payer, this);
+      return 0;
+    }
+    const taken = this.#push(bytes);
+    if (payer?.isLimited === true) payer.shares.endStep(payer);
+    return taken;
+  }
+
+  #push(bytes: Buffer): number {
+    try {
+      return this.#reader.push(bytes);
+    } catch (error) {
+      if (error instanceof MalformedRequest) this.#refuse(error.status, error.message);
+      else {
+        this.#parts.internalErrors.contain('reading an HTTP request', error);
+        this.#destroy();
+      }
+      return bytes.length;
+    }
+  }
+
+  #readKept(): void {
+    const { unread } = this;
+    if (unread === undefined) return;
+    const taken = this.#read(unread.buffer.subarray(unread.start, unread.end));
+    // The read may have ended the connection, and emptied the queue.
+    unread.start += taken;
+    if (unread.length <= 0) this.#parts.unreadInput.release(this);
+  }
+
+  #keep(bytes: Buffer): void {
+    if (!this.closed) this.#parts.unreadInput.append(this, bytes);
+  }
+
+  #begin(request: Http1Request): HttpStream {
+    const stream = new HttpStream(this, 0, this.#parts.http, request);
+    stream.hasRequestEnded = request.contentBytes === 0;
+    this.#stream = stream;
+    this.#isVersion10 = request.isVersion10;
+    this.#isLast ||= !request.keepsAlive;
+    this.quietSweeps = this.#headSweeps = 0;
+    this.#parts.counts.openCalls++;
+    return stream;
+  }
+
+  #refuse(status: RefusalStatus, reason: string): void {
+    if (this.closed) return;
+    const stream = this.#stream ?? this.#begin(UNREADABLE);
+    this.#isLast = true;
+    if (!stream.hasSentHeaders) stream.refuse(status, reason);
+  }
+
+  #onSent(): void {
+    this.#forgetStream();
+    if (this.#isLast) this.close();
+    else this.#planNext();
+  }
+
+  #planNext(): void {
+    if (this.unread === undefined || this.#waitsForTurn) return;
+    this.#waitsForTurn = true;
+    this.#parts.turns.wait(this);
+  }
+
+  /** Runs after each read. */
+  #advance(): void {
+    if (this.closed) return;
+    const isFull = (this.unread?.length ?? 0) > HEAD_BYTES_MAX;
+    if (isFull === this.#isPaused) return;
+    this.#isPaused = isFull;
+    if (isFull) this.#connection.pause();
+    else this.#connection.resume();
+  }
+
+  #forgetStream(): void {
+    if (this.#stream !== undefined) this.#parts.counts.openCalls--;
+    this.#stream = undefined;
+  }
+
+  #destroy(): void {
+    this.#end();
+    this.#connection.destroy();
+  }
+
+  #end(): void {
+    const stream = this.#stream;
+    this.closed = true;
+    this.#drainTimer?.cancel();
+    this.#writer.discard();
+    this.#parts.unreadInput.release(this);
+    this.#forgetStream();
+    if (stream === undefined) return;
+    const wasOpen = stream.isOpen;
+    stream.isOpen = false;
+    this.#parts.receiver.release(stream);
+    if (wasOpen) stream.onCancel?.();
+  }
+}

@@ -1,0 +1,76 @@
+/** The errors of the HTTP interface. Their codes are those of gRPC, and a few that only HTTP needs. */
+import type { HttpCall, RefusalStatus, ResponseHeaders } from '../../grpc/mod.ts';
+import { INTERNAL_ERROR } from '../../remoting/mod.ts';
+import type { Status } from '../api/messages.ts';
+import { CODE, codeName } from '../api/status.ts';
+
+export interface HttpError {
+  readonly status: keyof typeof HTTP_ERRORS;
+  readonly code: string;
+  readonly message: string;
+  readonly headers?: ResponseHeaders;
+}
+
+interface ErrorRow {
+  readonly doc: string;
+  readonly headers?: ResponseHeaders;
+}
+
+const RETRY = { 'retry-after': '1' };
+
+const rows = {
+  400: { doc: 'The request is malformed, or a message does not fit its topic.' },
+  401: {
+    doc: 'The caller has not signed in.',
+    headers: { 'www-authenticate': 'Basic realm="gantry", charset="UTF-8", Bearer realm="gantry"' },
+  },
+  403: { doc: 'The user lacks a right, the request comes from a web page, or HTTP is off.' },
+  404: { doc: 'The topic, the consumer group or the path does not exist.' },
+  405: { doc: 'The path has another method.' },
+  408: { doc: 'The request takes too long to arrive.' },
+  413: { doc: 'The body is too large.' },
+  415: { doc: 'The body is compressed, or is a batch of CloudEvents.' },
+  429: { doc: 'A quota or a limit is reached. Try again later.', headers: RETRY },
+  431: { doc: 'The address and the headers are too large.' },
+  500: { doc: 'The server has a bug.' },
+  501: { doc: 'The broker lacks a feature.' },
+  503: { doc: 'A broker has failed. A sent message may have been stored.', headers: RETRY },
+  504: { doc: 'A broker is too slow. A sent message may have been stored.', headers: RETRY },
+} as const;
+
+/** By HTTP status. */
+export const HTTP_ERRORS: Readonly<Record<keyof typeof rows, ErrorRow>> = rows;
+
+export const JSON_HEADERS: ResponseHeaders = { 'content-type': 'application/json' };
+
+export const CODES_OF_TRANSPORT: Readonly<Record<RefusalStatus, string>> = {
+  400: 'BAD_REQUEST',
+  408: 'REQUEST_TIMEOUT',
+  413: 'PAYLOAD_TOO_LARGE',
+  429: 'TOO_MANY_REQUESTS',
+  431: 'REQUEST_HEADER_FIELDS_TOO_LARGE',
+};
+
+/** The other codes of gRPC begin with their HTTP status. */
+const STATUSES = new Map<number, HttpError['status']>([
+  [CODE.MESSAGE_BODY_EMPTY, 400],
+  [CODE.MESSAGE_PROPERTIES_TOO_LARGE, 400],
+  [CODE.INTERNAL_SERVER_ERROR, 503],
+  [CODE.HA_NOT_AVAILABLE, 503],
+]);
+
+export function errorOf({ code, message }: Status): HttpError {
+  const usual = STATUSES.get(code) ?? (Math.floor(code / 100) as HttpError['status']);
+  return { status: message === INTERNAL_ERROR.remark ? 500 : usual, code: codeName(code), message };
+}
+
+export function answerError(call: HttpCall, { status, code, message, headers }: HttpError): void {
+  const all = {
+    ...JSON_HEADERS,
+    // The message may repeat a text of the client.
+    'x-content-type-options': 'nosniff',
+    ...HTTP_ERRORS[status].headers,
+    ...headers,
+  };
+  call.answer(status, all, `${JSON.stringify({ code, message })}\n`);
+}

@@ -1,0 +1,93 @@
+/**
+ * One HTTP request, in the shape of the gRPC call that the shared handlers expect. The messages that
+ * a receive writes to it go on to the client as JSON, so the memory budget counts them at once.
+ */
+import { type Call, GRPC_STATUS, type HttpCall } from '../../grpc/mod.ts';
+import type { Address } from '../../runtime/mod.ts';
+import { calls } from '../api/calls.ts';
+import type { ApiMessage } from '../api/messages.ts';
+import { answerError, type HttpError, JSON_HEADERS } from './errors.ts';
+
+/** Base64, and the escapes of the texts that are not sent in Base64, at most double a body. */
+const JSON_GROWTH = 2;
+const NO_METADATA: readonly string[] = [];
+const END_OF_LIST = Buffer.from(']}\n');
+
+export class Exchange implements Call {
+  readonly metadata = NO_METADATA;
+  timeoutMs = Infinity;
+  /** For the log and the metrics; undefined until the call is answered. */
+  outcome: Pick<HttpError, 'code' | 'message'> | undefined;
+  /** Set by a receive. */
+  toJson: ((message: ApiMessage) => unknown) | undefined;
+  messageCount = 0;
+  readonly #http: HttpCall;
+
+  constructor(http: HttpCall) {
+    this.#http = http;
+  }
+
+  get remote(): Address {
+    return this.#http.remote;
+  }
+
+  get connection(): Call['connection'] {
+    return this.#http.connection;
+  }
+
+  get isOpen(): boolean {
+    return this.#http.isOpen;
+  }
+
+  get unsentBytes(): number {
+    return this.#http.unsentBytes;
+  }
+
+  get onCancel(): (() => void) | undefined {
+    return this.#http.onCancel;
+  }
+
+  set onCancel(listener: (() => void) | undefined) {
+    this.#http.onCancel = listener;
+  }
+
+  hasRoomFor(bytes: number): boolean {
+    return this.#http.hasRoomFor(JSON_GROWTH * bytes);
+  }
+
+  /** Takes one response of ReceiveMessage. */
+  write(buffer: Buffer, start: number, end: number): void {
+    const { message } = calls.ReceiveMessage.response.decode(buffer, start, end);
+    if (message === undefined || !this.isOpen) return;
+    if (this.messageCount === 0) this.#http.begin(200, JSON_HEADERS);
+    const before = this.messageCount++ === 0 ? '{"messages":[' : ',';
+    const json = Buffer.from(before + JSON.stringify(this.toJson?.(message)));
+    this.#http.write(json, 0, json.length);
+  }
+
+  /** Ends a receive with the messages so far. */
+  end(status: number = GRPC_STATUS.OK, message = ''): void {
+    if (status === GRPC_STATUS.OK) this.answer(200, { messages: [] });
+    else this.fail({ status: 401, code: 'UNAUTHORIZED', message });
+  }
+
+  answer(status: number, body: unknown): void {
+    if (!this.isOpen) return;
+    this.outcome = { code: status === 200 ? 'OK' : 'MULTIPLE_RESULTS', message: '' };
+    if (this.messageCount > 0) this.#endList();
+    else this.#http.answer(status, JSON_HEADERS, `${JSON.stringify(body)}\n`);
+  }
+
+  /** A client that has got messages is not told. */
+  fail(error: HttpError): void {
+    if (!this.isOpen) return;
+    this.outcome = error;
+    if (this.messageCount > 0) this.#endList();
+    else answerError(this.#http, error);
+  }
+
+  #endList(): void {
+    this.#http.write(END_OF_LIST, 0, END_OF_LIST.length);
+    this.#http.end();
+  }
+}

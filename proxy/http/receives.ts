@@ -1,0 +1,252 @@
+/** The operations of consumers. They make the calls of a gRPC simple consumer. */
+import { isUtf8 } from 'node:buffer';
+import { sleep } from '../../runtime/mod.ts';
+import { calls, type Request } from '../api/calls.ts';
+import { topicName } from '../api/checks.ts';
+import { type ApiMessage, ENCODING, FILTER_TYPE } from '../api/messages.ts';
+import { CODE, StatusError, statusOf } from '../api/status.ts';
+import { isReadable } from '../cluster/route-handlers.ts';
+import { base64, flag, integer, list, object, optional, pairs, text } from './fields.ts';
+import {
+  type Input,
+  ITEM_ERROR,
+  ITEMS_MAX,
+  itemErrorOf,
+  MS_MAX,
+  NO_QUERY,
+  type OperationParts,
+  operation,
+  requireSuccess,
+  SMALL_BODY,
+} from './operation.ts';
+
+export const CONSUMER_HEADER = 'x-mq-client-id';
+export const consumerName = text(
+  'The name of this consumer, like the client id of gRPC. By default `http@` and its IP address.',
+  512,
+);
+
+const MESSAGES_MAX = 32;
+/** With several broker groups, a receive waits this long at one of them, and then asks all again. */
+const ROUND_MS = 1000;
+/** Between rounds, because a round may end at once, such as when it has found only dead letters. */
+const PAUSE_MS = 10;
+/** A gRPC receive waits until this long before its deadline. */
+const DEADLINE_MARGIN_MS = 500;
+/** JSON needs six bytes for each of these, so such a body is sent in Base64. */
+// oxlint-disable-next-line eslint/no-control-regex -- control characters are what is searched
+const CONTROL = /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/;
+const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
+
+const receiptHandle = text('Names this delivery of the message, on any proxy.');
+
+const received = object('', {
+  messageId: text('The id of the message.'),
+  receiptHandle,
+  deliveryAttempt: integer('1 for the first delivery to this group.', 1, NUMBER_MAX),
+  body: optional(text('The body, if it is a text in UTF-8 without control characters.', Infinity)),
+  bodyBase64: optional(base64('Instead of `body`: any bytes.')),
+  isCompressed: optional(flag('The body is still as a client has compressed it, mostly by gzip.')),
+  tag: optional(text('The tag.')),
+  keys: list('The keys.', text(''), 0, NUMBER_MAX),
+  properties: pairs('The properties of the application.'),
+  messageGroup: optional(text('The message group.')),
+  priority: optional(integer('The priority.', 0, NUMBER_MAX)),
+  bornTimeMs: integer('When it was sent, in milliseconds since 1970.', 0, NUMBER_MAX),
+  deliveryTimeMs: optional(integer('The time for which it was delayed.', 0, NUMBER_MAX)),
+  originTopic: optional(text('For a dead letter: the topic to which it was sent.')),
+});
+
+export const receive = operation({
+  path: '/v1/topics/{topic}/groups/{group}/receive',
+  summary: 'Receives messages, which come again unless they are acknowledged in time.',
+  call: 'ReceiveMessage',
+  query: object('', {
+    max: optional(integer('The most messages to receive. By default 1.', 1, MESSAGES_MAX)),
+    waitMs: optional(
+      integer(
+        'How long to wait for a message. By default, and at most, `grpcClientConsumerMaxLongPollingTimeoutMillis` (20 s).',
+        0,
+        MS_MAX,
+      ),
+    ),
+    invisibleMs: optional(
+      integer(
+        'The messages come again after this time. At least `minInvisibleTimeMillsForRecv` (10 s); by default `defaultInvisibleTimeMills` (60 s).',
+        0,
+        MS_MAX,
+      ),
+    ),
+    tags: optional(text('Only messages with one of these tags, such as `paid||sent`.')),
+    sql: optional(text('Instead of `tags`: an SQL92 filter.')),
+    base64: optional(flag('With `true`, all bodies come as `bodyBase64`.')),
+    consumer: optional(consumerName),
+  }),
+  body: 'none',
+  bodyBytesMax: SMALL_BODY,
+  headers: { [CONSUMER_HEADER]: 'Instead of the parameter `consumer`.' },
+  response: object('The messages.', {
+    messages: list('Empty if none has arrived in time.', received, 0, MESSAGES_MAX),
+  }),
+  async run(parts, input) {
+    const { group, topic, query, context } = input;
+    const { config } = parts;
+    if (query.tags !== undefined && query.sql !== undefined) {
+      throw new StatusError('BAD_REQUEST', 'Cannot filter: expected tags or sql, not both');
+    }
+    const usual = calls.ReceiveMessage.request.fallback;
+    const type = query.sql === undefined ? FILTER_TYPE.TAG : FILTER_TYPE.SQL;
+    const request = {
+      ...usual,
+      group,
+      messageQueue: { ...usual.messageQueue, topic },
+      filterExpression: { type, expression: query.sql ?? query.tags ?? '*' },
+      batchSize: query.max ?? 1,
+      invisibleDuration:
+        query.invisibleMs ??
+        Math.max(config.defaultInvisibleTimeMills, config.minInvisibleTimeMillsForRecv),
+    };
+    const waitMsMax = config.grpcClientConsumerMaxLongPollingTimeoutMillis;
+    context.call.toJson = (message) => toJson(message, query.base64 === true);
+    await poll(parts, context, request, Math.min(query.waitMs ?? waitMsMax, waitMsMax));
+    // The exchange has written the messages, if there are any.
+    return { messages: [] };
+  },
+});
+
+export const acknowledge = operation({
+  path: '/v1/topics/{topic}/groups/{group}/ack',
+  summary: 'Acknowledges received messages, so that they do not come again.',
+  call: 'AckMessage',
+  query: NO_QUERY,
+  body: object('', {
+    receiptHandles: list('As they came with the messages.', receiptHandle, 1, ITEMS_MAX),
+  }),
+  bodyBytesMax: SMALL_BODY,
+  headers: {},
+  response: object('The results.', {
+    results: list('In the order of the handles.', object('', { error: ITEM_ERROR }), 1, ITEMS_MAX),
+  }),
+  isPartial: ({ results }) => results.some(({ error }) => error !== undefined),
+  async run({ handlers }, { group, topic, body, context }) {
+    const entries = body.receiptHandles.map((handle) => {
+      return { messageId: '', receiptHandle: handle, liteTopic: undefined };
+    });
+    const response = requireSuccess(await handlers.AckMessage({ group, topic, entries }, context));
+    return {
+      results: response.entries?.map(({ status }) => ({ error: itemErrorOf(status) })) ?? [],
+    };
+  },
+});
+
+export const extend = operation({
+  path: '/v1/topics/{topic}/groups/{group}/extend',
+  summary: 'Changes the time at which a received message comes again.',
+  call: 'ChangeInvisibleDuration',
+  query: NO_QUERY,
+  body: object('', {
+    receiptHandle,
+    invisibleMs: integer('The message comes again after this time from now.', 0, MS_MAX),
+  }),
+  bodyBytesMax: SMALL_BODY,
+  headers: {},
+  response: object('The time is changed.', {
+    receiptHandle: text('The handle that takes the place of the old one.'),
+  }),
+  async run({ handlers }, { group, topic, body, context }) {
+    const request = {
+      ...calls.ChangeInvisibleDuration.request.fallback,
+      group,
+      topic,
+      receiptHandle: body.receiptHandle,
+      invisibleDuration: body.invisibleMs,
+    };
+    const response = requireSuccess(await handlers.ChangeInvisibleDuration(request, context));
+    return { receiptHandle: response.receiptHandle ?? '' };
+  },
+});
+
+type Context = Input<unknown, unknown>['context'];
+
+/**
+ * A gRPC client goes from one broker group to the next. An HTTP client knows none, so each round asks
+ * all of them, in another order, and waits at the last one. It fails only if all have failed.
+ */
+async function poll(
+  parts: OperationParts,
+  context: Context,
+  request: Request<'ReceiveMessage'>,
+  waitMs: number,
+): Promise<void> {
+  const { clock } = parts;
+  const { call } = context;
+  const endMs = clock.monotonicMs() + waitMs;
+  const isOver = (): boolean => !call.isOpen || call.messageCount > 0;
+  const failed = new Set<string>();
+  for (;;) {
+    const all = await brokersOf(parts, topicName(request.messageQueue.topic));
+    const names = all.filter((name) => !failed.has(name));
+    const roundMs = all.length > 1 ? ROUND_MS : Infinity;
+    for (const [index, name] of names.entries()) {
+      if (isOver()) return;
+      const leftMs = Math.max(0, Math.ceil(endMs - clock.monotonicMs()));
+      const pollMs = index === names.length - 1 ? Math.min(leftMs, roundMs) : 0;
+      // With other broker groups to ask, a failed one is not waited for.
+      const once = all.length > 1 ? { ...context, deadlineMs: 0 } : context;
+      await popFrom(parts, once, request, { name, pollMs }).catch((error: unknown) => {
+        statusOf(error);
+        if (failed.add(name).size >= all.length) throw error;
+      });
+    }
+    if (isOver() || clock.monotonicMs() + PAUSE_MS >= endMs) return;
+    await sleep(clock, PAUSE_MS);
+  }
+}
+
+/** Begins at a random one. Without a readable one, the handler gets an empty name and refuses it. */
+async function brokersOf({ cluster, random }: OperationParts, topic: string): Promise<string[]> {
+  const { brokers } = await cluster.topics.require(topic);
+  const readable = brokers.filter(isReadable).map(({ brokerName }) => brokerName);
+  const first = random.below(readable.length || 1);
+  return readable.length === 0 ? [''] : [...readable.slice(first), ...readable.slice(0, first)];
+}
+
+async function popFrom(
+  { handlers }: OperationParts,
+  context: Context,
+  request: Request<'ReceiveMessage'>,
+  { name, pollMs }: { readonly name: string; readonly pollMs: number },
+): Promise<void> {
+  const { messageQueue: queue } = request;
+  const messageQueue = { ...queue, broker: { ...queue.broker, name } };
+  context.call.timeoutMs = pollMs + DEADLINE_MARGIN_MS;
+  const response = await handlers.ReceiveMessage(
+    { ...request, messageQueue, longPollingTimeout: pollMs },
+    context,
+  );
+  if (response?.status?.code !== CODE.MESSAGE_NOT_FOUND) requireSuccess(response);
+}
+
+function toJson(
+  { body, systemProperties: system, userProperties }: ApiMessage,
+  wantsBase64: boolean,
+): Record<keyof ReturnType<typeof received.read>, unknown> {
+  const asText = !wantsBase64 && isUtf8(body) ? body.toString() : undefined;
+  const isText = asText !== undefined && !CONTROL.test(asText);
+  return {
+    messageId: system.messageId,
+    receiptHandle: system.receiptHandle,
+    deliveryAttempt: system.deliveryAttempt,
+    body: isText ? asText : undefined,
+    bodyBase64: isText ? undefined : body.toString('base64'),
+    isCompressed: system.bodyEncoding === ENCODING.GZIP || undefined,
+    tag: system.tag,
+    keys: system.keys,
+    properties: Object.fromEntries(userProperties.map(({ key, value }) => [key, value])),
+    messageGroup: system.messageGroup,
+    priority: system.priority,
+    bornTimeMs: system.bornTimestamp ?? 0,
+    deliveryTimeMs: system.deliveryTimestamp,
+    originTopic: system.deadLetterQueue?.topic,
+  };
+}

@@ -1,0 +1,48 @@
+/**
+ * Reads how an HTTP request signs in: Basic with a password, Bearer with a token, or only the name of
+ * a user whose certificate the connection has shown. `ProxyAccess` checks it like a gRPC call.
+ */
+import { hash, timingSafeEqual } from 'node:crypto';
+import type { HttpCall } from '../../grpc/mod.ts';
+import type { Shown } from '../access.ts';
+import type { ProxyConfig } from '../config.ts';
+
+/** No user is ever found by the subject of a token or a certificate, so the request names it. */
+export const USER_HEADER = 'x-mq-access-key';
+export const SIGN_IN_HEADERS = ['authorization', USER_HEADER];
+
+const AUTHORIZATION = /^(basic|bearer) +([\w.~+/-]+=*)$/i;
+const EXPECTED = `expected "Authorization: Basic" with access key and secret key, or ${USER_HEADER} with "Authorization: Bearer" or a client certificate`;
+const NO_TLS =
+  'Cannot sign in with a password: expected a connection with TLS, or passwordsWithoutTls=true.';
+
+export type Proof = Pick<Shown, 'userName' | 'token' | 'isSignedWith' | 'whyRefused'>;
+
+const never = (): boolean => false;
+
+export function proofOf({ connection, head }: HttpCall, config: ProxyConfig): Proof {
+  const authorization = head.headers.get('authorization');
+  const [, scheme = '', value = ''] = AUTHORIZATION.exec(authorization ?? '') ?? [];
+  if (scheme.toLowerCase() === 'basic') {
+    return proofByPassword(value, connection.tls !== undefined || config.passwordsWithoutTls);
+  }
+  const userName = Buffer.from(head.headers.get(USER_HEADER) ?? '', 'latin1').toString();
+  const isComplete = userName !== '' && (authorization === undefined || value !== '');
+  const whyRefused = isComplete ? undefined : `The request is not signed: ${EXPECTED}.`;
+  return { userName, token: value || undefined, isSignedWith: never, whyRefused };
+}
+
+/** A password that others may have read is not compared, so that nobody comes to rely on that. */
+function proofByPassword(encoded: string, isPrivate: boolean): Proof {
+  const pair = Buffer.from(encoded, 'base64').toString();
+  const colon = pair.indexOf(':');
+  // Without a colon the text may be a password, which must not reach the log as a name.
+  const userName = pair.slice(0, Math.max(0, colon));
+  const given = hash('sha256', pair.slice(colon + 1), 'buffer');
+  return {
+    userName,
+    token: undefined,
+    isSignedWith: (password) => timingSafeEqual(given, hash('sha256', password, 'buffer')),
+    whyRefused: isPrivate ? undefined : NO_TLS,
+  };
+}

@@ -13,6 +13,7 @@ import { wasWrittenElsewhere } from './addressee.ts';
 import { Statistics } from './admin/statistics.ts';
 import { totals } from './admin/totals.ts';
 import { bucketOf, createBackups, type OpenBucket } from './backups.ts';
+import { CanaryPulls } from './canary/canary-pulls.ts';
 import { HeldMemory } from './clients/held-memory.ts';
 import { SubscriptionRefresh } from './clients/subscription-refresh.ts';
 import { type BrokerConfig, hasElections } from './config.ts';
@@ -305,6 +306,7 @@ function createDelivery(base: Base, core: Core) {
       intake,
       topics,
       groups,
+      canaries: core.clients.canaries,
       offsets,
       offsetLimit: core.tables.offsetLimit,
       diskShares: core.tables.diskShares,
@@ -398,6 +400,7 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
   const { clock } = runtime;
   const { topics, groups, offsets, offsetLimit } = core.tables;
   const { delivered, lostOffsets, otherBrokers } = core;
+  const polling = new LongPolling(clock, config.heldPullsMax, base.schedule);
   return {
     clock,
     config,
@@ -414,12 +417,39 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
     consumers: core.clients.consumers,
     subscriptionRefresh: new SubscriptionRefresh(core.clients),
     times: timePulls(metrics),
-    polling: new LongPolling(clock, config.heldPullsMax, base.schedule),
+    polling,
+    canaryPulls: createCanaryPulls(base, core, polling),
     heldMemory: base.heldMemory,
     coldReads: new ColdReads(clock, config),
     knownTerms: new KnownTerms(),
     zoneReads: new ZoneReads(core.group.replication),
   };
+}
+
+function createCanaryPulls({ config, runtime, store }: Base, core: Core, polling: LongPolling) {
+  const { groups, metadata, offsets, topics } = core.tables;
+  const { canaries, consumers, locks } = core.clients;
+  const { group, journal, lostOffsets } = core;
+  const pulls = new CanaryPulls({
+    clock: runtime.clock,
+    config,
+    store,
+    topics,
+    groups,
+    consumers,
+    locks,
+    offsets,
+    lostOffsets,
+    canaries,
+    // Consumers must go on while the disk is full.
+    whenSafe: () =>
+      journal.isOn && group.role.isMaster
+        ? journal.safe()
+        : metadata.saved().catch(() => undefined),
+    wake: (queue) => polling.onArrival(queue),
+  });
+  group.role.onChange(() => pulls.forgetReaders());
+  return pulls;
 }
 
 /** The other tables add themselves, because they have answers to hold back. */

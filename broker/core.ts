@@ -4,6 +4,7 @@ import { bufferBytesMaxOf, type NoteRefusal } from '../remoting/mod.ts';
 import { type Address, type FairShares, formatAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
 import type { TakenEscapes } from './acting/escapes.ts';
+import { Canaries } from './canary/canaries.ts';
 import type { ClientParts } from './clients/client-handlers.ts';
 import { Consumers } from './clients/consumers.ts';
 import { DeliveryCounts } from './clients/delivery-counts.ts';
@@ -73,7 +74,7 @@ export interface Core {
   readonly timers: Timers | undefined;
   readonly logTables: LogTables;
   readonly journal: MetadataJournal;
-  readonly clients: ClientParts;
+  readonly clients: ClientParts & { readonly canaries: Canaries };
   readonly lostOffsets: LostOffsets;
   readonly delivered: DeliveryCounts;
   readonly nameServers: NameServerList;
@@ -217,12 +218,15 @@ function createClients(
   { runtime, config, noteRefusal }: Base,
   tables: Tables,
   { role }: ReplicaGroup,
-): ClientParts {
+): Core['clients'] {
   const { clock, disk } = runtime;
   const { topics, groups, locks, users } = tables;
   const rebalances = new RebalanceNotices({ clock, config, groups });
   const consumers = new Consumers((group) => rebalances.changed(group));
+  const notify = rebalances.changed.bind(rebalances);
+  const canaries = new Canaries({ clock, groups, consumers, notify });
   role.onChange(() => {
+    canaries.restartTimeouts();
     if (!role.isMaster || config.groupListenPort === 0) return;
     // Their pulls may wait at a silent former master. A rebalance calls it, and gives that connection up.
     for (const group of consumers.all()) rebalances.changed(group);
@@ -241,6 +245,7 @@ function createClients(
     memory,
     locks,
     locksMax,
+    canaries,
     tenantLimits: tables.tableLimits,
     noteRefusal,
   };

@@ -53,6 +53,7 @@ export async function forgetGroup(
   const { pop } = parts.delivery;
   parts.delivered.forgetGroup(name);
   parts.pulling.coldReads.forgetGroup(name);
+  parts.clients.canaries.forget(name);
   modes.forgetGroup(name);
   pop.polls.wakeAll();
   const hasLightOffsets = !parts.light.forgetGroup(name, withOffsets);

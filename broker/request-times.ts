@@ -7,7 +7,7 @@ import { isOneway, isSystemTopic, responseCodes } from '../protocol/mod.ts';
 import { type DispatchHooks, requestSeries, timeRequests } from '../remoting/mod.ts';
 import type { FastLiteParts } from './lite/fast-requests.ts';
 import type { BrokerMeter } from './metrics.ts';
-import type { PullTimes } from './pulling/active-pull.ts';
+import type { PullTimes } from './pulling/pull-parts.ts';
 import { pullNames } from './pulling/pull-request.ts';
 import type { OnAnswered } from './storing/acknowledgements.ts';
 

@@ -19,6 +19,7 @@ import { statsHandlers } from './admin/stats-handlers.ts';
 import { summaryHandlers } from './admin/summary-handlers.ts';
 import { topicHandlers } from './admin/topic-handlers.ts';
 import { backupInfo } from './backup/reporting.ts';
+import { canaryStateHandler } from './canary/state-handler.ts';
 import { clientHandlers } from './clients/client-handlers.ts';
 import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
@@ -122,7 +123,7 @@ function producerHandlers(parts: BrokerParts): BrokerHandlers {
 function consumerHandlers(parts: BrokerParts): BrokerHandlers {
   const { runtime, config, store, metrics, clients, pulling, delivered, otherBrokers } = parts;
   const { topics, groups, offsets, modes, metadata, delayTopic, timerTopic } = parts.tables;
-  const { consumers } = clients;
+  const { canaries, consumers } = clients;
   const { pop } = parts.delivery;
   const { offsetLimit } = parts.tables;
   const { namedMessages, tiering } = parts;
@@ -135,6 +136,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
     offsets,
     offsetLimit,
     lostOffsets: pulling.lostOffsets,
+    canaryPulls: pulling.canaryPulls,
     store,
     isCatchingUp,
   });
@@ -146,7 +148,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
     ...logicalOffsetHandlers({ config, topics, otherBrokers, ordinary }),
     ...popHandlers(pop),
     ...ackHandlers(pop),
-    ...assignmentHandlers({ config, topics, groups, consumers, modes, metadata, otherBrokers }),
+    ...assignmentHandlers({ config, topics, groups, canaries, modes, metadata, otherBrokers }),
     ...sendBackHandlers({
       config,
       random: runtime.random,
@@ -284,6 +286,12 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
       liteLag: (group) => liteLags.recent(group),
     }),
     ...popStateHandlers({ pop, statistics }),
+    ...canaryStateHandler({
+      canaries: parts.clients.canaries,
+      topics,
+      offsets,
+      findPopped: (topic, group) => pop.state?.findQueues(topic, group),
+    }),
     ...statsHandlers({
       config,
       topics,

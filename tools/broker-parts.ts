@@ -40,6 +40,7 @@ export const brokerParts = {
       'timers',
     ],
     offsets: ['options', 'metadata', 'topics', 'clients'],
+    canary: ['topics', 'filters', 'clients', 'offsets'],
     delays: ['metadata', 'topics', 'storing'],
     'static-topics': ['metadata', 'config.ts', 'topics', 'other-brokers.ts', 'storing', 'offsets'],
     timers: ['metadata', 'config.ts', 'metrics.ts', 'topics', 'storing', 'delays'],
@@ -80,6 +81,7 @@ export const brokerParts = {
       'timers',
     ],
     pulling: [
+      'canary',
       'storing',
       'users',
       'config.ts',
@@ -92,6 +94,7 @@ export const brokerParts = {
       'static-topics',
     ],
     pop: [
+      'canary',
       'limits',
       'journal',
       'users',
@@ -217,7 +220,7 @@ export const brokerParts = {
     ['retries', 'transactions', 'pulling', 'pop', 'replication', 'tier'],
     ['journal', 'limits'],
     ['timers', 'registration', 'idempotence'],
-    ['static-topics'],
+    ['static-topics', 'canary'],
     ['offsets', 'delays', 'users', 'backup'],
     ['clients', 'storing', 'other-brokers.ts'],
     ['topics', 'filters', 'tenants', 'name-server-list.ts'],

@@ -121,7 +121,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       codecs: ['bytes', 'json', 'frames', 'failures'],
       messages: ['bytes', 'frames', 'properties', 'failures', 'scanning'],
       requests: ['failures', 'codecs', 'bodies'],
-      bodies: ['json', 'failures', 'codecs'],
+      bodies: ['json', 'failures', 'codecs', 'filters'],
       rebalance: ['bytes', 'bodies'],
       filters: ['properties'],
     },

@@ -5,6 +5,7 @@
 
 import {
   type ConsumerData,
+  type ConsumerVersion,
   checkClientRequest,
   consumerIdList,
   heartbeatData,
@@ -12,7 +13,13 @@ import {
   lockRequest,
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, PERMISSION, retryTopic } from '../../protocol/mod.ts';
-import { type Handlers, type NoteRefusal, type Request, TurnCache } from '../../remoting/mod.ts';
+import {
+  type Handlers,
+  type NoteRefusal,
+  type Request,
+  type ServerConnection,
+  TurnCache,
+} from '../../remoting/mod.ts';
 import { type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { requireExpression } from '../filters/required-expression.ts';
@@ -37,6 +44,12 @@ export interface ClientParts {
   readonly memory: MemberMemory;
   readonly locks: QueueLocks;
   readonly locksMax: number;
+  /** Port to `canary/`. */
+  readonly canaries: {
+    versionOf(group: string, clientId: string): ConsumerVersion;
+    findVersionAt(group: string, connection: ServerConnection): ConsumerVersion | undefined;
+    membersOf(group: string, version: ConsumerVersion | undefined): readonly Member[];
+  };
   /** Port to `limits/`. */
   readonly tenantLimits: {
     roomForLocks(group: string): number;
@@ -60,7 +73,7 @@ const MEMBERS_A_TURN = 200;
 const UNIT_SUBSCRIPTION = 2;
 
 export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { consumers, producers, locks } = parts;
+  const { canaries, consumers, producers, locks } = parts;
   const lists = new TurnCache(parts.clock);
   return {
     HEART_BEAT: (request) => heartbeat(parts, request),
@@ -75,10 +88,12 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
       return {};
     },
 
-    GET_CONSUMER_LIST_BY_GROUP: ({ header: { consumerGroup } }) => ({
+    GET_CONSUMER_LIST_BY_GROUP: ({ header: { consumerGroup }, connection }) => {
+      const version = canaries.findVersionAt(consumerGroup, connection);
       // After each change, all members ask at once.
-      body: lists.of(consumerGroup, () => memberListOf(parts, consumerGroup)),
-    }),
+      const key = `${version} ${consumerGroup}`;
+      return { body: lists.of(key, () => memberListOf(parts, consumerGroup, version)) };
+    },
 
     CHECK_CLIENT_CONFIG: ({ body }) => {
       const { expressionType, subString = '' } =
@@ -96,7 +111,12 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
         allowed,
         locks.size + parts.tenantLimits.roomForLocks(consumerGroup),
       );
-      const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId, sizeMax);
+      const version = canaries.versionOf(consumerGroup, clientId);
+      const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId, { sizeMax, version });
+      // The client may have had the other version before.
+      locks.unlock(consumerGroup, lockOKMQSet, clientId, [
+        version === 'stable' ? 'canary' : 'stable',
+      ]);
       if (lockOKMQSet.length < mqSet.length) parts.tenantLimits.noteMissingLocks(consumerGroup);
       if (locks.size >= allowed && lockOKMQSet.length < mqSet.length) {
         parts.noteRefusal('queueLocks', { consumerGroup, allowed });
@@ -191,11 +211,15 @@ function join(
   return true;
 }
 
-function memberListOf({ consumers }: ClientParts, group: string): Buffer {
-  const members = consumers.find(group)?.members.values() ?? [];
+function memberListOf(
+  { canaries }: ClientParts,
+  group: string,
+  version: ConsumerVersion | undefined,
+): Buffer {
+  const members = canaries.membersOf(group, version);
   // After a failover a client may know this broker by two addresses, with a connection to each.
   // A rebalance uses this list: a client that is in it twice would consume only half of its queues.
-  const ids = new Set([...members].map(({ clientId }) => clientId));
+  const ids = new Set(members.map(({ clientId }) => clientId));
   if (ids.size > 0) return consumerIdList.encode({ consumerIdList: [...ids] });
   throw new Failure('InternalError', `no consumer for this group, ${group}`);
 }

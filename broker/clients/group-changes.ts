@@ -28,6 +28,15 @@ export function changeGroup(
     current === undefined,
     GROUP_ATTRIBUTES,
   );
-  if ('attributes' in changed) return { ...request, attributes: changed.attributes };
-  throw new Failure('InternalError', `Cannot set group ${request.groupName}: ${changed.problem}`);
+  const problem = 'attributes' in changed ? findConflict(changed.attributes) : changed.problem;
+  if ('attributes' in changed && problem === undefined) return { ...request, ...changed };
+  throw new Failure('InternalError', `Cannot set group ${request.groupName}: ${problem}`);
+}
+
+function findConflict(attributes: ReadonlyMap<string, string>): string | undefined {
+  if (attributes.has('canary.messages') !== attributes.has('canary.consumers')) {
+    return 'a canary needs both attributes, canary.messages and canary.consumers';
+  }
+  const isLiteCanary = attributes.has('canary.messages') && attributes.has('lite.bind.topic');
+  return isLiteCanary ? 'a group that consumes lite topics cannot have a canary' : undefined;
 }

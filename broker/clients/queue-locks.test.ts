@@ -56,10 +56,16 @@ test('only the owner can unlock', () => {
 test('a full table renews its locks, and grants new ones when others have ended', async () => {
   const { locks, pass } = locksAt();
   const queues = [queue(0), queue(1), queue(2)];
-  expect(locks.lock('g', queues, 'a', 2)).toEqual([queue(0), queue(1)]);
-  expect(locks.lock('g', queues.toReversed(), 'a', 2)).toEqual([queue(1), queue(0)]);
+  expect(locks.lock('g', queues, 'a', { sizeMax: 2, version: 'stable' })).toEqual([
+    queue(0),
+    queue(1),
+  ]);
+  expect(locks.lock('g', queues.toReversed(), 'a', { sizeMax: 2, version: 'stable' })).toEqual([
+    queue(1),
+    queue(0),
+  ]);
   locks.unlock('g', [queue(0)], 'a');
-  expect(locks.lock('h', queues, 'b', 2)).toEqual([queue(0)]);
+  expect(locks.lock('h', queues, 'b', { sizeMax: 2, version: 'stable' })).toEqual([queue(0)]);
   const [key = ''] = locks.keys();
   locks.setEntry(key, 'c');
   expect(locks.size).toBe(2);

@@ -2,8 +2,15 @@
  * Locks for ordered consumption: at most one client at a time may consume a queue, as long as it
  * renews its lock. Brokers that can be elected save and replicate the owners, but not the renewals.
  * Other brokers forget their locks when they restart, as in RocketMQ.
+ *
+ * The canary of a group has locks of its own, because both versions read every queue.
  */
-import type { LockOwners, MessageQueue } from '../../protocol/bodies/mod.ts';
+import {
+  CONSUMER_VERSIONS,
+  type ConsumerVersion,
+  type LockOwners,
+  type MessageQueue,
+} from '../../protocol/bodies/mod.ts';
 import { type Clock, changeState, endOfTurn } from '../../runtime/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';
 
@@ -11,6 +18,14 @@ import { Changes } from '../metadata/recent-changes.ts';
 const LOCK_LIFE_MS = 60_000;
 /** Number of locks to check in one turn: less than a millisecond of work. */
 const LOCKS_A_TURN = 2000;
+
+interface LockOptions {
+  readonly sizeMax: number;
+  /** That of the owner. */
+  readonly version: ConsumerVersion;
+}
+
+const ORDINARY: LockOptions = { sizeMax: Number.POSITIVE_INFINITY, version: 'stable' };
 
 interface Lock {
   owner: string;
@@ -58,14 +73,14 @@ export class QueueLocks {
     group: string,
     queues: readonly MessageQueue[],
     owner: string,
-    sizeMax = Number.POSITIVE_INFINITY,
+    { sizeMax, version }: LockOptions = ORDINARY,
   ): MessageQueue[] {
     const now = this.#clock.monotonicMs();
     const locks = this.#groups.get(group) ?? new Map<string, Lock>();
     const held = new Map<string, MessageQueue>();
     this.#lastGrantHeld = 0;
     for (const queue of queues) {
-      const key = keyOf(queue);
+      const key = keyOf(queue, version);
       const lock = locks.get(key);
       const isFree = lock === undefined || isExpired(lock, now);
       if (!isFree && lock.owner !== owner) continue;
@@ -75,25 +90,39 @@ export class QueueLocks {
       }
       const grant = isFree ? ++this.#grants : lock.grant;
       this.#lastGrantHeld = Math.max(this.#lastGrantHeld, grant);
-      if (isFree) this.#groups.set(group, locks.set(key, { owner, renewedMs: now, grant }));
-      else lock.renewedMs = now;
-      // After a long pause of this broker, another master may have given an expired lock away.
-      if (isFree) this.#changed(group, key, true);
+      if (isFree) {
+        this.#groups.set(group, locks.set(key, { owner, renewedMs: now, grant }));
+        // After a long pause of this broker, another master may have given an expired lock away.
+        this.#changed(group, key, true);
+      } else lock.renewedMs = now;
       held.set(key, queue);
     }
     return [...held.values()];
   }
 
-  unlock(group: string, queues: readonly MessageQueue[], owner: string): void {
+  /** Frees the locks that `owner` has as a consumer of these versions. */
+  unlock(
+    group: string,
+    queues: readonly MessageQueue[],
+    owner: string,
+    versions: readonly ConsumerVersion[] = CONSUMER_VERSIONS,
+  ): void {
     const locks = this.#groups.get(group);
     if (locks === undefined || this.#isPaused) return;
-    for (const queue of queues) {
-      if (locks.get(keyOf(queue))?.owner !== owner) continue;
-      locks.delete(keyOf(queue));
+    for (const key of queues.flatMap((queue) => versions.map((version) => keyOf(queue, version)))) {
+      if (locks.get(key)?.owner !== owner) continue;
+      locks.delete(key);
       this.#resize(group, -1);
-      this.#changed(group, keyOf(queue), false);
+      this.#changed(group, key, false);
     }
     if (locks.size === 0) this.#groups.delete(group);
+  }
+
+  findOwner(group: string, queue: MessageQueue, version: ConsumerVersion): string | undefined {
+    const lock = this.#groups.get(group)?.get(keyOf(queue, version));
+    return lock === undefined || isExpired(lock, this.#clock.monotonicMs())
+      ? undefined
+      : lock.owner;
   }
 
   /** Whether a member of the group currently consumes in order. */
@@ -189,6 +218,6 @@ function fullKeyOf(group: string, key: string): string {
   return JSON.stringify([group, key]);
 }
 
-function keyOf({ topic, brokerName, queueId }: MessageQueue): string {
-  return `${topic}@${brokerName}@${queueId}`;
+function keyOf({ topic, brokerName, queueId }: MessageQueue, version: ConsumerVersion): string {
+  return `${topic}@${brokerName}@${queueId}${version === 'canary' ? '@canary' : ''}`;
 }

@@ -8,7 +8,7 @@ function passes(expression: string, properties: string | undefined): boolean {
   const buffer = Buffer.from(`before${properties ?? ''}after`);
   const list = new PropertyList().read(buffer, 6, buffer.length - 5);
   const find = () => (properties === undefined ? undefined : list);
-  return recordFilter({ find }, readExpression(expression))(0, 100);
+  return recordFilter({ find }, readExpression(expression))(0, 100, 0);
 }
 
 test.each([
@@ -48,6 +48,10 @@ test('long properties count as work, and too much work for one message is refuse
   const filterOf = (terms: number) =>
     recordFilter({ find }, readExpression(Array(terms).fill("a = 'y'").join(' OR ')));
   const filter = filterOf(100);
-  expect([filter(0, 100), filter.endsRead?.(), filter.endsRead?.()]).toEqual([false, true, false]);
-  expect(() => filterOf(1000)(0, 100)).toThrow('Cannot apply the filter');
+  expect([filter(0, 100, 0), filter.endsRead?.(), filter.endsRead?.()]).toEqual([
+    false,
+    true,
+    false,
+  ]);
+  expect(() => filterOf(1000)(0, 100, 0)).toThrow('Cannot apply the filter');
 });

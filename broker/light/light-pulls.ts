@@ -76,6 +76,7 @@ export class LightPulls {
       config,
       role,
       consumers: pulling.consumers,
+      canaryPulls: { findMode: () => undefined },
       topics: { find: (name) => this.#findTopic(name) },
       groups: {
         find: (name) => (isLightName(name) ? this.#findLightGroup(name) : groups.find(name)),
@@ -193,13 +194,14 @@ export class LightPulls {
     const byTags = filterOf(subscription);
     const byProperties = expression && recordFilter(store.properties, expression);
     const matches = ({ logOffset, size, tagsHash }: LightEntry): boolean =>
-      byTags?.(tagsHash) !== false && byProperties?.(logOffset, size) !== false;
+      byTags?.(tagsHash) !== false && byProperties?.(logOffset, size, -1) !== false;
     const matchesRecord = (record: Buffer): boolean => {
       const properties = new PropertyList().read(decodeRecord(record).properties);
       return isWantedRecord(
         properties,
         { matches: byTags, accepts: byProperties },
         store.properties,
+        -1,
       );
     };
     const bytesMax = Math.min(config.maxTransferBytesOnMessageInMemory, connection.answerBytesMax);

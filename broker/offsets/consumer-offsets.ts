@@ -7,14 +7,27 @@
  * progress is kept only in memory.
  */
 
-import type { ConsumerOffsetTable, DataVersion, GroupOffsets } from '../../protocol/bodies/mod.ts';
+import type {
+  CanaryOffsets,
+  ConsumerOffsetTable,
+  ConsumerVersion,
+  DataVersion,
+  GroupOffsets,
+} from '../../protocol/bodies/mod.ts';
 import { halvesOf } from '../../protocol/mod.ts';
-import { changeState, failedChange } from '../../runtime/mod.ts';
+import { assert, changeState, failedChange } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
 import { RecentChanges } from '../metadata/recent-changes.ts';
+import type { GroupQueue } from './group-queue.ts';
 import { LossTables } from './loss-tables.ts';
 
 type Queues = Map<number, number>;
+
+/** `CanaryOffsets` as this table keeps them. A step back replaces the object. */
+export interface VersionOffsets extends Readonly<Record<ConsumerVersion, Queues>> {
+  readonly messages: string;
+  at: number;
+}
 
 /**
  * The version in the file increases once per this many commits (`consumerOffsetUpdateVersionStep`).
@@ -45,6 +58,8 @@ export class ConsumerOffsets {
   readonly #pulledTopics = new Map<string, Set<string>>();
   /** Offsets set by an operator that the group's next pull of the queue must still pick up. */
   readonly #resets = new Map<string, Queues>();
+  /** For the pulls of groups with a canary: see `canary/canary-pulls.ts`. */
+  readonly #versions = new Map<string, VersionOffsets>();
   readonly #wallMs: () => number;
   #version: DataVersion = noVersion;
   #commitsSinceVersion = 0;
@@ -103,6 +118,7 @@ export class ConsumerOffsets {
       if (former !== offset) {
         this.changes.note(key, former === undefined || offset < former);
         this.watcher?.onCommit(key, queueId, offset, former);
+        if (offset < (former ?? 0)) this.#forgetVersions(key, queueId);
       }
       if (put(this.#committed, key, queueId, offset)) this.#noteTopic(topic, group);
       this.isUnsaved = true;
@@ -148,6 +164,7 @@ export class ConsumerOffsets {
     changeState(() => {
       this.commit(topic, group, queueId, offset);
       put(this.#resets, keyOf(topic, group), queueId, offset);
+      this.#forgetVersions(keyOf(topic, group), queueId);
       this.changes.note(keyOf(topic, group));
       this.watcher?.onReset();
     });
@@ -169,6 +186,39 @@ export class ConsumerOffsets {
     this.changes.note(keyOf(topic, group), false);
     this.isUnsaved = true;
     return offset;
+  }
+
+  findVersions(topic: string, group: string): VersionOffsets | undefined {
+    return this.#versions.size === 0 ? undefined : this.#versions.get(keyOf(topic, group));
+  }
+
+  /** Both versions begin at the committed offsets, of which the group must have one. */
+  beginVersions(topic: string, group: string, messages: string): VersionOffsets {
+    const versions = { messages, at: 0, stable: new Map(), canary: new Map() };
+    this.#setVersions(keyOf(topic, group), versions);
+    return versions;
+  }
+
+  endVersions(topic: string, group: string): void {
+    this.#setVersions(keyOf(topic, group), undefined);
+  }
+
+  /** `logEnd` is the end of the log now. */
+  commitVersion(place: GroupQueue, version: ConsumerVersion, offset: number, logEnd: number): void {
+    const key = keyOf(place.topic, place.group);
+    const versions = this.#versions.get(key);
+    assert(versions !== undefined, 'offsets of versions only for a group with a canary');
+    versions[version].set(place.queueId, offset);
+    versions.at = logEnd;
+    this.changes.note(key, false);
+    this.isUnsaved = true;
+  }
+
+  /** The log has lost its end. Versions that were noted later go on from the committed offsets. */
+  forgetVersionsAfter(logEnd: number): void {
+    for (const [key, { at, messages }] of this.#versions) {
+      if (at > logEnd) this.beginVersions(...halvesOf(key), messages);
+    }
   }
 
   /** The topics that the group has offsets for. */
@@ -234,7 +284,9 @@ export class ConsumerOffsets {
   /** What replicas need of the entry with this key of `toBody`. */
   entryOf(key: string): GroupOffsets | undefined {
     const committed = this.#committed.get(key);
-    return committed && { committed, resets: this.#resets.get(key) };
+    return (
+      committed && { committed, resets: this.#resets.get(key), versions: this.#versions.get(key) }
+    );
   }
 
   setEntry(key: string, entry: GroupOffsets | undefined): void {
@@ -243,6 +295,7 @@ export class ConsumerOffsets {
     else this.#set(key, entry.committed);
     if (entry?.resets === undefined) this.#resets.delete(key);
     else this.#resets.set(key, new Map(entry.resets));
+    this.#setVersions(key, entry?.versions && copyOf(entry.versions));
     this.watcher?.onCopied(key, entry);
   }
 
@@ -258,11 +311,13 @@ export class ConsumerOffsets {
 
   /** The members of the file that `toBody` leaves out. */
   get onlyInFile(): Partial<ConsumerOffsetTable> {
-    return { pendingResets: this.pendingResets, ...this.lossTables.toBody() };
+    const versions = this.#versions.size === 0 ? undefined : this.#versions;
+    return { pendingResets: this.pendingResets, versions, ...this.lossTables.toBody() };
   }
 
   /** Loads the content of `consumerOffset.json`, or of the master's table. */
-  load({ dataVersion, offsetTable, pendingResets, ...rest }: ConsumerOffsetTable): void {
+  load({ dataVersion, offsetTable, pendingResets, versions, ...rest }: ConsumerOffsetTable): void {
+    for (const [key, saved] of versions ?? []) this.#versions.set(key, copyOf(saved));
     this.lossTables.load(rest);
     this.#version = dataVersion;
     for (const [key, queues] of pendingResets ?? []) this.#resets.set(key, new Map(queues));
@@ -280,6 +335,21 @@ export class ConsumerOffsets {
     this.#committed.set(key, new Map(queues));
   }
 
+  #setVersions(key: string, versions: VersionOffsets | undefined): void {
+    if (versions !== undefined) this.#versions.set(key, versions);
+    else if (!this.#versions.delete(key)) return;
+    this.changes.note(key);
+    this.isUnsaved = true;
+  }
+
+  #forgetVersions(key: string, queueId: number): void {
+    const known = this.#versions.get(key);
+    if (known === undefined) return;
+    known.stable.delete(queueId);
+    known.canary.delete(queueId);
+    this.#setVersions(key, { ...known });
+  }
+
   #noteTopic(topic: string, group: string): void {
     link(this.#topics, group, topic);
     link(this.#groups, topic, group);
@@ -294,6 +364,7 @@ export class ConsumerOffsets {
     const [topic, group] = halvesOf(key);
     unlink(this.#topics, group, topic);
     this.#committed.delete(key);
+    this.#versions.delete(key);
     this.changes.note(key);
     this.#forgetRest(key);
   }
@@ -320,6 +391,10 @@ export class ConsumerOffsets {
 
 function keyOf(topic: string, group: string): string {
   return `${topic}@${group}`;
+}
+
+function copyOf({ at, canary, messages, stable }: CanaryOffsets): VersionOffsets {
+  return { messages, at, stable: new Map(stable), canary: new Map(canary) };
 }
 
 function countQueues(table: ReadonlyMap<string, Queues>, perKey: number): number {

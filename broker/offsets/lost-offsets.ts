@@ -107,6 +107,7 @@ export class LostOffsets {
     this.#timer = clock.every(TICK_MS, () => this.#tick(checks, endMs));
     if (replication.lastLoss?.isNew !== true) return;
     lossTables.forgetPositions(replication.lastLoss.logEnd);
+    offsets.forgetVersionsAfter(replication.lastLoss.logEnd);
     checks.commits.correctAll(replication.lastLoss.logEnd);
   }
 
@@ -126,6 +127,12 @@ export class LostOffsets {
 
   noteLookup(connection: ServerConnection, queue: Queue, lookup: Lookups): void {
     this.#checks?.readers.noteLookup(connection, queue, lookup);
+  }
+
+  /** The committed offset, lowered if the queue has lost its end. */
+  findCommit(place: GroupQueue): number | undefined {
+    const { group, queueId, topic } = place;
+    return this.#checks?.commits.find(place) ?? this.#parts.offsets.find(topic, group, queueId);
   }
 
   /** Like `commitUnlessReset`, with `limitCommit`. */

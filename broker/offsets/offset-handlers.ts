@@ -1,11 +1,17 @@
 /** Requests about offsets: those committed by groups, and the ends of queues. */
-import { type brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
-import type { Handlers } from '../../remoting/mod.ts';
+import {
+  type brokerRequests,
+  Failure,
+  type RequestHeader,
+  type WireFields,
+} from '../../protocol/mod.ts';
+import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import { andThen } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
+import type { GroupQueue } from './group-queue.ts';
 import { answerToCommit, type LostOffsets } from './lost-offsets.ts';
 import type { OffsetLimit } from './offset-limit.ts';
 import { isYoung } from './progress.ts';
@@ -17,6 +23,14 @@ export interface OffsetParts {
   readonly offsets: ConsumerOffsets;
   readonly offsetLimit: OffsetLimit;
   readonly lostOffsets: LostOffsets;
+  /** Port to `canary/`. Returns false if the commit is an ordinary one. */
+  readonly canaryPulls: {
+    commit(
+      place: GroupQueue,
+      offset: number,
+      sender: { connection: ServerConnection; fields: WireFields },
+    ): boolean;
+  };
   /** Whether this is a replica that is still copying offsets. */
   readonly isCatchingUp: () => boolean;
   readonly store: Pick<MessageStore, 'times' | 'whenLoaded'>;
@@ -48,6 +62,9 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       requireValidCommit(parts, header);
       parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
       const place = { topic, group: consumerGroup, queueId };
+      if (parts.canaryPulls.commit(place, commitOffset, { connection, fields: command.fields })) {
+        return {};
+      }
       const offset = lostOffsets.limitCommit(place, commitOffset, connection);
       const isTaken = offsets.commitUnlessReset(topic, consumerGroup, queueId, offset);
       return answerToCommit(isTaken, offset < commitOffset);

@@ -18,7 +18,6 @@ import {
   PERMISSION,
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import type { Consumers } from '../clients/consumers.ts';
 import type { RequestModes } from '../clients/request-modes.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { OtherBrokers } from '../other-brokers.ts';
@@ -26,8 +25,8 @@ import type { PopParts } from './parts.ts';
 
 type Names = 'QUERY_ASSIGNMENT' | 'SET_MESSAGE_REQUEST_MODE' | 'GET_ALL_MESSAGE_REQUEST_MODE';
 
-export interface AssignmentParts extends Pick<PopParts, 'config' | 'groups' | 'topics'> {
-  readonly consumers: Consumers;
+export interface AssignmentParts
+  extends Pick<PopParts, 'canaries' | 'config' | 'groups' | 'topics'> {
   readonly modes: RequestModes;
   readonly metadata: SavedTables;
   readonly otherBrokers: Pick<OtherBrokers, 'findRoute'>;
@@ -36,13 +35,14 @@ export interface AssignmentParts extends Pick<PopParts, 'config' | 'groups' | 't
 export function assignmentHandlers(
   parts: AssignmentParts,
 ): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { config, consumers, groups, metadata, modes, otherBrokers, topics } = parts;
+  const { canaries, config, groups, metadata, modes, otherBrokers, topics } = parts;
   return {
     QUERY_ASSIGNMENT: async ({ body }) => {
       const request = assignmentRequest.decode(body);
       const route = await otherBrokers.findRoute(request.topic);
       const asking = askingOf(parts, request);
-      const members = consumers.find(request.consumerGroup)?.members.values() ?? [];
+      const { clientId: asker, consumerGroup: group } = request;
+      const members = canaries.membersOf(group, canaries.versionOf(group, asker));
       const clientIds = [...new Set(Array.from(members, ({ clientId }) => clientId))];
       const getsAll = request.messageModel === 'BROADCASTING' || !config.serverLoadBalancerEnable;
       const all = route && readableQueues(request.topic, route);

@@ -3,7 +3,7 @@
  * offset, pop time, invisible time, revive queue, acknowledged bits, the same according to its revive
  * notes (-1 if it has none), then the distance of each message from the start offset.
  */
-import type { OrderInfo, PopJournalEntry } from '../../protocol/bodies/mod.ts';
+import type { OrderInfo, PopJournalEntry, VersionAhead } from '../../protocol/bodies/mod.ts';
 import { POP_MESSAGES_MAX } from './message-bits.ts';
 import { type Checkpoint, GroupQueue, type PopState } from './state.ts';
 
@@ -20,7 +20,7 @@ export function formatEntries(items: readonly Item[]): string {
     const entry = entries.get(queue) ?? { position: '', rows: [], suspended: [] };
     entries.set(queue, entry);
     if (item instanceof GroupQueue) {
-      entry.position = `"next":${item.next ?? -1},${formatLock(item.lock)}`;
+      entry.position = `"next":${item.next ?? -1},${formatLock(item.lock)}${formatAhead(item.ahead)}`;
     } else {
       if (item.isSuspended === true) entry.suspended.push(entry.rows.length);
       entry.rows.push(formatRow(item));
@@ -35,10 +35,10 @@ export function formatEntries(items: readonly Item[]): string {
 }
 
 export function applyEntry(state: PopState, entry: PopJournalEntry, readAt = 0): void {
-  const { topic, group, queueId, next, lock } = entry;
+  const { topic, group, queueId, next, lock, ahead } = entry;
   const queue = state.queue(topic, group, queueId);
   if (next !== undefined) {
-    state.move(queue, next < 0 ? undefined : next, lock);
+    state.move(queue, next < 0 ? undefined : next, lock, ahead);
     queue.readAt = readAt;
   }
   for (const [index, row] of entry.checkpoints.entries()) {
@@ -63,6 +63,10 @@ function formatLock(lock: OrderInfo | undefined): string {
   if (lock === undefined) return '';
   const [oc, ot] = [lock.oc, lock.ot].map((table) => table && Object.fromEntries(table));
   return `"lock":${JSON.stringify({ ...lock, oc, ot })},`;
+}
+
+function formatAhead(ahead: VersionAhead | undefined): string {
+  return ahead === undefined ? '' : `"ahead":${JSON.stringify(ahead)},`;
 }
 
 function formatRow(checkpoint: Checkpoint): string {

@@ -3,6 +3,7 @@
 import type { Host } from '../../protocol/mod.ts';
 import { type Clock, type InternalErrors, type Log, type Random } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { Canaries } from '../canary/canaries.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -34,6 +35,7 @@ export interface PopParts {
   readonly intake: Intake;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
+  readonly canaries: Canaries;
   readonly offsets: ConsumerOffsets;
   readonly offsetLimit: OffsetLimit;
   readonly retryOwners: RetryOwners;

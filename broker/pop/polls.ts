@@ -18,6 +18,8 @@ export interface Poll {
   readonly queueId: number;
   /** If one poll of a line finds nothing, so do the others of its kind. */
   readonly kind: string;
+  /** The same holds only within a version, which changes with the canary of the group. */
+  isCanary(): boolean;
   readonly connection: ServerConnection;
   readonly filter: FilterKind;
   readonly filterLength: number;
@@ -146,11 +148,12 @@ export class Polls {
   #wake(line: Line): void {
     const emptyKinds = new Set<string>();
     for (const poll of line.polls.keys()) {
-      if (emptyKinds.has(poll.kind)) continue;
+      const kind = poll.isCanary() ? `canary ${poll.kind}` : poll.kind;
+      if (emptyKinds.has(kind)) continue;
       const outcome = poll.attempt();
       if (outcome === 'ended') this.#remove(poll);
       else {
-        emptyKinds.add(poll.kind);
+        emptyKinds.add(kind);
         this.#setAlarm(line, outcome);
       }
     }

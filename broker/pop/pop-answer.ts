@@ -34,7 +34,7 @@ export function take(
   parts: PopParts,
   { journal, state }: ServedSession,
   options: PopOptions,
-  { batches, rest }: Selection,
+  { assignment, batches, rest }: Selection,
 ): PopAnswer {
   const { clock, config, delivered, random } = parts;
   const { attemptId, group, invisibleMs, isOrdered, topic } = options;
@@ -45,7 +45,7 @@ export function take(
   const starts: string[] = [];
   const lists: string[] = [];
   const counts: string[] = [];
-  const bodies = batches.map(({ queue, stored, startOffset, nextOffset, records }) => {
+  const bodies = batches.map(({ queue, stored, startOffset, nextOffset, ahead, records }) => {
     const { queueId } = queue;
     const retry = retryFlagOf(queue.topic);
     const offsets = queueOffsetsOf(records);
@@ -56,10 +56,11 @@ export function take(
       counts.push(...countsOf(lock, queueId).map((count) => `${retry} ${count}`));
     } else {
       state.add(queue, popped);
-      state.move(queue, nextOffset);
+      state.move(queue, nextOffset, undefined, ahead);
     }
     journal.keepMessage(stored, readLong(records, RECORD.logOffset));
     delivered.pulled(queue.topic, group, { messages: offsets.length, bytes: records.length });
+    if (assignment !== undefined) parts.canaries.noteDelivered(group, assignment, offsets.length);
     parts.quotas.count(topic, options.userName, offsets.length, records.length);
     starts.push(`${retry} ${queueId} ${startOffset}`);
     lists.push(`${retry} ${queueId} ${offsets.join(',')}`);

@@ -28,6 +28,7 @@ type Names = 'POP_MESSAGE' | 'PEEK_MESSAGE' | 'NOTIFICATION' | 'POLLING_INFO' | 
 interface Search<T> {
   /** That of its last selection. */
   loading: Loading | undefined;
+  readonly client?: ReadOptions['client'];
   /** The answer, or the milliseconds until the next search. */
   find(): T | Promise<T> | number;
   nothing(isFull: boolean): T;
@@ -81,7 +82,7 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
 
 function popSearch(
   pop: PopService,
-  { header, connection }: Request<Table, 'POP_MESSAGE'>,
+  { command, header, connection }: Request<Table, 'POP_MESSAGE'>,
   userName: string,
 ): Search<PopAnswer> {
   const { parts } = pop;
@@ -103,6 +104,7 @@ function popSearch(
     attemptId: attemptOf(header),
     isPeek: false,
     isNew,
+    client: { id: parts.canaries.findClientId(group, connection, command.fields) },
     bytesMax: () => connection.answerBytesMax,
     invisibleMs: invisibleTime,
     userName,
@@ -110,6 +112,7 @@ function popSearch(
   let restNum = 0;
   return {
     loading: undefined,
+    client: options.client,
     find() {
       const session = pop.requireSession();
       const selection = new Selection(pop, session.state, options, this.loading);
@@ -139,7 +142,7 @@ function popSearch(
 
 function notificationSearch(
   pop: PopService,
-  { header }: Request<Table, 'NOTIFICATION'>,
+  { command, connection, header }: Request<Table, 'NOTIFICATION'>,
 ): Search<Response<Table, 'NOTIFICATION'>> {
   const { parts } = pop;
   const { exp, expType } = header;
@@ -150,9 +153,11 @@ function notificationSearch(
     filteredMax: parts.config.maxMessageFilterNumForNotification,
     isOrdered: header.order === true,
     attemptId: attemptOf(header),
+    client: { id: parts.canaries.findClientId(header.consumerGroup, connection, command.fields) },
   };
   return {
     loading: undefined,
+    client: options.client,
     find() {
       const { state } = pop.requireSession();
       const { againMs, batches, loading } = new Selection(pop, state, options, this.loading);
@@ -232,8 +237,10 @@ function poll<T>(
   const byTags = filterLength > '*'.length ? 'tags' : 'none';
   const filter = isSql ? 'properties' : byTags;
   const giveUp = (): void => resolve(search.nothing(false));
+  const isCanary = (): boolean =>
+    pop.parts.canaries.versionOf(group, search.client?.id) === 'canary';
   const isHeld = pop.polls.hold(
-    { topic, group, queueId, kind, connection, filter, filterLength, attempt, giveUp },
+    { topic, group, queueId, kind, isCanary, connection, filter, filterLength, attempt, giveUp },
     waitMs,
     first,
   );

@@ -7,9 +7,11 @@
  * group. At first such a selection is empty, so that loads change neither priorities nor the share of
  * each queue. After `PATIENCE_MS` the other queues are served.
  */
-import { groupAttribute } from '../../protocol/bodies/mod.ts';
+import { groupAttribute, type VersionAhead } from '../../protocol/bodies/mod.ts';
 import { PROPERTY, realTopicOf } from '../../protocol/mod.ts';
 import { type ConsumeQueue, LOADING, QueueQuery, QueueRead } from '../../store/mod.ts';
+import type { Assignment } from '../canary/canaries.ts';
+import { PoppedVersions } from '../canary/popped-versions.ts';
 import { recordFilter } from '../filters/record-filter.ts';
 import type { Topic } from '../topics/topic.ts';
 import { isSameAttempt, lockedUntilMs } from './order-lock.ts';
@@ -34,6 +36,8 @@ export interface ReadOptions extends Reader {
   readonly isPeek: boolean;
   /** Whether the group may have no positions yet. */
   readonly isNew: boolean;
+  /** Absent for a peek, which sees the messages of both versions. `id` is undefined if it is unknown. */
+  readonly client?: { readonly id: string | undefined };
 }
 
 /** A request that has met a load passes this to its next selection. */
@@ -53,7 +57,9 @@ export interface Batch {
   readonly queue: GroupQueue;
   readonly stored: ConsumeQueue;
   readonly startOffset: number;
+  /** The position of the group after these messages. */
   readonly nextOffset: number;
+  readonly ahead: VersionAhead | undefined;
   readonly records: Buffer;
 }
 
@@ -77,6 +83,7 @@ const CHECKPOINTS_RESERVE = 25_000;
  * Delay before the next search of a queue that is in repair, or has too many messages in flight.
  */
 const AGAIN_MS = 100;
+const HAND_BACK_MS = 1000;
 const PATIENCE_MS = 500;
 const SEEDS = 2 ** 30;
 
@@ -90,6 +97,8 @@ export class Selection {
   againMs: number = Number.POSITIVE_INFINITY;
   /** Set if a queue may have messages for it that are being loaded. */
   loading: Loading | undefined;
+  /** Set if the group has a canary. */
+  readonly assignment: Assignment | undefined;
   readonly #parts: PopParts;
   readonly #polls: Selecting['polls'];
   readonly #before: Loading | undefined;
@@ -103,6 +112,8 @@ export class Selection {
   #isIncomplete = false;
   #messages = 0;
   #misses = 0;
+  /** Those of the queue that is being read. */
+  #versions: PoppedVersions | undefined;
 
   constructor(
     { parts, polls }: Selecting,
@@ -115,6 +126,8 @@ export class Selection {
     this.#state = state;
     this.#options = options;
     this.#before = before;
+    const { client, group, topic } = options;
+    this.assignment = client && parts.canaries.assign(group, topic.name, client.id);
     this.#seed = before?.seed ?? parts.random.below(SEEDS);
     this.#isByPriority = this.#drawsPriority();
     if (!options.isNew || !this.#loadsStarts()) this.#selectAll();
@@ -215,28 +228,55 @@ export class Selection {
   /** Returns the offset after what was selected or skipped. */
   #select(queue: GroupQueue, stored: ConsumeQueue, filter: Filter): number {
     const { messagesMax, isPeek } = this.#options;
-    const { next = 0 } = queue;
+    const next = this.#begin(queue, stored);
     if (this.#isFull || next === stored.maxOffset || this.#isHeldBack(queue, stored)) return next;
     query.queue = stored;
     query.offset = next;
     query.messagesMax = Math.min(messagesMax - this.#messages, this.#repeatedCount(queue));
     query.bytesMax = this.#bytesMax;
     query.matches = filter.matches;
-    query.accepts = filter.accepts;
+    query.accepts = this.#versions?.filter.after(filter.accepts) ?? filter.accepts;
     const records = this.#findMatch(queue, stored) ? this.#copy(stored) : undefined;
     const startOffset = query.offset;
     if (records === undefined) {
       if (this.#messages > 0) this.#noteEnd(stored, startOffset);
-      if (startOffset !== next && !isPeek) this.#state.move(queue, startOffset);
+      if (startOffset !== next && !isPeek) this.#pass(queue, stored, startOffset);
       return startOffset;
     }
     const { nextOffset } = read;
-    this.batches.push({ queue, stored, startOffset, nextOffset, records });
-    this.#noteEnd(stored, nextOffset);
+    this.#addBatch(queue, stored, records);
+    return nextOffset;
+  }
+
+  /** Returns the offset at which this consumer reads the queue. */
+  #begin(queue: GroupQueue, stored: ConsumeQueue): number {
+    const { assignment } = this;
+    const { ahead, next = 0 } = queue;
+    this.#versions = undefined;
+    if (assignment === undefined && ahead === undefined) return next;
+    // The messages of the other version may become this consumer's without a new arrival.
+    if (next !== stored.maxOffset) this.#retryAfter(HAND_BACK_MS);
+    const { isOrdered } = this.#options;
+    this.#versions = PoppedVersions.find(this.#parts, queue, { assignment, isOrdered });
+    return this.#versions?.start ?? next;
+  }
+
+  #positionAfter(stored: ConsumeQueue, offset: number) {
+    return this.#versions?.after(offset, stored.nextOffset) ?? { next: offset, ahead: undefined };
+  }
+
+  #pass(queue: GroupQueue, stored: ConsumeQueue, offset: number): void {
+    const { ahead, next } = this.#positionAfter(stored, offset);
+    this.#state.move(queue, next, undefined, ahead);
+  }
+
+  #addBatch(queue: GroupQueue, stored: ConsumeQueue, records: Buffer): void {
+    const { ahead, next: nextOffset } = this.#positionAfter(stored, read.nextOffset);
+    this.batches.push({ queue, stored, startOffset: query.offset, nextOffset, ahead, records });
+    this.#noteEnd(stored, read.nextOffset);
     this.#messages += read.messages;
     this.bytes += read.bytes;
     if (read.isFarBehind && read.spans > 0) this.#readAhead();
-    return nextOffset;
   }
 
   get #isFull(): boolean {
@@ -282,6 +322,7 @@ export class Selection {
     do {
       if (store.coldReader.isWarm(stored, query.offset)) store.read(query, read);
       else if (this.#loadsOrReads(queue, stored)) return false;
+      this.#versions?.filter.limit(read, query.offset);
       if (read.messages > 0) return true;
       if (read.status === 'OFFSET_FOUND_NULL') {
         this.#retryAfter(AGAIN_MS);

@@ -5,7 +5,7 @@
  * A checkpoint stays until its messages are acknowledged and its revive notes say so too.
  */
 
-import type { OrderInfo } from '../../protocol/bodies/mod.ts';
+import type { OrderInfo, VersionAhead } from '../../protocol/bodies/mod.ts';
 import { assert, failedChange } from '../../runtime/mod.ts';
 import { DueMessages } from '../timers/due-messages.ts';
 import { allBits, offsetsIn } from './message-bits.ts';
@@ -48,6 +48,8 @@ export class GroupQueue {
   /** The committed offset when POP last set or read it. If it differs now, another request set it. */
   committed: number | undefined = undefined;
   lock: OrderInfo | undefined = undefined;
+  /** See `canary/popped-versions.ts`. */
+  ahead: VersionAhead | undefined = undefined;
   readonly checkpoints: Map<string, Checkpoint> = new Map();
   /** Number of unacknowledged messages in `checkpoints`. */
   inflight = 0;
@@ -165,8 +167,9 @@ export class PopState {
   }
 
   /** Sets the group's position and its lock. */
-  move(queue: GroupQueue, next: number | undefined, lock?: OrderInfo): void {
+  move(queue: GroupQueue, next: number | undefined, lock?: OrderInfo, ahead?: VersionAhead): void {
     queue.next = next;
+    queue.ahead = ahead;
     queue.lock = lock;
     this.unsaved.moved.add(queue);
     this.unexported.moved.add(queue);

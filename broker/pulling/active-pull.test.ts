@@ -11,9 +11,10 @@ import { HeldMemory } from '../clients/held-memory.ts';
 import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
-import { ActivePull, type PullParts } from './active-pull.ts';
+import { ActivePull } from './active-pull.ts';
 import { ColdReads } from './cold-reads.ts';
 import { LongPolling } from './long-polling.ts';
+import type { PullParts } from './pull-parts.ts';
 import type { PullPermit } from './pull-permit.ts';
 import type { PullTerms } from './pull-terms.ts';
 
@@ -91,6 +92,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
       codes: new Set(),
     },
     expression: undefined,
+    mode: undefined,
   };
   const terms = { topic: 'orders', group: 'consumers', permit: () => permit };
   const pull = new ActivePull(

@@ -6,29 +6,14 @@
 
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { answer, refusalOf, type ServerConnection } from '../../remoting/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
-import {
-  type ConsumeQueue,
-  type MessageStore,
-  QueueQuery,
-  QueueRead,
-  queueOffset,
-} from '../../store/mod.ts';
-import type { DeliveryCounts } from '../clients/delivery-counts.ts';
-import type { HeldMemory, Share } from '../clients/held-memory.ts';
+import { type ConsumeQueue, QueueQuery, QueueRead, queueOffset } from '../../store/mod.ts';
+import type { Share } from '../clients/held-memory.ts';
 import { filterOf } from '../clients/subscription.ts';
-import type { BrokerConfig } from '../config.ts';
 import type { FilterKind } from '../filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
-import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { GroupQueue } from '../offsets/group-queue.ts';
-import type { LostOffsets } from '../offsets/lost-offsets.ts';
-import type { BrokerRole } from '../role.ts';
-import type { RateQuotas } from '../users/rate-quotas.ts';
-import type { ColdReads } from './cold-reads.ts';
-import { HeldPull, type LongPolling } from './long-polling.ts';
+import { HeldPull } from './long-polling.ts';
 import {
-  type Asked,
   codeOf,
   type Outcome,
   PULL_HEADER_BYTES_MAX,
@@ -36,9 +21,10 @@ import {
   putPullHeader,
 } from './pull-answer.ts';
 import { sendMessages } from './pull-body.ts';
-import type { PullPermit } from './pull-permit.ts';
+import type { PullParameters, PullParts } from './pull-parts.ts';
+import { type PullPermit, requireMode } from './pull-permit.ts';
 import type { PullTerms } from './pull-terms.ts';
-import type { Visit, ZoneReads } from './zone-reads.ts';
+import type { Visit } from './zone-reads.ts';
 
 /** Shared by all pulls, because each is read and answered before the next one. */
 const query = new QueueQuery();
@@ -57,52 +43,10 @@ const LACKING_MS = 100;
 const MASTER_ID = 0;
 const CROWDED = 'Cannot send this large message now: unsent answers fill the memory, pull again';
 
-/** Called for a pull that was answered with `code`; `wasHeld` if it waited for messages. */
-export type PullTimes = (
-  code: number,
-  isLite: boolean,
-  wasHeld: boolean,
-  durationMs: number,
-) => void;
-
-export interface PullParts {
-  readonly clock: Clock;
-  readonly times: PullTimes;
-  readonly config: BrokerConfig;
-  readonly role: Pick<BrokerRole, 'leavesToMaster'>;
-  readonly store: Pick<
-    MessageStore,
-    'coldReader' | 'copy' | 'lend' | 'read' | 'properties' | 'readAhead' | 'repair'
-  >;
-  readonly offsets: ConsumerOffsets;
-  readonly lostOffsets: LostOffsets;
-  readonly polling: LongPolling;
-  readonly heldMemory: HeldMemory;
-  readonly delivered: DeliveryCounts;
-  readonly coldReads: ColdReads;
-  readonly quotas: RateQuotas;
-  readonly zoneReads: ZoneReads;
-}
-
 /** While a pull waits for the turn of its tenant, its data may leave the memory again. */
 const LOADS_MAX = 3;
 /** A tenant pays for the time of the disk, as if it had this speed. */
 const COLD_BYTES_PER_MS = 150_000;
-
-/** The numbers of a pull request. */
-export interface PullParameters extends Asked {
-  readonly connection: ServerConnection;
-  readonly queueId: number;
-  readonly offset: number;
-  readonly messagesMax: number;
-  readonly isLarge?: boolean;
-  readonly bytesMax: number;
-  readonly startMs: number;
-  /** 0 if the pull must not wait. */
-  readonly deadlineMs: number;
-  /** For a logical queue of a static topic: translates the outcome of the physical queue. */
-  readonly translate?: (outcome: Outcome) => Outcome;
-}
 
 export class ActivePull extends HeldPull {
   declare readonly queue: ConsumeQueue;
@@ -162,14 +106,19 @@ export class ActivePull extends HeldPull {
     return this.#matches === undefined ? 'none' : 'tags';
   }
 
+  get mayHaveCanary(): boolean {
+    return this.#permit.mode !== undefined;
+  }
+
   /** Answers now or starts to wait. After a `Failure` or a `DiskError` nothing was sent. */
   start(): void {
     const { lostOffsets, quotas } = this.#parts;
     quotas.requireCredit(this.#permit.topic, this.#userName);
-    const { connection, offset } = this.#parameters;
-    const setBack = lostOffsets.isWatching
-      ? lostOffsets.checkPull(this.#place, offset, connection, this.#terms.isLite)
-      : undefined;
+    const { canary, connection, offset } = this.#parameters;
+    const setBack =
+      lostOffsets.isWatching && canary === undefined
+        ? lostOffsets.checkPull(this.#place, offset, connection, this.#terms.isLite)
+        : canary?.move;
     if (setBack !== undefined) {
       this.#moveTo(this.queue, setBack.to, setBack.status);
       this.#answer();
@@ -306,9 +255,10 @@ export class ActivePull extends HeldPull {
    * filter has changed.
    */
   #renewPermit(): boolean {
-    const { subscription } = this.#permit;
+    const { mode, subscription } = this.#permit;
     const { queueId, connection, offset } = this.#parameters;
     this.#permit = this.#terms.permit(queueId, connection.remote);
+    requireMode(this.#permit.mode, mode);
     if (this.#permit.subscription === subscription) return false;
     this.#setFilters(this.#permit);
     // The new filter may match messages that the old one did not.
@@ -318,7 +268,8 @@ export class ActivePull extends HeldPull {
 
   #setFilters({ subscription, expression }: PullPermit): void {
     this.#matches = filterOf(subscription);
-    this.#accepts = expression && recordFilter(this.#parts.store.properties, expression);
+    const accepts = expression && recordFilter(this.#parts.store.properties, expression);
+    this.#accepts = this.#parameters.canary?.filter.after(accepts) ?? accepts;
   }
 
   /**
@@ -346,6 +297,7 @@ export class ActivePull extends HeldPull {
     }
     this.#fillQuery();
     store.read(query, read);
+    this.#parameters.canary?.filter.limit(read, this.#offset);
     this.#status = read.status;
     // The reader may be ahead of this slave.
     const wouldMove =
@@ -388,7 +340,7 @@ export class ActivePull extends HeldPull {
     const { coldReads, lostOffsets, offsets, delivered, store } = this.#parts;
     if ((read.isFarBehind && this.#waitsForPeriod()) || this.#waitsForDisk()) return;
     const { group, topic } = this.#terms;
-    const { connection, offset, queueId } = this.#parameters;
+    const { canary, connection, offset, queueId } = this.#parameters;
     const { nextOffset, messages } = read;
     if (read.bytes > connection.answerBytesMax) {
       // Only a client that reads its answers pulls again.
@@ -418,7 +370,9 @@ export class ActivePull extends HeldPull {
     offsets.notePulled(topic, group, queueId, nextOffset);
     delivered.pulled(topic, group, read);
     if (read.isFarBehind) coldReads.noteRead(group, read.bytes);
-    this.#time(codeOf(outcome.status, outcome.offset));
+    const code = codeOf(outcome.status, outcome.offset);
+    canary?.noteAnswer(code, nextOffset, messages);
+    this.#time(code);
   }
 
   #time(code: number): void {

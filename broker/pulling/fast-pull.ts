@@ -45,7 +45,7 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
     const commitOffset = knownTerms.number(scan, buffer, 'commitOffset');
     const suspendMs = knownTerms.number(scan, buffer, 'suspendTimeoutMillis');
     const bytesMax = knownTerms.number(scan, buffer, 'maxMsgBytes', INT32_MAX);
-    if (!areInt32(sysFlag, queueId) || !areInt32(messagesMax, bytesMax)) return false;
+    if (!areInt32(sysFlag, queueId, messagesMax, bytesMax)) return false;
     if (Number.isNaN(offset + commitOffset + suspendMs)) return false;
     // A refusal is counted, so only one path may make it.
     if (!quotas.hasCredit(topics.find(terms.topic), connection.userName)) return false;
@@ -62,6 +62,7 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
         startMs,
         deadlineMs: deadlineOf(parts, startMs, sysFlag, suspendMs),
       });
+      if (pull.mayHaveCanary) return false;
       if ((sysFlag & PULL_FLAG.commitOffset) !== 0 && commitOffset >= 0) {
         commit(terms, queueId, commitOffset, connection);
       }
@@ -75,6 +76,6 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
   };
 }
 
-function areInt32(one: number, other: number): boolean {
-  return one === (one | 0) && other === (other | 0);
+function areInt32(a: number, b: number, c: number, d: number): boolean {
+  return a === (a | 0) && b === (b | 0) && c === (c | 0) && d === (d | 0);
 }

@@ -6,6 +6,7 @@ import type { SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import type { Evaluate } from '../../protocol/mod.ts';
 import { Failure, type Int64, PERMISSION } from '../../protocol/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
+import type { CanaryPulls } from '../canary/canary-pulls.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import {
   isTagType,
@@ -27,6 +28,7 @@ export interface PermitParts {
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
   readonly role: Pick<BrokerRole, 'isMaster' | 'isNew' | 'isStandby'>;
+  readonly canaryPulls: Pick<CanaryPulls, 'findMode'>;
 }
 
 /** The part of them that a check reads. Light queues and their groups are in no table. */
@@ -68,6 +70,8 @@ export interface PullPermit {
   readonly subscription: Subscription;
   /** The filter by properties; undefined if the subscription is one to tags. */
   readonly expression: Evaluate | undefined;
+  /** Undefined unless a canary changes how the pull is served. */
+  readonly mode: ReturnType<CanaryPulls['findMode']>;
 }
 
 const FAQ = '\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.';
@@ -93,7 +97,14 @@ export function permitPull(
       : (before?.subscription ?? statedSubscription(terms, filter));
   const isKnown = before?.subscription === subscription;
   const expression = isKnown ? before.expression : expressionOf(parts, subscription, terms);
-  return { group, topic, subscription, expression };
+  const mode = parts.canaryPulls.findMode(terms.group, terms.topic);
+  return { group, topic, subscription, expression, mode };
+}
+
+/** A pull that has waited is not served by the rule that was valid when it began. */
+export function requireMode(now: PullPermit['mode'], before: PullPermit['mode']): void {
+  if (now === before) return;
+  throw new Failure('FlowControl', 'The canary of this group has changed: pull again');
 }
 
 export function takesPulls({ config, role }: PermitLookups, zone: string | undefined): boolean {

@@ -1,12 +1,13 @@
 /** Shared by all handlers of pulls. */
 import { waitMsMaxOf } from '../../access/mod.ts';
 import { PULL_FLAG } from '../../protocol/mod.ts';
+import type { CanaryPulls } from '../canary/canary-pulls.ts';
 import type { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { OffsetLimit } from '../offsets/offset-limit.ts';
 import type { OtherBrokers } from '../other-brokers.ts';
-import type { PullParts } from './active-pull.ts';
 import type { KnownTerms } from './known-terms.ts';
+import type { PullParts } from './pull-parts.ts';
 import type { PermitParts } from './pull-permit.ts';
 
 export const pullNames = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'] as const;
@@ -17,6 +18,7 @@ export interface PullHandlerParts extends PullParts, PermitParts {
   readonly otherBrokers: OtherBrokers;
   readonly subscriptionRefresh: SubscriptionRefresh;
   readonly knownTerms: KnownTerms;
+  readonly canaryPulls: CanaryPulls;
   readonly offsetLimit: OffsetLimit;
 }
 

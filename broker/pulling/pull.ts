@@ -3,6 +3,7 @@ import { type brokerRequests, isOneway, PULL_FLAG } from '../../protocol/mod.ts'
 import { type Handler, type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import { hasElections } from '../config.ts';
 import { ActivePull } from './active-pull.ts';
+import { startCanaryPull } from './canary-pull.ts';
 import { pullLogical } from './logical-pull.ts';
 import { deadlineOf, type PullHandlerParts, type PullName } from './pull-request.ts';
 import { PullTerms } from './pull-terms.ts';
@@ -13,7 +14,7 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
   const pull = (request: Request<Table, PullName>): ReturnType<Handler<Table, PullName>> => {
     const { header, command, connection, name } = request;
     const { consumerGroup, topic, subVersion, subscription, expressionType } = header;
-    const { queueId, sysFlag, commitOffset, lo } = header;
+    const { sysFlag, lo } = header;
     parts.lostOffsets.noteClient(connection, command.fields);
     parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
     const mapping = parts.topics.find(topic)?.mapping;
@@ -28,28 +29,52 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
       zone: mapping === undefined ? findZone(parts, header.__ZONE_NAME) : undefined,
     });
     const terms = parts.knownTerms.of(command.fields, stated);
-    if (mapping !== undefined && lo !== false) return pullLogical(parts, request, terms, mapping);
-    terms.permit(queueId, connection.remote);
-    if ((sysFlag & PULL_FLAG.commitOffset) !== 0 && commitOffset >= 0) {
-      parts.lostOffsets.commit({ topic, group: consumerGroup, queueId }, commitOffset, connection);
-    }
-    if (isOneway(command)) return NO_ANSWER;
-    const startMs = parts.clock.monotonicMs();
-    new ActivePull(parts, terms, {
-      connection,
-      opaque: command.opaque,
-      isBinary: command.serialization === 'ROCKETMQ',
-      queueId,
-      offset: header.queueOffset,
-      messagesMax: header.maxMsgNums,
-      isLarge: (sysFlag & PULL_FLAG.large) !== 0,
-      bytesMax: header.maxMsgBytes ?? Number.MAX_SAFE_INTEGER,
-      startMs,
-      deadlineMs: deadlineOf(parts, startMs, sysFlag, header.suspendTimeoutMillis),
-    }).start();
-    return NO_ANSWER;
+    if (mapping === undefined || lo === false) return pullPhysical(parts, request, terms);
+    parts.canaryPulls.requireStable(consumerGroup, topic, { connection, fields: command.fields });
+    return pullLogical(parts, request, terms, mapping);
   };
   return { PULL_MESSAGE: pull, LITE_PULL_MESSAGE: pull };
+}
+
+function pullPhysical(
+  parts: PullHandlerParts,
+  { command, connection, header }: Request<Table, PullName>,
+  terms: PullTerms,
+): ReturnType<Handler<Table, PullName>> {
+  const { queueId, queueOffset: offset, sysFlag } = header;
+  const place = { topic: terms.topic, group: terms.group, queueId };
+  const { mode, topic } = terms.permit(queueId, connection.remote);
+  const hasCommit = (sysFlag & PULL_FLAG.commitOffset) !== 0 && header.commitOffset >= 0;
+  const commitOffset = hasCommit ? header.commitOffset : undefined;
+  const canary =
+    mode === undefined || terms.isPhysical
+      ? undefined
+      : parts.canaryPulls.begin(place, topic, {
+          connection,
+          fields: command.fields,
+          offset,
+          commitOffset,
+        });
+  if (canary === undefined && hasCommit) {
+    parts.lostOffsets.commit(place, header.commitOffset, connection);
+  }
+  if (isOneway(command) && !(canary instanceof Promise)) return NO_ANSWER;
+  const startMs = parts.clock.monotonicMs();
+  const asked = {
+    connection,
+    opaque: command.opaque,
+    isBinary: command.serialization === 'ROCKETMQ',
+    queueId,
+    offset,
+    messagesMax: header.maxMsgNums,
+    isLarge: (sysFlag & PULL_FLAG.large) !== 0,
+    bytesMax: header.maxMsgBytes ?? Number.MAX_SAFE_INTEGER,
+    startMs,
+    deadlineMs: deadlineOf(parts, startMs, sysFlag, header.suspendTimeoutMillis),
+  };
+  if (canary !== undefined) return startCanaryPull(parts, terms, asked, canary);
+  new ActivePull(parts, terms, asked).start();
+  return NO_ANSWER;
 }
 
 /** Only an elected master knows which slaves keep up. */

@@ -2,6 +2,9 @@
  * The attributes of consumer groups (`SubscriptionGroupAttributes`): the values that each allows,
  * and its meaning if a group does not have it. Brokers and proxies read them.
  */
+import { readExpression } from '../filters/expression.ts';
+import { FilterSyntaxError } from '../filters/words.ts';
+import type { ConsumerVersion } from './canary.ts';
 import type { SubscriptionGroupConfig } from './groups.ts';
 
 interface GroupAttribute<T> {
@@ -44,6 +47,12 @@ interface Values {
   'lite.sub.client.max.event.cnt': number;
   /** As in RocketMQ, any value switches it on, also `false`. */
   'lite.sub.wildcard': boolean;
+  /** An SQL92 expression that selects the messages for the canary. */
+  'canary.messages': string | undefined;
+  /** A consumer belongs to the canary if its client id contains this text. */
+  'canary.consumers': string | undefined;
+  /** The messages of a canary go to the stable consumers when it has been absent for this long. */
+  'canary.timeout.seconds': number;
 }
 
 export const GROUP_ATTRIBUTES: { readonly [Name in keyof Values]: GroupAttribute<Values[Name]> } = {
@@ -60,6 +69,19 @@ export const GROUP_ATTRIBUTES: { readonly [Name in keyof Values]: GroupAttribute
   'lite.sub.client.quota': whole(-1, Number.POSITIVE_INFINITY, 2000),
   'lite.sub.client.max.event.cnt': whole(10, Number.POSITIVE_INFINITY, 400),
   'lite.sub.wildcard': { ...anyText, parse: () => true, fallback: false },
+  'canary.messages': {
+    allows: (value) => anyText.allows(value) && isExpression(value),
+    expected: `an SQL92 expression such as version = 'v2', with ${anyText.expected}`,
+    parse: (value) => value,
+    fallback: undefined,
+  },
+  'canary.consumers': {
+    allows: (value) => anyText.allows(value) && value !== '',
+    expected: `a part of the canary's client ids, with 1 to ${TEXT_LENGTH_MAX} characters`,
+    parse: (value) => value,
+    fallback: undefined,
+  },
+  'canary.timeout.seconds': whole(1, 86_400, 30),
 };
 
 /** The attribute's value; its fallback if the group does not exist or has no valid one. */
@@ -70,4 +92,34 @@ export function groupAttribute<Name extends keyof Values>(
   const { allows, parse, fallback } = GROUP_ATTRIBUTES[name];
   const value = group?.attributes.get(name);
   return value !== undefined && allows(value) ? parse(value) : fallback;
+}
+
+export interface CanaryRule {
+  readonly messages: string;
+  readonly consumers: string;
+  readonly timeoutSeconds: number;
+}
+
+/** Undefined if the group has no canary. */
+export function findCanaryRule(
+  group: Pick<SubscriptionGroupConfig, 'attributes'> | undefined,
+): CanaryRule | undefined {
+  const consumers = groupAttribute(group, 'canary.consumers');
+  const messages = consumers && groupAttribute(group, 'canary.messages');
+  if (consumers === undefined || messages === undefined) return undefined;
+  return { messages, consumers, timeoutSeconds: groupAttribute(group, 'canary.timeout.seconds') };
+}
+
+export function versionOfClient(rule: CanaryRule | undefined, clientId: string): ConsumerVersion {
+  return rule !== undefined && clientId.includes(rule.consumers) ? 'canary' : 'stable';
+}
+
+function isExpression(text: string): boolean {
+  try {
+    readExpression(text);
+    return true;
+  } catch (error) {
+    if (error instanceof FilterSyntaxError) return false;
+    throw error;
+  }
 }

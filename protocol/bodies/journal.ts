@@ -12,6 +12,7 @@ import {
   whole,
 } from '../codecs/body.ts';
 import { knownGroup, storedUser } from './access.ts';
+import { canaryOffsets } from './canary.ts';
 import { requestModeSetting } from './clients.ts';
 import { subscriptionGroupConfig } from './groups.ts';
 import { lossEntry, positionEntry } from './offsets.ts';
@@ -30,6 +31,7 @@ const groupOffsets = body({
   committed: numberTableOf(whole),
   /** Set by an operator, and not yet told to the group. */
   resets: maybe(numberTableOf(whole)),
+  versions: maybe(canaryOffsets),
 });
 export type GroupOffsets = BodyOf<typeof groupOffsets>;
 

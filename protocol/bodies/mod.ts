@@ -1,4 +1,5 @@
 export * from './access.ts';
+export * from './canary.ts';
 export * from './clients.ts';
 export * from './compacted.ts';
 export * from './group-attributes.ts';

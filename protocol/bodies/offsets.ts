@@ -12,6 +12,7 @@ import {
   text,
   whole,
 } from '../codecs/body.ts';
+import { canaryOffsets } from './canary.ts';
 import { dataVersion, messageQueue, subscriptionData } from './shared-types.ts';
 
 /** Clients need the keys to be objects: encode as `legacy`. */
@@ -86,6 +87,8 @@ export const consumerOffsetTable = body({
   /** Only in Gantry's file: the offsets that an operator has set, until their group is told. */
   pendingResets: maybe(tableOf(numberTableOf(whole))),
   positions: maybe(tableOf(positionEntry)),
+  /** Only in Gantry's file: the groups with a canary. */
+  versions: maybe(tableOf(canaryOffsets)),
 });
 export type ConsumerOffsetTable = BodyOf<typeof consumerOffsetTable>;
 

@@ -12,6 +12,7 @@ import {
   text,
   whole,
 } from '../codecs/body.ts';
+import { versionAhead } from './canary.ts';
 
 /** `b` of `batchAck`: Base64 of a little-endian bit set, in which bit 0 stands for `startOffset`. */
 export function encodeAckBits(startOffset: number, offsets: readonly number[]): string {
@@ -87,9 +88,10 @@ const popJournalEntry = body({
   topic: text,
   group: text,
   queueId: int,
-  /** Where the next pop begins; -1: at the committed offset. Absent: it and `lock` are unchanged. */
+  /** Where the next pop begins; -1: at the committed offset. Absent: it and the next two are unchanged. */
   next: maybe(whole),
   lock: maybe(orderInfo),
+  ahead: maybe(versionAhead),
   checkpoints: listOf(listOf(whole)),
   /** The indexes of the checkpoints whose next delivery is no retry. */
   suspended: maybe(listOf(whole)),

@@ -214,6 +214,15 @@ export const groupRequests = {
     response: nothing,
     responseBody: bodies.popGroupState,
   },
+  GET_CANARY_STATE: {
+    code: 52_090,
+    doc: 'The canary of a group: its rule, its members, and how far each version is in each queue.',
+    servedBy,
+    actions: ['get'],
+    request: header({ consumerGroup: group }),
+    response: nothing,
+    responseBody: bodies.canaryState,
+  },
   FIND_SUBSCRIPTIONGROUP: {
     code: 52_021,
     doc: 'The answer to 201 for one group. Unlike 352, it never creates the group.',

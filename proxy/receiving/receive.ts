@@ -5,6 +5,7 @@
 import { groupAttribute, type SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
+  CLIENT_ID,
   type Command,
   isDeadLetterTopic,
   PROPERTY,
@@ -275,7 +276,7 @@ function askBroker(
   });
   return client.remoting.call(
     address,
-    { code, fields: { ...fields, ...context.clientFields } },
+    { code, fields: { ...fields, ...context.clientFields, [CLIENT_ID]: client.id } },
     { timeoutMs },
   );
 }

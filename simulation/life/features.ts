@@ -6,6 +6,7 @@ import { GROUP_PORT } from './balanced-path.ts';
 import { AdminModel } from './models/admin-model.ts';
 import { BacklogModel } from './models/backlog-model.ts';
 import { BackupModel } from './models/backup-model.ts';
+import { CanaryModel } from './models/canary-model.ts';
 import { EncryptionModel, WITH_SERVER_USER } from './models/encryption-model.ts';
 import { EscapeModel } from './models/escape-model.ts';
 import { KeyModel } from './models/key-model.ts';
@@ -37,7 +38,7 @@ export interface Feature {
   readonly settings?: readonly string[];
   /** Settings that a rollback removes. */
   readonly newSettings?: readonly string[];
-  readonly needs?: Need;
+  readonly needs?: Need | readonly Need[];
   /** The brokers check users, and all clients sign. */
   readonly isClosed?: boolean;
   /** It does not work in a group of one broker. */
@@ -72,6 +73,16 @@ const table = {
     needs: 'right clock',
     settings: ['useSeparateRetryQueue=true'],
     create: ({ complain }) => new PriorityModel(complain),
+  },
+  canary: {
+    oneIn: 6,
+    needs: 'present version',
+    create: ({ complain }) => new CanaryModel(complain, 'pull'),
+  },
+  'canary with POP': {
+    oneIn: 6,
+    needs: ['present version', 'right clock'],
+    create: ({ complain }) => new CanaryModel(complain, 'pop'),
   },
   'lite topics': { needs: 'right clock', create: ({ complain }) => new LiteModel(complain) },
   compacted: {

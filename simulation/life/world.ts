@@ -124,7 +124,9 @@ export class World {
 
   /** Runs `body` while clients change nothing: those with `need`, or all. */
   readonly quietly = async (body: () => Promise<void>, need?: Need): Promise<void> => {
-    const resting = [...this.models].filter(([name]) => !need || features[name].needs === need);
+    const resting = [...this.models].filter(
+      ([name]) => !need || [features[name].needs].flat().includes(need),
+    );
     await this.#drain(resting);
     await this.audit();
     // The audit may have found messages whose senders got no answer.

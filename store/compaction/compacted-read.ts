@@ -60,7 +60,9 @@ export function readCompacted(
   for (const record of examined ?? []) {
     if (!fits(record)) break;
     next = offsetOf(record) + 1;
-    if (isFiltered && !isWantedRecord(shown.read(record).properties, query, properties)) continue;
+    if (isFiltered && !isWantedRecord(shown.read(record).properties, query, properties, next - 1)) {
+      continue;
+    }
     taken.push(withLogOffset(compacted, record));
     result.bytes += record.length;
   }

@@ -56,10 +56,14 @@ export class PropertyReader {
   }
 
   /** Applies a filter to a message that is not in the log: `find` gives it these properties. */
-  showing(properties: PropertyLookup, accepts: (offset: number, size: number) => boolean): boolean {
+  showing(
+    properties: PropertyLookup,
+    accepts: (logOffset: number, size: number, offset: number) => boolean,
+    offset: number,
+  ): boolean {
     this.#shown = properties;
     try {
-      return accepts(-1, 0);
+      return accepts(-1, 0, offset);
     } finally {
       this.#shown = undefined;
     }

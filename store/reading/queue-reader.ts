@@ -57,7 +57,8 @@ export class QueueQuery {
 }
 
 interface MessageFilter {
-  (logOffset: number, size: number): boolean;
+  /** `offset` is that of the message in its queue; for a batch, one of the offsets in it. */
+  (logOffset: number, size: number, offset: number): boolean;
   /** Asked between two messages. True, once, when the filter has done enough work for one read. */
   readonly endsRead?: () => boolean;
 }
@@ -237,10 +238,10 @@ export class QueueReader {
       const isMessage = start >= min && start + size <= max && run.isMessage(index);
       if (!isMessage && !run.isGone(index, min)) return true;
       if (result.messages > 0 && this.#isFull(result, start, size)) return true;
-      this.#next++;
+      const offset = this.#next++;
       this.#lastLogOffset = start;
       if (!isMessage) this.#isCut = true;
-      else if (isWanted(run, index, query)) result.add(start, size);
+      else if (isWanted(run, index, query, offset)) result.add(start, size);
     }
     return false;
   }
@@ -257,10 +258,11 @@ export class QueueReader {
       if (!isMessage && !run.isGone(index, min)) return true;
       const isTooMuch = result.messages + messages > query.messagesMax;
       if (result.messages > 0 && (isTooMuch || this.#isFull(result, start, size))) return true;
+      const offset = this.#next;
       this.#next += messages;
       this.#lastLogOffset = start;
       if (!isMessage) this.#isCut = true;
-      else if (isWantedBatch(run, index, query)) result.addBatch(start, size, messages);
+      else if (isWantedBatch(run, index, query, offset)) result.addBatch(start, size, messages);
     }
     return false;
   }
@@ -280,24 +282,33 @@ export class QueueReader {
 export function isWantedRecord(
   properties: PropertyList,
   { accepts, matches }: Pick<QueueQuery, 'accepts' | 'matches'>,
-  reader: { showing(properties: PropertyList, accepts: MessageFilter): boolean },
+  reader: { showing(properties: PropertyList, accepts: MessageFilter, offset: number): boolean },
+  offset: number,
 ): boolean {
   if (matches?.(javaHash(properties.get(PROPERTY.TAGS) ?? '')) === false) return false;
-  return accepts === undefined || reader.showing(properties, accepts);
+  return accepts === undefined || reader.showing(properties, accepts, offset);
 }
 
 /** Messages without a known hash of tags are sent too, because consumers filter again. */
-function isWanted(run: QueueEntries, index: number, { matches, accepts }: QueueQuery): boolean {
+function isWanted(run: QueueEntries, index: number, query: QueueQuery, offset: number): boolean {
+  const { matches, accepts } = query;
   const isOther = matches !== undefined && !matches(run.tagsHash(index));
   if (isOther && run.hasTagsHash(index)) return false;
-  return accepts === undefined || accepts(run.logOffset(index), run.size(index));
+  return accepts === undefined || accepts(run.logOffset(index), run.size(index), offset);
 }
 
 /**
  * Producers seldom give tags to a batch, only to its messages. So a record without tags is sent
  * whatever tags are wanted; RocketMQ does not send it, and its consumers miss these messages.
  */
-function isWantedBatch(run: QueueEntries, index: number, query: QueueQuery): boolean {
-  if (run.tagsHash(index) !== 0) return isWanted(run, index, query);
-  return query.accepts === undefined || query.accepts(run.logOffset(index), run.size(index));
+function isWantedBatch(
+  run: QueueEntries,
+  index: number,
+  query: QueueQuery,
+  offset: number,
+): boolean {
+  if (run.tagsHash(index) !== 0) return isWanted(run, index, query, offset);
+  return (
+    query.accepts === undefined || query.accepts(run.logOffset(index), run.size(index), offset)
+  );
 }

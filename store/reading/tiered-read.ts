@@ -135,5 +135,6 @@ function isWanted(query: QueueQuery, reader: PropertyReader): boolean {
     properties,
     isUntagged ? { accepts: query.accepts, matches: undefined } : query,
     reader,
+    Math.max(query.offset, record.queueOffset),
   );
 }

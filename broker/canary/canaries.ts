@@ -1,0 +1,216 @@
+/**
+ * The groups with a canary: which version a consumer has, and whose messages it gets now (ADR 71).
+ *
+ * The rule is in the attributes of the group. Everything here is derived from the rule, from heartbeats
+ * and from requests, and is kept only in memory. So a new master gives a canary its whole timeout again.
+ */
+import {
+  type CanaryRule,
+  CONSUMER_VERSIONS,
+  type ConsumerVersion,
+  findCanaryRule,
+  type SubscriptionGroupConfig,
+  versionOfClient,
+} from '../../protocol/bodies/mod.ts';
+import {
+  CLIENT_ID,
+  type Evaluate,
+  Failure,
+  readExpression,
+  type WireFields,
+} from '../../protocol/mod.ts';
+import type { ServerConnection } from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { ConsumerGroup, Consumers, Member } from '../clients/consumers.ts';
+import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+
+/** A canary that has asked or was registered within this time counts as running. */
+const LOOK_MS = 1000;
+const EXPRESSIONS_MAX = 1000;
+
+interface CanariesParts {
+  readonly clock: Clock;
+  readonly groups: Pick<SubscriptionGroups, 'peek'>;
+  readonly consumers: Pick<Consumers, 'find'>;
+  /** Tells the members to rebalance. */
+  readonly notify: (group: ConsumerGroup) => void;
+}
+
+/** Which messages a consumer gets. */
+export interface Assignment {
+  /** The SQL92 expression that selects the messages of the canary. */
+  readonly messages: string;
+  /** The consumer gets the messages of these versions. */
+  readonly versions: readonly ConsumerVersion[];
+  /** The version of the consumer itself. */
+  readonly own: ConsumerVersion;
+}
+
+/** One rule of one group. */
+interface Canary {
+  readonly rule: CanaryRule;
+  /** When a consumer of the canary was last seen, by topic. At first: when somebody first asked. */
+  readonly seenMs: Map<string, number>;
+  /** When the members were last searched for a canary, by topic. */
+  readonly lookedMs: Map<string, number>;
+  readonly delivered: Record<ConsumerVersion, number>;
+  /** The settings that the rule was last read from. */
+  config: SubscriptionGroupConfig;
+}
+
+export class Canaries {
+  readonly #parts: CanariesParts;
+  readonly #byGroup = new Map<string, Canary>();
+  readonly #expressions = new Map<string, Evaluate>();
+
+  constructor(parts: CanariesParts) {
+    this.#parts = parts;
+  }
+
+  /** The same object as long as the rule is the same. */
+  findRule(group: string): CanaryRule | undefined {
+    return this.#find(group)?.rule;
+  }
+
+  /** Undefined if neither a proxy nor a heartbeat has named the client. */
+  findClientId(
+    group: string,
+    connection: ServerConnection,
+    fields: WireFields,
+  ): string | undefined {
+    return (
+      fields[CLIENT_ID] ?? this.#parts.consumers.find(group)?.members.get(connection)?.clientId
+    );
+  }
+
+  versionOf(group: string, clientId: string | undefined): ConsumerVersion {
+    return versionOfClient(this.findRule(group), clientId ?? '');
+  }
+
+  /** The members among which a consumer of this version divides the queues; all for undefined. */
+  membersOf(group: string, version: ConsumerVersion | undefined): Member[] {
+    const members = [...(this.#parts.consumers.find(group)?.members.values() ?? [])];
+    const rule = this.findRule(group);
+    if (rule === undefined || version === undefined) return members;
+    return members.filter(({ clientId }) => versionOfClient(rule, clientId) === version);
+  }
+
+  /**
+   * For a request without a client id. With `vipChannelEnabled` a client asks on a second connection,
+   * which has no heartbeat; then the members on the same host decide, if they agree.
+   */
+  findVersionAt(group: string, connection: ServerConnection): ConsumerVersion | undefined {
+    if (this.findRule(group) === undefined) return undefined;
+    const member = this.#parts.consumers.find(group)?.members.get(connection);
+    if (member !== undefined) return this.versionOf(group, member.clientId);
+    const versions = CONSUMER_VERSIONS.filter((version) =>
+      this.membersOf(group, version).some(
+        ({ connection: { remote } }) => remote.host === connection.remote.host,
+      ),
+    );
+    return versions.length === 1 ? versions[0] : undefined;
+  }
+
+  /** For a request for messages. Undefined if the group has no canary. Throws for an unknown client. */
+  assign(group: string, topic: string, clientId: string | undefined): Assignment | undefined {
+    const canary = this.#find(group);
+    if (canary === undefined) return undefined;
+    if (clientId === undefined) {
+      throw new Failure(
+        'SubscriptionNotFound',
+        `Cannot choose messages: group ${group} has a canary, and this consumer has sent no heartbeat yet`,
+      );
+    }
+    const { rule, seenMs } = canary;
+    const own = versionOfClient(rule, clientId);
+    if (own === 'canary') seenMs.set(topic, this.#parts.clock.monotonicMs());
+    const getsAll = own === 'stable' && this.phaseOf(group, topic) === 'handedBack';
+    return { messages: rule.messages, versions: getsAll ? CONSUMER_VERSIONS : [own], own };
+  }
+
+  phaseOf(group: string, topic: string): 'running' | 'waiting' | 'handedBack' | 'ending' {
+    const canary = this.#find(group);
+    if (canary === undefined) return 'ending';
+    const { lookedMs, rule, seenMs } = canary;
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs - (lookedMs.get(topic) ?? -Infinity) >= LOOK_MS) {
+      lookedMs.set(topic, nowMs);
+      if (this.#isRegistered(group, topic)) seenMs.set(topic, nowMs);
+    }
+    if (!seenMs.has(topic)) seenMs.set(topic, nowMs - LOOK_MS - 1);
+    const silentMs = nowMs - (seenMs.get(topic) as number);
+    if (silentMs <= LOOK_MS) return 'running';
+    return silentMs < LOOK_MS + rule.timeoutSeconds * 1000 ? 'waiting' : 'handedBack';
+  }
+
+  noteDelivered(group: string, { own }: Assignment, messages: number): void {
+    const canary = this.#find(group);
+    if (canary !== undefined) canary.delivered[own] += messages;
+  }
+
+  deliveredTo(group: string): Readonly<Record<ConsumerVersion, number>> {
+    return this.#find(group)?.delivered ?? { stable: 0, canary: 0 };
+  }
+
+  /** `messages` was checked when it became an attribute. */
+  expressionOf(messages: string): Evaluate {
+    if (this.#expressions.size >= EXPRESSIONS_MAX) this.#expressions.clear();
+    const evaluate = this.#expressions.get(messages) ?? readExpression(messages);
+    this.#expressions.set(messages, evaluate);
+    return evaluate;
+  }
+
+  /** For a deleted group. */
+  forget(group: string): void {
+    this.#byGroup.delete(group);
+  }
+
+  /** For a change of this broker's role: the times in which nobody asked here say nothing. */
+  restartTimeouts(): void {
+    for (const { seenMs } of this.#byGroup.values()) seenMs.clear();
+  }
+
+  #find(group: string): Canary | undefined {
+    const config = this.#parts.groups.peek(group);
+    const known = this.#byGroup.get(group);
+    if (known?.config === config) return known;
+    const rule = findCanaryRule(config);
+    if (config === undefined || rule === undefined) return this.#replace(group, known, undefined);
+    if (known !== undefined && isSameRule(known.rule, rule)) {
+      return Object.assign(known, { config });
+    }
+    const delivered = { stable: 0, canary: 0 };
+    const canary = { rule, config, delivered, seenMs: new Map(), lookedMs: new Map() };
+    return this.#replace(group, known, canary);
+  }
+
+  /** Each version divides the queues among its own members, so the members must rebalance. */
+  #replace(group: string, known: Canary | undefined, next: Canary | undefined): Canary | undefined {
+    if (known === next) return next;
+    if (next === undefined) this.#byGroup.delete(group);
+    else this.#byGroup.set(group, next);
+    const members = this.#parts.consumers.find(group);
+    if (members !== undefined) this.#parts.notify(members);
+    return next;
+  }
+
+  #isRegistered(group: string, topic: string): boolean {
+    const topics = this.#parts.consumers.find(group)?.memberTopics;
+    return this.membersOf(group, 'canary').some(
+      ({ connection }) => topics?.get(connection)?.includes(topic) === true,
+    );
+  }
+}
+
+/** After the end of a canary, every consumer gets all that is left of both versions. */
+export function assignmentAfterEnd(messages: string): Assignment {
+  return { messages, versions: CONSUMER_VERSIONS, own: 'stable' };
+}
+
+function isSameRule(one: CanaryRule, other: CanaryRule): boolean {
+  return (
+    one.messages === other.messages &&
+    one.consumers === other.consumers &&
+    one.timeoutSeconds === other.timeoutSeconds
+  );
+}

@@ -1,0 +1,122 @@
+/**
+ * One queue of a pulling group with a canary: how far each version is, and what each consumer was given.
+ *
+ * Invariant: every message before the committed offset of the group is consumed. So that offset is the
+ * lower one of the two versions, and whatever loses the other numbers causes repeats, but no skips.
+ *
+ * A consumer's own offset proves nothing, because it has passed the messages of the other version. Its
+ * commit counts for a version only as far as this broker has given it that version without a gap.
+ */
+import { CONSUMER_VERSIONS, type ConsumerVersion } from '../../protocol/bodies/mod.ts';
+import type { ServerConnection } from '../../remoting/mod.ts';
+import type { ConsumeQueue } from '../../store/mod.ts';
+import type { ConsumerOffsets, VersionOffsets } from '../offsets/consumer-offsets.ts';
+import type { GroupQueue } from '../offsets/group-queue.ts';
+
+/** Two versions, each with a former and a new owner of the queue, and some that have ended. */
+const READERS_MAX = 8;
+
+/** What one client was given. Each pull replaces it, so that a late answer to an earlier one is void. */
+export interface Reader {
+  readonly clientId: string;
+  readonly connection: ServerConnection;
+  /** It has got all unconsumed messages of each version before this offset. */
+  readonly given: Record<ConsumerVersion, number>;
+  /** When it last got messages. */
+  givenMs: number;
+  /** It was set back from this offset, but may keep its messages and commit their offsets for a while. */
+  stale: { readonly from: number; readonly untilMs: number } | undefined;
+}
+
+export interface QueueParts {
+  readonly offsets: Pick<ConsumerOffsets, 'commit' | 'commitVersion' | 'find' | 'findVersions'>;
+  readonly store: { readonly writtenEnd: number };
+}
+
+export class PulledQueue {
+  readonly place: GroupQueue;
+  readonly #parts: QueueParts;
+  readonly #stored: ConsumeQueue;
+  readonly #versions: VersionOffsets;
+  /** The longest silent first. */
+  readonly #readers = new Map<string, Reader>();
+
+  constructor(
+    parts: QueueParts,
+    place: GroupQueue,
+    stored: ConsumeQueue,
+    versions: VersionOffsets,
+  ) {
+    this.#parts = parts;
+    this.place = place;
+    this.#stored = stored;
+    this.#versions = versions;
+  }
+
+  get readers(): Iterable<Reader> {
+    return this.#readers.values();
+  }
+
+  /** The offset before which the messages of the version are consumed or expired. */
+  readonly positionOf = (version: ConsumerVersion): number => {
+    const { group, queueId, topic } = this.place;
+    const committed = this.#parts.offsets.find(topic, group, queueId) ?? 0;
+    return Math.max(committed, this.#versions[version].get(queueId) ?? 0, this.#stored.servedFrom);
+  };
+
+  /** Notes a pull from `offset`: the client has nothing of what it was given from there on. */
+  beginPull(clientId: string, connection: ServerConnection, offset: number): Reader {
+    const former = this.#readers.get(clientId);
+    const { stable = 0, canary = 0 } = former?.given ?? {};
+    const given = { stable: Math.min(stable, offset), canary: Math.min(canary, offset) };
+    const reader = { givenMs: 0, stale: undefined, ...former, clientId, connection, given };
+    this.#readers.delete(clientId);
+    this.#readers.set(clientId, reader);
+    const [oldest = ''] = this.#readers.keys();
+    if (this.#readers.size > READERS_MAX) this.#readers.delete(oldest);
+    return reader;
+  }
+
+  /** Whether a pull from `offset` would pass messages of the version that the reader has not got. */
+  hasGap({ given }: Reader, version: ConsumerVersion, offset: number): boolean {
+    return offset > Math.max(given[version], this.positionOf(version));
+  }
+
+  /** Whether the reader has not committed all that it was given of the version. */
+  holds({ given }: Reader, version: ConsumerVersion): boolean {
+    return given[version] > this.positionOf(version);
+  }
+
+  /** Returns true if a version has advanced. */
+  commit(clientId: string, offset: number, nowMs: number): boolean {
+    const reader = this.#readers.get(clientId);
+    if (reader === undefined) return false;
+    const { given, stale } = reader;
+    if (stale !== undefined && offset <= stale.from && nowMs < stale.untilMs) return false;
+    return this.#advance(CONSUMER_VERSIONS, (version) => Math.min(offset, given[version]));
+  }
+
+  /**
+   * Notes the answer to the reader's pull. An answer without messages needs no commit if the reader has
+   * committed all before.
+   */
+  give(reader: Reader, versions: readonly ConsumerVersion[], end: number, isEmpty: boolean): void {
+    const { group, topic } = this.place;
+    const isCurrent = this.#parts.offsets.findVersions(topic, group) === this.#versions;
+    if (!isCurrent || this.#readers.get(reader.clientId) !== reader) return;
+    const idle = versions.filter((version) => isEmpty && !this.holds(reader, version));
+    for (const version of versions) reader.given[version] = end;
+    this.#advance(idle, () => end);
+  }
+
+  #advance(versions: readonly ConsumerVersion[], offsetOf: (version: ConsumerVersion) => number) {
+    const { offsets, store } = this.#parts;
+    const advanced = versions.filter((version) => offsetOf(version) > this.positionOf(version));
+    for (const version of advanced) {
+      offsets.commitVersion(this.place, version, offsetOf(version), store.writtenEnd);
+    }
+    const { group, queueId, topic } = this.place;
+    offsets.commit(topic, group, queueId, Math.min(...CONSUMER_VERSIONS.map(this.positionOf)));
+    return advanced.length > 0;
+  }
+}

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { brokerProgram } from '../../simulation/clusters/servers.ts';
+import { GroupClient } from '../../simulation/life/group-client.ts';
+import { CanaryModel } from '../../simulation/life/models/canary-model.ts';
+import { Simulation } from '../../simulation/mod.ts';
+import { byForm, firstSeed } from '../../test/form.ts';
+
+const seeds = Array.from(
+  { length: byForm({ quick: 1, gate: 6, long: 300 }) },
+  (_, at) => firstSeed + at,
+);
+
+test.each(['pull', 'pop'] as const)(
+  'a group that uses %s loses nothing while canaries come and go, and its broker is killed',
+  async (kind) => {
+    const sum = { split: 0, handedBack: 0, restarted: 0, promoted: 0, repeats: 0 };
+    for (const seed of seeds) {
+      const simulation = new Simulation(seed);
+      const broker = simulation.host('broker');
+      const program = brokerProgram(broker, ['flushDiskType=SYNC_FLUSH']);
+      broker.start(program);
+      const complaints: string[] = [];
+      const model = new CanaryModel((complaint) => complaints.push(complaint), kind);
+      const runtime = simulation.host('clients').boot();
+      await simulation.settle(model.start(() => new GroupClient(runtime, () => ['broker:10911'])));
+      for (let faults = 0; faults < 2; faults++) {
+        await simulation.run(simulation.prng.between(8000, 16_000));
+        broker.crash();
+        broker.start(program);
+      }
+      model.isSending = false;
+      await simulation.run(30_000, () => model.isDrained);
+      expect({ seed, complaints, isDrained: model.isDrained }).toEqual({
+        seed,
+        complaints: [],
+        isDrained: true,
+      });
+      for (const name of Object.keys(sum) as (keyof typeof sum)[]) sum[name] += model.counts[name];
+    }
+    expect(Math.min(sum.split, sum.handedBack, sum.restarted)).toBeGreaterThan(0);
+  },
+);

@@ -1,0 +1,70 @@
+/** Tells tools about the canary of a group: its members, and how far each version is in each queue. */
+import {
+  type CanaryTopicState,
+  type ConsumerVersion,
+  canaryState,
+} from '../../protocol/bodies/mod.ts';
+import { type brokerRequests, isRetryTopic, retryTopic } from '../../protocol/mod.ts';
+import type { Handlers } from '../../remoting/mod.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { Topic } from '../topics/topic.ts';
+import type { Topics } from '../topics/topics.ts';
+import type { Canaries } from './canaries.ts';
+import { type PopPosition, positionsOf } from './popped-versions.ts';
+
+interface StateParts {
+  readonly canaries: Canaries;
+  readonly topics: Pick<Topics, 'find'>;
+  readonly offsets: ConsumerOffsets;
+  /** Port to `pop/`. */
+  readonly findPopped: (
+    topic: string,
+    group: string,
+  ) => ReadonlyMap<number, PopPosition> | undefined;
+}
+
+export function canaryStateHandler(
+  parts: StateParts,
+): Pick<Handlers<typeof brokerRequests>, 'GET_CANARY_STATE'> {
+  const { canaries, offsets, topics } = parts;
+  return {
+    GET_CANARY_STATE: ({ header: { consumerGroup: group } }) => {
+      const rule = canaries.findRule(group);
+      const members = rule === undefined ? [] : canaries.membersOf(group, undefined);
+      const clientIds = new Set(members.map(({ clientId }) => clientId));
+      return {
+        body: canaryState.encode({
+          rule,
+          members: Array.from(clientIds, (clientId) => ({
+            clientId,
+            version: canaries.versionOf(group, clientId),
+          })),
+          delivered: canaries.deliveredTo(group),
+          topics: offsets
+            .topicsOf(group)
+            // The retries of a POP group follow the phase of their topic.
+            .filter((name) => !isRetryTopic(name) || name === retryTopic(group))
+            .flatMap((name) => topics.find(name) ?? [])
+            .flatMap((topic) => findState(parts, group, topic) ?? []),
+        }),
+      };
+    },
+  };
+}
+
+/** Undefined if the group has no canary, and has caught up in the topic. */
+function findState(parts: StateParts, group: string, topic: Topic): CanaryTopicState | undefined {
+  const { canaries, findPopped, offsets } = parts;
+  const { name, stored } = topic;
+  const [pulled, popped] = [offsets.findVersions(name, group), findPopped(name, group)];
+  const phase = canaries.phaseOf(group, name);
+  const queues = Array.from(offsets.queues(name, group), ([queueId, committed]) => {
+    const { maxOffset, servedFrom } = stored.queue(queueId);
+    const ofPops = positionsOf(popped?.get(queueId) ?? { next: 0, ahead: undefined });
+    const positionOf = (version: ConsumerVersion): number =>
+      Math.max(committed, servedFrom, ofPops[version], pulled?.[version].get(queueId) ?? 0);
+    return { queueId, maxOffset, stable: positionOf('stable'), canary: positionOf('canary') };
+  });
+  const isOver = phase === 'ending' && queues.every(({ stable, canary }) => stable === canary);
+  return isOver ? undefined : { topic: name, phase, queues };
+}

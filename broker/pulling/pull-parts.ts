@@ -1,0 +1,60 @@
+/** What an active pull is made of: the parts of the broker that it uses, and its own numbers. */
+import type { ServerConnection } from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { CanaryPull } from '../canary/canary-pulls.ts';
+import type { DeliveryCounts } from '../clients/delivery-counts.ts';
+import type { HeldMemory } from '../clients/held-memory.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { LostOffsets } from '../offsets/lost-offsets.ts';
+import type { BrokerRole } from '../role.ts';
+import type { RateQuotas } from '../users/rate-quotas.ts';
+import type { ColdReads } from './cold-reads.ts';
+import type { LongPolling } from './long-polling.ts';
+import type { Asked, Outcome } from './pull-answer.ts';
+import type { ZoneReads } from './zone-reads.ts';
+
+/** Called for a pull that was answered with `code`; `wasHeld` if it waited for messages. */
+export type PullTimes = (
+  code: number,
+  isLite: boolean,
+  wasHeld: boolean,
+  durationMs: number,
+) => void;
+
+export interface PullParts {
+  readonly clock: Clock;
+  readonly times: PullTimes;
+  readonly config: BrokerConfig;
+  readonly role: Pick<BrokerRole, 'leavesToMaster'>;
+  readonly store: Pick<
+    MessageStore,
+    'coldReader' | 'copy' | 'lend' | 'read' | 'properties' | 'readAhead' | 'repair'
+  >;
+  readonly offsets: ConsumerOffsets;
+  readonly lostOffsets: LostOffsets;
+  readonly polling: LongPolling;
+  readonly heldMemory: HeldMemory;
+  readonly delivered: DeliveryCounts;
+  readonly coldReads: ColdReads;
+  readonly quotas: RateQuotas;
+  readonly zoneReads: ZoneReads;
+}
+
+/** The numbers of a pull request. */
+export interface PullParameters extends Asked {
+  readonly connection: ServerConnection;
+  readonly queueId: number;
+  readonly offset: number;
+  readonly messagesMax: number;
+  readonly isLarge?: boolean;
+  readonly bytesMax: number;
+  readonly startMs: number;
+  /** 0 if the pull must not wait. */
+  readonly deadlineMs: number;
+  /** Set if the group has a canary. */
+  readonly canary?: CanaryPull;
+  /** Changes the outcome, as for a logical queue of a static topic. */
+  readonly translate?: (outcome: Outcome) => Outcome;
+}

@@ -4,10 +4,12 @@
  *
  * Where a lower part must call a higher one, it gets a function, and its interface calls that a port.
  */
+
 import { type MetricsRegistry, meter, showInternalErrors } from '../metrics/mod.ts';
 import { bufferBytesMaxOf, refusalsOf } from '../remoting/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { MessageStore } from '../store/mod.ts';
+import { MetricExport } from '../telemetry/mod.ts';
 import { TakenEscapes } from './acting/escapes.ts';
 import { wasWrittenElsewhere } from './addressee.ts';
 import { Statistics } from './admin/statistics.ts';
@@ -23,6 +25,7 @@ import {
   type Core,
   type CorePorts,
   createCore,
+  sourceOf,
   storeHostOf,
 } from './core.ts';
 import { DelayService } from './delays/delay-service.ts';
@@ -82,6 +85,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const heldMemory = new HeldMemory(bufferBytesMaxOf(runtime.disk), noteRefusal);
     const escaped = new TakenEscapes();
     const base = { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule };
+    const metricExport = MetricExport.of(runtime, config, registry, sourceOf(config));
     const core = createCore(base, options);
     const { tables, group, storing, logTables, journal, clients, delivered, otherBrokers } = core;
     heldMemory.tenants = tables.accounts;
@@ -104,6 +108,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       store,
       registry,
       metrics,
+      metricExport,
       noteRefusal,
       address: addressOf(config),
       mayHaveMoved: wasWrittenElsewhere(store, storeHostOf(config)),

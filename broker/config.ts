@@ -15,6 +15,7 @@ import {
   flag,
   host,
   integer,
+  metricExportOptions,
   nameServerOptions,
   oldAclOption,
   oneOf,
@@ -23,6 +24,7 @@ import {
   text,
   tlsOptions,
   tokenOptions,
+  tracingOptions,
 } from '../config/mod.ts';
 import { acting } from './options/acting.ts';
 import { backingUp, checkBackups, restoring } from './options/backups.ts';
@@ -388,6 +390,8 @@ const brokerOptions = {
   ...tokenOptions,
   aclEnable: oldAclOption,
   ...everyRole,
+  ...metricExportOptions,
+  ...tracingOptions,
 } as const;
 
 export type BrokerConfig = ConfigOf<typeof brokerOptions>;

@@ -1,8 +1,10 @@
 /** Creates the parts that all others are built on: tables, replication, intake, journal and clients. */
+
 import { type Host, METADATA_JOURNAL_TOPIC, parseIp } from '../protocol/mod.ts';
 import { bufferBytesMaxOf, type NoteRefusal } from '../remoting/mod.ts';
 import { type Address, type FairShares, formatAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
+import { type Source, SpanExport } from '../telemetry/mod.ts';
 import type { TakenEscapes } from './acting/escapes.ts';
 import { Canaries } from './canary/canaries.ts';
 import type { ClientParts } from './clients/client-handlers.ts';
@@ -35,6 +37,7 @@ import { SendCounts } from './storing/send-counts.ts';
 import { openTables } from './tables.ts';
 import { Timers } from './timers/timers.ts';
 import { predefinedTopics } from './topics/predefined.ts';
+import { MessageSpans } from './tracing/message-spans.ts';
 import { Owners } from './users/owners.ts';
 
 export interface CorePorts {
@@ -133,7 +136,7 @@ export function createCore(base: Base, ports: CorePorts): Core {
     journal,
     clients,
     lostOffsets: createLostOffsets(base, tables, clients, replication),
-    delivered: new DeliveryCounts(),
+    delivered: new DeliveryCounts(intake.spans),
     nameServers,
     otherBrokers,
   };
@@ -196,6 +199,7 @@ function createStoring(
     log: store,
     answer,
     counts: sent,
+    spans: createSpans({ runtime, config, metrics }),
     onAnswered: timeSends(metrics),
     isShared: () => shares.isShared,
     onCopy: chargeOwners(shares, users.tenants, topics),
@@ -209,6 +213,18 @@ function createStoring(
     schedule,
   });
   return { admission, answer, sent, intake, shares };
+}
+
+function createSpans({ runtime, config, metrics }: Pick<Base, 'runtime' | 'config' | 'metrics'>) {
+  if (config.tracingTarget === '') return undefined;
+  const spans = new SpanExport(runtime, config, sourceOf(config), metrics.gantry_spans_total);
+  return new MessageSpans(runtime.clock, spans);
+}
+
+/** How this broker names itself to an OpenTelemetry collector. */
+export function sourceOf(config: BrokerConfig): Source {
+  const instance = `${config.brokerName}@${formatAddress(addressOf(config))}`;
+  return { role: 'broker', cluster: config.brokerClusterName, instance };
 }
 
 /** The limit is one lock for this much memory. A lock needs far less. */

@@ -3,6 +3,7 @@
 import { accessMetrics } from '../access/mod.ts';
 import { counter, gauge, histogram, internalErrorMetrics, type Meter } from '../metrics/mod.ts';
 import { limitMetrics, refusalMetrics, requestMetrics } from '../remoting/mod.ts';
+import { SPANS_DOC } from '../telemetry/mod.ts';
 
 const message = ['topic', 'message_type', 'is_system'] as const;
 const delivered = ['topic', 'consumer_group', 'is_system'] as const;
@@ -291,6 +292,7 @@ export const brokerMetrics = {
     'Time that a tenant was charged while others were active. The empty name stands for users without a tenant.',
     ['tenant'],
   ),
+  gantry_spans_total: counter(SPANS_DOC, ['outcome']),
   gantry_remoting_connections: gauge('Number of open connections.'),
   gantry_remoting_malformed_total: counter('Connections closed because of malformed input.'),
 } as const;

@@ -27,7 +27,7 @@ export interface Endpoints {
 }
 
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
-  const { config, store, journal, otherBrokers, backups, userSharing: users } = parts;
+  const { config, journal, otherBrokers, backups, userSharing: users } = parts;
   const [{ role, replication }, { polling, coldReads, zoneReads }] = [parts.group, parts.pulling];
   const { logTables, keyRotation: keys, statistics: counts, tenantUse: use } = parts;
   const [{ metadata }, { admission, intake }] = [parts.tables, parts.storing];
@@ -36,10 +36,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
   return table({
     // It passes clients on to the master until the very end.
     groupPort: { after: [], stop: () => groupPort?.close() },
-    store: {
-      after: ['groupPort'],
-      stop: () => store.close(() => replication.state.note({ stoppedAt: store.writtenEnd })),
-    },
+    store: { after: ['groupPort'], stop: () => closeStore(parts) },
     replicationClient: { after: ['store'], stop: () => replication.follower.client.close() },
     otherBrokers: { after: ['store'], stop: () => otherBrokers.close() },
     metadata: {
@@ -59,7 +56,8 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
     tenantUse: { after: ['server'], start: () => use.start(), stop: () => use.stop() },
-    intake: { after: ['userSharing', 'tenantUse'], stop: () => intake.stop() },
+    telemetry: { after: ['server'], ...exportsOf(parts) },
+    intake: { after: ['userSharing', 'tenantUse', 'telemetry'], stop: () => intake.stop() },
     // The master sends readers here until the role stops.
     zoneReads: { after: ['intake'], stop: () => zoneReads.stop(parts.runtime.clock) },
     // The services of a master or a slave. A master delivers from the timer files.
@@ -113,6 +111,18 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
 /** Lets the compiler check that `after` names only rows of the table. */
 function table<Name extends string>(services: Services<Name>): Services<Name> {
   return services;
+}
+
+/** The last export has what happens during the stop. */
+function exportsOf({ metricExport, storing }: BrokerParts) {
+  const running = [metricExport, storing.intake.spans].filter((one) => one !== undefined);
+  const stop = async (): Promise<void> =>
+    void (await Promise.all(running.map((one) => one.stop())));
+  return running.length === 0 ? {} : { start: () => metricExport?.start(), stop };
+}
+
+function closeStore({ group, store }: BrokerParts): Promise<void> {
+  return store.close(() => group.replication.state.note({ stoppedAt: store.writtenEnd }));
 }
 
 function saveMetadata({ journal, store, tables }: BrokerParts): void {

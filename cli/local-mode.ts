@@ -70,7 +70,7 @@ function isOfProxy(assignment: string): boolean {
   return Object.hasOwn(proxySchema.options, key) && !Object.hasOwn(brokerSchema.options, key);
 }
 
-/** The proxy listens where the broker does, and has its settings for TLS and access, unless its file says otherwise. */
+/** The proxy listens where the broker does, and has its settings for TLS, access and tracing, unless its file says otherwise. */
 function startProxyFor(
   runtime: Runtime,
   broker: BrokerConfig,
@@ -91,12 +91,14 @@ function startProxyFor(
     if (Object.hasOwn({ ...accessOptions, ...tokenOptions }, key)) {
       return !key.endsWith('Whitelist');
     }
-    return /^(?:bindAddress|maxMessageSize|useTLS|tls\..*)$/.test(key);
+    return /^(?:bindAddress|maxMessageSize|useTLS|(?:tls\.|tracing|otlp).*)$/.test(key);
   };
   const shared = Object.entries(broker).filter(([key]) => isShared(key) && !given.has(key));
   const all = {
     ...config,
     ...Object.fromEntries(shared),
+    // The export of the broker has the metrics of both.
+    ...(broker.metricsExporterType === 'OTLP_GRPC' && { metricsExporterType: 'DISABLE' as const }),
     namesrvAddr: broker.namesrvAddr,
     namesrvDomain: usesAddressServer(broker) ? broker.rmqAddressServerDomain : '',
     namesrvDomainSubgroup: broker.rmqAddressServerSubGroup,

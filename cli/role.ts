@@ -38,7 +38,7 @@ export interface RunningRole {
 export interface RoleConfig extends ManagementTlsSettings {
   readonly managementAddress: string;
   readonly managementPort: number;
-  readonly metricsExporterType: 'DISABLE' | 'PROM';
+  readonly metricsExporterType: 'DISABLE' | 'PROM' | 'OTLP_GRPC';
   readonly metricsPromExporterHost: string;
   readonly metricsPromExporterPort: number;
 }

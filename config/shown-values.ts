@@ -25,7 +25,8 @@ const HARMLESS: ReadonlySet<string> = new Set(
   haMasterAddress jRaftControllerRPCAddr jRaftInitConf jRaftServerId kvConfigPath localServeAddr
   managementAddress managementCertPath managementKeyPath managementTlsMode managementTrustCertPath
   messageDelayLevel messageStorePlugIn metricCollectorAddress metricCollectorMode metricsExporterType
-  metricsLabel metricsPromExporterHost msgTraceTopicName namesrvAddr namesrvDomain
+  metricsGrpcExporterTarget metricsLabel metricsPromExporterHost msgTraceTopicName namesrvAddr
+  namesrvDomain otlpHeaderPath otlpTrustCertPath
   namesrvDomainSubgroup otherSiteAddr preferredLeaderId productEnvName proxyClusterName proxyMode
   proxyName proxyProtocolSenders readOnlyCommitLogStorePaths regionId remotingAccessAddr restoreBucket
   restoreCluster restoreCredentialsPath restoreEndpoint restoreGroup restoreId
@@ -38,7 +39,7 @@ const HARMLESS: ReadonlySet<string> = new Set(
   tierStsEndpoint tierTokenPath tierTrustCertPath tls.ciphers tls.client.certPath tls.client.keyPath
   tls.client.serverName tls.client.trustCertPath tls.config.file tls.protocols tls.server.certPath
   tls.server.keyPath tls.server.mode tls.server.need.client.auth tls.server.trustCertPath tlsCertPath
-  tlsKeyPath tokenIssuersPath
+  tlsKeyPath tokenIssuersPath tracingTarget
   `
     .trim()
     .split(/\s+/),

@@ -13,6 +13,7 @@ import {
   everyRole,
   flag,
   integer,
+  metricExportOptions,
   oneOf,
   path,
   type Schema,
@@ -114,6 +115,7 @@ const controllerOptions = {
   ...tlsOptions,
   ...accessOptions,
   ...everyRole,
+  ...metricExportOptions,
 } as const;
 
 export type ControllerConfig = ConfigOf<typeof controllerOptions>;

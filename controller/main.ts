@@ -4,6 +4,7 @@
  * requests. No message passes through controllers: without them brokers keep serving, but cannot
  * change roles.
  */
+
 import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
 import { MetricsRegistry, showInternalErrors } from '../metrics/mod.ts';
 import { controllerRequests } from '../protocol/mod.ts';
@@ -17,6 +18,7 @@ import {
   timeRequests,
 } from '../remoting/mod.ts';
 import { formatAddress, makeDurableFolder, parseAddress, type Runtime } from '../runtime/mod.ts';
+import { MetricExport, type Source } from '../telemetry/mod.ts';
 import { type ControllerConfig, defaultStateFolder, findOwnPeer } from './config.ts';
 import { Elections } from './elections.ts';
 import { controllerHandlers } from './handlers.ts';
@@ -46,6 +48,7 @@ export async function startController(
   if (given?.has('controllerStorePath') === false) {
     Object.assign(config, { controllerStorePath: defaultStateFolder(runtime.disk, config) });
   }
+  const metricExport = MetricExport.of(runtime, config, registry, sourceOf(config));
   makeDurableFolder(runtime.disk, config.controllerStorePath);
   const lock = await runtime.disk.lock(config.controllerStorePath);
   const shared = assemble(runtime, config, credentials);
@@ -61,22 +64,14 @@ export async function startController(
     watch.cancel();
     node.close();
     relay.close();
-    await client.close();
+    await Promise.all([client.close(), metricExport?.stop()]);
     lock.release();
   };
   let closing: Promise<void> | undefined;
   const metrics = registry.add(meterOf(parts));
   showInternalErrors(parts, metrics);
   const handlers = controllerHandlers(parts);
-  const port = parseAddress(findOwnPeer(config)?.address ?? '')?.port ?? 0;
-  const options = {
-    address: { host: config.bindAddress, port },
-    bufferBytesMax: BUFFER_BYTES_MIN,
-    idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
-    tls: serverTlsOf(parts, config),
-    isProxySender: proxySendersOf(config),
-  };
-  const server = await RemotingServer.listen(parts, options, {
+  const server = await RemotingServer.listen(parts, serverOptionsOf(parts, config), {
     access: configuredAccess({ ...parts, metrics, settings: config }, controllerRequests),
     dispatcher: dispatcher(parts, controllerRequests, handlers, { onDone: timeRequests(metrics) }),
     onClosed: (connection) => {
@@ -92,6 +87,7 @@ export async function startController(
   observeLimits(metrics, server);
   const { address } = server;
   runtime.log.info('Controller started', { address: formatAddress(address) });
+  metricExport?.start();
   const stop = (): Promise<void> => (closing ??= server.close().then(close));
   return {
     address,
@@ -103,5 +99,21 @@ export async function startController(
     ready: () => !closing && node.isInQuorum,
     close: stop,
     [Symbol.asyncDispose]: stop,
+  };
+}
+
+function sourceOf(config: ControllerConfig): Source {
+  const instance = `${config.controllerDLegerSelfId}@${findOwnPeer(config)?.address ?? ''}`;
+  return { role: 'controller', cluster: config.controllerDLegerGroup, instance };
+}
+
+function serverOptionsOf(runtime: Runtime, config: ControllerConfig) {
+  const port = parseAddress(findOwnPeer(config)?.address ?? '')?.port ?? 0;
+  return {
+    address: { host: config.bindAddress, port },
+    bufferBytesMax: BUFFER_BYTES_MIN,
+    idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
+    tls: serverTlsOf(runtime, config),
+    isProxySender: proxySendersOf(config),
   };
 }

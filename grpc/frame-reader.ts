@@ -70,8 +70,10 @@ export class FrameReader {
   /** A header block that waits for CONTINUATION frames. */
   #block: { streamId: number; flags: number; bytes: ByteQueue } | undefined;
 
-  constructor(sink: FrameSink) {
+  /** Only a client begins with the preface. */
+  constructor(sink: FrameSink, peer: 'client' | 'server' = 'client') {
     this.#sink = sink;
+    if (peer === 'server') this.#prefaceBytes = PREFACE.length;
   }
 
   /** Returns how many bytes it has taken: all, unless the sink must wait. Throws a `ConnectionError`. */

@@ -1,4 +1,5 @@
 export { type Call, GRPC_STATUS, type Method } from './call.ts';
+export { GrpcClient } from './client.ts';
 export type {
   BodyReader,
   HttpCall,

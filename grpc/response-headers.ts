@@ -52,7 +52,7 @@ function encodePercent(message: string): string {
   return text.replaceAll(/[^ -$&-~]+|^ | $/g, (part) => encodeURIComponent(part));
 }
 
-function encodeField(name: string, value: string): number[] {
+export function encodeField(name: string, value: string): number[] {
   return [0, ...encodeString(name), ...encodeString(value)];
 }
 

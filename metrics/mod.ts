@@ -1,10 +1,17 @@
 export { internalErrorMetrics, showInternalErrors } from './internal-errors.ts';
 export { type Management, type ManagementOptions, serveManagement } from './management.ts';
 export { ManagementTls, type ManagementTlsSettings } from './management-tls.ts';
-export { type Instrument, type Labels, type Meter, meter, type Observed } from './meter.ts';
+export {
+  type Instrument,
+  type Labels,
+  type Meter,
+  meter,
+  type Observed,
+  type Reading,
+} from './meter.ts';
 export { PageBuffer } from './page-buffer.ts';
 export { printPage } from './pages.ts';
-export { MetricsRegistry, parseLabels } from './registry.ts';
+export { type Family, MetricsRegistry, parseLabels } from './registry.ts';
 export { counter, gauge, histogram, type Kind, type Row, type Rows } from './rows.ts';
 export { type CounterSeries, type GaugeSeries, HistogramSeries } from './series.ts';
 export { writeMetrics } from './text.ts';

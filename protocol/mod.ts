@@ -167,6 +167,14 @@ export {
 } from './properties/property-names.ts';
 export { PropertyScan } from './properties/property-scan.ts';
 export {
+  CONTEXT_LENGTH,
+  findContextText,
+  isSampled,
+  parseContext,
+  TRACE_PARENT,
+  type TraceContext,
+} from './properties/trace-context.ts';
+export {
   type AllocationRequest,
   allocateQueues,
   averageShare,

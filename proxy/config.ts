@@ -13,6 +13,7 @@ import {
   flag,
   host,
   integer,
+  metricExportOptions,
   oldAclOption,
   oneOf,
   port,
@@ -22,6 +23,7 @@ import {
   text,
   tlsOptions,
   tokenOptions,
+  tracingOptions,
 } from '../config/mod.ts';
 import { LITE_TOPIC_BYTES_MAX } from '../protocol/mod.ts';
 
@@ -304,6 +306,8 @@ const proxyOptions = {
   ...tls,
   ...access,
   ...everyRole,
+  ...metricExportOptions,
+  ...tracingOptions,
 };
 
 export type ProxyConfig = ConfigOf<typeof proxyOptions>;

@@ -2,6 +2,7 @@
  * A proxy: serves gRPC, HTTP and remoting clients and talks remoting to name servers and brokers. It stores
  * nothing. This is the composition root.
  */
+
 import { ownCredentialsOf, proxySendersOf, showAccessMetrics, Tokens } from '../access/mod.ts';
 import { GrpcServer } from '../grpc/mod.ts';
 import { MetricsRegistry, meter, parseLabels, showInternalErrors } from '../metrics/mod.ts';
@@ -27,8 +28,10 @@ import {
   type Runtime,
   sleep,
 } from '../runtime/mod.ts';
+import { MetricExport, type Source, SpanExport } from '../telemetry/mod.ts';
 import { ACCESS_METADATA_NAMES, ProxyAccess } from './access.ts';
 import { CallLimit } from './api/call-limit.ts';
+import { MessageSpans } from './api/message-spans.ts';
 import { ignoreFailure } from './api/status.ts';
 import { CallLog } from './call-log.ts';
 import { clientHandlers } from './clients/client-handlers.ts';
@@ -87,6 +90,7 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
     node_id: config.proxyName,
     ...parseLabels(config.metricsLabel),
   });
+  const metricExport = MetricExport.of(runtime, config, registry, sourceOf(config));
   const parts = makeParts(runtime, config, registry.add(meter(proxyMetrics)));
   const { server, address } = await listen(parts).catch(async (error: unknown) => {
     await closeParts(parts);
@@ -94,6 +98,7 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
   });
   const remotingAddress = server.address;
   observe(parts, server);
+  metricExport?.start();
   runtime.log.info('Proxy started', {
     grpc: formatAddress(address),
     remoting: formatAddress(remotingAddress),
@@ -101,7 +106,11 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
   const watch = watchAddressServer(parts);
   let closing: Promise<void> | undefined;
   void reachNameServer(parts, () => closing === undefined).then(() => parts.health.start());
-  const close = (): Promise<void> => (closing ??= drain(parts, server).then(() => watch?.stop()));
+  const close = (): Promise<void> =>
+    (closing ??= drain(parts, server).then(async () => {
+      watch?.stop();
+      await Promise.all([metricExport?.stop(), parts.spans?.stop()]);
+    }));
   const ready = (): boolean => parts.health.isReady;
   return { address, remotingAddress, registry, ready, close, [Symbol.asyncDispose]: close };
 }
@@ -121,7 +130,9 @@ function makeShared(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) 
   });
   const cluster = new Cluster(runtime, config, toBrokers);
   const settlement = new Settlement(clock, cluster, config.enableBatchAck, noteRefusal);
+  const spans = spansOf(runtime, config, metrics);
   return {
+    spans,
     clock,
     random,
     bufferBytes,
@@ -142,7 +153,7 @@ function makeShared(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) 
       percent: () => config.fairSharePercent,
       delayFactor: () => config.fairShareDelayFactor,
     }),
-    sender: new Sender(clock, cluster),
+    sender: new Sender(clock, cluster, spans),
     sendLimit: new CallLimit(
       'grpcSends',
       config.grpcProducerThreadQueueCapacity,
@@ -185,6 +196,16 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
   });
   const relay = new Relay(parts, bufferBytes, access);
   return { ...parts, runtime, metrics, service, http, health, grpc, relay };
+}
+
+function spansOf(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
+  if (config.tracingTarget === '') return undefined;
+  const spans = new SpanExport(runtime, config, sourceOf(config), metrics.gantry_proxy_spans_total);
+  return new MessageSpans(runtime.clock, spans);
+}
+
+function sourceOf({ proxyClusterName, proxyName }: ProxyConfig): Source {
+  return { role: 'proxy', cluster: proxyClusterName, instance: proxyName };
 }
 
 /** Half of the files are for connections to brokers, and a quarter for each protocol. */

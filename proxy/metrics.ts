@@ -1,7 +1,9 @@
 /** The metrics of a proxy. RocketMQ's proxy has only the first one. */
+
 import { accessMetrics } from '../access/mod.ts';
 import { counter, gauge, histogram, internalErrorMetrics, type Meter } from '../metrics/mod.ts';
 import { limitMetrics, refusalMetrics } from '../remoting/mod.ts';
+import { SPANS_DOC } from '../telemetry/mod.ts';
 
 const clientLabels = ['protocol', 'type', 'language', 'version'] as const;
 
@@ -25,6 +27,7 @@ export const proxyMetrics = {
     [0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10, 30],
     ['method'],
   ),
+  gantry_proxy_spans_total: counter(SPANS_DOC, ['outcome']),
   gantry_proxy_renewed_messages: gauge(
     'Messages that the proxy keeps invisible for push consumers.',
   ),

@@ -25,6 +25,8 @@ export interface ClientTls {
   readonly serverName?: string | undefined;
   /** Whether a server with which the handshake fails is called without TLS. */
   readonly fallback?: boolean | undefined;
+  /** The application protocols to offer (ALPN). */
+  readonly protocols?: readonly string[];
 }
 
 /** TLS settings as an application passes them, with texts in PEM form. */
@@ -107,6 +109,7 @@ export async function dialTls(
     secureContext: tls.certificates.context,
     rejectUnauthorized: tls.verifiesServer,
     host,
+    ...(tls.protocols && { ALPNProtocols: [...tls.protocols] }),
     // Server Name Indication (SNI). IP addresses are not allowed as names.
     ...(/[a-z]/i.test(host) && !host.includes(':') && { servername: host }),
   });

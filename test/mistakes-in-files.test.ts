@@ -29,7 +29,7 @@ test.each([
   ['fileReservedTime=48 # hours', { fileReservedTime: 72 }],
   ['autoCreateTopicEnable=false # closed', { autoCreateTopicEnable: false }],
   ['autoCreateTopicEnable=yes', { autoCreateTopicEnable: false }],
-  ['metricsExporterType=OTLP_GRPC', { metricsExporterType: 'DISABLE' }],
+  ['metricsExporterType=LOG', { metricsExporterType: 'DISABLE' }],
   ['brokerId is 0 for a master\nbrokerId=1', { brokerId: 1 }],
   ['myToken=hidden', {}],
   ['hidden12345==', {}],

@@ -3,6 +3,7 @@ export const brokerParts = {
   mayImport: {
     options: [],
     keys: [],
+    tracing: [],
     backup: ['keys', 'options', 'config.ts', 'metrics.ts', 'storing'],
     tier: [
       'options',
@@ -23,8 +24,8 @@ export const brokerParts = {
     filters: ['config.ts'],
     'name-server-list.ts': ['config.ts'],
     'other-brokers.ts': ['name-server-list.ts'],
-    clients: ['metadata', 'config.ts', 'topics', 'filters'],
-    storing: ['config.ts', 'topics'],
+    clients: ['metadata', 'config.ts', 'topics', 'filters', 'tracing'],
+    storing: ['config.ts', 'topics', 'tracing'],
     tenants: ['metadata', 'config.ts'],
     users: ['keys', 'metadata', 'config.ts', 'metrics.ts', 'storing', 'tenants'],
     limits: [
@@ -225,6 +226,6 @@ export const brokerParts = {
     ['clients', 'storing', 'other-brokers.ts'],
     ['topics', 'filters', 'tenants', 'name-server-list.ts'],
     ['metadata', 'config.ts', 'metrics.ts', 'role.ts'],
-    ['options', 'keys'],
+    ['options', 'keys', 'tracing'],
   ],
 };

@@ -1,5 +1,7 @@
 /** Counts of delivered and returned messages per topic and group, for metrics and operators. */
+
 import type { QueueRead } from '../../store/mod.ts';
+import type { MessageSpans } from '../tracing/message-spans.ts';
 
 /**
  * Maximum number of pairs, because topics and groups come from clients. Further pairs are counted
@@ -26,6 +28,12 @@ export class DeliveryCounts {
   slowestMs = 0;
   readonly #pairs = new Map<string, Map<string, Delivered>>();
   #pairCount = 0;
+  /** For the same deliveries. Undefined without tracing. */
+  readonly spans: MessageSpans | undefined;
+
+  constructor(spans?: MessageSpans) {
+    this.spans = spans;
+  }
 
   pulled(
     topic: string,

@@ -196,6 +196,7 @@ export class DelayedQueue {
       return RETRY_MS;
     }
     this.#open++;
+    intake.spans?.copied({ dueMs: this.#dueMsOf(message, entryMs) });
     const { logEnd } = intake.output;
     sent.delivered(copy.topic, logEnd - intake.output.logOffset);
     intake.whenStored((result) =>
@@ -229,13 +230,16 @@ export class DelayedQueue {
     return isIts && message.hasTopic(SCHEDULE_TOPIC) ? message : undefined;
   }
 
-  #waitMsOf({ queueOffset, storeTimestamp }: RecordView, entryMs: number): number {
+  #dueMsOf({ storeTimestamp }: RecordView, entryMs: number): number {
+    return dueTimeOf(entryMs, storeTimestamp, this.#parts.delayTopic.delayMs(this.#level));
+  }
+
+  #waitMsOf(message: RecordView, entryMs: number): number {
     const { delayTopic } = this.#parts;
-    const waitMs =
-      dueTimeOf(entryMs, storeTimestamp, delayTopic.delayMs(this.#level)) - this.#nowMs;
+    const waitMs = this.#dueMsOf(message, entryMs) - this.#nowMs;
     if (waitMs <= 0) return 0;
     const { maxOffset } = delayTopic.queueOf(this.#level);
-    return this.#elapsed.hasPassed(queueOffset, maxOffset) ? 0 : waitMs;
+    return this.#elapsed.hasPassed(message.queueOffset, maxOffset) ? 0 : waitMs;
   }
 
   /** Whether a former master still has this copy. If its log is cut later, the progress goes back. */

@@ -245,6 +245,7 @@ export class LightPulls {
     const counted = isLightName(header.topic) ? '%LMQ%' : header.topic;
     const group = isLightName(header.consumerGroup) ? '%LMQ%' : header.consumerGroup;
     delivered.pulled(counted, group, { messages: records.length, bytes });
+    delivered.spans?.delivered(records, header.consumerGroup, connection.remote);
     const flags = { topicSysFlag: 0, groupSysFlag: permit.group.groupSysFlag };
     const fields = { suggestWhichBrokerId: 0, nextBeginOffset, ...ends, ...flags };
     return { code, remark: status, header: fields, body: Buffer.concat(records) };

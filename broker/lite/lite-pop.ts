@@ -227,6 +227,7 @@ export class LitePop implements WaitingPop {
     client.attempt =
       attemptId === undefined ? undefined : { id: attemptId, liteTopics: taken.liteTopics };
     delivered.pulled(topic.name, group.name, { messages: records.length, bytes });
+    delivered.spans?.delivered(records, group.name, this.#request.connection.remote);
     quotas.count(topic, userName, records.length, bytes);
     this.#answer(taken);
     return true;

@@ -47,7 +47,7 @@ export interface PopParts {
   readonly timerCounts: TimerCounts;
   readonly metrics: BrokerMeter;
   readonly admission: Pick<Admission, 'whyUnsafe'>;
-  readonly delivered: Pick<DeliveryCounts, 'pulled'>;
+  readonly delivered: Pick<DeliveryCounts, 'pulled' | 'spans'>;
   readonly logTables: LogTables;
   /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;

@@ -1,4 +1,5 @@
 /** Takes selected messages for a consumer: makes them invisible, and builds the answer to its pop. */
+
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -16,6 +17,7 @@ import {
   retryFlagOf,
 } from '../../protocol/mod.ts';
 import type { Response } from '../../remoting/mod.ts';
+import type { Address } from '../../runtime/mod.ts';
 import { lockAfterPop } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
 import type { ReadOptions, Selection } from './selection.ts';
@@ -28,6 +30,7 @@ export interface PopOptions extends ReadOptions {
   readonly invisibleMs: number;
   /** Whose quota counts; may be empty. */
   readonly userName: string;
+  readonly client: Address;
 }
 
 export function take(
@@ -61,6 +64,7 @@ export function take(
     journal.keepMessage(stored, readLong(records, RECORD.logOffset));
     delivered.pulled(queue.topic, group, { messages: offsets.length, bytes: records.length });
     if (assignment !== undefined) parts.canaries.noteDelivered(group, assignment, offsets.length);
+    delivered.spans?.delivered([records], group, options.client);
     parts.quotas.count(topic, options.userName, offsets.length, records.length);
     starts.push(`${retry} ${queueId} ${startOffset}`);
     lists.push(`${retry} ${queueId} ${offsets.join(',')}`);

@@ -108,6 +108,7 @@ function popSearch(
     bytesMax: () => connection.answerBytesMax,
     invisibleMs: invisibleTime,
     userName,
+    client: connection.remote,
   };
   let restNum = 0;
   return {

@@ -183,6 +183,7 @@ export class Revive {
     const status = record && this.#store(record, target, checkpoint);
     if (status !== undefined && TEMPORARY.includes(status)) return false;
     if (status === 'stored') {
+      intake.spans?.copied({ group });
       diskShares.countRetry(group, intake.output.logEnd - intake.output.logOffset);
       metrics.rocketmq_pop_revive_retry_messages_total
         .labelled({ topic, consumer_group: group, put_status: 'PUT_OK' })

@@ -369,6 +369,7 @@ export class ActivePull extends HeldPull {
     }
     offsets.notePulled(topic, group, queueId, nextOffset);
     delivered.pulled(topic, group, read);
+    delivered.spans?.pulled(read, group, connection.remote);
     if (read.isFarBehind) coldReads.noteRead(group, read.bytes);
     const code = codeOf(outcome.status, outcome.offset);
     canary?.noteAnswer(code, nextOffset, messages);

@@ -254,6 +254,7 @@ function storeCopy(
     preparedTransactionOffset: 0,
   });
   if (status !== 'stored') throw new Failure('InternalError', reasonOf(status, config));
+  intake.spans?.copied({ group });
   return properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
 }
 

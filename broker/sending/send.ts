@@ -68,11 +68,9 @@ const sentProperties = new PropertyList();
 export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendName> {
   const sendWithinQuota = (request: SendRequest) =>
     send(parts, { ...request, userName: request.connection.userName });
-  return {
-    SEND_MESSAGE: sendWithinQuota,
-    SEND_MESSAGE_V2: sendWithinQuota,
-    SEND_BATCH_MESSAGE: sendWithinQuota,
-  };
+  const { spans } = parts.intake;
+  const handler = spans === undefined ? sendWithinQuota : spans.withRefusals(sendWithinQuota);
+  return { SEND_MESSAGE: handler, SEND_MESSAGE_V2: handler, SEND_BATCH_MESSAGE: handler };
 }
 
 function isCalledBatch({ header, name }: SendRequest): boolean {

@@ -6,6 +6,7 @@
  * created. Senders that wait for the disk or for slaves are kept in a separate ring, so that the
  * others do not wait for them.
  */
+
 import { type Command, Failure, skipPlainWords, ViewCache } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { assert, type Clock, type Timer } from '../../runtime/mod.ts';
@@ -18,6 +19,7 @@ import {
   STAGED_BYTES_MAX,
 } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
+import type { MessageSpans } from '../tracing/message-spans.ts';
 import {
   Acknowledgements,
   type OnAnswered,
@@ -66,6 +68,7 @@ export interface IntakeParts {
   readonly onCopy?: (topic: string, bytes: number) => void;
   /** Whether connections wait to be accepted. */
   readonly isAccepting?: (() => boolean) | undefined;
+  readonly spans?: MessageSpans | undefined;
 }
 
 export class Intake {
@@ -73,6 +76,8 @@ export class Intake {
   readonly input: Append = new Append();
   readonly output: Appended = new Appended();
   readonly times: SendTimes = new SendTimes();
+  /** Undefined without tracing. */
+  readonly spans: MessageSpans | undefined;
   /** Port to the journal: returns true if it could open a closed topic at once. */
   reopen: (topic: string) => boolean = () => false;
   readonly #parts: IntakeParts;
@@ -90,6 +95,7 @@ export class Intake {
 
   constructor(parts: IntakeParts) {
     this.#parts = parts;
+    this.spans = parts.spans;
     this.#log = parts.log;
     this.#counts = parts.counts;
     const { answer, clock, onAnswered } = parts;
@@ -165,6 +171,7 @@ export class Intake {
     if (this.input.isCopy) this.#parts.onCopy?.(topic.name, bytes);
     else this.#counts.sent(topic, bytes, output.isSharded);
     if (!this.#isTurnOpen) this.#openTurn();
+    this.spans?.appended(this.input, output);
     return 'stored';
   }
 
@@ -172,6 +179,7 @@ export class Intake {
   undo(topic: Topic): void {
     const { isSharded, logEnd, logOffset } = this.output;
     this.#log.rollBack(logOffset);
+    this.spans?.forgetFrom(logOffset);
     this.#counts.rolledBack(topic, logEnd - logOffset, isSharded);
   }
 
@@ -198,6 +206,7 @@ export class Intake {
     assert(from >= writtenEnd, 'a batch of which nothing is written');
     // After a failed write the log has already dropped it.
     if (from < appendedEnd) this.#log.rollBack(from);
+    this.spans?.forgetFrom(from);
   }
 
   /**
@@ -301,6 +310,7 @@ export class Intake {
     this.#isTurnOpen = false;
     const nowMs = this.waiting === 0 ? 0 : this.#parts.clock.monotonicMs();
     this.#written.release(writtenEnd, nowMs);
+    this.spans?.release(writtenEnd, this.#safe === this.#written ? writtenEnd : safeEnd);
     if (this.#safe === this.#written) return;
     this.#safe.release(safeEnd, nowMs);
     this.#watchExpiry();
@@ -311,6 +321,7 @@ export class Intake {
    * acknowledged.
    */
   refuse(logOffset: number, remark: string = LOST): void {
+    this.spans?.forgetFrom(logOffset, remark);
     this.#written.refuse(logOffset, remark);
     if (this.#safe !== this.#written) this.#safe.refuse(logOffset, remark);
   }
@@ -346,7 +357,9 @@ export class Intake {
     this.#expiry ??= this.#parts.clock.every(EXPIRY_CHECKS_MS, () => {
       const { clock, sendTimeout } = this.#parts;
       const { timeoutMs, code, remark } = sendTimeout();
-      this.#safe.expire(clock.monotonicMs() - timeoutMs, code, remark);
+      const sinceMs = clock.monotonicMs() - timeoutMs;
+      this.#safe.expire(sinceMs, code, remark);
+      this.spans?.expire(sinceMs);
     });
   }
 }

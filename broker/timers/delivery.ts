@@ -157,7 +157,10 @@ export class Delivery {
     properties.delete(PROPERTY.TIMER_ROLL_MS);
     properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(timed.storedMs));
     properties.set(PROPERTY.TIMER_DEQUEUE_MS, String(runtime.clock.wallMs()));
-    return this.#store(record, { topic, queueId, properties: properties.bytes() }, 'delivered');
+    const copy = { topic, queueId, properties: properties.bytes() };
+    const outcome = this.#store(record, copy, 'delivered');
+    if (outcome === 'delivered') this.#parts.intake.spans?.copied({ dueMs: timed.dueMs });
+    return outcome;
   }
 
   #postpone(record: DecodedRecord, properties: PropertyList): Outcome {

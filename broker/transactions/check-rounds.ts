@@ -113,7 +113,7 @@ export class CheckRounds {
 
   /** Returns false if nothing can be stored now. */
   #checkOne(half: HalfMessage, nowMs: number): boolean {
-    const { config, log, store, topics } = this.#parts;
+    const { config, log, store } = this.#parts;
     // A failed write may have come in the middle of the round.
     if (!this.#halves.knowsAllEnds()) return false;
     const moved = this.#movedCopiesOf(half);
@@ -138,11 +138,18 @@ export class CheckRounds {
         ...factsOf(half),
         checks,
       });
-      const topic = ownTopic(topics, TRANSACTION_EXPIRED_TOPIC);
-      return this.#ends.end(this.#halves.copiesOf(half.key), [{ ...message, topic, queueId: 0 }]);
+      return this.#giveUp(half, message, properties);
     }
     properties.set(PROPERTY.TRANSACTION_CHECK_TIMES, String(checks + 1));
     return this.#askIfPossible(half, message, properties);
+  }
+
+  #giveUp(half: HalfMessage, message: DecodedRecord, properties: Map<string, string>): boolean {
+    const { intake, topics } = this.#parts;
+    const expired = { ...message, topic: ownTopic(topics, TRANSACTION_EXPIRED_TOPIC), queueId: 0 };
+    const hasEnded = this.#ends.end(this.#halves.copiesOf(half.key), [expired]);
+    if (hasEnded) intake.spans?.transaction(message, properties, 'give up');
+    return hasEnded;
   }
 
   #askIfPossible(

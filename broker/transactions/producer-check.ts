@@ -3,6 +3,7 @@
  *
  * Each check carries its whole message, so checks go out only as fast as producers read them.
  */
+
 import {
   clientRequests,
   type DecodedRecord,
@@ -18,6 +19,7 @@ import type { Clock, Random } from '../../runtime/mod.ts';
 import type { Member } from '../clients/consumers.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 
 export interface CheckParts {
@@ -25,6 +27,7 @@ export interface CheckParts {
   readonly random: Random;
   readonly config: BrokerConfig;
   readonly producers: Producers;
+  readonly intake: Pick<Intake, 'spans'>;
   readonly answer: Pick<SendAnswer, 'messageId'>;
 }
 
@@ -79,6 +82,7 @@ export class ProducerChecks {
     const member = members.length > 0 ? members[random.below(members.length)] : undefined;
     if (member === undefined) return;
     sendCheck(this.#parts, member, half, properties);
+    this.#parts.intake.spans?.transaction(half, properties, 'check');
     if (member.connection.waitingBytes <= PENDING_BYTES_MAX) return;
     this.#readers.add(member.connection);
     this.#readUntilMs = clock.monotonicMs() + READ_MS_MAX;

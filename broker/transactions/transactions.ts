@@ -228,6 +228,7 @@ export class Transactions implements LogTable {
     if (!this.#end(copies, outcome)) return false;
     const ageMs = this.#parts.clock.wallMs() - Number(half.bornTimestamp);
     this.#countEnd(decision, topicOf(properties), ageMs);
+    this.#parts.intake.spans?.transaction(half, properties, decision);
     return true;
   }
 

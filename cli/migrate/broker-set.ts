@@ -6,9 +6,11 @@ import { type BrokerConfig, brokerSchema } from '../../broker/mod.ts';
 import {
   accessOptions,
   everyRole,
+  metricExportOptions,
   nameServerOptions,
   type Options,
   tlsOptions,
+  tracingOptions,
 } from '../../config/mod.ts';
 import { reservedBrokerKeys } from '../../manifest/mod.ts';
 import type { SurveyedBroker } from './survey.ts';
@@ -17,7 +19,15 @@ import type { BrokerGroup } from './topology.ts';
 const TYPES = ['integer', 'number', 'bytes', 'flag', 'choice'];
 const TEXTS = ['deleteWhen', 'messageDelayLevel', 'msgTraceTopicName', 'regionId'];
 /** Other fields, or the operator, decide these. */
-const DECIDED = [reservedBrokerKeys, accessOptions, tlsOptions, everyRole, nameServerOptions];
+const DECIDED = [
+  reservedBrokerKeys,
+  accessOptions,
+  tlsOptions,
+  everyRole,
+  metricExportOptions,
+  tracingOptions,
+  nameServerOptions,
+];
 const OF_OTHER_MODES = /^aclEnable$|DLeger|ActingMaster|RemoteEscape|PreOnline|Port$/i;
 const RETENTION_HOURS_MAX = 87_600;
 

@@ -1,7 +1,9 @@
 /**
  * Finds, in one pass over a record's properties, those that the store needs: tags, keys, the unique
- * key, the sharding key, the delay level, light queues, and whether the sender waits or may send the
- * message again. Follows RocketMQ's decoder: the last separator may be missing, items without a name
+ * key, the sharding key, the delay level, light queues, the trace context, and whether the sender
+ * waits or may send the message again.
+ *
+ * Follows RocketMQ's decoder: the last separator may be missing, items without a name
  * or a value are ignored, and of several items with the same name the last one wins.
  */
 import { hasBytesAt } from '../bytes/copy-compare.ts';
@@ -16,6 +18,7 @@ import {
 import { PROPERTY, type PropertyNames } from './property-names.ts';
 import { EscapedScanCache, PlainScanCache } from './property-scan-cache.ts';
 import { ScannedProperties } from './scanned-properties.ts';
+import { TRACE_PARENT } from './trace-context.ts';
 
 const BACKSLASH = 0x5c;
 const ZERO = 0x30;
@@ -34,6 +37,8 @@ const IDEMPOTENT = Buffer.from(PROPERTY.IDEMPOTENT);
 const SHARDING_KEY = Buffer.from(PROPERTY.SHARDING_KEY);
 const LIGHT_QUEUES = Buffer.from(PROPERTY.INNER_MULTI_DISPATCH);
 const LITE_TOPIC = Buffer.from(PROPERTY.LITE_TOPIC);
+const PARENT = Buffer.from(TRACE_PARENT);
+const CONTEXT = Buffer.from(PROPERTY.TRACE_CONTEXT);
 const TRUE = Buffer.from('true');
 
 export class PropertyScan extends ScannedProperties {
@@ -165,15 +170,27 @@ export class PropertyScan extends ScannedProperties {
         } else this.namesLightQueues ||= hasBytesAt(LITE_TOPIC, buffer, start);
         break;
       default:
-        this.#noteLongName(buffer, start, nameEnd - start);
+        this.#noteLongName(buffer, start, nameEnd - start, valueEnd);
     }
   }
 
-  #noteLongName(buffer: Buffer, start: number, length: number): void {
-    if (length === SHARDING_KEY.length) this.isSharded ||= hasBytesAt(SHARDING_KEY, buffer, start);
-    else if (length === LIGHT_QUEUES.length) {
+  #noteLongName(buffer: Buffer, start: number, length: number, valueEnd: number): void {
+    if (this.#isContext(buffer, start, length)) {
+      this.traceStart = start + length + 1;
+      this.traceEnd = valueEnd;
+    } else if (length === SHARDING_KEY.length) {
+      this.isSharded ||= hasBytesAt(SHARDING_KEY, buffer, start);
+    } else if (length === LIGHT_QUEUES.length) {
       this.namesLightQueues ||= hasBytesAt(LIGHT_QUEUES, buffer, start);
     }
+  }
+
+  /** `traceparent` wins, wherever it stands. */
+  #isContext(buffer: Buffer, start: number, length: number): boolean {
+    if (length === PARENT.length) return hasBytesAt(PARENT, buffer, start);
+    if (length !== CONTEXT.length || !hasBytesAt(CONTEXT, buffer, start)) return false;
+    const { traceStart, traceEnd } = this;
+    return traceStart === traceEnd || !hasBytesAt(PARENT, buffer, traceStart - PARENT.length - 1);
   }
 
   #noteFourLetterName(buffer: Buffer, start: number, valueEnd: number): void {

@@ -9,6 +9,9 @@ export class ScannedProperties {
   keysEnd = 0;
   uniqueKeyStart = 0;
   uniqueKeyEnd = 0;
+  /** The trace context. */
+  traceStart = 0;
+  traceEnd = 0;
   /** 0 if there is none. */
   delayLevel = 0;
   waits = true;
@@ -24,6 +27,7 @@ export class ScannedProperties {
     this.tagsStart = this.tagsEnd = 0;
     this.keysStart = this.keysEnd = 0;
     this.uniqueKeyStart = this.uniqueKeyEnd = 0;
+    this.traceStart = this.traceEnd = 0;
     this.delayLevel = 0;
     this.waits = true;
     this.isIdempotent = false;
@@ -40,6 +44,8 @@ export class ScannedProperties {
     this.keysEnd = facts.keysEnd + by;
     this.uniqueKeyStart = facts.uniqueKeyStart + by;
     this.uniqueKeyEnd = facts.uniqueKeyEnd + by;
+    this.traceStart = facts.traceStart + by;
+    this.traceEnd = facts.traceEnd + by;
     this.delayLevel = facts.delayLevel;
     this.waits = facts.waits;
     this.isIdempotent = facts.isIdempotent;

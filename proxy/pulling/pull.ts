@@ -74,7 +74,10 @@ export function pull(
       from = outcome.nextOffset;
       outcome = await read(parts, asked, call, from);
     }
-    return deliver(parts, asked, outcome);
+    const answer = deliver(parts, asked, outcome);
+    const receiver = { topic: call.queue.topic, group: asked.group, client: context.call.remote };
+    parts.spans?.receiving(outcome.messages, receiver, answer);
+    return answer;
   });
 }
 

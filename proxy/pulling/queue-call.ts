@@ -4,12 +4,14 @@
  * It goes over the client's own connection and names the client. After the end of the log was lost, a
  * broker trusts only the offsets that it has told the same client (`broker/offsets/readers.ts`).
  */
+
 import { CLIENT_ID, Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, type Reply, type TypedRequest, type TypedRow } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { CallLimit } from '../api/call-limit.ts';
 import type { CallContext, Request } from '../api/calls.ts';
 import { topicName } from '../api/checks.ts';
+import type { MessageSpans } from '../api/message-spans.ts';
 import { quoted, StatusError } from '../api/status.ts';
 import type { Client } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
@@ -23,6 +25,7 @@ export interface PullParts {
   readonly cluster: Cluster;
   readonly clients: Clients;
   readonly receiveLimit: CallLimit;
+  readonly spans: MessageSpans | undefined;
 }
 
 type MessageQueue = Request<'PullMessage'>['messageQueue'];

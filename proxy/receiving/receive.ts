@@ -2,6 +2,7 @@
  * ReceiveMessage: one pop from one broker. The settings of the group come from the broker and not
  * from the client's session, so any proxy can serve any receive.
  */
+
 import { groupAttribute, type SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
@@ -17,6 +18,7 @@ import type { Clock, DueSteps, Random } from '../../runtime/mod.ts';
 import type { CallLimit } from '../api/call-limit.ts';
 import { type CallContext, calls, type Request, type Response, respond } from '../api/calls.ts';
 import { type Filter, filterOf, groupName, topicName } from '../api/checks.ts';
+import type { MessageSpans } from '../api/message-spans.ts';
 import { NO_MESSAGE, OK, StatusError } from '../api/status.ts';
 import {
   findPlainBody,
@@ -46,6 +48,7 @@ export interface ConsumerParts {
   readonly receiveLimit: CallLimit;
   /** Bounds the pops that begin in one turn, and so the answers that arrive in the next ones. */
   readonly popTurns: DueSteps;
+  readonly spans: MessageSpans | undefined;
 }
 
 /** A checked request. */
@@ -101,7 +104,10 @@ export async function receive(
       if (settled !== undefined) parts.cluster.inBackground('an unwanted message', settled);
       return settled === undefined;
     });
-    return wanted.length === 0 ? { status: NO_MESSAGE } : await deliver(parts, asked, wanted);
+    if (wanted.length === 0) return { status: NO_MESSAGE };
+    const answer = deliver(parts, asked, wanted);
+    parts.spans?.receiving(wanted, { ...asked, client: call.remote }, answer);
+    return await answer;
   } finally {
     asked.client.receives.delete(call);
     parts.receiveLimit.release(admitted, 1, bytes);

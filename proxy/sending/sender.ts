@@ -3,10 +3,12 @@
  * another one; a message with a message group (FIFO) waits for the new master of the same broker
  * group.
  */
+
 import { responseCodes } from '../../protocol/mod.ts';
 import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { CallContext } from '../api/calls.ts';
+import type { MessageSpans } from '../api/message-spans.ts';
 import type { Status } from '../api/messages.ts';
 import { OK, StatusError, statusOf } from '../api/status.ts';
 import { formatTransactionId } from '../api/transaction-id.ts';
@@ -39,10 +41,12 @@ const SMALL_BYTES_MAX = 256 * 1024;
 export class Sender {
   readonly #clock: Clock;
   readonly #cluster: Cluster;
+  readonly #spans: MessageSpans | undefined;
   readonly #forSmall: ByTenant<SendConnections>;
   readonly #forLarge: ByTenant<SendConnections>;
 
-  constructor(clock: Clock, cluster: Cluster) {
+  constructor(clock: Clock, cluster: Cluster, spans: MessageSpans | undefined) {
+    this.#spans = spans;
     this.#clock = clock;
     this.#cluster = cluster;
     this.#forSmall = new ByTenant(cluster, () => new SendConnections(clock, cluster));
@@ -50,7 +54,13 @@ export class Sender {
   }
 
   /** A failure is the status of the result. */
-  async send(known: Topic, message: OutgoingMessage, caller: CallContext): Promise<SendResult> {
+  send(known: Topic, message: OutgoingMessage, caller: CallContext): Promise<SendResult> {
+    const result = this.#send(known, message, caller);
+    this.#spans?.sending(message, caller.call.remote, result);
+    return result;
+  }
+
+  async #send(known: Topic, message: OutgoingMessage, caller: CallContext): Promise<SendResult> {
     const { masters, topics } = this.#cluster;
     const connections = this.#connectionsFor(message).of(caller.clientFields);
     for (let failedMs: number | undefined; ; ) {

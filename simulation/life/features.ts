@@ -22,6 +22,7 @@ import { ResetModel } from './models/reset-model.ts';
 import { type Stream, streams } from './models/streams.ts';
 import { TenantModel } from './models/tenant-model.ts';
 import { TIERING, TierModel } from './models/tier-model.ts';
+import { TRACING, TracingModel } from './models/tracing-model.ts';
 import { TransactionModel } from './models/transaction-model.ts';
 import { UserModel } from './models/user-model.ts';
 import { ZONES, ZoneModel } from './models/zone-model.ts';
@@ -164,6 +165,7 @@ const table = {
     newSettings: [ENCRYPTING],
     create: (stage, earlier) => new EncryptionModel(stage, earlier),
   },
+  tracing: { oneIn: 8, newSettings: TRACING, create: (stage) => new TracingModel(stage) },
   'tiered storage': {
     oneIn: 8,
     settings: [...TIERING, 'tierId=one'],

@@ -103,6 +103,10 @@ export class Appended {
   uniqueKey: Buffer = EMPTY;
   uniqueKeyStart = 0;
   uniqueKeyEnd = 0;
+  /** Further positions in that buffer: of the record, and of its trace context. */
+  recordStart = 0;
+  traceStart = 0;
+  traceEnd = 0;
   /** False if the sender asked with `WAIT=false` not to wait for disks or replicas. */
   waits = true;
   /** True if the sender asked that the message is stored once, however often it is sent. */

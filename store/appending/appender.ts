@@ -218,6 +218,9 @@ export class Appender {
     output.uniqueKey = chunk.buffer;
     output.uniqueKeyStart = scan.uniqueKeyStart;
     output.uniqueKeyEnd = scan.uniqueKeyEnd;
+    output.recordStart = chunk.used + headerBytes;
+    output.traceStart = scan.traceStart;
+    output.traceEnd = scan.traceEnd;
     output.waits = scan.waits;
     output.isIdempotent = scan.isIdempotent;
     output.isSharded = scan.isSharded;

@@ -1,0 +1,308 @@
+/**
+ * The spans that a broker adds to the traces of messages. Each is a child of the sender's span; no
+ * message is changed. A single message without a sampled context causes no allocation.
+ *
+ * The span of an appended record ends when the record is as safe as its sender has asked.
+ *
+ * Bound: `OPEN_MAX` spans wait for that; beyond it, the oldest ends with an error.
+ */
+import {
+  BatchCursor,
+  type DecodedRecord,
+  Failure,
+  HALF_TOPIC,
+  hasRoomForRecord,
+  isDeadLetterTopic,
+  isDerivedTopic,
+  PROPERTY,
+  PropertyList,
+  type PropertyLookup,
+  parseProperties,
+  RECORD,
+  RecordView,
+  readInt,
+  readLong,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+} from '../../protocol/mod.ts';
+import type { Address, Clock } from '../../runtime/mod.ts';
+import type { Append, Appended, QueueRead } from '../../store/mod.ts';
+import type { Attributes, Span, SpanExport } from '../../telemetry/mod.ts';
+import { type TracedRecord, TracedRecords } from './traced-records.ts';
+
+const OPEN_MAX = 32_768;
+const ID_LENGTH_MAX = 128;
+
+/** The topics in which messages wait, and what they wait for. */
+const HELD_FOR: ReadonlyMap<string, string> = new Map([
+  [SCHEDULE_TOPIC, 'delay'],
+  [TIMER_TOPIC, 'delay'],
+  [HALF_TOPIC, 'transaction'],
+]);
+
+interface OpenSpan extends Omit<Span, 'endMs'> {
+  readonly logOffset: number;
+  readonly logEnd: number;
+  /** For the disk or for replicas, not only for the write. */
+  readonly waits: boolean;
+  /** The same moment on both clocks. */
+  readonly openedMs: number;
+  readonly openedWallMs: number;
+}
+
+/** Why the broker has copied a message. */
+interface Cause {
+  /** The group that has not consumed it. Absent if the message was delayed, and is due. */
+  readonly group?: string;
+  readonly dueMs?: number;
+}
+
+interface SendHeader {
+  readonly topic: string;
+  readonly properties?: string | undefined;
+}
+
+interface Last {
+  readonly message: TracedRecord;
+  readonly logEnd: number;
+  readonly heldFor: string | undefined;
+}
+
+export class MessageSpans {
+  readonly #clock: Clock;
+  readonly #spans: SpanExport;
+  readonly #records = new TracedRecords();
+  readonly #view = new RecordView();
+  readonly #properties = new PropertyList();
+  /** In log order. */
+  #open: OpenSpan[] = [];
+  /** The record that was appended last, if it is a copy and may have a span. */
+  #copy: Last | undefined;
+
+  constructor(clock: Clock, spans: SpanExport) {
+    this.#clock = clock;
+    this.#spans = spans;
+  }
+
+  stop(): Promise<void> {
+    return this.#spans.stop();
+  }
+
+  /** Called for each record. A copy gets a span only if `copied` follows. */
+  appended(input: Append, output: Appended): void {
+    this.#copy = undefined;
+    const { traceStart, traceEnd, uniqueKey: bytes } = output;
+    if (traceEnd === traceStart) {
+      if (input.messages > 0) this.#appendedBatch(input, output);
+      return;
+    }
+    const stage = input.isCopy ? 'later' : 'arrival';
+    const context = this.#spans.admitBytes(bytes, traceStart, traceEnd, stage);
+    if (context === undefined) return;
+    const record = this.#view.read(bytes, output.recordStart);
+    this.#properties.read(bytes, record.propertiesStart, record.propertiesEnd);
+    this.#note(context, input, output, 0);
+  }
+
+  /** Explains the copy that was appended last: a released message, a retry or a dead letter. */
+  copied({ group, dueMs }: Cause): void {
+    const last = this.#copy;
+    if (last === undefined) return;
+    const { storedMs, topic } = last.message;
+    if (dueMs === undefined) {
+      this.#begin(last, true, { ...purposeOf(topic), group, startMs: storedMs });
+    } else if (last.heldFor === undefined) {
+      const attributes = { 'gantry.release.late_ms': Math.max(0, storedMs - dueMs) };
+      const startMs = Math.min(dueMs, storedMs);
+      this.#begin(last, true, { operation: 'release', startMs, attributes });
+    }
+  }
+
+  /** Ends the spans of the records that are written or, if they wait for more, are safe. */
+  release(writtenEnd: number, safeEnd: number): void {
+    if (this.#open.length === 0) return;
+    this.#endWhere(({ logEnd, waits }) => logEnd <= (waits ? safeEnd : writtenEnd));
+  }
+
+  expire(sinceMs: number): void {
+    this.#endWhere(({ openedMs }) => openedMs < sinceMs, 'stored, but not safe in time');
+  }
+
+  /** The log has lost these records. Without a `reason`, nobody was told about them. */
+  forgetFrom(from: number, reason?: string): void {
+    this.#records.forgetFrom(from);
+    if (reason !== undefined) this.#endWhere(({ logOffset }) => logOffset >= from, reason);
+    else while ((this.#open.at(-1)?.logOffset ?? -1) >= from) this.#open.pop();
+  }
+
+  /** Lets a handler of sends give a span to those that it refuses. */
+  withRefusals<Request extends { readonly header: SendHeader }, Answer>(
+    send: (request: Request) => Answer,
+  ): (request: Request) => Answer {
+    return (request) => {
+      try {
+        const answer = send(request);
+        if (answer instanceof Promise) {
+          answer.catch((error) => this.#refused(request.header, error));
+        }
+        return answer;
+      } catch (error) {
+        this.#refused(request.header, error);
+        throw error;
+      }
+    };
+  }
+
+  #refused(header: SendHeader, error: unknown): void {
+    const properties = parseProperties(header.properties ?? '');
+    const context = this.#spans.admit(properties, 'arrival');
+    if (context === undefined) return;
+    const nowMs = this.#clock.wallMs();
+    this.#spans.add({
+      operation: 'store',
+      message: { context, topic: header.topic, id: properties.get(PROPERTY.UNIQUE_KEY) },
+      isRequest: true,
+      startMs: nowMs,
+      endMs: nowMs,
+      error: error instanceof Failure ? error.message : 'internal error',
+    });
+  }
+
+  /** A step of the transaction of `half`. A decision covers the time since the message was stored. */
+  transaction(
+    half: DecodedRecord,
+    properties: PropertyLookup,
+    step: 'check' | 'commit' | 'rollback' | 'give up',
+  ): void {
+    const context = this.#spans.admit(properties, 'later');
+    if (context === undefined) return;
+    const topic = properties.get(PROPERTY.REAL_TOPIC) ?? '';
+    const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES)) || 0;
+    const endMs = this.#clock.wallMs();
+    this.#spans.add({
+      operation: step,
+      message: { context, topic, id: properties.get(PROPERTY.UNIQUE_KEY) },
+      startMs: step === 'check' ? endMs : Math.min(half.storeTimestamp, endMs),
+      endMs,
+      attributes: { 'gantry.transaction.checks': checks },
+    });
+  }
+
+  /** Parts of the log go to a consumer. */
+  pulled({ spans, starts, lengths }: QueueRead, group: string, client: Address): void {
+    if (this.#records.isEmpty) return;
+    for (let span = 0; span < spans; span++) {
+      const start = starts[span] as number;
+      this.#deliver(start, start + (lengths[span] as number), group, client);
+    }
+  }
+
+  /** Each buffer has consecutive records that go to a consumer. */
+  delivered(buffers: readonly Buffer[], group: string, client: Address): void {
+    if (this.#records.isEmpty) return;
+    for (const records of buffers) {
+      for (let at = 0; hasRoomForRecord(records, at); at += readInt(records, at + RECORD.size)) {
+        const logOffset = readLong(records, at + RECORD.logOffset);
+        this.#deliver(logOffset, logOffset + 1, group, client);
+      }
+    }
+  }
+
+  /** The span covers the time in the queue. */
+  #deliver(logStart: number, logEnd: number, group: string, client: Address): void {
+    for (let index = this.#records.indexFrom(logStart); ; index++) {
+      const message = this.#records.findBefore(index, logEnd);
+      if (message === undefined) return;
+      if (!this.#spans.admitAgain()) continue;
+      this.#spans.add({
+        operation: 'deliver',
+        message,
+        group,
+        startMs: message.storedMs,
+        endMs: this.#clock.wallMs(),
+        attributes: {
+          ...placeOf(message),
+          'client.address': client.host,
+          'client.port': client.port,
+        },
+      });
+    }
+  }
+
+  /** A batch that is one record has the properties of its messages in its body. */
+  #appendedBatch(input: Append, output: Appended): void {
+    const body = input.body.subarray(input.bodyStart, input.bodyEnd);
+    const item = new BatchCursor(body);
+    for (let index = 0; item.next(); index++) {
+      const properties = this.#properties.read(body, item.propertiesStart, item.propertiesEnd);
+      const context = this.#spans.admit(properties, 'arrival');
+      if (context !== undefined) this.#note(context, input, output, index);
+    }
+  }
+
+  /** `#properties` are those of the message, which is at `index` in its record. */
+  #note(context: TracedRecord['context'], input: Append, output: Appended, index: number): void {
+    const properties = this.#properties;
+    const storedIn = input.topic?.name ?? '';
+    const heldFor = HELD_FOR.get(storedIn);
+    const id = properties.get(PROPERTY.UNIQUE_KEY);
+    const message: TracedRecord = {
+      context,
+      topic: (heldFor && properties.get(PROPERTY.REAL_TOPIC)) ?? storedIn,
+      id: id !== undefined && id.length <= ID_LENGTH_MAX ? id : undefined,
+      queueId: heldFor === undefined ? input.queueId : undefined,
+      logOffset: output.logOffset,
+      queueOffset: output.queueOffset + index,
+      storedMs: output.storeTimestamp,
+      retries: input.reconsumeTimes,
+    };
+    if (heldFor === undefined) this.#records.add(message);
+    const last = { message, logEnd: output.logEnd, heldFor };
+    if (input.isCopy) {
+      this.#copy = last;
+      return;
+    }
+    const { topic, storedMs: startMs } = message;
+    const keys = properties.get(PROPERTY.KEYS);
+    this.#begin(last, output.waits, { ...purposeOf(topic), keys, startMs, isRequest: true });
+  }
+
+  #begin(
+    { message, logEnd, heldFor }: Last,
+    waits: boolean,
+    span: Omit<Span, 'message' | 'endMs'>,
+  ): void {
+    const place = heldFor === undefined ? placeOf(message) : { 'gantry.held_for': heldFor };
+    const count = this.#open.push({
+      ...span,
+      message,
+      attributes: { ...span.attributes, ...place, 'gantry.retries': message.retries },
+      logOffset: message.logOffset,
+      logEnd,
+      waits,
+      openedMs: this.#clock.monotonicMs(),
+      openedWallMs: message.storedMs,
+    });
+    if (count > OPEN_MAX) this.expire(Number.POSITIVE_INFINITY);
+  }
+
+  #endWhere(hasEnded: (span: OpenSpan) => boolean, error?: string): void {
+    if (!this.#open.some(hasEnded)) return;
+    const nowMs = this.#clock.monotonicMs();
+    for (const span of this.#open.filter(hasEnded)) {
+      this.#spans.add({ ...span, endMs: span.openedWallMs + nowMs - span.openedMs, error });
+    }
+    this.#open = this.#open.filter((span) => !hasEnded(span));
+  }
+}
+
+function placeOf({ queueOffset, retries }: TracedRecord): Attributes {
+  return { 'gantry.queue_offset': queueOffset, 'gantry.retries': retries };
+}
+
+/** Consumers send a message themselves if they cannot send it back, and ordered ones always do. */
+function purposeOf(topic: string): Pick<Span, 'operation' | 'group'> {
+  if (!isDerivedTopic(topic)) return { operation: 'store' };
+  const group = topic.slice(topic.indexOf('%', 1) + 1);
+  return { operation: isDeadLetterTopic(topic) ? 'dead letter' : 'retry', group };
+}

@@ -1,0 +1,55 @@
+/**
+ * The newest records that have spans, by log offset, so that a delivery finds their contexts without
+ * reading their properties.
+ *
+ * Bound: `RECORDS_MAX` of about 400 bytes each; then the older half is forgotten.
+ */
+import type { TracedMessage } from '../../telemetry/mod.ts';
+
+/** At the default limit, the messages of at least half a minute. */
+const RECORDS_MAX = 32_768;
+
+/** The messages of a batch that is one record have the same log offset. */
+export interface TracedRecord extends TracedMessage {
+  readonly logOffset: number;
+  readonly queueOffset: number;
+  readonly storedMs: number;
+  readonly retries: number;
+}
+
+export class TracedRecords {
+  readonly #records: TracedRecord[] = [];
+
+  get isEmpty(): boolean {
+    return this.#records.length === 0;
+  }
+
+  add(record: TracedRecord): void {
+    this.forgetFrom(record.logOffset + 1);
+    if (this.#records.push(record) > RECORDS_MAX) this.#records.splice(0, RECORDS_MAX / 2);
+  }
+
+  /** Other records will get these offsets. */
+  forgetFrom(logOffset: number): void {
+    this.#records.length = this.indexFrom(logOffset);
+  }
+
+  /** The index of the first record at or after `logOffset`. */
+  indexFrom(logOffset: number): number {
+    const records = this.#records;
+    let [low, high] = [0, records.length];
+    if ((records[high - 1]?.logOffset ?? -1) < logOffset) return high;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((records[middle] as TracedRecord).logOffset < logOffset) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** The record at `index`, if it begins before `logEnd`. */
+  findBefore(index: number, logEnd: number): TracedRecord | undefined {
+    const record = index < this.#records.length ? this.#records[index] : undefined;
+    return record !== undefined && record.logOffset < logEnd ? record : undefined;
+  }
+}

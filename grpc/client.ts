@@ -1,0 +1,311 @@
+/**
+ * A client for calls with one request and one response, to one server. It makes one call at a time,
+ * and keeps its connection for the next one. After any failure of the connection, and after a
+ * timeout, the next call connects again.
+ *
+ * Bounds: it holds one request, and one response of at most `RESPONSE_BYTES_MAX`.
+ */
+import {
+  type Address,
+  assert,
+  type Connection,
+  type ConnectionEvents,
+  formatAddress,
+  NetworkError,
+  type Runtime,
+} from '../runtime/mod.ts';
+import { type Frame, FrameReader } from './frame-reader.ts';
+import {
+  ConnectionError,
+  DEFAULT_WINDOW_BYTES,
+  FLAG,
+  FRAME,
+  FRAME_HEAD_BYTES,
+  INT31_MAX,
+  MESSAGE_HEAD_BYTES,
+  PAYLOAD_BYTES_MAX,
+  PREFACE,
+  readInt31,
+  SETTING,
+} from './frames.ts';
+import { HeaderDecoder } from './header-decoder.ts';
+import { HeaderNames } from './header-names.ts';
+import { encodeField } from './response-headers.ts';
+import { encodeSetting, readSettings } from './settings.ts';
+
+/** Below half of the default window, which is all that a stream gets. */
+const RESPONSE_BYTES_MAX = 30_000;
+/** A server that sends pings and does not read the answers is given up beyond this. */
+const UNSENT_BYTES_MAX = 32 * 1024 * 1024;
+const NOTHING = Buffer.alloc(0);
+const TABLE_SIZE_ZERO = 0x20;
+
+export interface ClientOptions {
+  readonly address: Address;
+  /** `https` if the network of the runtime encrypts. */
+  readonly scheme: 'http' | 'https';
+}
+
+export interface Request {
+  readonly path: string;
+  /** Names in lower case and values in ASCII; at most 8 KiB together. */
+  readonly metadata: readonly (readonly [string, string])[];
+  readonly message: Buffer;
+  readonly timeoutMs: number;
+}
+
+export interface Response {
+  /** A gRPC status; `UNKNOWN` if the answer has none. */
+  readonly status: number;
+  readonly statusMessage: string;
+  /** Empty if there is none, or if it is compressed. */
+  readonly message: Buffer;
+}
+
+const UNKNOWN = 2;
+
+export class GrpcClient {
+  readonly #runtime: Pick<Runtime, 'clock' | 'network'>;
+  readonly #options: ClientOptions;
+  #link: Link | undefined;
+  #isClosed = false;
+
+  constructor(runtime: Pick<Runtime, 'clock' | 'network'>, options: ClientOptions) {
+    this.#runtime = runtime;
+    this.#options = options;
+  }
+
+  /** Resolves at once if it has a connection. Rejects with a `NetworkError`. */
+  async connect(timeoutMs: number): Promise<void> {
+    await this.#requireLink(timeoutMs);
+  }
+
+  /** Rejects with a `NetworkError`. The server may have taken the request all the same. */
+  async call({ path, metadata, message, timeoutMs }: Request): Promise<Response> {
+    const { clock } = this.#runtime;
+    const { address, scheme } = this.#options;
+    const endMs = clock.monotonicMs() + timeoutMs;
+    const link = await this.#requireLink(timeoutMs);
+    const leftMs = Math.max(1, Math.ceil(endMs - clock.monotonicMs()));
+    const timer = clock.after(leftMs, () => {
+      link.end(new NetworkError('TimedOut', `no answer within ${timeoutMs} ms`));
+    });
+    const fields: Request['metadata'] = [
+      [':method', 'POST'],
+      [':scheme', scheme],
+      [':path', path],
+      [':authority', formatAddress(address)],
+      ['content-type', 'application/grpc'],
+      ['te', 'trailers'],
+      ['grpc-timeout', `${leftMs}m`],
+      ...metadata,
+    ];
+    // It uses no dynamic table, and says so, whatever size the server allows.
+    const block = [TABLE_SIZE_ZERO, ...fields.flatMap((field) => encodeField(...field))];
+    try {
+      return await link.call(Buffer.from(block), message);
+    } finally {
+      timer.cancel();
+    }
+  }
+
+  /** A running call is rejected, and so is each later one. */
+  close(): void {
+    this.#isClosed = true;
+    this.#link?.end(closed());
+  }
+
+  async #requireLink(timeoutMs: number): Promise<Link> {
+    if (this.#isClosed) throw closed();
+    if (this.#link?.isUsable === true) return this.#link;
+    this.#link?.end(closed());
+    const link = (this.#link = new Link());
+    link.start(await this.#runtime.network.dial(this.#options.address, link, timeoutMs));
+    return link;
+  }
+}
+
+function closed(): NetworkError {
+  return new NetworkError('Reset', 'the connection is closed');
+}
+
+interface RunningCall extends PromiseWithResolvers<Response> {
+  unsent: Buffer;
+  windowBytes: number;
+  received: Buffer;
+}
+
+/** One connection. */
+class Link implements ConnectionEvents {
+  readonly mustWait = false;
+  readonly #reader = new FrameReader(this, 'server');
+  readonly #names = new HeaderNames([':status', 'grpc-status', 'grpc-message']);
+  readonly #headers = new HeaderDecoder(this.#names);
+  #connection: Connection | undefined;
+  #output: Buffer[] = [PREFACE];
+  #failure: NetworkError | undefined;
+  #isLeaving = false;
+  #streamId = -1;
+  #call: RunningCall | undefined;
+  #windowBytes = DEFAULT_WINDOW_BYTES;
+  #initialWindowBytes = DEFAULT_WINDOW_BYTES;
+
+  constructor() {
+    this.#addFrame(FRAME.SETTINGS, 0, 0, encodeSetting(SETTING.ENABLE_PUSH, 0));
+  }
+
+  get isUsable(): boolean {
+    const isOpen = this.#connection !== undefined && this.#failure === undefined;
+    return isOpen && !this.#isLeaving && this.#streamId < INT31_MAX;
+  }
+
+  start(connection: Connection): void {
+    this.#connection = connection;
+    if (this.#failure === undefined) this.#flush();
+    else connection.destroy();
+  }
+
+  call(block: Buffer, message: Buffer): Promise<Response> {
+    assert(this.#call === undefined, 'one call at a time');
+    assert(block.length <= PAYLOAD_BYTES_MAX, 'headers that fit into a frame');
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    const unsent = Buffer.concat([Buffer.alloc(MESSAGE_HEAD_BYTES), message]);
+    unsent.writeUInt32BE(message.length, 1);
+    const outcome = Promise.withResolvers<Response>();
+    this.#call = { ...outcome, unsent, windowBytes: this.#initialWindowBytes, received: NOTHING };
+    this.#streamId += 2;
+    this.#addFrame(FRAME.HEADERS, FLAG.END_HEADERS, this.#streamId, block);
+    this.#flush();
+    return outcome.promise;
+  }
+
+  end(failure: NetworkError): void {
+    this.#failure ??= failure;
+    this.#call?.reject(failure);
+    this.#call = undefined;
+    this.#connection?.destroy();
+  }
+
+  onData(bytes: Buffer): void {
+    try {
+      this.#reader.push(bytes);
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      this.end(new NetworkError('Other', `the answer is not valid gRPC: ${error.message}`));
+    }
+  }
+
+  onDrain(): void {
+    // Its buffers are not used again.
+  }
+
+  onClose(error?: Error): void {
+    this.end(new NetworkError('Reset', error?.message ?? 'the server closed the connection'));
+  }
+
+  onInputEnd(): void {
+    this.#flush();
+  }
+
+  onFrame(frame: Frame): void {
+    const { type, streamId, flags, buffer, start, end } = frame;
+    const call = streamId === this.#streamId ? this.#call : undefined;
+    if (streamId === 0) this.#onConnectionFrame(frame);
+    else if (type === FRAME.DATA) this.#onContent(frame, call);
+    else if (type === FRAME.HEADERS) this.#headers.decode(buffer, start, end);
+    if (call === undefined || call !== this.#call) return;
+    if (type === FRAME.WINDOW_UPDATE) call.windowBytes += readInt31(buffer, start);
+    else if (type === FRAME.RST_STREAM) {
+      const code = buffer.readUInt32BE(start);
+      this.end(new NetworkError('Reset', `the server reset the call with code ${code}`));
+    } else if (type <= FRAME.HEADERS && (flags & FLAG.END_STREAM) !== 0) this.#finish(call);
+  }
+
+  #onConnectionFrame(frame: Frame): void {
+    const { type, flags, buffer, start, end } = frame;
+    if (type === FRAME.SETTINGS) this.#onSettings(frame);
+    else if (type === FRAME.WINDOW_UPDATE) this.#windowBytes += readInt31(buffer, start);
+    else if (type === FRAME.PING && (flags & FLAG.ACK) === 0) {
+      this.#addFrame(FRAME.PING, FLAG.ACK, 0, Buffer.from(buffer.subarray(start, end)));
+    } else if (type === FRAME.GOAWAY) {
+      this.#isLeaving = true;
+      const isServed = this.#call !== undefined && readInt31(buffer, start) >= this.#streamId;
+      if (!isServed) this.end(new NetworkError('Reset', 'the server is closing the connection'));
+    }
+  }
+
+  #onSettings(frame: Frame): void {
+    const settings = readSettings(frame);
+    if (settings === undefined) return;
+    const { initialWindow = this.#initialWindowBytes } = settings;
+    if (this.#call) this.#call.windowBytes += initialWindow - this.#initialWindowBytes;
+    this.#initialWindowBytes = initialWindow;
+    this.#addFrame(FRAME.SETTINGS, FLAG.ACK, 0, NOTHING);
+  }
+
+  #onContent({ buffer, start, end, payloadBytes }: Frame, call: RunningCall | undefined): void {
+    if (payloadBytes === 0) return;
+    const increment = Buffer.alloc(4);
+    increment.writeUInt32BE(payloadBytes);
+    this.#addFrame(FRAME.WINDOW_UPDATE, 0, 0, increment);
+    if (call === undefined) return;
+    call.received = Buffer.concat([call.received, buffer.subarray(start, end)]);
+    if (call.received.length <= RESPONSE_BYTES_MAX) return;
+    this.end(new NetworkError('Other', `the answer has more than ${RESPONSE_BYTES_MAX} bytes`));
+  }
+
+  #finish({ received, unsent, resolve }: RunningCall): void {
+    const [http = '200', status, text = ''] = this.#names.metadataSlots.map((slot) =>
+      this.#headers.values[slot]?.toString(),
+    );
+    const hasStatus = status !== undefined && /^\d{1,2}$/.test(status);
+    this.#call = undefined;
+    resolve({
+      status: hasStatus ? Number(status) : UNKNOWN,
+      statusMessage: hasStatus ? decodePercent(text) : `HTTP status ${http} without a gRPC status`,
+      message: received[0] === 0 ? received.subarray(MESSAGE_HEAD_BYTES) : NOTHING,
+    });
+    // The server has answered early, and the stream is still open.
+    if (unsent.length > 0) this.end(closed());
+  }
+
+  /** Writes all frames so far, and as much of the request as flow control allows. */
+  #flush(): void {
+    const [call, connection] = [this.#call, this.#connection];
+    if (connection === undefined) return;
+    if (call !== undefined) this.#addRequest(call);
+    if (this.#output.length > 0) connection.write(Buffer.concat(this.#output));
+    this.#output = [];
+    if (connection.unsentBytes <= UNSENT_BYTES_MAX) return;
+    this.end(new NetworkError('Other', 'the server does not read'));
+  }
+
+  #addRequest(call: RunningCall): void {
+    for (;;) {
+      const { unsent, windowBytes } = call;
+      const bytes = Math.min(unsent.length, windowBytes, this.#windowBytes, PAYLOAD_BYTES_MAX);
+      if (bytes <= 0) return;
+      call.unsent = unsent.subarray(bytes);
+      call.windowBytes -= bytes;
+      this.#windowBytes -= bytes;
+      const flags = bytes === unsent.length ? FLAG.END_STREAM : 0;
+      this.#addFrame(FRAME.DATA, flags, this.#streamId, unsent.subarray(0, bytes));
+    }
+  }
+
+  #addFrame(type: number, flags: number, streamId: number, payload: Buffer): void {
+    const head = Buffer.alloc(FRAME_HEAD_BYTES);
+    head.writeInt32BE((payload.length << 8) | type);
+    head[4] = flags;
+    head.writeInt32BE(streamId, 5);
+    this.#output.push(head, payload);
+  }
+}
+
+/** A text that is not encoded as it should be is taken as it is. */
+function decodePercent(text: string): string {
+  const bytes = text.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) =>
+    String.fromCodePoint(Number.parseInt(hex, 16)),
+  );
+  return Buffer.from(bytes, 'latin1').toString();
+}

@@ -1,0 +1,49 @@
+/**
+ * The trace context of a message, in the form of W3C's `traceparent`: version, trace id, id of the
+ * sender's span, and flags. It is in the property `traceparent`, or else in `TRACE_CONTEXT`.
+ */
+import type { PropertyLookup } from './property-list.ts';
+import { PROPERTY } from './property-names.ts';
+
+/** For RocketMQ, it is a property of the user. */
+export const TRACE_PARENT = 'traceparent';
+
+/** Both are in hexadecimal. */
+export interface TraceContext {
+  readonly traceId: string;
+  readonly spanId: string;
+}
+
+export const CONTEXT_LENGTH = 55;
+/** A later version may add fields. */
+const FORM =
+  /^(?!ff|00.{54})[\da-f]{2}-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-[\da-f]{2}(?:-|$)/;
+/** The last seven bytes of a trace id are random. These are the first digits of them. */
+const RANDOM = { start: 21, digits: 7 };
+
+const DIGITS = new Uint8Array(256);
+for (let digit = 0; digit < 16; digit++) DIGITS[digit.toString(16).charCodeAt(0)] = digit;
+
+/** Undefined if `text` is not valid. */
+export function parseContext(text: string): TraceContext | undefined {
+  const [, traceId, spanId] = FORM.exec(text) ?? [];
+  return traceId === undefined || spanId === undefined ? undefined : { traceId, spanId };
+}
+
+/**
+ * Whether the sender has sampled the trace, and it is among the `ratio` of all traces. All servers
+ * agree, also with OpenTelemetry's consistent probability samplers. It allocates nothing.
+ */
+export function isSampled(bytes: Buffer, start: number, end: number, ratio: number): boolean {
+  if (end - start < CONTEXT_LENGTH) return false;
+  if (((DIGITS[bytes[start + CONTEXT_LENGTH - 1] as number] as number) & 1) === 0) return false;
+  let random = 0;
+  for (let at = start + RANDOM.start; at < start + RANDOM.start + RANDOM.digits; at++) {
+    random = random * 16 + (DIGITS[bytes[at] as number] as number);
+  }
+  return random >= (1 - ratio) * 16 ** RANDOM.digits;
+}
+
+export function findContextText(properties: PropertyLookup): string | undefined {
+  return properties.get(TRACE_PARENT) ?? properties.get(PROPERTY.TRACE_CONTEXT);
+}

@@ -1,0 +1,74 @@
+/** The spans that a proxy adds to the traces of messages: the time that a message spends in it. */
+import { PROPERTY, type Properties, parseProperties, TRACE_PARENT } from '../../protocol/mod.ts';
+import type { Address, Clock } from '../../runtime/mod.ts';
+import type { Span, SpanExport } from '../../telemetry/mod.ts';
+import type { Status } from './messages.ts';
+import { OK } from './status.ts';
+
+interface Sent {
+  readonly topic: string;
+  readonly id: string;
+  /** In the format of the log. */
+  readonly properties: string;
+}
+
+interface Receiver {
+  readonly topic: string;
+  readonly group: string;
+  readonly client: Address;
+}
+
+export class MessageSpans {
+  readonly #clock: Clock;
+  readonly #spans: SpanExport;
+
+  constructor(clock: Clock, spans: SpanExport) {
+    this.#clock = clock;
+    this.#spans = spans;
+  }
+
+  stop(): Promise<void> {
+    return this.#spans.stop();
+  }
+
+  /** The span lasts until `result`, which never rejects for an expected reason. */
+  sending(sent: Sent, client: Address, result: Promise<{ readonly status: Status }>): void {
+    const { topic, id, properties } = sent;
+    if (!properties.includes(TRACE_PARENT) && !properties.includes(PROPERTY.TRACE_CONTEXT)) return;
+    const context = this.#spans.admit(parseProperties(properties), 'arrival');
+    if (context === undefined) return;
+    const end = this.#begin({ operation: 'proxy send', message: { context, topic, id } }, client);
+    result.then(
+      ({ status }) => end(status === OK ? undefined : status.message),
+      () => end('internal error'),
+    );
+  }
+
+  /** For messages that a broker has answered with. Their spans last until `answered` settles. */
+  receiving(
+    messages: readonly { readonly properties: Properties }[],
+    { topic, group, client }: Receiver,
+    answered: Promise<unknown>,
+  ): void {
+    for (const { properties } of messages) {
+      const context = this.#spans.admit(properties, 'later');
+      if (context === undefined) continue;
+      const message = { context, topic, id: properties.get(PROPERTY.UNIQUE_KEY) };
+      const end = this.#begin({ operation: 'proxy receive', message, group }, client);
+      answered.then(
+        () => end(undefined),
+        () => end('the answer has failed'),
+      );
+    }
+  }
+
+  #begin(span: Pick<Span, 'operation' | 'message' | 'group'>, { host, port }: Address) {
+    const clock = this.#clock;
+    const [startMs, openedMs] = [clock.wallMs(), clock.monotonicMs()];
+    const attributes = { 'client.address': host, 'client.port': port };
+    return (error: string | undefined): void => {
+      const endMs = startMs + clock.monotonicMs() - openedMs;
+      this.#spans.add({ ...span, isRequest: true, startMs, endMs, attributes, error });
+    };
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * Sends all metrics to a collector at each interval, and once more at the stop. One request is in
+ * memory at a time. An export ends at its first failed request, and the next begins only after it.
+ */
+import type { ConfigOf, metricExportOptions } from '../config/mod.ts';
+import type { MetricsRegistry } from '../metrics/mod.ts';
+import { endOfTurn, type Runtime, type Timer } from '../runtime/mod.ts';
+import { Collector } from './collector.ts';
+import { MetricPoints } from './metric-points.ts';
+import type { Source } from './otlp.ts';
+
+type MetricSettings = ConfigOf<typeof metricExportOptions>;
+
+/** The most that a slow collector delays a stop. */
+const STOP_MS = 1000;
+
+export class MetricExport {
+  readonly #runtime: Runtime;
+  readonly #intervalMs: number;
+  readonly #collector: Collector;
+  readonly #points: MetricPoints;
+  #timer: Timer | undefined;
+  #running: Promise<void> | undefined;
+  #isStopped = false;
+
+  /** Undefined if it is switched off. Throws a `TlsError` if the file of authorities is unusable. */
+  static of(
+    runtime: Runtime,
+    settings: MetricSettings,
+    registry: MetricsRegistry,
+    source: Source,
+  ): MetricExport | undefined {
+    if (settings.metricsExporterType !== 'OTLP_GRPC') return undefined;
+    if (settings.metricsGrpcExporterTarget !== '') {
+      return new MetricExport(runtime, settings, registry, source);
+    }
+    // RocketMQ starts too.
+    runtime.log.warn('Exports no metrics: metricsGrpcExporterTarget is empty; expected a URL');
+    return undefined;
+  }
+
+  private constructor(
+    runtime: Runtime,
+    settings: MetricSettings,
+    registry: MetricsRegistry,
+    source: Source,
+  ) {
+    const { clock } = runtime;
+    this.#runtime = runtime;
+    this.#intervalMs = settings.metricGrpcExporterIntervalInMills;
+    this.#collector = new Collector(runtime, settings, {
+      signal: 'metrics',
+      target: settings.metricsGrpcExporterTarget,
+      headers: settings.metricsGrpcExporterHeader,
+      timeoutMs: settings.metricGrpcExporterTimeOutInMills,
+    });
+    this.#points = new MetricPoints(registry, {
+      source,
+      pointsMax: settings.metricsExportBatchMaxDataPoints,
+      isDelta: settings.metricsInDelta,
+      startMs: clock.wallMs(),
+      nowMs: () => clock.wallMs(),
+    });
+  }
+
+  start(): void {
+    this.#timer = this.#runtime.clock.every(this.#intervalMs, () => void this.#run());
+  }
+
+  /** No metric is read after it has resolved. */
+  async stop(): Promise<void> {
+    this.#timer?.cancel();
+    const last = Promise.resolve(this.#running).then(() => this.#run());
+    await this.#collector.closeAfter(last, STOP_MS);
+    this.#isStopped = true;
+  }
+
+  #run(): Promise<void> {
+    return (this.#running ??= this.#export()
+      .catch((error: unknown) =>
+        this.#runtime.internalErrors.contain('an export of metrics', error),
+      )
+      .finally(() => (this.#running = undefined)));
+  }
+
+  async #export(): Promise<void> {
+    // Differences are taken only if they can be sent.
+    if (!(await this.#collector.reach()) || this.#isStopped) return;
+    for (const step of this.#points.requests()) {
+      if (!Buffer.isBuffer(step)) await (step ?? endOfTurn(this.#runtime.clock));
+      else if ((await this.#collector.send(step)) === undefined) return;
+      // oxlint-disable-next-line typescript/no-unnecessary-condition -- it changes during the wait
+      if (this.#isStopped) return;
+    }
+  }
+}

@@ -1,0 +1,3 @@
+export { MetricExport } from './metric-export.ts';
+export type { Attributes, Source } from './otlp.ts';
+export { SPANS_DOC, type Span, SpanExport, type TracedMessage } from './span-export.ts';

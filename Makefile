@@ -39,6 +39,7 @@ check: ## the gate: everything a change must pass (needs root)
 
 test-long: $(STAMP) install-s3 install-clients install-gitops ## all long forms, with a new seed in each run (hours; SEED=n)
 	@test/grpc-clients/install rust
+	@test/opentelemetry/install
 	@tools/promtool source >/dev/null
 	@tools/prometheus >/dev/null
 	@test/browser/install
@@ -65,6 +66,7 @@ test-packages: $(STAMP) ## the README from its first line, and the package where
 	@npm run test:packages
 
 test-java: $(STAMP) install-clients ## against the real Java RocketMQ, and clients in Java, Go, Python and Node
+	@test/opentelemetry/install
 	@npm run test:java
 
 test-browser: $(STAMP) ## the dashboard in Chromium, on real clusters with real clients

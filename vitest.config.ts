@@ -79,6 +79,7 @@ const leftOut = byForm({
     // `make test-java` runs these.
     'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
     'test/java/{delays,promotion,verdicts}.test.ts',
+    'test/java/{exported-metrics,traces}.test.ts',
     'test/grpc-clients/{gateways,slow-consumer}.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,ledger}.test.ts',

@@ -30,6 +30,8 @@ export const APPLICATION: User = { username: 'application', password: 'applicati
 
 export const LONG_DELAY_MS = 35_000;
 
+const TRACE_PARENT = 'traceparent\u000100-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331';
+
 /** What else a send asks for: further properties, and the flags of its header. */
 const kinds = {
   plain: { properties: '', sysFlag: '0' },
@@ -39,6 +41,9 @@ const kinds = {
   timed: { properties: 'TIMER_DELAY_SEC\u00011\u0002', sysFlag: '0' },
   /** Like `timed`, but so late that very many wait together. */
   late: { properties: `TIMER_DELAY_MS\u0001${LONG_DELAY_MS}\u0002`, sysFlag: '0' },
+  /** With the context of a trace that its sender has not sampled, and of one that it has. */
+  unsampled: { properties: `${TRACE_PARENT}-00\u0002`, sysFlag: '0' },
+  sampled: { properties: `${TRACE_PARENT}-01\u0002`, sysFlag: '0' },
   /** Delivered once its transaction is committed. */
   half: { properties: 'TRAN_MSG\u0001true\u0002PGROUP\u0001bench\u0002', sysFlag: '4' },
 } as const;

@@ -1,9 +1,11 @@
 /**
  * What a scrape costs a broker with 10,000 topics and consumer groups, each of which is behind in
  * two of its eight queues: once while the groups have members, and once after these have left.
+ * With the argument `otlp`, it measures an export to a collector instead.
  */
 import { get } from 'node:http';
 import { gunzipSync } from 'node:zlib';
+import { startReceiver } from '../test/opentelemetry/receiver.ts';
 import { startBroker } from '../test/processes/gantry.ts';
 import { pullFields, sendFields } from '../test/processes/message-fields.ts';
 import { Scratch } from '../test/processes/scratch.ts';
@@ -16,6 +18,7 @@ const ADDRESS = `${HOST}:20911`;
 const MANAGEMENT_PORT = 20_090;
 const COUNT = 10_000;
 const REPEATS = 11;
+const EXPORT_MS = 4000;
 const IDLE = { ms: 5000, cpuSeconds: 0.1, roundsMax: 36 };
 const [PULL_MESSAGE, UPDATE_CONSUMER_OFFSET, SEND_MESSAGE] = [11, 15, 310];
 
@@ -26,7 +29,16 @@ const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
 using scratch = new Scratch();
-const options = { managementPort: MANAGEMENT_PORT, channelExpiredTimeout: 3_600_000 };
+using receiver = process.argv[2] === 'otlp' ? await startReceiver(HOST) : undefined;
+const options = {
+  managementPort: MANAGEMENT_PORT,
+  channelExpiredTimeout: 3_600_000,
+  ...(receiver && {
+    metricsExporterType: 'OTLP_GRPC',
+    metricsGrpcExporterTarget: `http://${HOST}:4317`,
+    metricGrpcExporterIntervalInMills: EXPORT_MS,
+  }),
+};
 await using broker = await startBroker({ address: ADDRESS, folder: scratch.path, options });
 await makeTopics(ADDRESS, names);
 {
@@ -34,10 +46,10 @@ await makeTopics(ADDRESS, names);
   for (let first = 0; first < COUNT; first += 100) {
     await use(members, names.slice(first, first + 100));
   }
-  await untilIdle();
-  await measure('with members');
+  if (receiver === undefined) await untilIdle();
+  await (receiver ? measureExports(receiver.requests) : measure('with members'));
 }
-await measure('without members');
+if (receiver === undefined) await measure('without members');
 
 async function use(wire: Wire, some: readonly string[]): Promise<void> {
   await joinGroups(wire, some);
@@ -89,6 +101,22 @@ async function measure(title: string): Promise<void> {
   });
 }
 
+/** Each period has one export. The first ones also have the writing of the new queues. */
+async function measureExports(requests: Buffer[]): Promise<void> {
+  using sender = await Wire.connect(ADDRESS);
+  for (let period = 0; period < REPEATS; period++) {
+    const [before, endMs] = [cpuSecondsOf(broker.process.pid), performance.now() + EXPORT_MS];
+    requests.length = 0;
+    const longestMs = await longestSendWhile(sender, () => performance.now() < endMs, 5);
+    console.log({
+      requests: requests.length,
+      bytes: requests.reduce((sum, { length }) => sum + length, 0),
+      cpuSeconds: (cpuSecondsOf(broker.process.pid) - before).toFixed(2),
+      longestSendMs: longestMs.toFixed(1),
+    });
+  }
+}
+
 /** Sends one message after another during a scrape. */
 async function longestSendMs(sender: Wire): Promise<number> {
   await pause(1500);
@@ -96,12 +124,16 @@ async function longestSendMs(sender: Wire): Promise<number> {
   void scrape().finally(() => {
     state.isScraping = false;
   });
+  return longestSendWhile(sender, () => state.isScraping, 1);
+}
+
+async function longestSendWhile(sender: Wire, goesOn: () => boolean, pauseMs: number) {
   let longestMs = 0;
-  while (state.isScraping) {
+  while (goesOn()) {
     const startMs = performance.now();
     await sender.success({ code: SEND_MESSAGE, fields: sendFields('name-0', 0, 8), body });
     longestMs = Math.max(longestMs, performance.now() - startMs);
-    await pause(1);
+    await pause(pauseMs);
   }
   return longestMs;
 }

@@ -292,6 +292,11 @@ spec:
                       required:
                         - issuer
                         - clientId
+                    traceUrl:
+                      type: string
+                      description: Where browsers see a trace. The page of a message links to it.
+                      pattern: ^https?://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?/[!-~]*[{]traceId[}][!-~]*$
+                      maxLength: 2048
                     config:
                       type: object
                       description: Options of the role's own file, by RocketMQ's names; values are text.
@@ -1165,6 +1170,38 @@ spec:
                       type: boolean
                       description: A ConfigMap with a Grafana dashboard of it, labelled grafana_dashboard.
                       default: false
+                telemetry:
+                  type: object
+                  description: Export to an OpenTelemetry collector. Left out, there is none.
+                  properties:
+                    endpoint:
+                      type: string
+                      description: Where the collector takes OTLP over gRPC.
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      description: "A Secret whose `headers` has one `name: value` in each line, such as a token."
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      description: A Secret whose `ca.crt` has the authority of an `https` collector; by default the system's.
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                      description: Whether the servers send their metrics; true when left out.
+                    tracePercent:
+                      type: integer
+                      description: The share of the sampled traces to which spans are added; 100 when left out.
+                      minimum: 0
+                      maximum: 100
+                    clientMetrics:
+                      type: boolean
+                      description: Whether proxies tell gRPC clients to send their own metrics there; false when left out.
+                  required:
+                    - endpoint
                 networkPolicy:
                   type: object
                   description: A NetworkPolicy for all pods.
@@ -1976,6 +2013,28 @@ spec:
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
+                    telemetry:
+                      type: object
+                      description: Export to an OpenTelemetry collector. Left out, there is none.
+                      properties:
+                        endpoint:
+                          type: string
+                          description: Where the collector takes OTLP over gRPC.
+                          pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                          maxLength: 300
+                        headersSecretName:
+                          type: string
+                          description: "A Secret whose `headers` has one `name: value` in each line, such as a token."
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authority of an `https` collector; by default the system's.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        metrics:
+                          type: boolean
+                          description: Whether the servers send their metrics; true when left out.
                     spread:
                       type: object
                       description: How the controllers are spread.
@@ -2561,6 +2620,36 @@ spec:
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
+                    telemetry:
+                      type: object
+                      description: Export to an OpenTelemetry collector. Left out, there is none.
+                      properties:
+                        endpoint:
+                          type: string
+                          description: Where the collector takes OTLP over gRPC.
+                          pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                          maxLength: 300
+                        headersSecretName:
+                          type: string
+                          description: "A Secret whose `headers` has one `name: value` in each line, such as a token."
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authority of an `https` collector; by default the system's.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        metrics:
+                          type: boolean
+                          description: Whether the servers send their metrics; true when left out.
+                        tracePercent:
+                          type: integer
+                          description: The share of the sampled traces to which spans are added; 100 when left out.
+                          minimum: 0
+                          maximum: 100
+                        clientMetrics:
+                          type: boolean
+                          description: Whether proxies tell gRPC clients to send their own metrics there; false when left out.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -3432,6 +3521,33 @@ spec:
                             description: The prefix of the groups that were backed up. When left out `cluster`; in a RocketMQCluster that with the name of the set.
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             maxLength: 63
+                      telemetry:
+                        type: object
+                        description: Export to an OpenTelemetry collector. Left out, there is none.
+                        properties:
+                          endpoint:
+                            type: string
+                            description: Where the collector takes OTLP over gRPC.
+                            pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                            maxLength: 300
+                          headersSecretName:
+                            type: string
+                            description: "A Secret whose `headers` has one `name: value` in each line, such as a token."
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                          caSecretName:
+                            type: string
+                            description: A Secret whose `ca.crt` has the authority of an `https` collector; by default the system's.
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                          metrics:
+                            type: boolean
+                            description: Whether the servers send their metrics; true when left out.
+                          tracePercent:
+                            type: integer
+                            description: The share of the sampled traces to which spans are added; 100 when left out.
+                            minimum: 0
+                            maximum: 100
                       config:
                         type: object
                         description: Options of the role's own file, by RocketMQ's names; values are text.

@@ -75,6 +75,12 @@ const web = {
     doc: 'PEM file of a certificate. With it, the port serves only HTTPS. Changes apply within five seconds.',
   }),
   httpsKeyPath: text({ ...file, doc: 'PEM file of the key to `httpsCertPath`.' }),
+  traceUrl: text({
+    fallback: '',
+    pattern: /^(?:https?:\/\/[\w.:[\]-]+\/[!-~]*\{traceId\}[!-~]*)?$/,
+    expected: 'an address such as https://jaeger.example.com/trace/{traceId}',
+    doc: 'Where browsers see an OpenTelemetry trace. The page of a message links to it.',
+  }),
   otherDashboards: text({
     fallback: '',
     pattern: new RegExp(`^(?:[^=,]+=${URL_TEXT}(?:,[^=,]+=${URL_TEXT})*)?$`),

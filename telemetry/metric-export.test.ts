@@ -22,7 +22,7 @@ function exporting(
   settings: string[],
   body: (world: Awaited<ReturnType<typeof begin>>) => unknown,
 ) {
-  return simulated(1, async (...machine) => body(await begin(settings, ...machine)));
+  return simulated(1, async (...machine) => void (await body(await begin(settings, ...machine))));
 }
 
 async function begin(

@@ -1,5 +1,6 @@
 /** Counts of delivered and returned messages per topic and group, for metrics and operators. */
 
+import type { Address } from '../../runtime/mod.ts';
 import type { QueueRead } from '../../store/mod.ts';
 import type { MessageSpans } from '../tracing/message-spans.ts';
 
@@ -51,6 +52,12 @@ export class DeliveryCounts {
     if (pair === undefined) return;
     pair.messages += messages;
     pair.bytes += bytes;
+  }
+
+  /** Also gives spans to the messages of `read`. */
+  pulledFromLog(topic: string, group: string, read: QueueRead, client: Address): void {
+    this.pulled(topic, group, read);
+    this.spans?.pulled(read, group, client);
   }
 
   took(durationMs: number): void {

@@ -30,7 +30,7 @@ export interface PopOptions extends ReadOptions {
   readonly invisibleMs: number;
   /** Whose quota counts; may be empty. */
   readonly userName: string;
-  readonly client: Address;
+  readonly remote: Address;
 }
 
 export function take(
@@ -64,7 +64,7 @@ export function take(
     journal.keepMessage(stored, readLong(records, RECORD.logOffset));
     delivered.pulled(queue.topic, group, { messages: offsets.length, bytes: records.length });
     if (assignment !== undefined) parts.canaries.noteDelivered(group, assignment, offsets.length);
-    delivered.spans?.delivered([records], group, options.client);
+    delivered.spans?.delivered([records], group, options.remote);
     parts.quotas.count(topic, options.userName, offsets.length, records.length);
     starts.push(`${retry} ${queueId} ${startOffset}`);
     lists.push(`${retry} ${queueId} ${offsets.join(',')}`);

@@ -108,7 +108,7 @@ function popSearch(
     bytesMax: () => connection.answerBytesMax,
     invisibleMs: invisibleTime,
     userName,
-    client: connection.remote,
+    remote: connection.remote,
   };
   let restNum = 0;
   return {

@@ -368,8 +368,7 @@ export class ActivePull extends HeldPull {
       lostOffsets.noteAnswer(this.#place, connection, { offset, nextOffset, isToSlave });
     }
     offsets.notePulled(topic, group, queueId, nextOffset);
-    delivered.pulled(topic, group, read);
-    delivered.spans?.pulled(read, group, connection.remote);
+    delivered.pulledFromLog(topic, group, read, connection.remote);
     if (read.isFarBehind) coldReads.noteRead(group, read.bytes);
     const code = codeOf(outcome.status, outcome.offset);
     canary?.noteAnswer(code, nextOffset, messages);

@@ -74,6 +74,8 @@ export function filesOf(
     'broker-tls': tls,
     'client-authorities': { 'ca.crt': authority.cert },
     'token-issuers': {},
+    'collector-headers': {},
+    'collector-authority': {},
     'server-user': { username: 'gantry-servers', password: serverPassword },
     'admin-user': { username: 'admin', password: adminPassword },
     encryption: { keys: secrets.encryptionKey ?? '' },

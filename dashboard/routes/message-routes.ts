@@ -17,6 +17,7 @@ import {
 } from './message-lists.ts';
 import { placeFields, requireMessage } from './message-place.ts';
 import { searchMessages } from './message-search.ts';
+import { traceOf } from './message-trace.ts';
 import { type Route, route } from './route.ts';
 
 const PLACE = '/messages/:topic/:brokerName/:queueId/:queueOffset';
@@ -145,6 +146,7 @@ export const messageRoutes: readonly Route[] = [
         reconsumeTimes,
         priority: message.properties.get(PROPERTY.PRIORITY) ?? null,
         liteTopic: message.properties.get(PROPERTY.LITE_TOPIC) ?? null,
+        trace: traceOf(message.properties, call.config.traceUrl),
         bodyError: message.bodyError ?? null,
         properties: Array.from(message.properties, ([key, value]) => ({ key, value })),
         body: hasBody ? viewOf(message.body, format) : null,

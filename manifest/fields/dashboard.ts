@@ -110,6 +110,14 @@ export const dashboardBlock = () =>
         dnsName('A Secret with the key `accounts.yaml`: more accounts, and roles for `oidc`.'),
       ),
       oidc: Type.Optional(oidcBlock()),
+      traceUrl: Type.Optional(
+        Type.String({
+          pattern: '^https?://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?/[!-~]*[{]traceId[}][!-~]*$',
+          expected: 'an address such as https://jaeger.example.com/trace/{traceId}',
+          maxLength: 2048,
+          description: 'Where browsers see a trace. The page of a message links to it.',
+        }),
+      ),
       config: configField(),
       probes: probesBlock(),
       pod: podBlock(30),

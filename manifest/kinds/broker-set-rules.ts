@@ -1,4 +1,5 @@
 /** Rules for a `BrokerSet` across its fields, and the fields that are refused. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { authRule } from '../fields/access.ts';
 import { backupsUnimplemented, restoreTransition } from '../fields/backup.ts';
@@ -10,6 +11,7 @@ import {
   unchangedName,
   unimplementedInEveryRole,
 } from '../fields/shared-rules.ts';
+import { telemetrySecrets } from '../fields/telemetry.ts';
 import { tieringUnimplemented } from '../fields/tiering.ts';
 import { serverTlsRules } from '../fields/tls.ts';
 import type {
@@ -296,6 +298,7 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
       (one) => `update.${one}`,
     ),
   ),
+  ...telemetrySecrets,
   ...operatorOnly('moves masters', 'masters'),
   ...operatorOnly('moves volumes', 'storage.migrate'),
   {

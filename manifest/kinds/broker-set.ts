@@ -17,6 +17,7 @@ import { referenceBlock } from '../fields/references.ts';
 import { configField } from '../fields/role-config.ts';
 import { setSiteBlock } from '../fields/site.ts';
 import { storageBlock } from '../fields/storage.ts';
+import { telemetryBlocks } from '../fields/telemetry.ts';
 import { tieringBlock } from '../fields/tiering.ts';
 import { serverTlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
@@ -98,6 +99,7 @@ export const brokerSetSpec = block({
   encryption: encryptionBlock(),
   backup: backupBlock(),
   restore: restoreBlock(),
+  telemetry: telemetryBlocks.BrokerSet,
   site: Type.Optional(setSiteBlock()),
   config: configField(),
   memory: block(

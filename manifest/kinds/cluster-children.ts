@@ -4,6 +4,7 @@
  */
 
 import { API_VERSION } from '../fields/metadata.ts';
+import { telemetryFor } from '../fields/telemetry.ts';
 import { labels } from '../vocabulary/labels.ts';
 import { type BrokerSetSpec, isDledger } from './broker-set.ts';
 import { securityFields } from './cluster-security.ts';
@@ -103,6 +104,7 @@ function child(
     [
       ...INHERITED.map((field) => [field, spec[field]] as const),
       ...Object.entries(securityFields(cluster, kind)),
+      ['telemetry', telemetryFor(kind, spec.telemetry)] as const,
     ].filter(([field, value]) => given[field] === undefined && value !== undefined),
   );
   return {

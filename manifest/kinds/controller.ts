@@ -1,6 +1,7 @@
 /**
  * `Controller`: the quorum that elects the master of each broker group.
  */
+
 import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
 import { imageFields } from '../fields/image.ts';
@@ -22,6 +23,7 @@ import {
   unimplementedInEveryRole,
 } from '../fields/shared-rules.ts';
 import { storageBlock } from '../fields/storage.ts';
+import { telemetryBlocks, telemetrySecrets } from '../fields/telemetry.ts';
 import { serverTlsBlock, serverTlsRules } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
 import { parseDurationMs } from '../schema/duration.ts';
@@ -49,6 +51,7 @@ export const controllerSpec = block({
   config: configField(),
   tls: serverTlsBlock(),
   auth: authBlock(),
+  telemetry: telemetryBlocks.Controller,
   spread: spreadBlock('the controllers'),
   recovery: recoveryBlock(),
   probes: probesBlock(),
@@ -120,5 +123,6 @@ export const controllerLocalTransitions: readonly LocalTransition<ControllerSpec
 export const controllerUnimplemented: readonly UnimplementedField[] = [
   ...operatorOnly('moves volumes', 'storage.migrate'),
   NO_TOKENS,
+  ...telemetrySecrets,
   ...unimplementedInEveryRole,
 ];

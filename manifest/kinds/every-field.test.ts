@@ -11,6 +11,7 @@ import { proxySpec } from './proxy.ts';
 
 interface Field {
   readonly type?: string;
+  readonly description?: string;
   readonly enum?: readonly unknown[];
   readonly default?: unknown;
   readonly minimum?: number;
@@ -28,7 +29,7 @@ function leaves(field: Field, path: readonly string[] = []): [readonly string[],
   return path.at(-1) === 'ephemeral' ? [[path, field], ...below] : below;
 }
 
-const SAMPLES = ['7', '12s', '37Gi', '9.9.9', 'something', '10.9.8.7:1'];
+const SAMPLES = ['7', '12s', '37Gi', '9.9.9', 'something', '10.9.8.7:1', 'http://other:1'];
 
 /** What `election` and `advertise.target` mean when they are absent. */
 const IMPLIED: readonly unknown[] = ['Controllers', 'AnyBroker'];
@@ -37,13 +38,17 @@ function anotherWord(words: readonly unknown[], usual: unknown): unknown {
   return words.find((word) => word !== usual && !IMPLIED.includes(word));
 }
 
+function isOn({ default: usual, description = '' }: Field): boolean {
+  return usual === true || description.endsWith('true when left out.');
+}
+
 /** A valid value that differs from the field's default. */
 function another(field: Field): unknown {
   const usual = field.default;
   if (field.enum !== undefined) return anotherWord(field.enum, usual);
   switch (field.type ?? '') {
     case 'boolean':
-      return usual !== true;
+      return !isOn(field);
     case 'integer':
       return Number(usual ?? field.minimum) + 1;
     case 'string':
@@ -103,6 +108,7 @@ const tls = {
   issuer: { type: 'Secret', secretName: 'tls' },
   serverName: 'servers',
 };
+const telemetry = { endpoint: 'http://collector:4317' };
 const DEPENDENT = /^(?:tls\.(?:issuer|clientAuth|clientCa|serverName)|auth\.\w+SecretName)/;
 
 const kinds = {
@@ -129,7 +135,10 @@ describe.each(Object.entries(kinds))('every field of a %s', (kind, { schema, bas
   test.each(fields.map(([path, field]) => [path.join('.'), path, field] as const))(
     '%s changes what is rendered, or is refused',
     (name, path, field) => {
-      const before = DEPENDENT.test(name) ? closed : base;
+      const before = {
+        ...(DEPENDENT.test(name) ? closed : base),
+        ...(path[0] === 'telemetry' && { telemetry }),
+      };
       const usual = rendered(kind, before);
       const isPreset = name === 'tls.issuer.type' && kind !== 'Proxy';
       const spec = withValue(before, path, isPreset ? 'CertManager' : another(field));

@@ -1,4 +1,5 @@
 /** `Proxy`: the endpoint for gRPC clients, and for clients outside of Kubernetes. */
+
 import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
 import { clusterReference } from '../fields/cluster-reference.ts';
@@ -16,6 +17,7 @@ import {
 import { routeFields } from '../fields/route.ts';
 import { serviceBlock } from '../fields/service.ts';
 import { operatorOnly } from '../fields/shared-rules.ts';
+import { telemetryBlocks, telemetrySecrets } from '../fields/telemetry.ts';
 import { brokerTlsBlock, requiredCertificateRule, tlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
 import type { Named, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
@@ -92,6 +94,7 @@ const ownFields = {
   tls: tlsBlock('Permissive'),
   brokerTls: Type.Optional(brokerTlsBlock()),
   auth: authBlock(),
+  telemetry: telemetryBlocks.Proxy,
   probes: probesBlock(),
   pod: podBlock(60),
   overrides: overridesBlock(),
@@ -261,6 +264,7 @@ export const proxyUnimplemented: readonly UnimplementedField[] = [
   },
   { path: 'spec.tls.issuer.type', ...NO_CERT_MANAGER, works: ['Operator', 'Secret'] },
   { path: 'spec.tls.issuer.issuerRef', ...NO_CERT_MANAGER },
+  ...telemetrySecrets,
   ...operatorOnly('makes routes', 'listeners.grpc.route', 'listeners.remoting.route'),
   ...['grpc.port', 'grpc.advertised', 'remoting.port', 'remoting.advertised'].map(
     (field): UnimplementedField => ({

@@ -16,6 +16,7 @@ import { manifestOf } from '../fields/metadata.ts';
 import { ISSUER_KEYS } from '../fields/shared-rules.ts';
 import { KUBERNETES_ISSUER } from '../fields/sign-in.ts';
 import { clusterSiteBlock } from '../fields/site.ts';
+import { telemetryBlocks } from '../fields/telemetry.ts';
 import { tieringBlock } from '../fields/tiering.ts';
 import { clusterTlsBlock } from '../fields/tls.ts';
 import { block, template, templateFields } from '../schema/block.ts';
@@ -74,6 +75,7 @@ const clusterSpec = block({
   restore: clusterRestoreBlock(),
   site: Type.Optional(clusterSiteBlock()),
   monitoring: monitoringBlock(),
+  telemetry: telemetryBlocks.Proxy,
   networkPolicy: template(clusterNetworkPolicyBlock(), 'A NetworkPolicy for all pods.'),
   allowedNamespaces: Type.Array(dnsLabel(), {
     default: [],

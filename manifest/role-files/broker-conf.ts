@@ -7,6 +7,7 @@ import { requireBytes } from '../schema/quantity.ts';
 import { peerId } from './controller-conf.ts';
 import { BROKER_STORE } from './role-file.ts';
 import { securityProperties } from './security.ts';
+import { telemetryProperties } from './telemetry.ts';
 
 interface GroupFacts {
   readonly group: string;
@@ -47,6 +48,7 @@ export function brokerProperties(
     ...(controllers.length > 0 && heartbeatsOf(spec, heartbeatMs)),
     ...zonesOf(spec, zones),
     ...(controllers.length > 0 && siteOf(brokerSet, group)),
+    ...telemetryProperties(spec.telemetry),
     ...spec.config,
     ...securityProperties(spec),
     ...(wouldTellPasswords(spec) && { innerClientAuthenticationCredentials: NO_USER }),

@@ -1,7 +1,9 @@
 /** The `controller.conf` of a quorum, from the fields of its Controller. */
+
 import { type Controller, timeoutsOf } from '../kinds/controller.ts';
 import { DATA_FOLDER } from './role-file.ts';
 import { securityProperties } from './security.ts';
+import { metricProperties } from './telemetry.ts';
 
 /** `addresses` are those of all controllers, by their ordinals. */
 export function controllerProperties(
@@ -11,6 +13,7 @@ export function controllerProperties(
   const peers = addresses.map((address, ordinal) => `${peerId(ordinal)}-${address}`);
   return {
     electionMs: String(timeoutsOf(spec).electionMs),
+    ...metricProperties(spec.telemetry),
     ...spec.config,
     ...securityProperties(spec),
     controllerDLegerGroup: metadata.name,

@@ -39,6 +39,7 @@ export function dashboardProperties(
 ): Properties {
   const calls = callTlsOf(spec);
   return {
+    ...(spec.traceUrl !== undefined && { traceUrl: spec.traceUrl }),
     ...spec.config,
     namesrvAddr: nameServers.join(';'),
     managedPath: `${DASHBOARD_FOLDERS.managed}/${MANAGED_FILE}`,

@@ -1,4 +1,5 @@
 /** The `rmq-proxy.json` of a proxy, from the fields of its Proxy. */
+
 import { type Proxy, type ProxySpec, proxyAddress, proxyClusterName } from '../kinds/proxy.ts';
 import type { Properties } from './key-table.ts';
 import {
@@ -8,10 +9,12 @@ import {
   managementProperties,
   SECRET_FOLDERS,
 } from './security.ts';
+import { telemetryProperties } from './telemetry.ts';
 
 export function proxyProperties(proxy: Proxy, nameServers: readonly string[]): Properties {
   return {
     rocketMQClusterName: proxyClusterName(proxy),
+    ...telemetryProperties(proxy.spec.telemetry),
     ...proxy.spec.config,
     namesrvAddr: nameServers.join(';'),
     ...remotingAccess(proxy),

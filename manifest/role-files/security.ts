@@ -1,5 +1,7 @@
 /** The options that follow from `tls` and `auth` of a component, and the Secrets that they name. */
+
 import type { AuthSpec } from '../fields/access.ts';
+import type { TelemetrySpec } from '../fields/telemetry.ts';
 import type { BrokerTlsSpec, ServerTlsSpec, TlsSpec } from '../fields/tls.ts';
 import type { Properties } from './key-table.ts';
 
@@ -8,6 +10,7 @@ export interface SecuritySpec {
   readonly brokerTls?: BrokerTlsSpec;
   readonly auth: AuthSpec;
   readonly encryption?: { readonly secretName: string };
+  readonly telemetry?: TelemetrySpec;
   readonly config?: Properties;
 }
 
@@ -20,6 +23,8 @@ export const SECRET_FOLDERS = {
   encryption: '/etc/gantry-encryption',
   'client-authorities': '/etc/gantry-client-authorities',
   'token-issuers': '/etc/gantry-token-issuers',
+  'collector-headers': '/etc/gantry-collector-headers',
+  'collector-authority': '/etc/gantry-collector-authority',
 } as const;
 
 export const ISSUERS_FILE = 'issuers.json';
@@ -32,6 +37,7 @@ export function secretsOf({
   brokerTls,
   auth,
   encryption,
+  telemetry,
 }: SecuritySpec): [SecretVolume, string][] {
   const all: [SecretVolume, string | undefined][] = [
     ['tls', tls.mode === 'Disabled' ? undefined : tls.issuer.secretName],
@@ -41,6 +47,8 @@ export function secretsOf({
     ['encryption', encryption?.secretName],
     ['client-authorities', tls.mode === 'Disabled' ? undefined : tls.clientCaSecretName],
     ['token-issuers', auth.enabled ? auth.issuersSecretName : undefined],
+    ['collector-headers', telemetry?.headersSecretName],
+    ['collector-authority', telemetry?.caSecretName],
   ];
   return all.filter((one): one is [SecretVolume, string] => one[1] !== undefined);
 }

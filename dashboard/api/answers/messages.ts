@@ -62,6 +62,8 @@ export const message = object({
   reconsumeTimes: number,
   priority: orNull(text),
   liteTopic: orNull(text),
+  /** Its OpenTelemetry trace. Only a sampled one has a `url`, and only with the option `traceUrl`. */
+  trace: orNull(object({ id: text, url: orNull(text) })),
   /** Why the body cannot be decompressed. It is then shown as it is stored. */
   bodyError: orNull(text),
   properties: list(object({ key: text, value: text })),

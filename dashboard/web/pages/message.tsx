@@ -65,7 +65,7 @@ export function MessagePage({ place }: { readonly place: readonly string[] }) {
 }
 
 function Details({ message }: { readonly message: Message }) {
-  const { brokerName, liteTopic, priority, queueId, queueOffset, topic } = message;
+  const { brokerName, liteTopic, priority, queueId, queueOffset, topic, trace } = message;
   return (
     <Card title={t('Details')}>
       <Definitions
@@ -87,9 +87,21 @@ function Details({ message }: { readonly message: Message }) {
           [t('Offset id'), message.offsetMessageId],
           [t('Producer'), message.bornHost],
           [t('Retries'), message.reconsumeTimes],
+          ...(trace === null
+            ? []
+            : [[t('Trace id'), <TraceLink key="trace" {...trace} />] as const]),
         ]}
       />
     </Card>
+  );
+}
+
+function TraceLink({ id, url }: NonNullable<Message['trace']>) {
+  if (url === null) return <>{id}</>;
+  return (
+    <a href={url} target="_blank" rel="noreferrer">
+      {id}
+    </a>
   );
 }
 

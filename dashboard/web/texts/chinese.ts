@@ -303,6 +303,7 @@ export const CHINESE = {
   'Producer group': '生产者组',
   Producers: '生产者',
   Properties: '属性',
+  'Trace id': '链路追踪 ID',
   Queue: '队列',
   'Queue and offset': '队列与位点',
   Queues: '队列数',

@@ -103,11 +103,7 @@ async function scan(
 ): Promise<{ readonly isCut: boolean }> {
   const [queue] = (await direct.findTopicStatus(address, topic)) ?? [];
   if (queue === undefined) return { isCut: false };
-  const done = await direct.findOffset(
-    address,
-    { group: GROUP, topic, queueId: queue.queueId },
-    {},
-  );
+  const done = await direct.findOffset(address, { group: GROUP, topic, queueId: queue.queueId });
   const from = Math.max(done ?? 0, queue.offsetMin);
   const to = Math.min(queue.offsetMax, from + MESSAGES_MAX);
   for await (const message of inspector.messages(address, queue, { from, to })) visit(message);

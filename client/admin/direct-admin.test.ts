@@ -4,6 +4,11 @@ import { dispatcher, RemotingServer } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
+import * as groups from './calls/groups.ts';
+import * as messages from './calls/messages.ts';
+import * as servers from './calls/servers.ts';
+import * as topics from './calls/topics.ts';
+import * as users from './calls/users.ts';
 import { DirectAdmin } from './direct-admin.ts';
 import { isOwnGroup, topicKind } from './name-kinds.ts';
 
@@ -65,6 +70,11 @@ test('a call has the limits of its last object argument, or else those of `withi
       admin.within({ signal }).deleteGroup(at, 'g', { timeoutMs: 2000 }),
     ).rejects.toThrow('stopped');
   }));
+
+test('no two files of calls have a function of the same name', () => {
+  const names = [groups, messages, servers, topics, users].flatMap((calls) => Object.keys(calls));
+  expect(names.filter((name, place) => names.indexOf(name) !== place)).toEqual([]);
+});
 
 test.each([
   ['orders', 'user'],

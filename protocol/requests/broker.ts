@@ -10,7 +10,19 @@ import { popRequests } from './pop.ts';
 import { siteRequests } from './site.ts';
 import { topicRequests } from './topics.ts';
 
-export const brokerRequests = {
+/** Without this type, the declarations of the package would have every row twice. */
+type BrokerRequests = typeof messagingRequests &
+  typeof popRequests &
+  typeof liteRequests &
+  typeof consumerRequests &
+  typeof topicRequests &
+  typeof groupRequests &
+  typeof relayedRequests &
+  typeof operationRequests &
+  typeof accessRequests &
+  typeof siteRequests;
+
+export const brokerRequests: BrokerRequests = {
   ...messagingRequests,
   ...popRequests,
   ...liteRequests,
@@ -21,4 +33,4 @@ export const brokerRequests = {
   ...operationRequests,
   ...accessRequests,
   ...siteRequests,
-} as const;
+};

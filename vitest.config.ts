@@ -52,6 +52,7 @@ const leftOut = byForm({
     'broker/replication/{compacted-copy,copied-tables,replication}.test.ts',
     'cli/{admin/{dead-letters/commands,users/take-over},migrate/check,young-heap}.test.ts',
     'client/{consumer/sql-filter,transactions/{half-retries,transaction-producer}}.test.ts',
+    'client/{consumer/{ordered,pop-consumer,lite-consumer},producer/requests}.test.ts',
     'controller/relay.test.ts',
     'manifest/{kinds/every-field,objects/components}.test.ts',
     'operator/admin/replicated-access.test.ts',

@@ -75,10 +75,17 @@ export {
   type SearchPosition,
 } from './admin/message-search.ts';
 export { isOwnGroup, topicKind } from './admin/name-kinds.ts';
+export type { BaseConsumer } from './consumer/base-consumer.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
-export type { StartFrom } from './consumer/queue-consumer.ts';
+export type { LoopOptions } from './consumer/inbox.ts';
+export { LiteConsumer, type LiteConsumerOptions } from './consumer/lite-consumer.ts';
+export type { LiteStart } from './consumer/lite-subscription.ts';
+export type { MemberOptions, MessageHandler } from './consumer/member-options.ts';
+export { PopConsumer, type PopConsumerOptions } from './consumer/pop-consumer.ts';
+export type { PoppingOptions } from './consumer/popping.ts';
+export type { OffsetStore } from './consumer/queue-consumer.ts';
 export { Reader, type ReaderOptions } from './consumer/reader.ts';
-export type { Filter } from './consumer/subscription.ts';
+export type { Filter, StartFrom } from './consumer/subscription.ts';
 export {
   type BegunRecord,
   BrokerInspector,
@@ -92,7 +99,9 @@ export {
 export {
   type MessageQueue,
   type OutgoingMessage,
+  type OutgoingReply,
   type ReceivedMessage,
+  type ReceivedReply,
   type SendResult,
   type SendStatus,
   showQueue,
@@ -103,8 +112,10 @@ export {
   parseTrace,
   type TraceRecord,
 } from './messages/trace-records.ts';
+export type { OpenTelemetry, Propagator, Span, Tracer } from './messages/tracing.ts';
 export { Producer, type ProducerOptions } from './producer/producer.ts';
 export type { SendOptions } from './producer/sender.ts';
+export type { StartOptions } from './session/abortable.ts';
 export type { ClientOptions } from './session/options.ts';
 export type { BrokerRoute, QueueRoute, TopicRoute } from './session/route.ts';
 export { withCredentials, withTls } from './session/start-arguments.ts';

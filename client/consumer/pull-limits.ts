@@ -1,4 +1,5 @@
-/** Limits of one pull, for consumers and readers alike. */
+/** Limits of one pull or pop, for consumers and readers alike. */
+import { responseCodes } from '../../protocol/mod.ts';
 import { isStandbyRefusal } from '../../remoting/mod.ts';
 
 export const BATCH_MESSAGES = 32;
@@ -7,6 +8,14 @@ export const BATCH_BYTES_MAX = 262_144;
 export const SUSPEND_MS = 15_000;
 /** Longer than `SUSPEND_MS`, so that a held pull does not time out. */
 export const PULL_TIMEOUT_MS = 30_000;
+/** The longest invisible time that brokers accept by default. */
+export const DAYS_3_MS = 259_200_000;
+/** The codes of a pop that has found no message. */
+export const EMPTY_POPS = [
+  responseCodes.POLLING_TIMEOUT,
+  responseCodes.POLLING_FULL,
+  responseCodes.PULL_NOT_FOUND,
+];
 /** The pause after a pull that failed. */
 const RETRY_MS = 1000;
 const STANDBY_MS = 100;

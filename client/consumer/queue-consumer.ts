@@ -1,7 +1,8 @@
 /**
  * Consumes one queue: pulls from the group's offset, delivers the messages, commits the progress. A
- * member that takes every queue keeps its own offsets in memory; brokers do not know them. Runs
- * until its signal is aborted. Errors do not end it, because brokers come back.
+ * member that takes every queue keeps its own offsets; brokers do not know them. Runs until it
+ * is stopped. Errors do not end it, because brokers come back. With a lock, it pulls and commits only
+ * while it holds the lock, and reads the group's offset again each time that it gets the lock.
  *
  * Bound: the messages of one pull. The next pull starts when they are done. Pulls are large while
  * there is a backlog and the handlers are fast (ADR 58).
@@ -21,6 +22,8 @@ import { decodeMessages } from '../messages/message-decoding.ts';
 import { findMaster, findReplica, MASTER_ID } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
+import type { Delivery } from './delivery.ts';
+import type { Hold } from './handling.ts';
 import { Progress } from './progress.ts';
 import {
   BATCH_BYTES_MAX,
@@ -29,9 +32,10 @@ import {
   pauseMsAfter,
   SUSPEND_MS,
 } from './pull-limits.ts';
+import type { QueueLock } from './queue-lock.ts';
 import type { QueueState } from './running-info.ts';
 import { FilterWarning } from './sql-filter.ts';
-import { type Subscription, wants } from './subscription.ts';
+import { type StartFrom, type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
 /** Slower handlers gain nothing from large pulls, which would let other queues wait longer. */
@@ -42,14 +46,13 @@ const { GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, QUERY_NOT_FOUND } =
   responseCodes;
 
-/** Where a group begins in a queue that it has never consumed. */
-export type StartFrom = 'last' | 'first' | Date;
-
-export interface Delivery {
-  readonly queue: MessageQueue;
-  readonly signal: AbortSignal;
-  /** The message is consumed or handed back. */
-  readonly onDone: (message: ReceivedMessage) => void;
+/**
+ * The offsets of a broadcasting member, by keys like `orders@broker-a:0`. A `Map` fits. `set` is called
+ * every 5 s and at `close`.
+ */
+export interface OffsetStore {
+  get(queue: string): number | undefined | Promise<number | undefined>;
+  set(queue: string, offset: number): unknown;
 }
 
 export interface QueueConsumerParts {
@@ -60,7 +63,8 @@ export interface QueueConsumerParts {
   readonly startFrom: StartFrom;
   readonly batchMessages: number | undefined;
   /** Offsets by queue. On the broker, the members would overwrite each other's offsets. */
-  readonly ownOffsets: Map<string, number> | undefined;
+  readonly ownOffsets: OffsetStore | undefined;
+  readonly lock: QueueLock | undefined;
   /** Resolves when each message is done, or is left because the signal was aborted. */
   readonly deliver: (messages: readonly ReceivedMessage[], delivery: Delivery) => Promise<void>;
   readonly onError: ((error: Error) => void) | undefined;
@@ -69,6 +73,7 @@ export interface QueueConsumerParts {
 export class QueueConsumer {
   readonly #parts: QueueConsumerParts;
   readonly #end = new AbortController();
+  readonly #hold: Hold;
   readonly #filterWarning: FilterWarning;
   readonly #running: Promise<void>;
   #progress: Progress | undefined;
@@ -80,6 +85,7 @@ export class QueueConsumer {
 
   constructor(parts: QueueConsumerParts) {
     this.#parts = parts;
+    this.#hold = parts.lock ?? { signal: this.#end.signal, isHeld: true };
     this.#filterWarning = new FilterWarning(parts.session.runtime, parts.subscription);
     this.#running = this.#run();
   }
@@ -95,38 +101,61 @@ export class QueueConsumer {
       unfinished: this.#progress?.unfinished ?? 0,
       lastPullTimestamp: this.#lastPullTimestamp,
       lastConsumeTimestamp: this.#lastConsumeTimestamp,
+      locked: this.#parts.lock?.isHeld ?? false,
     };
   }
 
   /** Sends the group's offset to the broker. Also an unchanged one: a new master may lack it. */
   async commit(): Promise<void> {
-    const { session, group, queue, ownOffsets } = this.#parts;
+    const { session, group, queue, lock, ownOffsets } = this.#parts;
     const progress = this.#progress;
     if (progress === undefined) return;
     if (ownOffsets !== undefined) {
-      ownOffsets.set(showQueue(queue), progress.offset);
+      await this.#save(ownOffsets, progress.offset);
       return;
     }
     const address = await this.#findMaster();
     if (address === undefined) return;
     await session.greet(address);
+    if (progress !== this.#progress || !this.#hold.isHeld) return;
     // Read after the waits: the broker may have moved the offset back meanwhile.
     const header = { consumerGroup: group, ...wire(queue), commitOffset: progress.offset };
+    if (lock !== undefined) {
+      // The next owner of the lock begins at this offset, so the release waits for the answer.
+      await session.remoting.request(address, UPDATE_CONSUMER_OFFSET, { header });
+      return;
+    }
     const fields = UPDATE_CONSUMER_OFFSET.request.encode(header);
     await session.remoting.notify(address, { code: UPDATE_CONSUMER_OFFSET.code, fields });
   }
 
   /** Stops. Waits for running handlers only as long as they take to react to their signal. */
   async stop(): Promise<void> {
-    this.#end.abort(new Error('The queue is no longer consumed here'));
+    const reason = new Error('The queue is no longer consumed here');
+    this.#end.abort(reason);
+    this.#parts.lock?.interrupt(reason);
     await this.#running;
     await unlessRefused(this.commit());
+    await this.#parts.lock?.release();
+  }
+
+  async #save(store: OffsetStore, offset: number): Promise<void> {
+    const { onError, queue } = this.#parts;
+    try {
+      await store.set(showQueue(queue), offset);
+    } catch (cause) {
+      onError?.(new Error(`Cannot save the offset of ${showQueue(queue)}`, { cause }));
+    }
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#end;
     while (!signal.aborted) {
       try {
+        if (!this.#hold.isHeld) {
+          this.#progress = undefined;
+          await this.#parts.lock?.acquire(signal);
+        }
         this.#progress ??= new Progress(await this.#startOffset());
         await this.#pullAndDeliver(this.#progress);
       } catch (error) {
@@ -161,7 +190,7 @@ export class QueueConsumer {
       this.#lastConsumeTimestamp = clock.wallMs();
     };
     const startMs = clock.monotonicMs();
-    await deliver(messages, { queue, signal: this.#end.signal, onDone });
+    await deliver(messages, { queue, hold: this.#hold, onDone });
     this.#isFast =
       this.#parts.batchMessages === undefined &&
       messages.length >= BATCH_MESSAGES &&
@@ -196,7 +225,7 @@ export class QueueConsumer {
       // The broker then works while the messages of other queues are handled.
       isUrgent: isLarge,
       timeoutMs: PULL_TIMEOUT_MS,
-      signal: this.#end.signal,
+      signal: this.#hold.signal,
     });
   }
 
@@ -205,7 +234,7 @@ export class QueueConsumer {
     const { session, group, queue, ownOffsets } = this.#parts;
     const address = await this.#requireReplica();
     if (ownOffsets !== undefined) {
-      return ownOffsets.get(showQueue(queue)) ?? (await this.#firstOffset(address));
+      return (await ownOffsets.get(showQueue(queue))) ?? (await this.#firstOffset(address));
     }
     const reply = await session.ask(address, QUERY_CONSUMER_OFFSET, {
       header: { consumerGroup: group, ...wire(queue) },

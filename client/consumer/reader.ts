@@ -16,11 +16,13 @@ import {
 import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';
+import { abortable, type StartOptions, started } from '../session/abortable.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { findReplica, MASTER_ID, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
+import { Inbox, type LoopOptions } from './inbox.ts';
 import {
   BATCH_BYTES_MAX,
   BATCH_MESSAGES,
@@ -28,34 +30,41 @@ import {
   pauseMsAfter,
   SUSPEND_MS,
 } from './pull-limits.ts';
-import type { StartFrom } from './queue-consumer.ts';
 import { FilterWarning, requireUsableFilter } from './sql-filter.ts';
-import { type Filter, type Subscription, subscriptionOf, wants } from './subscription.ts';
+import {
+  type Filter,
+  type StartFrom,
+  type Subscription,
+  subscriptionOf,
+  wants,
+} from './subscription.ts';
 
 const ROUTE_POLL_MS = 10_000;
 
 const { PULL_MESSAGE, GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED } = responseCodes;
 
-export interface ReaderOptions extends ClientOptions {
+export interface ReaderOptions extends ClientOptions, StartOptions {
   readonly topic: string;
   /** `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`; every message if absent. */
   readonly expression?: Filter;
   /** `last` if absent: only new messages. */
   readonly startFrom?: StartFrom;
-  /** Must not throw. */
-  readonly onMessage: (message: ReceivedMessage) => void;
+  /** Must not throw. Without this option, use `for await`. */
+  readonly onMessage?: ((message: ReceivedMessage) => void) | undefined;
   /** Called when a queue could not be read; the reader tries again. */
   readonly onError?: (error: Error) => void;
   /** @deprecated Use `onError`. */
   readonly onTrouble?: (error: Error) => void;
 }
 
-export class Reader implements AsyncDisposable {
+/** Reads a topic without a group, and stores no offsets. It is also an async iterable. */
+export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #session: Session;
   readonly #options: ReaderOptions;
   readonly #subscription: Subscription;
   readonly #filterWarning: FilterWarning;
+  readonly #inbox: Inbox;
   readonly #end = new AbortController();
   readonly #reading = new Map<string, Promise<void>>();
   #routePoll: Timer | undefined;
@@ -66,6 +75,7 @@ export class Reader implements AsyncDisposable {
     this.#options = options;
     this.#subscription = subscriptionOf(topic, expression, 0);
     this.#filterWarning = new FilterWarning(runtime, this.#subscription);
+    this.#inbox = new Inbox(runtime.clock);
     this.#session = new Session(runtime, options);
   }
 
@@ -77,21 +87,26 @@ export class Reader implements AsyncDisposable {
   static async start(runtime: Runtime, options: ReaderOptions): Promise<Reader>;
   static async start(...given: StartArguments<ReaderOptions>): Promise<Reader> {
     const reader = new Reader(...withRuntime(given));
-    try {
-      await reader.#begin();
-    } catch (error) {
-      await reader.close();
-      throw error;
-    }
-    return reader;
+    return started(reader, reader.#options, () => reader.#begin());
+  }
+
+  /** The messages, for a reader without `onMessage`. The loop ends at `close`. */
+  messages({ signal }: Pick<LoopOptions, 'signal'> = {}): AsyncGenerator<ReceivedMessage, void> {
+    if (this.#options.onMessage === undefined) return this.#inbox.messages({ signal });
+    throw new Failure('IllegalOperation', 'Cannot use a loop: the reader has onMessage');
   }
 
   /** Does not wait: messages that have not arrived yet are dropped. */
   async close(): Promise<void> {
     this.#end.abort(new Error('The reader is closed'));
     this.#routePoll?.cancel();
+    this.#inbox.close();
     await Promise.all(this.#reading.values());
     await this.#session.close();
+  }
+
+  [Symbol.asyncIterator](): AsyncGenerator<ReceivedMessage, void> {
+    return this.messages();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -105,6 +120,7 @@ export class Reader implements AsyncDisposable {
       throw new Failure('TopicNotFound', `Cannot read "${topic}": no broker has the topic`);
     }
     await requireUsableFilter(this.#session, TOOLS_GROUP, this.#subscription);
+    if (this.#end.signal.aborted) return;
     this.#readAll(queues, startFrom);
     // Queues that appear later contain only new messages, so they are read from their beginning.
     this.#routePoll = this.#session.runtime.clock.every(ROUTE_POLL_MS, () => {
@@ -180,7 +196,9 @@ export class Reader implements AsyncDisposable {
       if (signal.aborted) break;
       // A batch is returned as a whole, even if the offset is in the middle of it.
       const isNext = message.queueOffset + (reply.header.offsetDelta ?? 0) >= offset;
-      if (isNext && wants(this.#subscription, message.tags)) this.#options.onMessage(message);
+      if (!isNext || !wants(this.#subscription, message.tags)) continue;
+      if (this.#options.onMessage !== undefined) this.#options.onMessage(message);
+      else await abortable(this.#inbox.offer(message, signal), signal);
     }
     return reply.header.nextBeginOffset;
   }

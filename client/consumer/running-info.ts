@@ -10,10 +10,13 @@ export interface QueueState {
   readonly unfinished: number;
   readonly lastPullTimestamp: number;
   readonly lastConsumeTimestamp: number;
+  readonly locked: boolean;
 }
 
 export interface ConsumerFacts {
   readonly startTimestamp: number;
+  readonly consumeType: string;
+  readonly isOrdered: boolean;
   readonly nameServers: readonly string[];
   readonly subscriptions: readonly SubscriptionData[];
   readonly queues: readonly QueueState[];
@@ -29,9 +32,9 @@ export function runningInfo(facts: ConsumerFacts): Buffer {
     mqPopTable: new Map(),
     mqTable: new Map(queues),
     properties: new Map([
-      ['PROP_CONSUMEORDERLY', 'false'],
+      ['PROP_CONSUMEORDERLY', String(facts.isOrdered)],
       ['PROP_CONSUMER_START_TIMESTAMP', String(facts.startTimestamp)],
-      ['PROP_CONSUME_TYPE', 'CONSUME_PASSIVELY'],
+      ['PROP_CONSUME_TYPE', facts.consumeType],
       ['PROP_NAMESERVER_ADDR', facts.nameServers.join(';')],
       ['PROP_THREADPOOL_CORE_SIZE', '1'],
     ]),
@@ -41,17 +44,13 @@ export function runningInfo(facts: ConsumerFacts): Buffer {
   });
 }
 
-/**
- * Values for features that only RocketMQ's consumers have: a cache by size, locks, batches to
- * commit.
- */
+/** Values that only RocketMQ's consumers have: of a cache by size, of batches to commit. */
 const IDLE = {
   cachedMsgMaxOffset: 0,
   cachedMsgMinOffset: 0,
   cachedMsgSizeInMiB: 0,
   droped: false,
   lastLockTimestamp: 0,
-  locked: false,
   transactionMsgCount: 0,
   transactionMsgMaxOffset: 0,
   transactionMsgMinOffset: 0,

@@ -8,6 +8,9 @@ import { Failure, javaHash, splitTagExpression } from '../../protocol/mod.ts';
  */
 export type Filter = string | { readonly sql: string };
 
+/** Where a group begins in a queue that it has never consumed. */
+export type StartFrom = 'last' | 'first' | Date;
+
 export interface Subscription {
   readonly topic: string;
   readonly type: 'TAG' | 'SQL92';

@@ -16,7 +16,7 @@ export interface OutgoingMessage {
   readonly keys?: string | readonly string[];
   /**
    * The message group of a FIFO message, for gRPC consumers. Send all messages of a message group to
-   * the same queue.
+   * the same queue, such as that of `queueFor`.
    */
   readonly messageGroup?: string | undefined;
   /**
@@ -77,6 +77,22 @@ export interface ReceivedMessage extends MessageQueue {
   readonly storeHost: string;
   /** Number of times the message has been handed back. */
   readonly reconsumeTimes: number;
+  /** Only from a `LiteConsumer`. `queueOffset` is then the place in this lite topic. */
+  readonly liteTopic?: string;
+}
+
+/** A consumer's answer to a request. */
+export interface OutgoingReply {
+  readonly body: Buffer | string;
+  /** Properties of the application. Names with a meaning in RocketMQ are refused. */
+  readonly properties?: Readonly<Record<string, string>>;
+}
+
+/** What `request` resolves with. */
+export interface ReceivedReply {
+  readonly body: Buffer;
+  /** All properties, including RocketMQ's own. */
+  readonly properties: ReadonlyMap<string, string>;
 }
 
 export interface BodyOptions {

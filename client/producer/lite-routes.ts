@@ -3,7 +3,8 @@
  * its lite topics for a while: on another group, their new messages would overtake those that wait.
  */
 import type { Clock } from '../../runtime/mod.ts';
-import { brokerForLiteTopic, type QueueRoute, type TopicRoute } from '../session/route.ts';
+import type { MessageQueue } from '../messages/message.ts';
+import { type QueueRoute, queueForKey, type TopicRoute } from '../session/route.ts';
 
 /** From the last send whose route had the group. */
 const ABSENCE_MS_MAX = 600_000;
@@ -23,12 +24,17 @@ export class LiteRoutes {
   }
 
   brokerFor(route: TopicRoute, liteTopic: string): string | undefined {
+    return this.queueFor(route, liteTopic)?.brokerName;
+  }
+
+  /** The same rule keeps the queue of a message group. */
+  queueFor(route: TopicRoute, key: string): MessageQueue | undefined {
     const ms = this.#clock.monotonicMs();
     const groups = this.#seen.get(route.topic) ?? new Map<string, Seen>();
     this.#seen.set(route.topic, groups);
     for (const queues of route.queues) groups.set(queues.brokerName, { queues, ms });
     for (const [name, seen] of groups) if (ms - seen.ms >= ABSENCE_MS_MAX) groups.delete(name);
     const queues = Array.from(groups.values(), (seen) => seen.queues);
-    return brokerForLiteTopic({ ...route, queues }, liteTopic);
+    return queueForKey({ ...route, queues }, key);
   }
 }

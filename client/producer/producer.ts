@@ -1,12 +1,18 @@
 /** The producer of ordinary messages. `sender.ts` says when a send is tried again, and where. */
 import { brokerRequests, decodeHandle, requireGroupName } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageQueue, OutgoingMessage, SendResult } from '../messages/message.ts';
+import type {
+  MessageQueue,
+  OutgoingMessage,
+  ReceivedReply,
+  SendResult,
+} from '../messages/message.ts';
 import type { EncodingOptions } from '../messages/message-encoding.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { AutoBatch } from './auto-batch.ts';
+import { Requests } from './requests.ts';
 import { batchPayloadOf, payloadOf } from './send-payload.ts';
 import { Sender, type SenderOptions, type SendOptions } from './sender.ts';
 
@@ -25,9 +31,11 @@ export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
   readonly autoBatch?: boolean;
 }
 
+/** Sends messages and requests. */
 export class Producer implements AsyncDisposable {
   readonly #session: Session;
   readonly #sender: Sender;
+  readonly #requests: Requests;
   readonly #group: string;
   readonly #encoding: EncodingOptions;
   readonly #autoBatch: AutoBatch | undefined;
@@ -41,8 +49,12 @@ export class Producer implements AsyncDisposable {
     requireGroupName(group);
     this.#group = group;
     const membership = { producerDataSet: [{ groupName: group }], consumerDataSet: [] };
-    this.#session = new Session(runtime, options, { membership: () => membership });
+    this.#session = new Session(runtime, options, {
+      membership: () => membership,
+      onRequest: (command) => this.#requests.onRequest(command),
+    });
     this.#sender = new Sender(this.#session, { ...options, group }, isIdempotent);
+    this.#requests = new Requests(this.#session, this.#sender);
     this.#encoding = { keys: this.#session.uniqueKeys, isIdempotent };
     this.#autoBatch = autoBatch ? new AutoBatch(runtime.clock, this.#sender) : undefined;
   }
@@ -54,6 +66,7 @@ export class Producer implements AsyncDisposable {
     return new Producer(...withRuntime(given));
   }
 
+  /** How brokers and tools name this client. */
   get clientId(): string {
     return this.#session.clientId;
   }
@@ -63,21 +76,32 @@ export class Producer implements AsyncDisposable {
     return this.#sender.queues(topic);
   }
 
+  /** The queue for all messages with this key, as a proxy chooses it for a message group. */
+  queueFor(topic: string, key: string): Promise<MessageQueue> {
+    return this.#sender.queueFor(topic, key);
+  }
+
   /**
    * Resolves once the message is stored. A `status` other than `SEND_OK` means that the broker
    * could not confirm in time that the message is on disk or on a replica. Rejects with the error
    * of the last try; if that says that no broker was left, its `cause` is an earlier error.
    */
   send(message: OutgoingMessage, options: SendOptions = NO_OPTIONS): Promise<SendResult> {
-    // Not `async`, which would cost a second promise for each message.
-    try {
-      const payload = payloadOf(message, this.#encoding);
-      return (
-        this.#autoBatch?.send(message, payload, options) ?? this.#sender.send(payload, options)
-      );
-    } catch (error) {
-      return Promise.reject(error as Error);
-    }
+    const { tracing } = this.#session;
+    return tracing === undefined
+      ? this.#send(message, options)
+      : this.#sendTraced(message, options);
+  }
+
+  /**
+   * Sends a message and resolves with the first reply of a consumer. Without a reply in time it
+   * rejects with the `NetworkError` `TimedOut`; the message may still be consumed.
+   */
+  request(message: OutgoingMessage, options: SendOptions = {}): Promise<ReceivedReply> {
+    return this.#session.sendTraced([message], async (stamp) => {
+      this.#autoBatch?.flush(message.topic);
+      return this.#requests.request(payloadOf(stamp(message), this.#encoding), options);
+    });
   }
 
   /** Sends messages of one topic in one request: either all are stored or none. */
@@ -85,9 +109,11 @@ export class Producer implements AsyncDisposable {
     messages: readonly OutgoingMessage[],
     options: SendOptions = {},
   ): Promise<SendResult> {
-    const payload = batchPayloadOf(messages, this.#encoding);
-    this.#autoBatch?.flush(payload.topic);
-    return this.#sender.send(payload, options);
+    return this.#session.sendTraced(messages, (stamp) => {
+      const payload = batchPayloadOf(messages.map(stamp), this.#encoding);
+      this.#autoBatch?.flush(payload.topic);
+      return this.#sender.send(payload, options);
+    });
   }
 
   /**
@@ -95,7 +121,9 @@ export class Producer implements AsyncDisposable {
    */
   async sendOneway(message: OutgoingMessage, options: SendOptions = {}): Promise<void> {
     this.#autoBatch?.flush(message.topic);
-    await this.#sender.sendOneway(payloadOf(message, this.#encoding), options);
+    await this.#session.sendTraced([message], (stamp) =>
+      this.#sender.sendOneway(payloadOf(stamp(message), this.#encoding), options),
+    );
   }
 
   /**
@@ -110,7 +138,9 @@ export class Producer implements AsyncDisposable {
     await this.#session.remoting.request(address, RECALL_MESSAGE, { header, timeoutMs });
   }
 
+  /** Closes the connections. Sends and requests that still wait are rejected. */
   async close(): Promise<void> {
+    this.#requests.close();
     this.#autoBatch?.flushAll();
     this.#sender.close();
     await this.#session.leave({ producerGroup: this.#group });
@@ -119,5 +149,22 @@ export class Producer implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** Apart from `send`, which then makes no closure. */
+  #sendTraced(message: OutgoingMessage, options: SendOptions): Promise<SendResult> {
+    return this.#session.sendTraced([message], (stamp) => this.#send(stamp(message), options));
+  }
+
+  #send(message: OutgoingMessage, options: SendOptions): Promise<SendResult> {
+    // Not `async`, which would cost a second promise for each message.
+    try {
+      const payload = payloadOf(message, this.#encoding);
+      return (
+        this.#autoBatch?.send(message, payload, options) ?? this.#sender.send(payload, options)
+      );
+    } catch (error) {
+      return Promise.reject(error as Error);
+    }
   }
 }

@@ -22,6 +22,8 @@ export interface SendPayload {
   /** The id that the application chose. It may use the id again, not knowing of this send. */
   readonly givenId: string | undefined;
   readonly liteTopic?: string | undefined;
+  /** Whether a reply is expected. The broker must then know the producer first. */
+  readonly isRequest?: boolean;
 }
 
 /** Throws a `Failure` if no broker would accept the message. */

@@ -13,6 +13,7 @@ import { AUTO_CREATE_TOPIC, brokerRequests, Failure, responseCodes } from '../..
 import type { Reply } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import type { MessageQueue, SendResult, SendStatus } from '../messages/message.ts';
+import { abortable } from '../session/abortable.ts';
 import {
   findGroupWithoutMaster,
   findMaster,
@@ -45,6 +46,7 @@ const statuses: ReadonlyMap<number, SendStatus> = new Map([
 const STORED_CODES = [...statuses.keys()];
 
 export interface SenderOptions {
+  /** The producer group. */
   readonly group: string;
   /** Timeout of a send, including all tries; 3000 if absent. */
   readonly sendTimeoutMs?: number;
@@ -53,7 +55,9 @@ export interface SenderOptions {
 }
 
 export interface SendOptions {
+  /** Replaces `sendTimeoutMs`. For a request it includes the wait for the reply. */
   readonly timeoutMs?: number | undefined;
+  /** Ends the wait: the call rejects with the signal's reason. The message may still be stored. */
   readonly signal?: AbortSignal | undefined;
   /** Sends to this queue only. The message is then not retried, unless it is idempotent. */
   readonly queue?: MessageQueue | undefined;
@@ -117,13 +121,19 @@ export class Sender {
     return publishQueues(await this.#route(topic));
   }
 
+  async queueFor(topic: string, key: string): Promise<MessageQueue> {
+    const queue = this.#liteRoutes.queueFor(await this.#route(topic), key);
+    if (queue !== undefined) return queue;
+    throw new Failure('TopicNotFound', `Cannot send to "${topic}": no queue takes messages now`);
+  }
+
   /** The address of the master that has `queue`, by the last known route. */
   async requireMasterOf(queue: MessageQueue): Promise<string> {
     return this.#requireMaster(await this.#route(queue.topic), queue);
   }
 
-  async sendOneway(payload: SendPayload, { queue }: SendOptions): Promise<void> {
-    const route = await this.#route(payload.topic);
+  async sendOneway(payload: SendPayload, { queue, signal }: SendOptions): Promise<void> {
+    const route = await abortable(this.#route(payload.topic), signal);
     const pin = payload.liteTopic && this.#liteRoutes.brokerFor(route, payload.liteTopic);
     const chosen = queue ?? this.#requireQueue(route, NO_BROKERS, pin);
     const address = this.#requireMaster(route, chosen);
@@ -132,13 +142,13 @@ export class Sender {
       fields: SEND_MESSAGE_V2.request.encode(this.#header(payload, chosen)),
       body: payload.body,
     });
-    await this.#faults.trackOneway(address, sending);
+    await abortable(this.#faults.trackOneway(address, sending), signal);
   }
 
   async send(payload: SendPayload, options: SendOptions): Promise<SendResult> {
     this.#running++;
     try {
-      return await this.#sendWithRetries(payload, options);
+      return await abortable(this.#sendWithRetries(payload, options), options.signal);
     } finally {
       this.#running--;
     }
@@ -199,13 +209,17 @@ export class Sender {
   ): Promise<SendResult> {
     const { address, ...limits } = to;
     const row = payload.isBatch ? SEND_BATCH_MESSAGE : SEND_MESSAGE_V2;
-    const call = this.#session.remoting.request(address, row, {
+    const request = {
       header: this.#header(payload, queue),
       body: payload.body,
       outcomes: STORED_CODES,
       what: `send to "${payload.topic}"`,
       ...limits,
-    });
+    };
+    const session = this.#session;
+    const call = payload.isRequest
+      ? session.ask(address, row, request)
+      : session.remoting.request(address, row, request);
     return resultOf(await this.#faults.trackCall(address, call), payload, queue);
   }
 

@@ -8,6 +8,7 @@ import {
   parseAddress,
   splitAddresses,
 } from '../../runtime/mod.ts';
+import type { OpenTelemetry } from '../messages/tracing.ts';
 
 export interface ClientOptions {
   /** `host:port;host:port`, or a list. Some of them may be down. */
@@ -33,6 +34,8 @@ export interface ClientOptions {
   readonly heartbeatMs?: number;
   /** Receives warnings and errors; `console` if absent. A `Runtime` brings its own log. */
   readonly log?: Log;
+  /** The module `@opentelemetry/api`. Producers and consumers then make spans and pass contexts on. */
+  readonly tracing?: OpenTelemetry | undefined;
 }
 
 /** Throws a `Failure` if the label is invalid. */

@@ -77,8 +77,8 @@ export function brokerForId({ queues }: TopicRoute, id: string): string | undefi
   return names[crc32(bytes, 0, bytes.length) % names.length];
 }
 
-/** The broker group that a proxy chooses for a lite topic. It may have no master now. */
-export function brokerForLiteTopic(route: TopicRoute, liteTopic: string): string | undefined {
+/** The queue that a proxy chooses for a message group or a lite topic. It may have no master now. */
+export function queueForKey(route: TopicRoute, key: string): MessageQueue | undefined {
   const { topic, orderConfig } = route;
   const queues =
     orderConfig === undefined
@@ -86,7 +86,7 @@ export function brokerForLiteTopic(route: TopicRoute, liteTopic: string): string
           queuesOf(topic, data, data.writeQueues),
         )
       : orderedQueues(topic, orderConfig);
-  return queues[queueIndexOf(liteTopic, queues.length)]?.brokerName;
+  return queues[queueIndexOf(key, queues.length)];
 }
 
 /** A broker group that would take messages if it had a master. */

@@ -28,6 +28,8 @@ import {
   type TypedRow,
 } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import { type Stamp, Tracing } from '../messages/tracing.ts';
 import { NameServers } from './name-servers.ts';
 import { type ClientOptions, clientIdOf, nameServerList } from './options.ts';
 import { MASTER_ID } from './route.ts';
@@ -59,6 +61,7 @@ export class Session {
   readonly nameServers: NameServers;
   readonly routes: Routes;
   readonly uniqueKeys: UniqueKeys;
+  readonly tracing: Tracing | undefined;
   readonly #parts: SessionParts;
   readonly #heartbeats: Timer | undefined;
   /** The connections on which a broker has accepted a heartbeat. */
@@ -73,6 +76,7 @@ export class Session {
     this.runtime = runtime;
     this.#parts = parts;
     this.clientId = clientIdOf(host, instanceName, options.label);
+    this.tracing = options.tracing && new Tracing(options.tracing, this.clientId);
     this.remoting = new RemotingClient(signing(runtime, options.credentials), {
       callTimeoutMs: requestTimeoutMs,
       tls: options.tls && clientTls(options.tls, runtime),
@@ -135,6 +139,14 @@ export class Session {
   ): Promise<Reply<A>> {
     await this.greet(address);
     return this.remoting.request(address, row, request);
+  }
+
+  /** Runs `send`, with a span if the application traces. */
+  sendTraced<T>(
+    messages: readonly OutgoingMessage[],
+    send: (stamp: Stamp) => Promise<T>,
+  ): Promise<T> {
+    return this.tracing?.send(messages, send) ?? send((message) => message);
   }
 
   /** Whether the broker at `address` answers a heartbeat, even with a refusal. */

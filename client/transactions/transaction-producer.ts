@@ -11,16 +11,18 @@ import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageQueue, SendResult } from '../messages/message.ts';
 import type { SendPayload } from '../producer/send-payload.ts';
 import { Sender, type SenderOptions, type SendOptions } from '../producer/sender.ts';
+import { type StartOptions, started } from '../session/abortable.ts';
 import type { ClientOptions } from '../session/options.ts';
+import { Registration } from '../session/registration.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { type CheckOptions, Checks } from './checks.ts';
 import { type Decision, type DecisionParts, requireDecision, sendDecision } from './decision.ts';
 import { halfPayloadOf, type TransactionMessage } from './half-payload.ts';
-import { Registration } from './registration.ts';
 
 export interface TransactionProducerOptions<D extends Decision = Decision>
   extends ClientOptions,
+    StartOptions,
     CheckOptions<D>,
     SenderOptions {}
 
@@ -47,6 +49,7 @@ export interface TransactionResult {
   readonly error: Error | undefined;
 }
 
+/** Sends messages that consumers get only if a local transaction of the application commits. */
 export class TransactionProducer implements AsyncDisposable {
   readonly #options: TransactionProducerOptions;
   readonly #parts: DecisionParts;
@@ -87,15 +90,10 @@ export class TransactionProducer implements AsyncDisposable {
     ...given: StartArguments<TransactionProducerOptions>
   ): Promise<TransactionProducer> {
     const producer = new TransactionProducer(...withRuntime(given));
-    try {
-      await producer.#registration.start();
-    } catch (error) {
-      await producer.close();
-      throw error;
-    }
-    return producer;
+    return started(producer, producer.#options, () => producer.#registration.start());
   }
 
+  /** How brokers and tools name this client. */
   get clientId(): string {
     return this.#parts.session.clientId;
   }
@@ -121,14 +119,17 @@ export class TransactionProducer implements AsyncDisposable {
         'Cannot begin a transaction: the second argument must be a function that returns "commit" or "rollback"',
       );
     }
-    const payload = halfPayloadOf(message, this.#options, this.#parts.session.uniqueKeys);
-    const running = this.#run(payload, local, options);
-    this.#running.set(payload.messageId, running);
-    try {
-      return await running;
-    } finally {
-      this.#running.delete(payload.messageId);
-    }
+    const { session } = this.#parts;
+    return session.sendTraced([message], async (stamp) => {
+      const payload = halfPayloadOf(stamp(message), this.#options, session.uniqueKeys);
+      const running = this.#run(payload, local, options);
+      this.#running.set(payload.messageId, running);
+      try {
+        return await running;
+      } finally {
+        this.#running.delete(payload.messageId);
+      }
+    });
   }
 
   /**

@@ -1,5 +1,12 @@
 /** Real servers in a simulation, with the topic `orders`, for tests of the client library. */
-import { Admin, type ClientOptions, type Log, type Runtime } from '../../client/mod.ts';
+import {
+  Admin,
+  type ClientOptions,
+  type Log,
+  Reader,
+  type Runtime,
+  type TopicRequest,
+} from '../../client/mod.ts';
 import { ADMIN, ClosedCluster, NAME_SERVER } from './closed-cluster.ts';
 
 export interface ClientWorld {
@@ -9,7 +16,11 @@ export interface ClientWorld {
   readonly warnings: string[];
   /** The options of a client that may do everything. */
   readonly asAdmin: ClientOptions;
-  readonly createTopic: (topic: string) => Promise<void>;
+  readonly createTopic: (topic: string, more?: Partial<TopicRequest>) => Promise<void>;
+  /** Kills the master, and starts it again when the other broker is elected. */
+  readonly failOver: () => Promise<void>;
+  /** The bodies of a group's dead letters. */
+  readonly deadLetters: (group: string) => Promise<string[]>;
 }
 
 export function withClientWorld(
@@ -22,12 +33,38 @@ export function withClientWorld(
     const log: Log = { info: () => undefined, warn: note, error: note, with: () => log };
     const runtime = { ...cluster.plain, log };
     const asAdmin = { nameServers: NAME_SERVER, credentials: ADMIN };
-    const createTopic = async (topic: string) => {
+    const createTopic = async (topic: string, more: Partial<TopicRequest> = {}) => {
       await using admin = Admin.start(runtime, asAdmin);
-      await admin.putTopic({ topic, broker: cluster.master, readQueues: 1, writeQueues: 1 });
+      await admin.putTopic({
+        topic,
+        broker: cluster.master,
+        readQueues: 1,
+        writeQueues: 1,
+        ...more,
+      });
       await cluster.sleep(1000);
     };
+    const failOver = async () => {
+      const former = cluster.masterHost;
+      former.kill();
+      const isMaster = (host: typeof former) => cluster.brokers.get(host)?.role.isMaster;
+      while (!cluster.brokerHosts.some((host) => host !== former && isMaster(host))) {
+        await cluster.sleep(200);
+      }
+      former.restart();
+    };
+    const deadLetters = async (group: string) => {
+      const bodies: string[] = [];
+      await using _reader = await Reader.start(runtime, {
+        ...asAdmin,
+        topic: `%DLQ%${group}`,
+        startFrom: 'first',
+        onMessage: ({ body }) => void bodies.push(body.toString()),
+      });
+      await cluster.sleep(500);
+      return bodies;
+    };
     await createTopic('orders');
-    await body({ cluster, runtime, warnings, asAdmin, createTopic });
+    await body({ cluster, runtime, warnings, asAdmin, createTopic, failOver, deadLetters });
   });
 }

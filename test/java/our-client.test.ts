@@ -1,9 +1,12 @@
-/** Transactions and SQL92 filters of our client, and the survey of a cluster, against the Java servers. */
+/** The features of our client, and the survey of a cluster, against the Java servers. */
 import { expect, test } from 'vitest';
 import { Admin, Consumer, DirectAdmin, Producer, TransactionProducer } from '../../client/mod.ts';
-import { startJavaBroker, startJavaNameServer } from '../processes/java.ts';
+import { byForm } from '../form.ts';
+import { peer, startJavaBroker, startJavaNameServer } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { surveyOf } from '../processes/survey.ts';
+import { features, liteFeature } from './our-consumers.ts';
+import { JARS, RELEASES, type Release } from './releases.ts';
 
 const nameServers = '127.0.83.2:9876';
 const address = '127.0.83.1:10911';
@@ -67,6 +70,28 @@ test('the Java broker delivers what is committed or checked, and matches the fil
   await expect.poll(() => [...bodies], POLLING).toEqual(['committed', 'checked']);
   await expectSurvey();
   await expectBursts(admin);
+});
+
+const releases = byForm<readonly Release[]>({ quick: ['5.5.1'], gate: ['5.5.1'], long: RELEASES });
+
+test.each(releases)('every kind of consumer works with the broker of %s', async (release) => {
+  using scratch = new Scratch();
+  await using _names = await startJavaNameServer(nameServers, `${scratch.path}/names`);
+  const options = { brokerFastFailureEnable: false, enableLmq: true, enableMultiDispatch: true };
+  const place = { address, folder: `${scratch.path}/broker`, nameServer: nameServers, options };
+  await using _broker = await startJavaBroker(place, undefined, JARS[release]);
+  const common = { nameServers, requestTimeoutMs: 20_000, routePollMs: 1000 };
+  await using admin = Admin.start(common);
+  await using producer = Producer.start({ ...common, sendTimeoutMs: 20_000 });
+  const startPartner = () =>
+    peer(['client', `${import.meta.dirname}/OurPartner.java`], {
+      folder: `${scratch.path}/partner`,
+      nameServer: nameServers,
+    });
+  const world = { address, admin, common, producer, startPartner };
+  const all = release === '5.5.1' ? [...features, liteFeature] : features;
+  const results = await Promise.allSettled(all.map((feature) => feature(world)));
+  expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
 });
 
 /** Sends that share a request get their own results, also where the broker refuses their batch. */

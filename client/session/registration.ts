@@ -1,46 +1,59 @@
 /**
- * Keeps a producer known to the masters of its topics, whether it sends or not. A broker asks only
- * producers whose connection has sent a heartbeat, and gives a transaction up after some checks. So
- * a new master or a new connection does not wait for the regular heartbeat.
+ * Keeps a producer known to the masters of its topics, whether it sends or not. A broker sends
+ * checks of transactions and replies only on connections that have had a heartbeat. So a new master
+ * or a new connection does not wait for the regular heartbeat.
  */
 import { responseCodes } from '../../protocol/mod.ts';
 import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
 import { NetworkError, type Timer } from '../../runtime/mod.ts';
-import { mastersOf } from '../session/route.ts';
-import type { Session } from '../session/session.ts';
-import { unlessRefused } from '../session/unless-refused.ts';
+import { mastersOf } from './route.ts';
+import type { Session } from './session.ts';
+import { unlessRefused } from './unless-refused.ts';
 
 /** A look costs no request while all topics exist and all their masters know the producer. */
 const LOOK_MS = 1000;
 
 export class Registration {
   readonly #session: Session;
-  readonly #topics: readonly string[];
+  readonly #topics: Set<string>;
   /** The connections that a heartbeat was sent on. */
   readonly #greeted = new WeakSet<ClientConnection>();
   #timer: Timer | undefined;
+  #isClosed = false;
 
   constructor(session: Session, topics: readonly string[]) {
     this.#session = session;
-    this.#topics = topics;
+    this.#topics = new Set(topics);
   }
 
   /** Rejects only if a broker refuses the user. What cannot be reached is tried at the next look. */
   async start(): Promise<void> {
     await this.#look();
-    this.#timer = this.#session.runtime.clock.every(
-      LOOK_MS,
-      () => void unlessRefused(this.#look()),
-    );
+    this.#keepLooking();
+  }
+
+  /** Registers for one more topic, and does not wait for that. */
+  add(topic: string): void {
+    if (this.#topics.has(topic)) return;
+    this.#topics.add(topic);
+    void unlessRefused(this.#look());
+    this.#keepLooking();
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#timer?.cancel();
+  }
+
+  #keepLooking(): void {
+    if (this.#isClosed) return;
+    const { clock } = this.#session.runtime;
+    this.#timer ??= clock.every(LOOK_MS, () => void unlessRefused(this.#look()));
   }
 
   async #look(): Promise<void> {
     const { routes } = this.#session;
-    const registrations = this.#topics.map(async (topic) => {
+    const registrations = Array.from(this.#topics, async (topic) => {
       const route = await unlessRefused(routes.find(topic));
       await Promise.all(mastersOf(route?.brokers ?? []).map((address) => this.#greet(address)));
     });

@@ -1,0 +1,81 @@
+/** The calls that every kind of consumer offers to the application. */
+import { Failure } from '../../protocol/mod.ts';
+import type { OutgoingReply, ReceivedMessage } from '../messages/message.ts';
+import type { Inbox, LoopOptions } from './inbox.ts';
+import type { Member } from './member.ts';
+import { sendReply } from './reply.ts';
+
+/** What all consumers have. Each is also an async iterable: `for await (const message of consumer)`. */
+export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
+  readonly #member: Member;
+  #closing: Promise<void> | undefined;
+
+  protected constructor(member: Member) {
+    this.#member = member;
+  }
+
+  /** How brokers and tools name this client. */
+  get clientId(): string {
+    return this.#member.session.clientId;
+  }
+
+  /**
+   * The messages, for a consumer without `onMessage`. A message is done when the loop asks for the
+   * next one. If the loop is left, its current message is not done. The loop ends at `close`.
+   */
+  messages(options: LoopOptions = {}): AsyncGenerator<ReceivedMessage, void> {
+    return this.#requireInbox().messages(options);
+  }
+
+  /** In a loop: the message is done now. Call it before `break`. */
+  ack(message: ReceivedMessage): void {
+    this.#requireInbox().finish(message);
+  }
+
+  /** In a loop: the message has failed, as if `onMessage` had thrown `error`. */
+  retry(message: ReceivedMessage, error?: unknown): void {
+    const reason =
+      error instanceof Error ? error : new Error('The loop wants a retry', { cause: error });
+    this.#requireInbox().finish(message, reason);
+  }
+
+  /**
+   * Answers a message that was sent with `request`. Rejects with a `RemoteRefusal` if its sender is no
+   * longer connected.
+   */
+  reply(request: ReceivedMessage, reply: OutgoingReply): Promise<void> {
+    return sendReply(this.#member, request, reply);
+  }
+
+  /** Takes no more messages, waits for running handlers, saves the progress and leaves the group. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  [Symbol.asyncIterator](): AsyncGenerator<ReceivedMessage, void> {
+    return this.messages();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** Resolves when no message is held any more. */
+  protected abstract stop(): Promise<void>;
+
+  async #close(): Promise<void> {
+    this.#member.handling.inbox?.close();
+    await this.stop();
+    await this.#member.leave();
+  }
+
+  #requireInbox(): Inbox {
+    const { inbox } = this.#member.handling;
+    if (inbox !== undefined) return inbox;
+    throw new Failure(
+      'IllegalOperation',
+      'Cannot use a loop, ack or retry: the consumer has onMessage, whose result finishes each message',
+    );
+  }
+}

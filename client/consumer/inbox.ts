@@ -1,0 +1,141 @@
+/**
+ * Passes messages to the application's `for await` loops. To the consumer it looks like a handler:
+ * `offer` resolves when a loop has finished the message, and rejects if the loop wants a retry.
+ *
+ * An iterator cannot tell `break` from an exception. So a loop that is left never finishes its
+ * current message: the next loop gets it.
+ *
+ * Bound: the handlers that the consumer runs at the same time.
+ */
+import type { Clock, Timer } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import type { OpenSpan } from '../messages/tracing.ts';
+import { abortable } from '../session/abortable.ts';
+
+/** How long a loop may keep a message that the consumer has to give up. It may be calling `close`. */
+const GRACE_MS = 10_000;
+
+/** With this, `offer` rejects for a message that no loop has finished when its signal is aborted. */
+export const LEFT = new Error('The message is left to the next consumer');
+
+export interface LoopOptions {
+  /** Ends the loop, which then throws the signal's reason. The consumer stays open. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * Whether a message is done when the loop asks for the next one; true if absent. With false, call
+   * `ack` or `retry` for each message. Up to `concurrency` messages are then open at a time.
+   */
+  readonly autoAck?: boolean;
+}
+
+interface Entry {
+  readonly message: ReceivedMessage;
+  readonly signal: AbortSignal;
+  readonly end: PromiseWithResolvers<void>;
+  span?: OpenSpan | undefined;
+  grace?: Timer;
+}
+
+export class Inbox {
+  readonly #clock: Clock;
+  readonly #beginSpan: ((message: ReceivedMessage) => OpenSpan | undefined) | undefined;
+  #waiting: Entry[] = [];
+  /** The messages that loops have. */
+  readonly #open = new Map<ReceivedMessage, Entry>();
+  /** Wakes the loops that wait for a message. */
+  readonly #wakers = new Set<() => void>();
+  /** Many messages share a signal, which gets one listener. */
+  readonly #watched = new WeakSet<AbortSignal>();
+  #isClosed = false;
+
+  constructor(clock: Clock, beginSpan?: (message: ReceivedMessage) => OpenSpan | undefined) {
+    this.#clock = clock;
+    this.#beginSpan = beginSpan;
+  }
+
+  offer(message: ReceivedMessage, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return Promise.reject(LEFT);
+    if (!this.#watched.has(signal)) {
+      this.#watched.add(signal);
+      signal.addEventListener('abort', () => this.#giveUp(signal), { once: true });
+    }
+    const end = Promise.withResolvers<void>();
+    this.#waiting.push({ message, signal, end });
+    this.#wake();
+    return end.promise;
+  }
+
+  async *messages({ signal, autoAck = true }: LoopOptions): AsyncGenerator<ReceivedMessage, void> {
+    for (;;) {
+      signal?.throwIfAborted();
+      if (this.#isClosed) return;
+      const entry = this.#waiting.shift();
+      if (entry === undefined) {
+        await this.#waitForChange(signal);
+        continue;
+      }
+      const { message } = entry;
+      entry.span = this.#beginSpan?.(message);
+      this.#open.set(message, entry);
+      try {
+        yield message;
+        if (autoAck) this.finish(message);
+      } finally {
+        if (autoAck) this.#putBack(message);
+      }
+    }
+  }
+
+  /** With an error, the message has failed. Does nothing if no loop has the message. */
+  finish(message: ReceivedMessage, error?: Error): void {
+    const entry = this.#take(message, error);
+    if (error === undefined) entry?.end.resolve();
+    else entry?.end.reject(error);
+  }
+
+  /** Ends the loops. The owners of the messages abort their signals. */
+  close(): void {
+    this.#isClosed = true;
+    this.#wake();
+  }
+
+  #take(message: ReceivedMessage, error: Error | undefined): Entry | undefined {
+    const entry = this.#open.get(message);
+    this.#open.delete(message);
+    entry?.grace?.cancel();
+    if (error === undefined) entry?.span?.succeed();
+    else entry?.span?.fail(error);
+    return entry;
+  }
+
+  #putBack(message: ReceivedMessage): void {
+    const entry = this.#take(message, LEFT);
+    if (entry === undefined) return;
+    if (entry.signal.aborted) entry.end.reject(LEFT);
+    else this.#waiting.unshift(entry);
+    this.#wake();
+  }
+
+  #giveUp(signal: AbortSignal): void {
+    for (const entry of this.#waiting) if (entry.signal === signal) entry.end.reject(LEFT);
+    this.#waiting = this.#waiting.filter((entry) => entry.signal !== signal);
+    for (const [message, entry] of this.#open) {
+      if (entry.signal !== signal) continue;
+      entry.grace = this.#clock.after(GRACE_MS, () => this.finish(message, LEFT));
+    }
+  }
+
+  async #waitForChange(signal: AbortSignal | undefined): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#wakers.add(resolve);
+    try {
+      await abortable(promise, signal);
+    } finally {
+      this.#wakers.delete(resolve);
+    }
+  }
+
+  #wake(): void {
+    for (const wake of this.#wakers) wake();
+  }
+}

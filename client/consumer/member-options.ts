@@ -1,0 +1,39 @@
+/** The options that every kind of consumer has. */
+import { Failure } from '../../protocol/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import type { StartOptions } from '../session/abortable.ts';
+import type { ClientOptions } from '../session/options.ts';
+
+export type MessageHandler = (
+  message: ReceivedMessage,
+  signal: AbortSignal,
+) => void | Promise<void>;
+
+export interface MemberOptions extends ClientOptions, StartOptions {
+  /** The consumer group. */
+  readonly group: string;
+  /**
+   * Gets each message. If it throws or rejects, the message comes again. Its signal is aborted when
+   * the consumer has to give the message up. Without this option, use `for await`.
+   */
+  readonly onMessage?: MessageHandler | undefined;
+  /** Called when a request to a broker has failed; the consumer goes on. Must not throw. */
+  readonly onError?: (error: Error) => void;
+  /** How often a message is redelivered before it becomes a dead letter; 16 if absent. */
+  readonly retriesMax?: number;
+  /**
+   * The pause before a failed message comes again. If absent, it is 1 s for ordered messages, and grows
+   * from 10 s to 2 h for others. For a `Consumer` that is not ordered, the broker always decides.
+   */
+  readonly retryDelayMs?: number;
+  /** Number of handlers that may run at the same time; 20 if absent. */
+  readonly concurrency?: number;
+}
+
+/** Throws a `Failure` if the option is given and is no number from `min` to `max`. */
+export function requireRange(name: string, value: unknown, min: number, max = Infinity): void {
+  if (value === undefined || (Number(value) >= min && Number(value) <= max)) return;
+  const range = max === Infinity ? `from ${min} on` : `from ${min} to ${max}`;
+  const message = `Cannot use ${name}: it is ${JSON.stringify(value)}, expected a number ${range}`;
+  throw new Failure('InvalidParameter', message);
+}

@@ -1,0 +1,181 @@
+/** What every kind of consumer does as a member of its group: heartbeats, retries, dead letters. */
+import type { ConsumerData } from '../../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  type Command,
+  clientRequests,
+  Failure,
+  requireGroupName,
+  requireTopicName,
+  retryTopic,
+} from '../../protocol/mod.ts';
+import type { Reply, TypedRequest, TypedRow } from '../../remoting/mod.ts';
+import { AssertionError, type Runtime } from '../../runtime/mod.ts';
+import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
+import type { Settlement } from '../messages/tracing.ts';
+import { findMaster } from '../session/route.ts';
+import { type Membership, Session } from '../session/session.ts';
+import { unlessRefused } from '../session/unless-refused.ts';
+import { Handling } from './handling.ts';
+import { type MemberOptions, requireRange } from './member-options.ts';
+import { DAYS_3_MS } from './pull-limits.ts';
+import { type QueueState, runningInfo } from './running-info.ts';
+import { requireUsableFilter } from './sql-filter.ts';
+import {
+  type Filter,
+  type StartFrom,
+  type Subscription,
+  subscriptionData,
+  subscriptionOf,
+} from './subscription.ts';
+
+const HAND_BACK_TIMEOUT_MS = 5000;
+/** The largest number that the request can carry. */
+const RETRIES_MAX = 2 ** 31 - 1;
+const DELAY_LEVELS = { nack: 0, reject: -1 } as const;
+
+/** A broker group, and a topic whose route has it. */
+export type Place = Pick<MessageQueue, 'topic' | 'brokerName'>;
+
+/** What differs between the kinds of consumers. */
+export interface MemberKind {
+  readonly mode: 'shared' | 'all' | 'pop';
+  readonly isOrdered: boolean;
+  readonly filters: Readonly<Record<string, Filter>>;
+  readonly startFrom: StartFrom;
+  readonly queues?: () => QueueState[];
+  /** Returns whether it knows the broker's request. */
+  readonly onNotice?: (command: Command) => boolean;
+}
+
+export class Member {
+  readonly session: Session;
+  readonly group: string;
+  readonly subscriptions: readonly Subscription[];
+  readonly handling: Handling;
+  readonly #options: MemberOptions;
+  readonly #kind: MemberKind;
+  readonly #startTimestamp: number;
+
+  /** Throws a `Failure` if an option is wrong. */
+  constructor(runtime: Runtime, options: MemberOptions, kind: MemberKind) {
+    const { group } = options;
+    requireGroupName(group);
+    requireRange('concurrency', options.concurrency, 1);
+    requireRange('retryDelayMs', options.retryDelayMs, 1, DAYS_3_MS);
+    const topics = Object.entries(kind.filters);
+    for (const [topic] of topics) requireTopicName(topic);
+    if (kind.mode === 'shared') topics.push([retryTopic(group), '*']);
+    this.group = group;
+    this.#options = options;
+    this.#kind = kind;
+    this.#startTimestamp = runtime.clock.wallMs();
+    this.subscriptions = topics.map(([topic, filter]) =>
+      subscriptionOf(topic, filter, this.#startTimestamp),
+    );
+    this.session = new Session(runtime, options, {
+      membership: () => this.#membership(),
+      onRequest: (command) =>
+        command.code === clientRequests.GET_CONSUMER_RUNNING_INFO.code
+          ? this.#runningInfo()
+          : (kind.onNotice?.(command) ?? false),
+    });
+    this.handling = new Handling(runtime, options, this.session.tracing);
+  }
+
+  async join(): Promise<void> {
+    const { group, session, subscriptions } = this;
+    await Promise.allSettled(subscriptions.map(({ topic }) => session.routes.find(topic)));
+    // Before the heartbeat, so that a wrong filter does not disturb the other members.
+    await Promise.all(subscriptions.map((one) => requireUsableFilter(session, group, one)));
+    await session.heartbeat();
+  }
+
+  async leave(): Promise<void> {
+    await this.session.leave({ consumerGroup: this.group });
+    await this.session.close();
+  }
+
+  /** Passes an expected error to the application. */
+  readonly report = (error: unknown): void => {
+    if (error instanceof AssertionError) throw error;
+    if (error instanceof Error) this.#options.onError?.(error);
+  };
+
+  /** The route gives the address, because the one in a message may belong to another broker by now. */
+  async requireMaster({ topic, brokerName }: Place): Promise<string> {
+    const route = await this.session.routes.find(topic);
+    const address = route && findMaster(route, brokerName);
+    if (address !== undefined) return address;
+    const message = `Cannot consume "${topic}": broker group "${brokerName}" has no master now`;
+    throw new Failure('ServiceNotAvailable', message);
+  }
+
+  async askMaster<Q, A>(
+    place: Place,
+    row: TypedRow<Q, A>,
+    request: TypedRequest<Q>,
+  ): Promise<Reply<A>> {
+    try {
+      return await this.session.ask(await this.requireMaster(place), row, request);
+    } catch (error) {
+      // The master may have moved: the next try uses its current address.
+      void unlessRefused(this.session.routes.refresh(place.topic));
+      throw error;
+    }
+  }
+
+  /** Runs `run`, with a span if the application traces. */
+  settle<T>(how: Settlement, message: ReceivedMessage, run: () => Promise<T>): Promise<T> {
+    return this.session.tracing?.settle(how, message, this.group, run) ?? run();
+  }
+
+  /** Asks the broker for a later delivery or for a dead letter; returns false if that failed. */
+  async handBack(how: 'nack' | 'reject', message: ReceivedMessage, from: Place): Promise<boolean> {
+    if (this.#kind.mode === 'all') return false;
+    const header = {
+      offset: message.logOffset,
+      group: this.group,
+      delayLevel: DELAY_LEVELS[how],
+      originMsgId: message.messageId,
+      originTopic: message.topic,
+      maxReconsumeTimes: Math.min(this.handling.retriesMax, RETRIES_MAX),
+      bname: from.brokerName,
+    };
+    const request = { header, timeoutMs: HAND_BACK_TIMEOUT_MS };
+    const ask = () => this.askMaster(from, brokerRequests.CONSUMER_SEND_MSG_BACK, request);
+    return (await unlessRefused(this.settle(how, message, ask))) !== undefined;
+  }
+
+  get #consumeType(): 'CONSUME_POP' | 'CONSUME_PASSIVELY' {
+    return this.#kind.mode === 'pop' ? 'CONSUME_POP' : 'CONSUME_PASSIVELY';
+  }
+
+  #membership(): Membership {
+    const consumer: ConsumerData = {
+      consumeFromWhere: fromWhere(this.#kind.startFrom),
+      consumeType: this.#consumeType,
+      groupName: this.group,
+      messageModel: this.#kind.mode === 'all' ? 'BROADCASTING' : 'CLUSTERING',
+      subscriptionDataSet: this.subscriptions.map(subscriptionData),
+      unitMode: false,
+    };
+    return { producerDataSet: [], consumerDataSet: [consumer] };
+  }
+
+  #runningInfo(): Buffer {
+    return runningInfo({
+      startTimestamp: this.#startTimestamp,
+      consumeType: this.#consumeType,
+      isOrdered: this.#kind.isOrdered,
+      nameServers: this.session.nameServers.addresses,
+      subscriptions: this.subscriptions.map(subscriptionData),
+      queues: this.#kind.queues?.() ?? [],
+    });
+  }
+}
+
+function fromWhere(startFrom: StartFrom): ConsumerData['consumeFromWhere'] {
+  if (startFrom === 'last') return 'CONSUME_FROM_LAST_OFFSET';
+  return startFrom === 'first' ? 'CONSUME_FROM_FIRST_OFFSET' : 'CONSUME_FROM_TIMESTAMP';
+}

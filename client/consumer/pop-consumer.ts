@@ -1,0 +1,87 @@
+/** Consumes topics by POP: the broker shares out single messages, and no member owns a queue. */
+import { brokerRequests, Failure } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import { started } from '../session/abortable.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
+import { BaseConsumer } from './base-consumer.ts';
+import { Member } from './member.ts';
+import { type Popped, readPopped } from './popped.ts';
+import { type PopCall, Popping, type PoppingOptions, requirePoppingOptions } from './popping.ts';
+import { EMPTY_POPS } from './pull-limits.ts';
+import type { Filter } from './subscription.ts';
+
+const ALL_QUEUES = -1;
+const INIT_MODES = { first: 0, last: 1 } as const;
+
+export interface PopConsumerOptions extends PoppingOptions {
+  /** Filter by topic: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
+  readonly subscriptions: Readonly<Record<string, Filter>>;
+  /** Where a group begins in a queue that it has never consumed; `last` if absent. */
+  readonly startFrom?: 'first' | 'last';
+  /** Whether the messages of a queue come one after another. All members need the same value. */
+  readonly ordered?: boolean;
+}
+
+/** A member of a group that owns no queues. Each message is acknowledged by itself. */
+export class PopConsumer extends BaseConsumer {
+  readonly #member: Member;
+  readonly #options: PopConsumerOptions;
+  readonly #popping: Popping;
+
+  private constructor(runtime: Runtime, options: PopConsumerOptions) {
+    const { ordered: isOrdered = false, startFrom = 'last', subscriptions: filters } = options;
+    requirePoppingOptions(options);
+    if (!Object.hasOwn(INIT_MODES, startFrom)) {
+      const message = 'Cannot use startFrom: a POP consumer begins at "first" or "last"';
+      throw new Failure('InvalidParameter', message);
+    }
+    const member = new Member(runtime, options, { mode: 'pop', isOrdered, filters, startFrom });
+    super(member);
+    this.#member = member;
+    this.#options = options;
+    this.#popping = new Popping(member, options, { isOrdered, pop: (call) => this.#pop(call) });
+  }
+
+  /**
+   * Resolves when the brokers that can be reached know the member. Throws a `Failure` if an option is
+   * wrong, or a broker refuses an SQL92 filter.
+   */
+  static async start(options: PopConsumerOptions): Promise<PopConsumer>;
+  static async start(runtime: Runtime, options: PopConsumerOptions): Promise<PopConsumer>;
+  static async start(...given: StartArguments<PopConsumerOptions>): Promise<PopConsumer> {
+    const consumer = new PopConsumer(...withRuntime(given));
+    return started(consumer, consumer.#options, async () => {
+      await consumer.#member.join();
+      consumer.#popping.start();
+    });
+  }
+
+  /** Hides a message for `invisibleMs` from now. Rejects if it is done, or its time has ended. */
+  extend(message: ReceivedMessage, invisibleMs: number): Promise<void> {
+    return this.#popping.extend(message, invisibleMs);
+  }
+
+  protected override stop(): Promise<void> {
+    return this.#popping.stop();
+  }
+
+  async #pop({ header, limits, messagesMax, place, subscription }: PopCall): Promise<Popped[]> {
+    const { ordered = false, startFrom = 'last' } = this.#options;
+    const answer = await this.#member.askMaster(place, brokerRequests.POP_MESSAGE, {
+      header: {
+        ...header,
+        queueId: ALL_QUEUES,
+        maxMsgNums: messagesMax,
+        initMode: INIT_MODES[startFrom],
+        expType: subscription.type,
+        exp: subscription.expression,
+        order: ordered,
+      },
+      outcomes: EMPTY_POPS,
+      what: `pop from "${place.topic}"`,
+      ...limits,
+    });
+    return readPopped(place, answer);
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * Consumes popped messages one after another, and tells the broker what became of each. A run has
+ * one message, or all that an ordered pop has taken from one queue or lite topic. It ends early when
+ * its messages may be visible again, because another member may have them then.
+ */
+import { Failure, responseCodes } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { NetworkError, sleep } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import { unlessRefused } from '../session/unless-refused.ts';
+import type { Hold } from './handling.ts';
+import type { Member } from './member.ts';
+import type { Receipt } from './receipt.ts';
+import { type Subscription, wants } from './subscription.ts';
+
+/** The pauses before the retries, as for messages that are handed back. */
+const RETRY_SECONDS = [10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600];
+const LAST_RETRY_SECONDS = 7200;
+/** After this time the group gets the messages that a run has left. */
+const LEFT_MS = 100;
+const SETTLE_AGAIN_MS = 500;
+
+const passing: ReadonlySet<number> = new Set([
+  responseCodes.SYSTEM_BUSY,
+  responseCodes.SERVICE_NOT_AVAILABLE,
+]);
+
+export interface PopRunParts {
+  readonly member: Member;
+  readonly subscription: Subscription;
+  readonly isOrdered: boolean;
+  readonly retryDelayMs: number | undefined;
+}
+
+export class PopRun implements Hold {
+  readonly receipts: readonly Receipt[];
+  readonly done: Promise<void>;
+  readonly #parts: PopRunParts;
+  readonly #end = new AbortController();
+
+  /** `former` is an earlier run of the same queue or lite topic. */
+  constructor(parts: PopRunParts, receipts: readonly Receipt[], former: PopRun | undefined) {
+    this.#parts = parts;
+    this.receipts = receipts;
+    former?.interrupt('The broker has delivered the messages again');
+    this.done = this.#run(former?.done);
+  }
+
+  get signal(): AbortSignal {
+    return this.#end.signal;
+  }
+
+  get isHeld(): boolean {
+    return this.receipts.every(({ isSettled, leftMs }) => isSettled || leftMs > 0);
+  }
+
+  interrupt(reason: string): void {
+    if (!this.signal.aborted) this.#end.abort(new Error(reason));
+  }
+
+  async #run(formerDone: Promise<void> | undefined): Promise<void> {
+    await formerDone;
+    for (const receipt of this.receipts) if (!(await this.#consume(receipt))) break;
+    const left = this.receipts.filter(({ isSettled }) => !isSettled);
+    await Promise.all(left.map((receipt) => unlessRefused(receipt.giveBack(LEFT_MS, true))));
+  }
+
+  /** Returns whether the next message may follow. */
+  async #consume(receipt: Receipt): Promise<boolean> {
+    const { isOrdered, member, retryDelayMs, subscription } = this.#parts;
+    const { handling } = member;
+    const { message } = receipt;
+    const ack = () => this.#settle('ack', receipt, () => receipt.ack());
+    const bury = (failed: ReceivedMessage) => member.handBack('reject', failed, failed);
+    if (!wants(subscription, message.tags)) return ack();
+    if (isOrdered) return (await handling.attemptInPlace(message, this, bury)) && ack();
+    const outcome = await handling.attempt(message, this);
+    if (outcome === 'left') return false;
+    if (outcome === 'done') return ack();
+    if (message.reconsumeTimes >= handling.retriesMax && (await bury(message))) return ack();
+    const seconds = RETRY_SECONDS[message.reconsumeTimes] ?? LAST_RETRY_SECONDS;
+    const delayMs = retryDelayMs ?? seconds * 1000;
+    return this.#settle('nack', receipt, () => receipt.giveBack(delayMs, false));
+  }
+
+  /** Asks again while the broker group may come back in time: handles outlive a failover. */
+  async #settle(how: 'ack' | 'nack', receipt: Receipt, ask: () => Promise<void>): Promise<boolean> {
+    const { member } = this.#parts;
+    for (;;) {
+      try {
+        await member.settle(how, receipt.message, ask);
+        return true;
+      } catch (error) {
+        member.report(error);
+        if (this.signal.aborted || receipt.leftMs <= 0 || !mayPass(error)) return false;
+      }
+      const { clock } = member.session.runtime;
+      await sleep(clock, SETTLE_AGAIN_MS, this.signal).catch(() => undefined);
+    }
+  }
+}
+
+function mayPass(error: unknown): boolean {
+  if (error instanceof NetworkError) return true;
+  return (error instanceof RemoteRefusal || error instanceof Failure) && passing.has(error.code);
+}

@@ -1,0 +1,75 @@
+/** Reads a broker's answer to a pop: the messages, each with its receipt handle. */
+import {
+  findPopHandle,
+  ORDERED_REVIVE_QUEUE,
+  type PopHandle,
+  PROPERTY,
+  retryFlagOf,
+} from '../../protocol/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import { decodeMessages } from '../messages/message-decoding.ts';
+import type { Place } from './member.ts';
+
+export interface Popped {
+  readonly message: ReceivedMessage;
+  readonly handle: PopHandle;
+}
+
+interface PopAnswer {
+  readonly body: Buffer;
+  readonly header: {
+    readonly popTime: number;
+    readonly invisibleTime: number;
+    readonly reviveQid: number;
+    readonly startOffsetInfo?: string | undefined;
+    readonly orderCountInfo?: string | undefined;
+  };
+}
+
+export function readPopped({ topic, brokerName }: Place, { body, header }: PopAnswer): Popped[] {
+  const pop = termsOf(brokerName, header);
+  const starts = new Map(entriesOf(header.startOffsetInfo));
+  const counts = new Map(entriesOf(header.orderCountInfo));
+  return decodeMessages(body, brokerName).map((stored) => {
+    const { properties, queueId, queueOffset: offset } = stored;
+    const retry = retryFlagOf(stored.topic);
+    const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
+    // A retried message brings its handle. Other messages may have the handle of an earlier pop.
+    const brought = findPopHandle(properties.get(PROPERTY.POP_CHECK_POINT));
+    const handle =
+      brought?.popMs === pop.popMs ? brought : { ...pop, startOffset, retry, queueId, offset };
+    // Ordered messages come again in place, so their count is not in the record.
+    const count = counts.get(`${handle.retry} qo${queueId}%${offset}`);
+    return {
+      message: { ...stored, topic, reconsumeTimes: count || stored.reconsumeTimes },
+      handle,
+    };
+  });
+}
+
+/** Messages and handles get the offsets in their lite topics, not those in the parent. */
+export function readLitePopped({ brokerName }: Place, { body, header }: PopAnswer): Popped[] {
+  const pop = { ...termsOf(brokerName, header), reviveQueueId: ORDERED_REVIVE_QUEUE };
+  const counts = entriesOf(header.orderCountInfo);
+  return decodeMessages(body, brokerName).map((stored, index) => {
+    const offset = Number(stored.properties.get(PROPERTY.INNER_MULTI_QUEUE_OFFSET));
+    const liteTopic = stored.properties.get(PROPERTY.LITE_TOPIC) ?? '';
+    const reconsumeTimes = counts[index]?.[1] || 0;
+    return {
+      message: { ...stored, liteTopic, queueId: 0, queueOffset: offset, reconsumeTimes },
+      handle: { ...pop, startOffset: 0, retry: 0, queueId: 0, offset },
+    };
+  });
+}
+
+function termsOf(brokerName: string, { popTime, invisibleTime, reviveQid }: PopAnswer['header']) {
+  return { brokerName, popMs: popTime, invisibleMs: invisibleTime, reviveQueueId: reviveQid };
+}
+
+/** Reads `KEY NUMBER;KEY NUMBER`. A key may have spaces, or be absent. */
+function entriesOf(text = ''): [key: string, value: number][] {
+  return text.split(';').map((entry) => {
+    const split = entry.lastIndexOf(' ');
+    return [entry.slice(0, Math.max(0, split)), Number(entry.slice(split + 1))];
+  });
+}

@@ -1,0 +1,262 @@
+/**
+ * Pops from every broker group of the subscribed topics, starts a run (`pop-run.ts`) for what comes,
+ * and keeps the messages of the runs invisible. Errors do not end it, because brokers come back.
+ *
+ * Bound: a broker group is asked for more only while fewer than `concurrency` of its runs are open.
+ */
+import { Failure } from '../../protocol/mod.ts';
+import { type Clock, sleep, type Timer } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import { subscribeQueues } from '../session/route.ts';
+import { unlessRefused } from '../session/unless-refused.ts';
+import type { Member, Place } from './member.ts';
+import { type MemberOptions, requireRange } from './member-options.ts';
+import { PopRun } from './pop-run.ts';
+import type { Popped } from './popped.ts';
+import {
+  BATCH_MESSAGES,
+  DAYS_3_MS,
+  PULL_TIMEOUT_MS,
+  pauseMsAfter,
+  SUSPEND_MS,
+} from './pull-limits.ts';
+import { Receipt } from './receipt.ts';
+import { FilterWarning } from './sql-filter.ts';
+import type { Subscription } from './subscription.ts';
+
+const INVISIBLE_MS = 30_000;
+const INVISIBLE_MS_MIN = 1000;
+const ROUTES_MS = 5000;
+const WATCH_MS_MAX = 1000;
+/** A broker that cannot hold a pop answers at once. Empty pops are at least this far apart. */
+const EMPTY_MS = 100;
+
+export interface PoppingOptions extends MemberOptions {
+  /** How long the broker hides a message from the group; 30,000 if absent, at least 1,000. */
+  readonly invisibleMs?: number;
+  /** Whether that time is renewed until the message is done; true if absent. */
+  readonly autoRenew?: boolean;
+  /** Number of messages to ask for in one pop, up to 32; `concurrency` if absent. */
+  readonly batchMessages?: number;
+}
+
+/** One pop. */
+export interface PopCall {
+  readonly place: Place;
+  readonly subscription: Subscription;
+  readonly messagesMax: number;
+  /** The fields that all pops have. */
+  readonly header: {
+    readonly consumerGroup: string;
+    readonly topic: string;
+    readonly invisibleTime: number;
+    readonly pollTime: number;
+    readonly bornTime: number;
+    readonly attemptId: string;
+    readonly bname: string;
+  };
+  readonly limits: { readonly timeoutMs: number; readonly signal: AbortSignal };
+}
+
+export interface PopKind {
+  readonly isOrdered: boolean;
+  readonly pop: (call: PopCall) => Promise<Popped[]>;
+}
+
+/** A broker group of a topic. */
+interface Source {
+  readonly place: Place;
+  readonly subscription: Subscription;
+  readonly runs: Set<PopRun>;
+  /** The newest run of each queue or lite topic, if they are ordered. */
+  readonly lanes: Map<string, PopRun>;
+  readonly end: AbortController;
+  onRoom?: () => void;
+}
+
+/** Throws a `Failure` if an option is wrong. */
+export function requirePoppingOptions({ batchMessages, invisibleMs }: PoppingOptions): void {
+  requireRange('invisibleMs', invisibleMs, INVISIBLE_MS_MIN, DAYS_3_MS);
+  requireRange('batchMessages', batchMessages, 1, BATCH_MESSAGES);
+}
+
+export class Popping {
+  readonly #member: Member;
+  readonly #options: PoppingOptions;
+  readonly #kind: PopKind;
+  readonly #clock: Clock;
+  readonly #invisibleMs: number;
+  readonly #sources = new Map<string, Source>();
+  /** By the properties of the message, which its copies for retries share. */
+  readonly #receipts = new WeakMap<object, Receipt>();
+  #timers: readonly Timer[] = [];
+  #isStopping = false;
+
+  constructor(member: Member, options: PoppingOptions, kind: PopKind) {
+    this.#member = member;
+    this.#options = options;
+    this.#kind = kind;
+    this.#clock = member.session.runtime.clock;
+    this.#invisibleMs = Math.ceil(options.invisibleMs ?? INVISIBLE_MS);
+  }
+
+  start(): void {
+    if (this.#isStopping) return;
+    this.#timers = [
+      this.#clock.every(ROUTES_MS, () => this.#addSources()),
+      this.#clock.every(Math.min(WATCH_MS_MAX, this.#invisibleMs / 8), () => this.#watch()),
+    ];
+    this.#addSources();
+  }
+
+  async extend(message: ReceivedMessage, invisibleMs: number): Promise<void> {
+    requireRange('invisibleMs', invisibleMs, INVISIBLE_MS_MIN, DAYS_3_MS);
+    const receipt = this.#receipts.get(message.properties);
+    if (receipt === undefined || receipt.isSettled) {
+      const text = `Cannot extend ${message.messageId}: this consumer does not have the message`;
+      throw new Failure('MessageNotFound', text);
+    }
+    await receipt.extend(invisibleMs);
+  }
+
+  /** Gives up the messages of a lite topic. */
+  interrupt(lane: string, reason: string): void {
+    for (const { lanes } of this.#sources.values()) lanes.get(lane)?.interrupt(reason);
+  }
+
+  /** A pop cannot be taken back. Open ones go on during the wait, and their messages are given back. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    for (let runs = this.#runs(); runs.length > 0; runs = this.#runs()) {
+      for (const run of runs) run.interrupt('The consumer is closed');
+      await Promise.all(runs.map(({ done }) => done));
+    }
+    for (const timer of this.#timers) timer.cancel();
+    for (const { end } of this.#sources.values()) end.abort(new Error('The consumer is closed'));
+  }
+
+  #runs(): PopRun[] {
+    return [...this.#sources.values()].flatMap(({ runs }) => [...runs]);
+  }
+
+  #addSources(): void {
+    for (const subscription of this.#member.subscriptions) void this.#addSourcesOf(subscription);
+  }
+
+  async #addSourcesOf(subscription: Subscription): Promise<void> {
+    const { topic } = subscription;
+    await unlessRefused(this.#member.session.routes.find(topic));
+    for (const brokerName of brokerNamesOf(this.#member, topic)) {
+      const key = `${topic}@${brokerName}`;
+      if (this.#isStopping || this.#sources.has(key)) continue;
+      const source: Source = {
+        place: { topic, brokerName },
+        subscription,
+        runs: new Set(),
+        lanes: new Map(),
+        end: new AbortController(),
+      };
+      this.#sources.set(key, source);
+      void this.#popFrom(source).then(() => this.#sources.delete(key));
+    }
+  }
+
+  /** Ends when the broker group has left the route, and its runs have ended. */
+  async #popFrom(source: Source): Promise<void> {
+    const { place, runs, subscription } = source;
+    const { handling, report, session } = this.#member;
+    const warning = new FilterWarning(session.runtime, subscription);
+    const rest = (ms: number) => sleep(this.#clock, ms, source.end.signal).catch(() => undefined);
+    let attemptId: string | undefined;
+    while (this.#isWanted(place)) {
+      if (runs.size >= handling.concurrency) {
+        await new Promise<void>((resolve) => {
+          source.onRoom = resolve;
+        });
+        continue;
+      }
+      // If an answer was lost, an ordered pop with the same id gets the same messages.
+      attemptId ??= session.runtime.random.bytes(16).toString('hex');
+      const startMs = this.#clock.monotonicMs();
+      try {
+        const popped = await this.#kind.pop(this.#callOf(source, attemptId));
+        attemptId = undefined;
+        this.#startRuns(source, popped);
+        const restMs = startMs + EMPTY_MS - this.#clock.monotonicMs();
+        if (popped.length === 0 && restMs > 0) await rest(restMs);
+      } catch (error) {
+        if (this.#isStopping) break;
+        warning.note(error);
+        report(error);
+        await rest(pauseMsAfter(error));
+        await unlessRefused(session.routes.refresh(place.topic));
+      }
+    }
+    await Promise.all(Array.from(runs, ({ done }) => done));
+  }
+
+  #isWanted({ topic, brokerName }: Place): boolean {
+    return !this.#isStopping && brokerNamesOf(this.#member, topic).has(brokerName);
+  }
+
+  #callOf({ end, place, subscription }: Source, attemptId: string): PopCall {
+    const { batchMessages = this.#member.handling.concurrency } = this.#options;
+    return {
+      place,
+      subscription,
+      messagesMax: Math.floor(Math.min(batchMessages, BATCH_MESSAGES)),
+      header: {
+        consumerGroup: this.#member.group,
+        topic: place.topic,
+        invisibleTime: this.#invisibleMs,
+        pollTime: SUSPEND_MS,
+        bornTime: this.#clock.wallMs(),
+        attemptId,
+        bname: place.brokerName,
+      },
+      limits: { timeoutMs: PULL_TIMEOUT_MS, signal: end.signal },
+    };
+  }
+
+  #startRuns(source: Source, popped: readonly Popped[]): void {
+    const { lanes, runs, subscription } = source;
+    const { isOrdered } = this.#kind;
+    const { retryDelayMs } = this.#options;
+    const parts = { member: this.#member, subscription, isOrdered, retryDelayMs };
+    const byLane = Map.groupBy(popped, ({ handle, message }, index) =>
+      isOrdered ? (message.liteTopic ?? `${handle.retry} ${handle.queueId}`) : String(index),
+    );
+    for (const [lane, items] of byLane) {
+      const receipts = items.map((item) => new Receipt(this.#member, item, this.#invisibleMs));
+      for (const receipt of receipts) this.#receipts.set(receipt.message.properties, receipt);
+      const run = new PopRun(parts, receipts, lanes.get(lane));
+      if (this.#isStopping) run.interrupt('The consumer is closed');
+      if (isOrdered) lanes.set(lane, run);
+      runs.add(run);
+      void run.done.then(() => {
+        runs.delete(run);
+        if (lanes.get(lane) === run) lanes.delete(lane);
+        return source.onRoom?.();
+      });
+    }
+  }
+
+  /** Renews invisible times when half of them has passed, and ends the runs that are too late. */
+  #watch(): void {
+    for (const run of this.#runs()) {
+      if (!run.isHeld) run.interrupt('The invisible time has ended');
+      else if (this.#options.autoRenew !== false) for (const one of run.receipts) this.#renew(one);
+    }
+  }
+
+  #renew(receipt: Receipt): void {
+    if (receipt.isSettled || receipt.isExtending || receipt.leftMs > this.#invisibleMs / 2) return;
+    void receipt.extend(this.#invisibleMs).catch(this.#member.report);
+  }
+}
+
+/** The broker groups that can be read, by the last known route. */
+export function brokerNamesOf({ session }: Member, topic: string): Set<string> {
+  const route = session.routes.peek(topic);
+  return new Set(route && subscribeQueues(route).map(({ brokerName }) => brokerName));
+}

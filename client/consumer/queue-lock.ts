@@ -1,0 +1,152 @@
+/**
+ * The broker's lock on one queue, which lets one member of a group consume it. A broker keeps a lock
+ * for 60 s after its last renewal. The member trusts it for half of that, as Java's does, and only
+ * while its connection lasts: a broker that restarts forgets its locks.
+ */
+import { lockAnswer, lockRequest } from '../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import type { ClientConnection } from '../../remoting/mod.ts';
+import { type Clock, sleep, type Timer } from '../../runtime/mod.ts';
+import { type MessageQueue, showQueue } from '../messages/message.ts';
+import { unlessRefused } from '../session/unless-refused.ts';
+import type { Hold } from './handling.ts';
+import type { Member } from './member.ts';
+
+const TRUST_MS = 30_000;
+const RENEW_MS = 10_000;
+/** The pause while another member has the lock. */
+const RETRY_MS = 1000;
+
+const { LOCK_BATCH_MQ, UNLOCK_BATCH_MQ } = brokerRequests;
+
+/** A connection's listeners cannot be removed, so it gets one for all its locks. */
+const locksByConnection = new WeakMap<ClientConnection, Set<QueueLock>>();
+
+interface Grant {
+  readonly address: string;
+  readonly connection: ClientConnection;
+  readonly untilMs: number;
+}
+
+export class QueueLock implements Hold {
+  readonly #member: Member;
+  readonly #queue: MessageQueue;
+  readonly #clock: Clock;
+  #work = new AbortController();
+  #grant: Grant | undefined;
+  #timers: readonly Timer[] = [];
+  #renewing: Promise<void> | undefined;
+
+  constructor(member: Member, queue: MessageQueue) {
+    this.#member = member;
+    this.#queue = queue;
+    this.#clock = member.session.runtime.clock;
+  }
+
+  /** Aborted when the lock may be lost, and by `interrupt`. Each `acquire` makes a new one. */
+  get signal(): AbortSignal {
+    return this.#work.signal;
+  }
+
+  get isHeld(): boolean {
+    return this.#grant !== undefined && this.#clock.monotonicMs() < this.#grant.untilMs;
+  }
+
+  /** Waits until no other member has the lock. Rejects if the broker cannot be asked. */
+  async acquire(signal: AbortSignal): Promise<void> {
+    this.#lose();
+    let grant = await this.#ask();
+    while (grant === undefined) {
+      await sleep(this.#clock, RETRY_MS, signal);
+      grant = await this.#ask();
+    }
+    this.#work = new AbortController();
+    this.#keep(grant);
+    signal.throwIfAborted();
+  }
+
+  /** Tells the handler to stop. The lock is still renewed until `release`. */
+  interrupt(reason: Error): void {
+    this.#work.abort(reason);
+  }
+
+  async release(): Promise<void> {
+    const wasGranted = this.#grant !== undefined;
+    this.#lose();
+    // A renewal that arrives after the release would take the lock again.
+    await this.#renewing;
+    if (!wasGranted) return;
+    const request = { header: {}, body: this.#body() };
+    await unlessRefused(this.#member.askMaster(this.#queue, UNLOCK_BATCH_MQ, request));
+  }
+
+  /** Undefined if another member has the lock. */
+  async #ask(): Promise<Grant | undefined> {
+    const { session } = this.#member;
+    const address = await this.#member.requireMaster(this.#queue);
+    await session.greet(address);
+    const connection = await session.remoting.connect(address);
+    const untilMs = this.#clock.monotonicMs() + TRUST_MS;
+    const { body } = await session.remoting.request(address, LOCK_BATCH_MQ, {
+      header: {},
+      body: this.#body(),
+      what: `lock ${showQueue(this.#queue)}`,
+    });
+    const isGranted = lockAnswer.decode(body).lockOKMQSet.length > 0 && !connection.closed;
+    return isGranted ? { address, connection, untilMs } : undefined;
+  }
+
+  #keep(grant: Grant): void {
+    this.#forget();
+    this.#grant = grant;
+    QueueLock.#locksOf(grant.connection).add(this);
+    const renew = (): void => {
+      this.#renewing = this.#renew(grant);
+    };
+    this.#timers = [
+      this.#clock.after(grant.untilMs - this.#clock.monotonicMs(), () => this.#lose()),
+      this.#clock.every(RENEW_MS, renew),
+    ];
+  }
+
+  async #renew(former: Grant): Promise<void> {
+    try {
+      const grant = await this.#ask();
+      if (this.#grant !== former) return;
+      // Another master may have given the lock to another member in between.
+      if (grant?.address === former.address && this.isHeld) this.#keep(grant);
+      else this.#lose();
+    } catch (error) {
+      this.#member.report(error);
+    }
+  }
+
+  #lose(): void {
+    this.#forget();
+    this.#work.abort(new Error(`The lock of ${showQueue(this.#queue)} may be lost`));
+  }
+
+  #forget(): void {
+    for (const timer of this.#timers) timer.cancel();
+    if (this.#grant !== undefined) locksByConnection.get(this.#grant.connection)?.delete(this);
+    this.#grant = undefined;
+  }
+
+  #body(): Buffer {
+    const { group: consumerGroup, session } = this.#member;
+    const { clientId } = session;
+    const mqSet = [this.#queue];
+    return lockRequest.encode({ clientId, consumerGroup, mqSet, onlyThisBroker: false });
+  }
+
+  static #locksOf(connection: ClientConnection): Set<QueueLock> {
+    const known = locksByConnection.get(connection);
+    if (known !== undefined) return known;
+    const locks = new Set<QueueLock>();
+    locksByConnection.set(connection, locks);
+    connection.onClose(() => {
+      for (const lock of locks) lock.#lose();
+    });
+    return locks;
+  }
+}

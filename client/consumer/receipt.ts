@@ -1,0 +1,106 @@
+/**
+ * A popped message, which its broker hides from the group for a time. Each change of that time gives
+ * a new receipt handle, and the former one silently does nothing. So its requests run one at a time.
+ */
+import {
+  brokerRequests,
+  Failure,
+  formatPopHandle,
+  type PopHandle,
+  realTopicOf,
+} from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import { Semaphore } from '../session/semaphore.ts';
+import type { Member } from './member.ts';
+import type { Popped } from './popped.ts';
+
+const { ACK_MESSAGE, CHANGE_MESSAGE_INVISIBLETIME } = brokerRequests;
+
+export class Receipt {
+  readonly message: ReceivedMessage;
+  /** Whether the consumer is done with it. Nothing extends it then. */
+  isSettled = false;
+  readonly #member: Member;
+  readonly #clock: Clock;
+  readonly #turns = new Semaphore(1);
+  #handle: PopHandle;
+  #hiddenUntilMs: number;
+  #extensions = 0;
+
+  constructor(member: Member, { handle, message }: Popped, invisibleMs: number) {
+    this.message = message;
+    this.#member = member;
+    this.#clock = member.session.runtime.clock;
+    this.#handle = handle;
+    this.#hiddenUntilMs = this.#clock.monotonicMs() + invisibleMs;
+  }
+
+  /** Until the broker may deliver the message again. */
+  get leftMs(): number {
+    return this.#hiddenUntilMs - this.#clock.monotonicMs();
+  }
+
+  get isExtending(): boolean {
+    return this.#extensions > 0;
+  }
+
+  async ack(): Promise<void> {
+    this.isSettled = true;
+    await this.#turns.run(() => {
+      const request = { header: this.#header(), what: `acknowledge ${this.message.messageId}` };
+      return this.#member.askMaster(this.message, ACK_MESSAGE, request);
+    });
+  }
+
+  /** The message comes again after `delayMs`. With `suspend`, that is no retry. */
+  giveBack(delayMs: number, suspend: boolean): Promise<void> {
+    this.isSettled = true;
+    return this.#turns.run(() => this.#change(delayMs, suspend));
+  }
+
+  /** Hides the message for `invisibleMs` from now. */
+  async extend(invisibleMs: number): Promise<void> {
+    this.#extensions++;
+    try {
+      await this.#turns.run(() => this.#change(invisibleMs, false));
+    } finally {
+      this.#extensions--;
+    }
+  }
+
+  async #change(invisibleTime: number, suspend: boolean): Promise<void> {
+    const { messageId } = this.message;
+    if (this.leftMs <= 0) {
+      const message = `Cannot change the invisible time of ${messageId}: it has ended`;
+      throw new Failure('MessageNotFound', message);
+    }
+    const startMs = this.#clock.monotonicMs();
+    const { header } = await this.#member.askMaster(this.message, CHANGE_MESSAGE_INVISIBLETIME, {
+      header: { ...this.#header(), invisibleTime: Math.ceil(invisibleTime), suspend },
+      what: `change the invisible time of ${messageId}`,
+    });
+    this.#hiddenUntilMs = startMs + invisibleTime;
+    this.#handle = {
+      ...this.#handle,
+      startOffset: this.#handle.offset,
+      popMs: header.popTime,
+      invisibleMs: header.invisibleTime,
+      reviveQueueId: header.reviveQid,
+    };
+  }
+
+  #header() {
+    const { group } = this.#member;
+    const { brokerName, offset, queueId, retry } = this.#handle;
+    return {
+      consumerGroup: group,
+      topic: realTopicOf(this.message.topic, group, retry),
+      queueId,
+      offset,
+      extraInfo: formatPopHandle(this.#handle),
+      liteTopic: this.message.liteTopic,
+      bname: brokerName,
+    };
+  }
+}

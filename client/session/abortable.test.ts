@@ -1,0 +1,62 @@
+/** Tests that a signal ends starts and sends at once, even if no server answers. */
+import { expect, test } from 'vitest';
+import { Simulation } from '../../simulation/mod.ts';
+import {
+  Consumer,
+  LiteConsumer,
+  PopConsumer,
+  Producer,
+  Reader,
+  type Runtime,
+  TransactionProducer,
+} from '../mod.ts';
+
+const common = { nameServers: 'names:9876', group: 'g', topic: 'T', subscriptions: { T: '*' } };
+const message = { topic: 'T', body: 'x' };
+
+const calls: Record<string, (runtime: Runtime, signal: AbortSignal) => Promise<unknown>> = {
+  consumer: (runtime, signal) => Consumer.start(runtime, { ...common, signal }),
+  pop: (runtime, signal) => PopConsumer.start(runtime, { ...common, signal }),
+  lite: (runtime, signal) => LiteConsumer.start(runtime, { ...common, signal }),
+  reader: (runtime, signal) => Reader.start(runtime, { ...common, signal }),
+  transactions: (runtime, signal) =>
+    TransactionProducer.start(runtime, {
+      ...common,
+      topics: ['T'],
+      checker: () => 'unknown',
+      signal,
+    }),
+  send: (runtime, signal) => using(runtime, (one) => one.send(message, { signal })),
+  batch: (runtime, signal) => using(runtime, (one) => one.sendBatch([message], { signal })),
+  oneway: (runtime, signal) => using(runtime, (one) => one.sendOneway(message, { signal })),
+  request: (runtime, signal) => using(runtime, (one) => one.request(message, { signal })),
+};
+
+async function using(runtime: Runtime, call: (producer: Producer) => Promise<unknown>) {
+  await using producer = Producer.start(runtime, common);
+  await call(producer);
+}
+
+test.each(Object.entries(calls))('%s rejects at once and leaves no timer', async (_name, call) => {
+  const simulation = new Simulation(1);
+  simulation.host('names').boot();
+  const plain = simulation.host('client').boot();
+  simulation.network.partition('client', 'names');
+  const repeating = new Set<object>();
+  const every: Runtime['clock']['every'] = (periodMs, run) => {
+    const timer = plain.clock.every(periodMs, run);
+    repeating.add(timer);
+    return { cancel: () => void (repeating.delete(timer) && timer.cancel()) };
+  };
+  const clock = new Proxy(plain.clock, {
+    get: (target, name: 'after' | 'every') =>
+      name === 'every' ? every : target[name].bind(target),
+  });
+  const stop = new AbortController();
+  plain.clock.after(100, () => stop.abort(new Error('enough')));
+  const startMs = simulation.nowMs;
+  await expect(simulation.settle(call({ ...plain, clock }, stop.signal))).rejects.toThrow('enough');
+  expect(simulation.nowMs - startMs).toBeLessThan(200);
+  await simulation.settle(new Promise<void>((resolve) => plain.clock.after(30_000, resolve)));
+  expect(repeating.size).toBe(0);
+});

@@ -1,0 +1,34 @@
+/** Ends waits when the application's `AbortSignal` says so. */
+
+export interface StartOptions {
+  /** Ends the start, which then rejects with the signal's reason. A started client ignores it. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Rejects with the signal's reason as soon as it is aborted. `work` itself goes on. */
+export function abortable<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined) return work;
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort, { once: true });
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+}
+
+/** Runs `begin`, and closes the client if that fails or is aborted. */
+export async function started<T extends { close(): Promise<void> }>(
+  client: T,
+  { signal }: StartOptions,
+  begin: () => Promise<void>,
+): Promise<T> {
+  try {
+    signal?.throwIfAborted();
+    await abortable(begin(), signal);
+    return client;
+  } catch (error) {
+    // Closing may wait for the same servers as the start.
+    await abortable(client.close(), signal);
+    throw error;
+  }
+}

@@ -8,7 +8,8 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { rolldown } from 'rolldown';
+import { type InputOptions, rolldown } from 'rolldown';
+import { buildClientPackage } from './client-package.ts';
 import { buildPage } from './page.ts';
 import { bundledPackages, namesBeside, packagesBeside, type Shipped } from './shipped/packages.ts';
 import { writeShipped } from './shipped/write.ts';
@@ -29,6 +30,19 @@ const unused = [
 
 const olderNode = join(root, 'tools/older-node.ts');
 
+const bundling: InputOptions = {
+  cwd: root,
+  platform: 'node',
+  external: [...namesBeside(), ...accidental, ...unused],
+  transform: {
+    target: 'node20',
+    inject: {
+      'Promise.withResolvers': [olderNode, 'withResolvers'],
+      'Map.groupBy': [olderNode, 'groupBy'],
+    },
+  },
+};
+
 /**
  * Bundles into `folder`, whose `parts/` are replaced: `main.js` is `gantry`, `client.js` is for
  * applications, `broker-thread.js` is a broker in a container, `signature-thread.js` is a broker's
@@ -38,22 +52,13 @@ const olderNode = join(root, 'tools/older-node.ts');
 export async function build(folder: string, more: readonly Shipped[] = []): Promise<void> {
   rmSync(join(folder, 'parts'), { recursive: true, force: true });
   await using bundle = await rolldown({
-    cwd: root,
+    ...bundling,
     input: {
       main: 'cli/main.ts',
       client: 'client/mod.ts',
       'broker-thread': 'cli/container/broker-thread.ts',
       'signature-thread': 'cli/signature-thread.ts',
       'tier-thread': 'cli/tier-thread.ts',
-    },
-    platform: 'node',
-    external: [...namesBeside(), ...accidental, ...unused],
-    transform: {
-      target: 'node20',
-      inject: {
-        'Promise.withResolvers': [olderNode, 'withResolvers'],
-        'Map.groupBy': [olderNode, 'groupBy'],
-      },
     },
   });
   const { output } = await bundle.write({
@@ -80,4 +85,5 @@ function declareTypes(folder: string): void {
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
   await build(join(root, 'dist'));
   declareTypes(join(root, 'dist/types'));
+  await buildClientPackage(join(root, 'dist/gantry-client'), join(root, 'dist/types'), bundling);
 }

@@ -10,6 +10,7 @@ import { ALERTS_PAGE } from '../operator/monitoring/mod.ts';
 import { alertsPage } from './alerts-page.ts';
 import type { Source } from './architecture.ts';
 import { chartFiles } from './charts.ts';
+import { clientPage } from './client-reference.ts';
 import { crdFiles } from './crds.ts';
 import { layersPage, withLayers } from './diagram.ts';
 import { httpFiles } from './http-pages.ts';
@@ -53,6 +54,7 @@ export async function generated(): Promise<Source[]> {
     { path: 'docs/reference/failures.md', text: failuresPage() },
     { path: 'docs/reference/metrics.md', text: metricsPage(metrics) },
     { path: ALERTS_PAGE, text: alertsPage() },
+    { path: 'docs/reference/client.md', text: clientPage(tree) },
     { path: 'docs/reference/commands.md', text: commandsPage(program()) },
     { path: 'docs/reference/exit-codes.md', text: exitCodesPage() },
     { path: 'docs/reference/operator.md', text: operatorPage() },

@@ -321,6 +321,17 @@ describe('Consumer', () => {
       expect(received.toSorted()).toEqual(names(8));
     }));
 
+  test('a saved offset that is no number is reported, and nothing is consumed', () =>
+    world(23, async ({ send, consume, received, runtime }) => {
+      await send(4);
+      const errors: string[] = [];
+      const offsets = { get: () => '0' as never, set: () => undefined };
+      await consume({ assignment: 'all', offsets, onError: ({ message }) => errors.push(message) });
+      await sleep(runtime.clock, 500);
+      expect(received).toEqual([]);
+      expect(errors[0]).toContain('it is "0", expected a whole number');
+    }));
+
   test('finds a topic that is made later, and a broker that comes back', () =>
     world(14, async ({ send, consume, received, cluster, runtime }) => {
       cluster.topics.delete('T');

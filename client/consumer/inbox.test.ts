@@ -1,6 +1,6 @@
 /** Tests the rules of `for await` over consumers and readers. */
 import { expect, test } from 'vitest';
-import { type ConsumerWorld, withMessages } from '../../test/fakes/consumer-world.ts';
+import { type ConsumerWorld, withMessages } from '../../test/fakes/client/consumer-world.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { Reader } from './reader.ts';
 

@@ -13,6 +13,7 @@ interface World {
   readonly send: (...bodies: string[]) => Promise<void>;
   readonly consume: (options?: Partial<LiteConsumerOptions>) => Promise<LiteConsumer>;
   readonly seen: string[];
+  readonly warnings: string[];
 }
 
 function world(more: Record<string, string>, body: (world: World) => Promise<void>) {
@@ -91,6 +92,13 @@ test('in an exclusive group a new subscriber takes the lite topic, and the forme
     await using _later = await consume({ liteTopics: ['a'] });
     await send('a0', 'b0', 'a1');
     expect([evicted, former.liteTopics, seen]).toEqual([['a'], ['b'], ['a0', 'a1']]);
+  }));
+
+test('a group that is not bound to the parent causes a warning', () =>
+  world({}, async ({ consume, sleep, warnings }) => {
+    await using _consumer = await consume({ group: 'unbound', liteTopics: ['a'] });
+    await sleep(500);
+    expect(warnings).toEqual(['A broker refuses to pop messages']);
   }));
 
 test('a wildcard group gets all lite topics, and refuses single ones', () =>

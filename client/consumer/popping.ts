@@ -5,7 +5,8 @@
  * Bound: a broker group is asked for more only while fewer than `concurrency` of its runs are open.
  */
 import { Failure } from '../../protocol/mod.ts';
-import { type Clock, sleep, type Timer } from '../../runtime/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { type Clock, SampledWarning, sleep, type Timer } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { subscribeQueues } from '../session/route.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
@@ -21,7 +22,6 @@ import {
   SUSPEND_MS,
 } from './pull-limits.ts';
 import { Receipt } from './receipt.ts';
-import { FilterWarning } from './sql-filter.ts';
 import type { Subscription } from './subscription.ts';
 
 const INVISIBLE_MS = 30_000;
@@ -163,9 +163,9 @@ export class Popping {
 
   /** Ends when the broker group has left the route, and its runs have ended. */
   async #popFrom(source: Source): Promise<void> {
-    const { place, runs, subscription } = source;
+    const { place, runs } = source;
     const { handling, report, session } = this.#member;
-    const warning = new FilterWarning(session.runtime, subscription);
+    const warning = new SampledWarning(session.runtime, 'A broker refuses to pop messages');
     const rest = (ms: number) => sleep(this.#clock, ms, source.end.signal).catch(() => undefined);
     let attemptId: string | undefined;
     while (this.#isWanted(place)) {
@@ -186,7 +186,8 @@ export class Popping {
         if (popped.length === 0 && restMs > 0) await rest(restMs);
       } catch (error) {
         if (this.#isStopping) break;
-        warning.note(error);
+        // A wrong group or filter would otherwise look like a topic without messages.
+        if (error instanceof RemoteRefusal) warning.raise({ ...place, problem: error.remark });
         report(error);
         await rest(pauseMsAfter(error));
         await unlessRefused(session.routes.refresh(place.topic));

@@ -9,6 +9,7 @@
  */
 import {
   brokerRequests,
+  Failure,
   isRetryTopic,
   LARGE_PULL_FACTOR,
   PROPERTY,
@@ -234,7 +235,11 @@ export class QueueConsumer {
     const { session, group, queue, ownOffsets } = this.#parts;
     const address = await this.#requireReplica();
     if (ownOffsets !== undefined) {
-      return (await ownOffsets.get(showQueue(queue))) ?? (await this.#firstOffset(address));
+      const saved: unknown = (await ownOffsets.get(showQueue(queue))) ?? undefined;
+      if (saved === undefined) return this.#firstOffset(address);
+      if (typeof saved === 'number' && Number.isSafeInteger(saved) && saved >= 0) return saved;
+      const message = `Cannot use the saved offset of ${showQueue(queue)}: it is ${JSON.stringify(saved)}, expected a whole number`;
+      throw new Failure('InvalidParameter', message);
     }
     const reply = await session.ask(address, QUERY_CONSUMER_OFFSET, {
       header: { consumerGroup: group, ...wire(queue) },

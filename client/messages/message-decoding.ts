@@ -20,7 +20,7 @@ import {
   WHOLE_BATCH,
 } from '../../protocol/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
-import type { BodyOptions, ReceivedMessage } from './message.ts';
+import type { BodyOptions, ReceivedMessage, ReceivedReply } from './message.ts';
 
 /** Decodes the messages of a pull answer, also those in batches, and decompresses their bodies. */
 export function decodeMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
@@ -35,6 +35,11 @@ export function inspectMessages(
 ): ReceivedMessage[] {
   const stored = new AnswerDecoder(brokerName, false).decode(body);
   return bodies === 'stored' ? stored : stored.map(withOriginalBody);
+}
+
+/** A reply does not come as a record. Throws if its body cannot be decompressed. */
+export function decodeReply(body: Buffer, sysFlag: number, properties: Properties): ReceivedReply {
+  return { body: decompress(body, sysFlag), properties };
 }
 
 function withOriginalBody({ compression = 0, ...message }: ReceivedMessage): ReceivedMessage {

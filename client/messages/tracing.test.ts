@@ -1,8 +1,8 @@
 import * as api from '@opentelemetry/api';
 import { expect, test } from 'vitest';
+import { withMessages } from '../../test/fakes/client/consumer-world.ts';
+import { keptTracing } from '../../test/fakes/client/tracing.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
-import { withMessages } from '../../test/fakes/consumer-world.ts';
-import { keptTracing } from '../../test/fakes/tracing.ts';
 import { PopConsumer, Producer, TransactionProducer } from '../mod.ts';
 
 const { CLIENT, CONSUMER, PRODUCER } = api.SpanKind;

@@ -8,7 +8,6 @@
 import {
   type Command,
   clientRequests,
-  decompress,
   Failure,
   formatProperty,
   NO_BODY,
@@ -18,6 +17,7 @@ import {
 } from '../../protocol/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import type { ReceivedReply } from '../messages/message.ts';
+import { decodeReply } from '../messages/message-decoding.ts';
 import { abortable } from '../session/abortable.ts';
 import { Registration } from '../session/registration.ts';
 import type { Session } from '../session/session.ts';
@@ -69,7 +69,7 @@ export class Requests {
     const properties = parseProperties(fields['properties'] ?? '');
     const reply = this.#waiting.get(properties.get(PROPERTY.CORRELATION_ID) ?? '');
     try {
-      reply?.resolve({ body: decompress(body, Number(fields['sysFlag'])), properties });
+      reply?.resolve(decodeReply(body, Number(fields['sysFlag']), properties));
     } catch (error) {
       reply?.reject(error);
     }

@@ -26,11 +26,11 @@ export interface ClientOptions {
   readonly tls?: TlsOptions;
   /** The user of every request, with its password or token. */
   readonly credentials?: ClientCredentials;
-  /** Timeout of every request that does not set a longer one. */
+  /** Timeout of every request that does not set a longer one; 3000 if absent. */
   readonly requestTimeoutMs?: number;
-  /** How often the routes in use are refreshed. */
+  /** How often the routes in use are refreshed; 30,000 if absent. */
   readonly routePollMs?: number;
-  /** How often the client sends heartbeats to brokers. */
+  /** How often the client sends heartbeats to brokers; 30,000 if absent. */
   readonly heartbeatMs?: number;
   /** Receives warnings and errors; `console` if absent. A `Runtime` brings its own log. */
   readonly log?: Log;

@@ -11,7 +11,7 @@ import {
   type TlsOptions,
 } from '../../remoting/mod.ts';
 import type { Log, Runtime } from '../../runtime/mod.ts';
-import { consoleLog, nodeRuntime } from '../../runtime/node/mod.ts';
+import { consoleLog, nodeRuntimeWith } from '../../runtime/node/mod.ts';
 
 export type StartArguments<T> = readonly [options: T] | readonly [runtime: Runtime, options: T];
 
@@ -20,7 +20,7 @@ export function withRuntime<T extends { readonly log?: Log }>(
 ): readonly [Runtime, T] {
   if (given.length === 2) return given;
   const [options] = given;
-  return [nodeRuntime({ log: options.log ?? consoleLog() }), options];
+  return [nodeRuntimeWith(options.log ?? consoleLog()), options];
 }
 
 /** A `Runtime` whose clients connect by TLS, whatever their options say. */

@@ -21,7 +21,11 @@ export interface NodeRuntimeOptions {
 }
 
 export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
-  const log = typeof options.log === 'object' ? options.log : nodeLog(options.log);
+  return nodeRuntimeWith(typeof options.log === 'object' ? options.log : nodeLog(options.log));
+}
+
+/** A bundle that uses only this one needs no library for logs. */
+export function nodeRuntimeWith(log: Log): Runtime {
   return {
     clock: nodeClock(),
     random: nodeRandom,

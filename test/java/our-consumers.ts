@@ -13,7 +13,7 @@ import {
   type ReceivedMessage,
   type TopicRequest,
 } from '../../client/mod.ts';
-import { keptTracing } from '../fakes/tracing.ts';
+import { keptTracing } from '../fakes/client/tracing.ts';
 import type { Running } from '../processes/running.ts';
 
 interface World {
@@ -181,22 +181,23 @@ export async function liteFeature(world: World): Promise<void> {
     for (const body of bodies) await world.producer.send({ topic, liteTopic: body[0], body });
   };
   const [seen, evicted]: [string[], string[]] = [[], []];
-  const join = (name: string) =>
+  const join = (name: string, liteTopics: readonly string[]) =>
     LiteConsumer.start({
       ...options,
       topic,
-      liteTopics: ['a'],
+      liteTopics,
       batchMessages: 1,
       onEvicted: (liteTopic) => evicted.push(`${name} ${liteTopic}`),
       onMessage: ({ liteTopic, queueOffset }) =>
         void seen.push(`${name} ${liteTopic}${queueOffset}`),
     });
-  await using first = await join('first');
+  await using first = await join('first', []);
+  await first.subscribe('a');
   await send('b0', 'a0', 'b1', 'a1');
   await expect.poll(() => seen, POLLING).toEqual(['first a0', 'first a1']);
   await first.subscribe('b', { startFrom: 1 });
   await expect.poll(() => seen.slice(2), POLLING).toEqual(['first b1']);
-  await using _second = await join('second');
+  await using _second = await join('second', ['a']);
   await expect.poll(() => evicted, POLLING).toEqual(['first a']);
   await send('a2');
   await expect.poll(() => seen.slice(3), POLLING).toEqual(['second a2']);

@@ -13,14 +13,16 @@ import { nodePaths } from './nodes.ts';
 const scratch = new Scratch();
 let clone: string;
 let paths: ReadonlyMap<string, string>;
-/** The example program in the client's documentation. */
+/** The example program in the client's documentation, and the same for the package `gantry`. */
+let clientExample: string;
 let example: string;
 
 beforeAll(async () => {
   clone = await cloneInto(scratch.path);
   paths = await nodePaths(scratch.path);
   const page = readFileSync(join(clone, 'docs/guides/client.md'), 'utf8');
-  example = /```js\n(.*?)```/s.exec(page)?.[1] ?? '';
+  clientExample = /```js\n(.*?)```/s.exec(page)?.[1] ?? '';
+  example = clientExample.replace("'gantry-client'", "'gantry'");
 });
 
 afterAll(() => {
@@ -133,19 +135,50 @@ test('what Node 20 cannot do is refused by name', async () => {
   expect(await refused.done(3)).toContain('this needs Node 22.19 or newer');
 });
 
-test('its types take the example, and say what is wrong in another', async () => {
-  const folder = join(scratch.path, 'npm-pack');
-  writeFileSync(join(folder, 'right.mts'), example);
-  writeFileSync(join(folder, 'wrong.mts'), example.replace("topic: 'Hello'", 'topic: 1'));
-  const packages = join(clone, 'node_modules');
-  const options = '--noEmit --strict --module nodenext --target es2022 --types node --typeRoots';
-  const compile = (file: string) => {
-    const words = [...options.split(' '), join(packages, '@types'), file];
-    return new Running([process.execPath, join(packages, 'typescript/bin/tsc'), ...words], {
-      cwd: folder,
-    });
-  };
-  expect(await compile('right.mts').done()).toBe('');
-  const wrong = await compile('wrong.mts').done(1);
-  expect(wrong).toContain("'number' is not assignable to type 'string'");
+test('the client alone brings no server and no library, and runs on the oldest Node', async () => {
+  const folder = join(scratch.path, 'client');
+  mkdirSync(folder);
+  const packed = await run(['npm', 'pack', '--silent', './dist/gantry-client'], { cwd: clone });
+  await run(['npm', 'install', join(clone, packed.trim())], { cwd: folder });
+  const list = (path: string) =>
+    readdirSync(join(folder, path)).filter((name) => !name.startsWith('.'));
+  expect(list('node_modules')).toEqual(['gantry-client']);
+  expect(list('node_modules/gantry-client').toSorted().join(' ')).toBe(
+    'LICENSE README.md REFERENCE.md client.js package.json types',
+  );
+  const bundle = readFileSync(join(folder, 'node_modules/gantry-client/client.js'), 'utf8');
+  const classes = bundle.match(/\b(?:Remoting(?:Client|Server)|MessageStore)(?= = class)/g);
+  expect(classes).toEqual(['RemotingClient']);
+
+  const nameServer = '127.0.67.30:9876';
+  const env = { PATH: paths.get('20') ?? '' };
+  const gantry = (...command: readonly string[]) =>
+    run(['node_modules/.bin/gantry', ...command], { cwd: join(scratch.path, 'npm-pack'), env });
+  await gantry('up', '--nameserver', nameServer);
+  writeFileSync(join(folder, 'example.mjs'), clientExample.replace('127.0.0.1:9876', nameServer));
+  await using client = new Running(['node', 'example.mjs'], { cwd: folder, env });
+  await client.seen(/^hi$/m);
+  expect(await client.stop('SIGINT')).toMatchObject({ code: 0 });
+  await gantry('down', '--delete-data', '--yes');
 });
+
+test.each(['npm-pack', 'client'])(
+  'the types in %s take the example, and refuse another',
+  async (name) => {
+    const folder = join(scratch.path, name);
+    const right = name === 'client' ? clientExample : example;
+    writeFileSync(join(folder, 'right.mts'), right);
+    writeFileSync(join(folder, 'wrong.mts'), right.replace("topic: 'Hello'", 'topic: 1'));
+    const packages = join(clone, 'node_modules');
+    const options = '--noEmit --strict --module nodenext --target es2022 --types node --typeRoots';
+    const compile = (file: string) => {
+      const words = [...options.split(' '), join(packages, '@types'), file];
+      return new Running([process.execPath, join(packages, 'typescript/bin/tsc'), ...words], {
+        cwd: folder,
+      });
+    };
+    expect(await compile('right.mts').done()).toBe('');
+    const wrong = await compile('wrong.mts').done(1);
+    expect(wrong).toContain("'number' is not assignable to type 'string'");
+  },
+);

@@ -1,8 +1,8 @@
 /** A fake cluster with the topic `T` of one queue, and a producer, for quick tests of the client. */
-import { Consumer, type ConsumerOptions, Producer, type Runtime } from '../../client/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
-import { simulated } from '../../simulation/mod.ts';
-import { FakeCluster } from './cluster.ts';
+import { Consumer, type ConsumerOptions, Producer, type Runtime } from '../../../client/mod.ts';
+import { sleep } from '../../../runtime/mod.ts';
+import { simulated } from '../../../simulation/mod.ts';
+import { FakeCluster } from '../cluster.ts';
 
 export interface ConsumerWorld {
   readonly runtime: Runtime;

@@ -1,7 +1,7 @@
 /** The real API of OpenTelemetry, with a tracer that keeps its spans and a small propagator. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import * as api from '@opentelemetry/api';
-import type { OpenTelemetry } from '../../client/mod.ts';
+import type { OpenTelemetry } from '../../../client/mod.ts';
 
 export interface KeptSpan {
   readonly name: string;

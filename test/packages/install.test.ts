@@ -155,9 +155,12 @@ test('the client alone brings no server and no library, and runs on the oldest N
   const gantry = (...command: readonly string[]) =>
     run(['node_modules/.bin/gantry', ...command], { cwd: join(scratch.path, 'npm-pack'), env });
   await gantry('up', '--nameserver', nameServer);
-  writeFileSync(join(folder, 'example.mjs'), clientExample.replace('127.0.0.1:9876', nameServer));
+  const program = clientExample.replace('127.0.0.1:9876', nameServer);
+  writeFileSync(join(folder, 'example.mjs'), `${program}console.log('started');`);
   await using client = new Running(['node', 'example.mjs'], { cwd: folder, env });
   await client.seen(/^hi$/m);
+  await client.seen(/^started$/m);
+  // It ends by itself only if `close` leaves no timer and no connection.
   expect(await client.stop('SIGINT')).toMatchObject({ code: 0 });
   await gantry('down', '--delete-data', '--yes');
 });

@@ -162,6 +162,11 @@ const admission = {
     live: true,
     doc: 'Whether a consumer group is created when it is first used.',
   }),
+  enableCreateSysGroup: flag({
+    fallback: true,
+    live: true,
+    doc: 'Whether a group whose name begins with `CID_RMQ_SYS_` is created at its first use even without `autoCreateSubscriptionGroup`. The MQTT server of RocketMQ has such groups.',
+  }),
   topicsMax: integer({
     fallback: 0,
     min: 0,

@@ -135,6 +135,14 @@ const experiments: Readonly<Record<string, Experiment>> = {
     before: 0,
     after: 26,
   },
+  enableCreateSysGroup: {
+    given: ['autoCreateSubscriptionGroup=false'],
+    to: 'false',
+    prepare: (world) => world.send(),
+    observe: (world) => world.pull({ consumerGroup: `CID_RMQ_SYS_new${topics++}` }),
+    before: 0,
+    after: 26,
+  },
   validateSystemTopicWhenUpdateTopic: {
     to: 'false',
     observe: async (world) => {

@@ -1,6 +1,7 @@
 /** Opens the tables that are stored in the metadata files, and the topics in which messages wait. */
 
 import { ConfiguredUsers, ConnectionQuota } from '../access/mod.ts';
+import { isSystemGroup } from '../protocol/mod.ts';
 import type { NoteRefusal } from '../remoting/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
@@ -53,7 +54,8 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   const topicLimits = { topics: tableLimit('topicsMax', limits), queues: queueLimit(limits) };
   const topics = new Topics(wallMs, store, topicLimits);
   const mappings = new QueueMappings(wallMs, topics);
-  const mayCreate = (): boolean => config.autoCreateSubscriptionGroup;
+  const mayCreate = (group: string): boolean =>
+    config.autoCreateSubscriptionGroup || (config.enableCreateSysGroup && isSystemGroup(group));
   const offsets = new ConsumerOffsets(wallMs);
   const offsetLimit = new OffsetLimit(limits, offsets);
   const groupsMax = tableLimit('consumerGroupsMax', limits);

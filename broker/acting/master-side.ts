@@ -130,12 +130,12 @@ export class MasterSide implements OffsetWatcher {
   }
 
   #takeCommit({ key, masterOffset, offset, queueId }: SlaveCommit): void {
-    const { config, groups, lostOffsets, offsets, topics } = this.#parts;
+    const { groups, lostOffsets, offsets, topics } = this.#parts;
     const [name, group] = halvesOf(key);
     const topic = topics.find(name);
     if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax || offset < 0) return;
     // A group that began on the slave is created here when its consumers come.
-    const isNew = masterOffset === undefined && config.autoCreateSubscriptionGroup;
+    const isNew = masterOffset === undefined && groups.mayCreate(group);
     if (groups.peek(group) === undefined && !isNew) return;
     const present = offsets.find(name, group, queueId);
     if (present !== masterOffset && (present === undefined || present >= offset)) return;

@@ -24,7 +24,8 @@ export type WantedGroup = Pick<SubscriptionGroupConfig, 'groupName' | 'retryQueu
 
 export class SubscriptionGroups {
   readonly #wallMs: () => number;
-  readonly #mayCreate: () => boolean;
+  /** Whether the group may be created by its first use. */
+  readonly mayCreate: (group: string) => boolean;
   readonly #limit: TableLimit;
   readonly #groups = new Map<string, SubscriptionGroupConfig>();
   readonly #forbidden = new Map<string, Map<string, number>>();
@@ -37,12 +38,11 @@ export class SubscriptionGroups {
   requireForbiddable: (group: string, topic: string) => void = () => undefined;
   onChange: (group: string) => void = () => undefined;
 
-  /** `mayCreate` returns whether a group may be created by its first use. */
-  constructor(wallMs: () => number, mayCreate: () => boolean, limit = NO_LIMIT) {
+  constructor(wallMs: () => number, mayCreate: (group: string) => boolean, limit = NO_LIMIT) {
     this.#limit = limit;
     this.#wallMs = wallMs;
     this.changes = new RecentChanges(this.#groups, wallMs);
-    this.#mayCreate = mayCreate;
+    this.mayCreate = mayCreate;
     for (const groupName of systemGroups) this.#groups.set(groupName, newGroup(groupName));
   }
 
@@ -66,7 +66,7 @@ export class SubscriptionGroups {
   /** Finds a group; creates it if it is new and that is allowed. Throws a `Failure` at the limit. */
   find(group: string): SubscriptionGroupConfig | undefined {
     const found = this.#groups.get(group);
-    if (found !== undefined || !this.#mayCreate() || !isGroupName(group)) return found;
+    if (found !== undefined || !this.mayCreate(group) || !isGroupName(group)) return found;
     this.#limit(this.size + 1, group, 'firstUse');
     const created = newGroup(group);
     this.requireOfTenants([created]);

@@ -69,6 +69,7 @@ const leftOut = byForm({
     'test/integration/!(ali-ons|launcher|leftovers).test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',
     'test/kubernetes/with-api-server/add-ons.test.ts',
+    'test/outside-programs/grpc-libraries.test.ts',
     'test/sign-in/*.test.ts',
     'test/site-{clients,routes}.test.ts',
     'tools/shipped/shipped.test.ts',
@@ -174,7 +175,7 @@ export default defineConfig({
           name: 'architecture',
           // The memory bound of fuzzed parsers is slow with much garbage, so it is freed as usual.
           execArgv: workerFlags,
-          include: ['test/*.test.ts', 'test/{contract,sign-in,wire}/**/*.test.ts'],
+          include: ['test/*.test.ts', 'test/{contract,outside-programs,sign-in,wire}/**/*.test.ts'],
           exclude: [...common.exclude, ...longClusters],
         },
       },

@@ -30,6 +30,8 @@ export type AdminErrorCode =
   | 'ClientSideReset'
   /** The group reads the topic through lite topics, whose offsets a reset does not move. */
   | 'LiteGroupReset'
+  /** The group consumes lite topics, or the broker groups in `names` have no canaries. */
+  | 'CanaryUnsupported'
   /** A group was told where to start, but already has other offsets. */
   | 'GroupHasOffsets'
   /** No topic was given, so only the ids that brokers assign were searched. */

@@ -69,6 +69,16 @@ export { type Facts, type Finding, type FindingRow, findingOf } from './findings
 export { type ProblemKind, problemTexts } from './findings/problem-texts.ts';
 export { findProblems, findTableProblems, type Survey } from './findings/problems.ts';
 export {
+  applyCanaryChange,
+  type CanaryPreview,
+  type CanaryStart,
+  previewCanaryEnd,
+  previewCanaryStart,
+  readCanary,
+} from './groups/canary.ts';
+export { canaryAttributesOf, canaryRemovalOf, findCanaryProblem } from './groups/canary-rule.ts';
+export type { Canary, CanaryPhase } from './groups/canary-state.ts';
+export {
   applyGroupDeletion,
   createGroup,
   type GroupChange,

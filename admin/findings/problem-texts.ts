@@ -204,7 +204,7 @@ export const problemTexts = {
     severity: 'warning',
     summary: 'Group {group} is {lagMs} behind, with a lag of {lag}.',
     advice:
-      'If all queues are behind, start more consumers. If only one is, its consumer fails or hangs.',
+      'If all queues are behind, start more consumers. If only one is, its consumer fails or hangs. In a group with a canary, first check whether only one version is behind or absent.',
   },
   moreGroupsBehind: {
     severity: 'warning',

@@ -11,11 +11,17 @@ import {
   RemoteRefusal,
   type TopicConsumeStats,
 } from '../../client/mod.ts';
+import {
+  type ConsumerVersion,
+  findCanaryRule,
+  versionOfClient,
+} from '../../protocol/bodies/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import { lookUpMasters, type Masters } from '../brokers/masters.ts';
 import type { BrokerProcess, ClusterSelection } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { requireGroup } from './configs.ts';
+import { type Canary, queuesByVersion, readCanaryOn, sumCanary } from './canary-state.ts';
+import { type GroupOnMaster, requireGroup } from './configs.ts';
 import { type QueueLag, readGroupLag, sumLag } from './lag.ts';
 
 /** RocketMQ's limit: a member hangs if it holds messages and has finished none for this long. */
@@ -32,6 +38,7 @@ export interface MembersReport {
   readonly group: string;
   /** Sorted by client id. */
   readonly members: readonly MemberReport[];
+  /** A queue that a member of a canary has appears a second time, with the lag of the canary. */
   readonly queues: readonly QueueAssignment[];
 }
 
@@ -75,14 +82,24 @@ export async function describeMembers(
   { withStacks = false, ...selection }: MembersQuery = {},
 ): Promise<MembersReport> {
   const masters = await lookUpMasters(connection, selection);
-  await requireGroup(masters, group, 'show the members of');
+  const canary = await findCanary(
+    masters,
+    await requireGroup(masters, group, 'show the members of'),
+  );
   const connected = await connectedMembers(masters, group);
   connection.onProgress(`Asking ${connected.length} members`);
   const [lag, answers] = await Promise.all([
     readGroupLag(connection, group),
     Promise.all(connected.map((one) => askMember(connection, one, { group, withStacks }))),
   ]);
-  const queues = assignmentsOf(lag.queues, answers, connection.runtime.clock.wallMs());
+  const byVersion = queuesByVersion(canary, lag.queues);
+  const assign = (version: ConsumerVersion): QueueAssignment[] => {
+    const own = answers.filter(
+      ({ member }) => versionOfClient(canary?.rule ?? undefined, member.clientId) === version,
+    );
+    return assignmentsOf(byVersion[version], own, connection.runtime.clock.wallMs());
+  };
+  const queues = [...assign('stable'), ...assign('canary').filter((it) => it.clientId !== null)];
   return { group, members: answers.map((answer) => reportOf(answer, queues)), queues };
 }
 
@@ -113,6 +130,19 @@ export function withHandlersFirst(stacks: string, group: string): string {
     thread.startsWith(prefix) && /^\d+(?:\s|TID)/.test(thread.slice(prefix.length)) ? 0 : 1;
   const threads = stacks.split(/(?<=\n\r?\n)/);
   return threads.toSorted((left, right) => rankOf(left) - rankOf(right)).join('');
+}
+
+/** Asks nothing about a group without a rule. */
+async function findCanary(
+  masters: Masters,
+  onMasters: readonly GroupOnMaster[],
+): Promise<Canary | undefined> {
+  const asked = onMasters.flatMap(({ master, config }) =>
+    config && findCanaryRule(config)
+      ? [readCanaryOn(masters, master, config.groupName, config)]
+      : [],
+  );
+  return sumCanary((await Promise.all(asked)).filter(({ state }) => state !== undefined));
 }
 
 /** Each member once, with one of the masters to which it is connected. */

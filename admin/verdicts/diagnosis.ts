@@ -5,9 +5,11 @@ import {
   type PopQueueState,
   showQueue,
 } from '../../client/mod.ts';
+import { versionOfClient } from '../../protocol/bodies/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
 import type { Connection } from '../connection.ts';
+import { type Canary, queuesByVersion } from '../groups/canary-state.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import { sumLag } from '../groups/lag.ts';
 import type { GroupLiteLag } from '../groups/lite-lag.ts';
@@ -47,6 +49,8 @@ export interface Diagnosis {
   readonly queues: readonly DiagnosedQueue[];
   /** Only of a group that consumes lite topics. */
   readonly lite?: GroupLiteLag;
+  /** Only while the group has a canary, or catches up after one. */
+  readonly canary?: Canary;
   /** The broker groups that did not answer. All figures are without them. */
   readonly gaps: readonly Gap[];
 }
@@ -83,10 +87,11 @@ export async function diagnoseGroup(
   query: DiagnosisQuery = {},
 ): Promise<Diagnosis> {
   const seen = await observeGroup(connection, group, query);
-  const { brokers, gaps, messageModel, timestamp } = seen;
+  const { brokers, canary, gaps, messageModel, timestamp } = seen;
   const verdicts = judgeGroup(seen);
   const holders = holdersByQueue(seen.members);
   const queues = seen.queues.map((it) => queueOf(it, holders.get(showQueue(it)) ?? [], seen));
+  const byVersion = queuesByVersion(canary, queues);
   const lite = findLiteLagOf(seen);
   const lagging = lite === undefined ? queues : [...queues, lite];
   const ages = lagging.flatMap(({ lagMs }) => lagMs ?? []);
@@ -102,9 +107,13 @@ export async function diagnoseGroup(
     outPerSecond: flows.length === 0 ? null : sumOf(flows, (it) => it.outPerSecond),
     messageModel,
     settings: brokers.flatMap(({ settings }) => settings ?? []),
-    members: seen.members.map((member) => memberOf(member, queues, verdicts)),
+    members: seen.members.map((member) => {
+      const version = versionOfClient(canary?.rule ?? undefined, member.clientId);
+      return memberOf(member, byVersion[version], verdicts);
+    }),
     queues,
     ...(lite && { lite }),
+    ...(canary && { canary }),
     gaps,
   };
 }

@@ -182,6 +182,8 @@ function isOverloaded(evidence: Evidence, topic: string, queues: readonly Observ
   const { brokers, holdersOf, members, timestamp } = evidence;
   const own = brokers.flatMap(({ topics }) => topics).filter((it) => it.topic === topic);
   if (own.every((it) => timestamp - it.lastStoreTimestamp > ARRIVING_MS)) return false;
+  // The two versions of a canary do not share their work, so their members cannot be added up.
+  if (evidence.canary?.rule) return false;
   if (isFiltered(members, topic) || hasNewMember(evidence, BEHIND_MS)) return false;
   if (members.some(({ state }) => state === null) || isRetryTopic(topic)) return false;
   if (queues.some(({ pop }) => pop !== null)) return members.length > 0;

@@ -1,6 +1,8 @@
 /** The rules on made-up observations. Most cases are pairs: a fault, and its harmless twin. */
 import { describe, expect, test } from 'vitest';
 import type { AssignedQueue, MemberState, PopQueueState } from '../../client/mod.ts';
+import { versionOfClient } from '../../protocol/bodies/mod.ts';
+import { type CanaryOnMaster, type CanaryPhase, sumCanary } from '../groups/canary-state.ts';
 import { judgeGroup } from './judge.ts';
 import {
   holdersByQueue,
@@ -143,9 +145,66 @@ const burst = { topic: 'T', lastStoreTimestamp: NOW - 40_000, inPerSecond: 30, o
 const unreadable = [{ ...burst, isReadable: false }];
 const locked = { isOrdered: true, isLocked: true };
 
+const rule = { messages: 'a = 1', consumers: 'new', timeoutSeconds: 30 };
+const all = { 0: {}, 1: {}, 2: {}, 3: {} };
+const [stable, canary] = [member('old', all), member('new', all)];
+
+/** The versions have these lags in queue 0. `others` are further broker groups. */
+function withCanary(
+  members: readonly ObservedMember[],
+  [stableLag, canaryLag]: readonly [number, number],
+  phase: CanaryPhase = 'running',
+  others: readonly CanaryOnMaster[] = [],
+): Scene {
+  const lag = Math.max(stableLag, canaryLag);
+  const maxOffset = 100 + lag;
+  const offsets = { stable: maxOffset - stableLag, canary: maxOffset - canaryLag };
+  const state = {
+    rule,
+    members: members.map(({ clientId }) => ({
+      clientId,
+      version: versionOfClient(rule, clientId),
+    })),
+    delivered: { stable: 0, canary: 0 },
+    topics: [{ topic: 'T', phase, queues: [{ queueId: 0, maxOffset, ...offsets }] }],
+  };
+  const sum = sumCanary([{ brokerName: 'a', rule, state }, ...others]);
+  return { members, queues: lag === 0 ? [] : [behind(lag, lag)], more: { canary: sum } };
+}
+
+const noCanary = { members: [], delivered: { stable: 0, canary: 0 }, topics: [] };
+
 const cases: Readonly<Record<string, readonly [Scene, ...VerdictKind[]]>> = {
   'a group at the end of its queues': [{}],
   'lag that is younger than a commit period': [{ queues: [{ ...behind(9000), lagMs: 20_000 }] }],
+  'two versions in each queue': [withCanary([stable, canary], [0, 0])],
+  'two stable members in a queue, beside a canary': [
+    withCanary([stable, member('older', all), canary], [0, 0]),
+    'queueShared',
+  ],
+  'a canary that is behind': [withCanary([stable, canary], [0, 500]), 'canaryBehind'],
+  'a canary that hangs': [
+    withCanary([stable, member('new', { ...all, 0: stale })], [0, 500]),
+    'memberHangs',
+  ],
+  'a canary that does not read the topic': [
+    withCanary([stable, member('new', {})], [0, 500], 'waiting'),
+    'canaryBehind',
+  ],
+  'stable members that are behind': [withCanary([stable, canary], [500, 0]), 'stableBehind'],
+  'two versions that are both behind': [withCanary([stable, canary], [50, 60]), 'behind'],
+  'a canary without members': [withCanary([stable], [0, 500], 'waiting'), 'canaryAbsent'],
+  'a canary with all members': [withCanary([canary], [500, 0]), 'stableAbsent'],
+  'a broker without the rule of the canary': [
+    withCanary([stable, canary], [0, 0], 'running', [
+      { brokerName: 'b', rule: undefined, state: { ...noCanary, rule: undefined } },
+    ]),
+    'canaryRulesDiffer',
+  ],
+  'a broker that has no canaries': [
+    withCanary([stable, canary], [0, 0], 'running', [{ brokerName: 'b', rule, state: undefined }]),
+    'canaryIgnored',
+  ],
   'no members and nothing to do': [{ members: [] }],
   'no members': [{ members: [], queues: [behind(5)] }, 'noMembers'],
   'deliveries to members that a Java broker cannot see': [

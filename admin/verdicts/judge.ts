@@ -6,6 +6,7 @@
  */
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { bySeverity, findingOf } from '../findings/finding.ts';
+import { findCanarySetup, findLaggingVersion, laggingHolders } from './canary-rules.ts';
 import { compareRates, findExpiry, findFailures, findUnevenLag } from './flow-rules.ts';
 import { findUnreadLiteTopics } from './lite-rules.ts';
 import { holdersByQueue, type Observations } from './observations.ts';
@@ -32,6 +33,7 @@ const RULES: readonly Rule[] = [
   findBans,
   findNoMembers,
   findDifferentSubscriptions,
+  findCanarySetup,
   findSilentMembers,
   findDuplicateIds,
   findUnownedQueues,
@@ -42,6 +44,7 @@ const RULES: readonly Rule[] = [
   findIdleMembers,
   findFailures,
   findUnacknowledged,
+  findLaggingVersion,
   findUnevenLag,
   compareRates,
   findUnreadLiteTopics,
@@ -53,12 +56,17 @@ const KINDS = Object.keys(verdictTexts);
 /** The worst verdict comes first. A group that keeps up without failures has none. */
 export function judgeGroup(observations: Observations): Verdict[] {
   const holders = holdersByQueue(observations.members);
-  const holdersOf = (queue: MessageQueue) => holders.get(showQueue(queue)) ?? [];
+  const lagging = laggingHolders(observations.canary);
+  const holdersOf = (queue: MessageQueue) => lagging(queue, holders.get(showQueue(queue)) ?? []);
+  const queues = observations.queues.map(({ recheck, ...queue }) => ({
+    ...queue,
+    recheck: recheck && { ...recheck, holders: lagging(queue, recheck.holders) },
+  }));
   const causes: Cause[] = [];
-  let open = observations.queues;
+  let open = queues;
   for (const rule of RULES) {
-    const found = rule({ ...observations, open, holdersOf });
-    const explained = new Set(found.flatMap(({ queues }) => queues));
+    const found = rule({ ...observations, queues, open, holdersOf });
+    const explained = new Set(found.flatMap((cause) => cause.queues));
     open = open.filter((queue) => !explained.has(queue));
     causes.push(...found);
   }

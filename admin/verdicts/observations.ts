@@ -12,6 +12,7 @@ import {
 import { splitTagExpression } from '../../protocol/mod.ts';
 import type { Aging } from '../brokers/aging.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
+import type { Canary } from '../groups/canary-state.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import type { QueueLag } from '../groups/lag.ts';
 import { type GroupLiteLag, sumLiteLags } from '../groups/lite-lag.ts';
@@ -30,6 +31,8 @@ export interface Observations {
   readonly brokers: readonly ObservedBroker[];
   readonly members: readonly ObservedMember[];
   readonly queues: readonly ObservedQueue[];
+  /** Only while the group has a canary, or catches up after one. */
+  readonly canary?: Canary | undefined;
   readonly gaps: readonly Gap[];
 }
 

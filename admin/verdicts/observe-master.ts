@@ -13,6 +13,7 @@ import { findAging } from '../brokers/aging.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import { retentionMsOf } from '../brokers/tier.ts';
 import type { Connection } from '../connection.ts';
+import { type CanaryOnMaster, readCanaryOn } from '../groups/canary-state.ts';
 import { settingsOf } from '../groups/configs.ts';
 import { queueLag } from '../groups/lag.ts';
 import { findLiteLag } from '../groups/lite-lag.ts';
@@ -31,6 +32,7 @@ export interface GroupAtMaster {
 
 export interface MasterView {
   readonly broker: ObservedBroker;
+  readonly canary: CanaryOnMaster;
   readonly messageModel: GroupMembers['messageModel'];
   readonly queues: readonly ObservedQueue[];
   /** Queues of subscribed topics in which the group has no offset yet. They count from 0. */
@@ -60,7 +62,8 @@ export async function observeMaster(
     .filter((topic) => !isRetryTopic(topic) || connection.isVisible?.(topic) !== false);
   const lite = await findLiteLag(connection, [{ master, config }]);
   const names = new Set([...started.keys(), ...subscribed, ...(lite ? [lite.parentTopic] : [])]);
-  const [deadLetters = [], ...found] = await Promise.all([
+  const [canary, deadLetters = [], ...found] = await Promise.all([
+    readCanaryOn(connection, master, group, config),
     connection.direct.findTopicStatus(master.address, deadLetterTopic(group)),
     ...Array.from(names, (topic) => observeTopic(at, topic, started.get(topic), pop)),
   ]);
@@ -85,6 +88,7 @@ export async function observeMaster(
       ...limits,
       ...failures,
     },
+    canary,
     messageModel: members?.messageModel,
     queues: all.filter(isStarted),
     unstarted: all.filter((queue) => !isStarted(queue) && read.includes(queue.topic)),

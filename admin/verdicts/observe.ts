@@ -9,6 +9,7 @@ import { type Attempt, askMasters, deadlineAfter, type Gap } from '../brokers/an
 import { withMasters } from '../brokers/masters.ts';
 import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import { sumCanary } from '../groups/canary-state.ts';
 import { groupNotFound } from '../groups/configs.ts';
 import type { MembersQuery } from '../groups/members.ts';
 import {
@@ -82,6 +83,7 @@ export async function observeGroup(
     members: members.toSorted((left, right) => left.clientId.localeCompare(right.clientId)),
     // In broadcast mode each member keeps its own offsets, and those of the brokers mean nothing.
     queues: messageModel === 'BROADCASTING' ? [] : queuesOf(views, { members, timestamp }),
+    canary: sumCanary(views.map(({ canary }) => canary)),
     gaps,
   };
   const relays = new Map(Array.from(asked, ([clientId, { master }]) => [clientId, master.address]));

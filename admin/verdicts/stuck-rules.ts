@@ -160,11 +160,13 @@ function isFailingInOrder({ queue, holder, later, state }: HeldQueue): boolean {
 
 /** Whether the members have finished many of the messages after the one at `offset`. */
 function isOvertaken(
-  { members }: Evidence,
+  { canary, members }: Evidence,
   { pullOffset, recheck, topic }: ObservedQueue,
   offset: number,
   unfinished: number,
 ): boolean {
+  // It is not known how many of the later messages were for the other version.
+  if (canary !== undefined) return false;
   const delivered = isFiltered(members, topic) ? (recheck?.matching ?? 0) : pullOffset - offset;
   return delivered - unfinished >= Math.max(OVERTAKEN_MIN, unfinished);
 }

@@ -46,6 +46,13 @@ export const verdictTexts = {
     advice:
       'Give all members the same topics and filters, or give each application its own group. Then reset the offsets to get the skipped messages.',
   },
+  stableAbsent: {
+    severity: 'critical',
+    summary:
+      'Every member belongs to the canary, because its client id contains "{consumers}". Nobody gets the other messages.',
+    advice:
+      'Start the stable consumers, or choose a text that only the client ids of the canary contain. If the new version has replaced the old one, end the canary: gantry admin group canary end {group}',
+  },
   memberSilent: {
     severity: 'critical',
     summary:
@@ -108,6 +115,26 @@ export const verdictTexts = {
     advice:
       'Raise fileReservedTime of the broker (with tiered storage, tierRetentionHours), or retention.hours of the topic, now if the disk has room. Then make the group catch up.',
   },
+  canaryIgnored: {
+    severity: 'warning',
+    summary:
+      'The canary has no effect on {brokers}: RocketMQ and older versions of Gantry give every message to any member.',
+    advice: 'Upgrade these brokers. Then start the canary again, or end it.',
+  },
+  canaryRulesDiffer: {
+    severity: 'warning',
+    summary:
+      'The broker groups disagree about the canary: the rule of {otherBroker} is missing or different on {brokers}. Messages may reach the wrong version.',
+    advice:
+      'A change has not reached all broker groups. If this stays, start the canary again or end it: both write to all of them.',
+  },
+  canaryAbsent: {
+    severity: 'warning',
+    summary:
+      'No member belongs to the canary, because no client id contains "{consumers}". Its messages go to the stable members when it has been absent for {timeoutMs}.',
+    advice:
+      'Start the canary, or compare the text with the client ids of the members. If the canary is over, end it: gantry admin group canary end {group}',
+  },
   duplicateClientId: {
     severity: 'warning',
     summary:
@@ -142,6 +169,20 @@ export const verdictTexts = {
       'The handler fails for {failedRatio} of the deliveries. Failures in the last minute: {failures}.',
     advice:
       'Look at the failed messages, and find the error in the log of the consumers. A message is retried with growing delays, and becomes a dead letter after its last retry.',
+  },
+  canaryBehind: {
+    severity: 'warning',
+    summary:
+      'The canary is behind in topic {topic}: its lag is {lag}, the oldest message has waited for {lagMs}. The lag of the stable members is {otherLag}.',
+    advice:
+      'Check that the canary subscribes to the topic, and look at its log. More stable members do not help. To give its messages to all members, end it: gantry admin group canary end {group}',
+  },
+  stableBehind: {
+    severity: 'warning',
+    summary:
+      'The stable members are behind in topic {topic}: their lag is {lag}, the oldest message has waited for {lagMs}. The lag of the canary is {otherLag}.',
+    advice:
+      'Look at the log of the stable members, or start more of them. Members of the canary do not take their messages.',
   },
   slowMember: {
     severity: 'warning',

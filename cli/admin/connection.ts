@@ -24,6 +24,7 @@ const ERRORS: Readonly<Record<AdminErrorCode, readonly [ExitName, Advice?]>> = {
   ],
   OffsetOutOfRange: ['Usage', () => '. --queue moves one queue alone'],
   LiteGroupReset: ['Rejected'],
+  CanaryUnsupported: ['Rejected'],
   ClientSideReset: [
     'Rejected',
     () => '; `admin broker config set useServerSideResetOffset=true` changes that',

@@ -252,9 +252,10 @@ test('a store gives its topics and groups, and what is unsupported in it blocks'
     wide: { readQueueNums: 2000 },
   };
   const groupRetryPolicy = { type: 'CUSTOMIZED', customizedRetryPolicy: { next: [1500, 7.2e6] } };
+  const attributes = { 'canary.messages': 'a = 1', 'canary.consumers': 'new' };
   const subscriptionGroupTable = {
     TOOLS_CONSUMER: { groupName: 'TOOLS_CONSUMER' },
-    shop: { groupName: 'shop', retryMaxTimes: 3, groupRetryPolicy },
+    shop: { groupName: 'shop', retryMaxTimes: 3, groupRetryPolicy, attributes },
   };
   const { said, documents } = checked({
     'a.conf': 'brokerName=a',
@@ -273,6 +274,8 @@ test('a store gives its topics and groups, and what is unsupported in it blocks'
     { topicName: 'orders', permission: 'ReadOnly' },
     { groupName: 'shop', retry: { maxTimes: 3, delays: ['1s500ms', '7200s'] } },
   ]);
+  expect(said('differs')).toContain('it has a canary');
+  expect(documents[3].spec.canary).toEqual({ messages: 'a = 1', consumers: 'new', timeout: '30s' });
   expect(new Set(documents.map(({ metadata }) => metadata.name)).size).toBe(4);
 });
 

@@ -2,8 +2,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { judgeAttribute } from '../../broker/mod.ts';
 import { isOwnGroup } from '../../client/mod.ts';
+import { findCanaryRule } from '../../protocol/bodies/mod.ts';
 import { isDerivedTopic, isSystemTopic, replyTopic } from '../../protocol/mod.ts';
 import type { ConsumerGroup, Survey, Topic } from './survey.ts';
+
+const CANARY =
+  'it has a canary, which RocketMQ ignores: before going back, end the canary and let the group catch up';
 
 export interface Owner {
   readonly brokerName: string;
@@ -35,6 +39,7 @@ export function addConsumerGroups(survey: Survey, groups: Iterable<ConsumerGroup
     const { groupName } = group;
     if (isOwnGroup(groupName)) continue;
     const first = survey.consumerGroups.get(groupName) ?? group;
+    if (findCanaryRule(group) !== undefined) survey.add('differs', `group ${groupName}`, CANARY);
     survey.leaveOut(`group ${groupName}`, differences(first, group));
     survey.consumerGroups.set(groupName, first);
   }

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { judgeAttribute } from '../../broker/mod.ts';
 import { formatYaml } from '../../config/yaml/mod.ts';
 import { API_VERSION, type KindName, readObject } from '../../manifest/mod.ts';
-import { groupAttribute } from '../../protocol/bodies/mod.ts';
+import { findCanaryRule, groupAttribute } from '../../protocol/bodies/mod.ts';
 import { brokerSetOf } from './broker-set.ts';
 import { addLeftOutSettings } from './left-out.ts';
 import type { ConsumerGroup, Survey, Topic } from './survey.ts';
@@ -33,7 +33,7 @@ const GROUP_DEFAULTS: Readonly<Record<string, unknown>> = {
   whichBrokerWhenConsumeSlowly: 1,
 };
 const GROUP_ATTRIBUTES =
-  /^(?:priority\.factor|lite\.bind\.topic|lite\.sub\.(?:wildcard|model|client\.quota|reset\.offset\.\w+))$/;
+  /^(?:priority\.factor|canary\.(?:messages|consumers|timeout\.seconds)|lite\.bind\.topic|lite\.sub\.(?:wildcard|model|client\.quota|reset\.offset\.\w+))$/;
 
 interface BrokerSet {
   readonly name: string;
@@ -164,6 +164,7 @@ function groupSpecOf(group: ConsumerGroup) {
     priorityFactor: group.attributes.has('priority.factor')
       ? groupAttribute(group, 'priority.factor')
       : undefined,
+    canary: canarySpecOf(group),
     lite: liteSpecOf(group),
   };
 }
@@ -174,6 +175,12 @@ function leftOutOf(group: ConsumerGroup): string[] {
   );
   const attributes = [...group.attributes].filter(([name]) => !GROUP_ATTRIBUTES.test(name));
   return [...fields, ...attributes].map(([name]) => name);
+}
+
+function canarySpecOf(group: ConsumerGroup) {
+  const rule = findCanaryRule(group);
+  if (rule === undefined) return undefined;
+  return { messages: rule.messages, consumers: rule.consumers, timeout: `${rule.timeoutSeconds}s` };
 }
 
 function liteSpecOf(group: ConsumerGroup) {

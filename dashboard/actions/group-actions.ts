@@ -2,8 +2,8 @@
 import * as admin from '../../admin/mod.ts';
 import { isSystemGroup, requireGroupName, retryTopic } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { flag, name, optional, strict, whole } from '../api/shapes.ts';
-import { action, changesOf } from './action.ts';
+import { flag, name, optional, strict, text, whole } from '../api/shapes.ts';
+import { action, type Change, changesOf } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { noteDelayedRetries } from './delayed-retries.ts';
 import { note } from './notes.ts';
@@ -73,6 +73,56 @@ export const groupActions = {
       };
     },
   }),
+  'start-canary': action({
+    doc: 'Start a canary in a consumer group, or replace the rule of its canary',
+    role: 'operator',
+    input: strict({
+      group: name,
+      cluster: optional(name),
+      messages: text,
+      consumers: text,
+      timeoutSeconds: optional(whole(1, 86_400)),
+    }),
+    plan: async ({ connection, managed }, { group, ...start }) => {
+      requireOwnGroup(group);
+      const preview = await admin.previewCanaryStart(connection, group, start);
+      const { cluster, messages, consumers, timeoutSeconds: timeout } = start;
+      return {
+        notes: [note('canaryStarts'), note('onBrokers', { brokers: preview.brokers.join(', ') })],
+        changes: await canaryChangesOf(connection, preview),
+        command: commandLine('group canary start', [group], {
+          cluster,
+          messages,
+          consumers,
+          timeout,
+        }),
+        managed: {
+          object: managed.find('groups', group),
+          spec: { canary: { messages, consumers, timeout: timeout && `${timeout}s` } },
+        },
+        apply: () => admin.applyCanaryChange(connection, preview),
+      };
+    },
+  }),
+  'end-canary': action({
+    doc: 'End the canary of a consumer group',
+    role: 'operator',
+    input: strict({ group: name, cluster: optional(name) }),
+    plan: async ({ connection, managed }, { group, cluster }) => {
+      requireOwnGroup(group);
+      const preview = await admin.previewCanaryEnd(connection, group, { cluster });
+      if (preview.brokers.length === 0) {
+        throw new ApiError('Conflict', `Group "${group}" has no canary`);
+      }
+      return {
+        notes: [note('canaryEnds'), note('onBrokers', { brokers: preview.brokers.join(', ') })],
+        changes: await canaryChangesOf(connection, preview),
+        command: commandLine('group canary end', [group], { cluster }),
+        managed: { object: managed.find('groups', group), spec: { canary: null } },
+        apply: () => admin.applyCanaryChange(connection, preview),
+      };
+    },
+  }),
   'delete-group': action({
     doc: 'Delete a consumer group; with `clean` also its offsets, retries and dead letters',
     role: 'operator',
@@ -98,6 +148,18 @@ export const groupActions = {
 function requireOwnGroup(group: string): void {
   if (!isSystemGroup(group)) return;
   throw new ApiError('Conflict', `Group "${group}" belongs to the brokers`);
+}
+
+async function canaryChangesOf(
+  connection: admin.Connection,
+  { attributes, cluster, group }: admin.CanaryPreview,
+): Promise<Change[]> {
+  const settings = await admin.readGroupSettings(connection, group, { cluster });
+  const present = settings.map((one) => one.attributes ?? {});
+  const wanted = Object.entries(attributes).map(([key, value]) => [key, value ?? ''] as const);
+  return changesOf(present, Object.fromEntries(wanted)).map((change) => {
+    return { ...change, after: change.after || null };
+  });
 }
 
 function flagsOf(change: Omit<admin.GroupChange, 'attributes'>) {

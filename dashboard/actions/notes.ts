@@ -75,6 +75,13 @@ export const noteTexts = {
   ),
   retriesShared: info('Its retry topic stays, because another group has retries there too.'),
   groupCopied: info('The group is also created on {brokers}.'),
+  canaryStarts: warning(
+    'The selected messages go only to the members of the canary, and all others only to the other members.',
+  ),
+  canaryEnds: warning(
+    'All members share all messages again, also the members of the canary.',
+    'To abort the new version, stop its members first.',
+  ),
   messageHeld: info('Message {messageId} waits for its time.'),
   mayNotRedeliver: warning(
     'The members use gRPC. Only push consumers answer this; simple consumers do not.',

@@ -11,8 +11,12 @@ import {
 } from '../fields/remoting-names.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
+import { parseDurationMs } from '../schema/duration.ts';
 import type { Named, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { duration, integer, oneOf } from '../schema/scalars.ts';
+
+const CANARY_TEXT_LENGTH_MAX = 255;
+const DAY_MS = 86_400_000;
 
 /** A duration that is short enough to be sent as a whole number of milliseconds. */
 const pause = (options: { default?: string; description?: string } = {}) =>
@@ -46,6 +50,32 @@ const liteBlock = block(
   {
     description:
       'It consumes lite topics. Without this block, the brokers keep the attributes `lite.…` that they have.',
+  },
+);
+
+const canaryBlock = block(
+  {
+    messages: Type.String({
+      minLength: 1,
+      maxLength: CANARY_TEXT_LENGTH_MAX,
+      description:
+        "An SQL92 expression that selects the messages for the canary, such as `version = 'v2'`.",
+    }),
+    consumers: Type.String({
+      minLength: 1,
+      maxLength: CANARY_TEXT_LENGTH_MAX,
+      description:
+        'A consumer belongs to the canary if its client id contains this text. The id contains the pod name of a gRPC client, and the `instanceName` of a remoting client.',
+    }),
+    timeout: duration({
+      default: '30s',
+      description:
+        'The stable consumers get the messages of the canary when it has been absent for this long. It is rounded up to whole seconds.',
+    }),
+  },
+  {
+    description:
+      'A new version of the consumers gets the selected messages, and the stable version gets all others. Removing this block ends the canary, also one that a command has started.',
   },
 );
 
@@ -110,6 +140,7 @@ const consumerGroupSpec = block({
         'Percentage of its pops that follow the priorities; the others keep low priorities from starving. When left out, the brokers keep what they have, at first 100.',
     }),
   ),
+  canary: Type.Optional(canaryBlock),
   lite: Type.Optional(liteBlock),
   deletionPolicy: oneOf(['Retain', 'Delete'], {
     default: 'Retain',
@@ -153,6 +184,21 @@ export const consumerGroupRules: readonly Rule<ConsumerGroupSpec>[] = [
     cel: '!has(self.lite) || !self.lite.resetOnTakeover || self.lite.exclusive',
     holds: ({ spec: { lite } }) => lite?.resetOnTakeover !== true || lite.exclusive,
     message: '`resetOnTakeover` needs `exclusive`',
+  },
+  {
+    path: 'spec.canary',
+    cel: '!has(self.canary) || !has(self.lite)',
+    holds: ({ spec: { canary, lite } }) => canary === undefined || lite === undefined,
+    message: 'a group that consumes lite topics cannot have a canary',
+  },
+  {
+    path: 'spec.canary.timeout',
+    cel: "!has(self.canary) || duration(self.canary.timeout) >= duration('1s') && duration(self.canary.timeout) <= duration('24h')",
+    holds: ({ spec: { canary } }) => {
+      const timeoutMs = parseDurationMs(canary?.timeout ?? '1s');
+      return timeoutMs >= 1000 && timeoutMs <= DAY_MS;
+    },
+    message: 'expected 1s to 24h',
   },
 ];
 

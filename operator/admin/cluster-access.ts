@@ -9,6 +9,7 @@
 import {
   AdminError,
   applyPromotion,
+  canaryRemovalOf,
   judgeSite,
   readSiteGroups,
   type SiteConnection,
@@ -164,7 +165,11 @@ export const CALLS = {
   }),
   findGroup: asks(async ({ admin }, address: string, group: string) => {
     const found = (await admin.groupConfigs(address)).find(({ groupName }) => groupName === group);
-    return found === undefined ? NONE : groupSettingsOf(found);
+    if (found === undefined) return NONE;
+    const ignoresCanary =
+      Object.keys(canaryRemovalOf(found.attributes.keys())).length > 0 &&
+      (await admin.groups.findCanaryState(address, group)) === undefined;
+    return { ...groupSettingsOf(found), ...(ignoresCanary && { ignoresCanary }) };
   }),
   /** Creates or changes a group; settings that `GroupSettings` does not name keep their values. */
   putGroup: changes(async ({ admin }, address: string, group: facts.GroupSettings) => {

@@ -138,6 +138,8 @@ export interface GroupSettings {
   readonly retryPauses?: RetryPauses;
   /** When written, an undefined value removes one, and those that are not named stay. */
   readonly attributes?: Readonly<Record<string, string | undefined>>;
+  /** Only when read: after a rollback, the broker has the attributes of a canary but no canaries. */
+  readonly ignoresCanary?: true;
 }
 
 /** In milliseconds: a list, or pauses that grow. */

@@ -8,6 +8,7 @@ import {
   withBroker,
 } from '../../test/fakes/broker-world.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
+import { withCluster } from '../../test/fakes/real-cluster.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { TopicSettings } from './facts.ts';
 import { liveAccess } from './live-access.ts';
@@ -195,6 +196,21 @@ describe('the metadata of a broker', () => {
 });
 
 const FIFO = { 'message.type': 'FIFO' };
+
+test('a copy brings a canary to another broker, and also its end', () =>
+  withCluster(1, 2, async (runtime) => {
+    await using access = liveAccess(runtime);
+    const route = { from: '127.0.0.1:10911', to: '127.0.0.1:11011' };
+    const copy = async (attributes: Record<string, string | undefined>) => {
+      expect(await access.putGroup(route.from, { ...billing, attributes })).toBe('done');
+      expect(await access.copyMetadata(route)).toMatchObject({ groups: 1 });
+      return access.findGroup(route.to, billing.group);
+    };
+    const attributes = { 'canary.messages': 'a = 1', 'canary.consumers': 'new' };
+    expect(await copy(attributes)).toEqual({ ...billing, attributes });
+    const ended = await copy({ 'canary.messages': undefined, 'canary.consumers': undefined });
+    expect(ended).toEqual(billing);
+  }));
 
 test('a name server reports the brokers it knows and its settings', () =>
   simulated(3, async (runtime) => {

@@ -5,7 +5,14 @@
  * Invariant: entries that the target already has are not written again, so repeating a copy changes
  * nothing. The returned number is read back from the target after the copy.
  */
-import { type DirectAdmin, type GroupConfig, isOwnGroup, topicKind } from '../../client/mod.ts';
+import { canaryRemovalOf } from '../../admin/mod.ts';
+import {
+  type DirectAdmin,
+  type GroupConfig,
+  isOwnGroup,
+  topicKind,
+  withAttributes,
+} from '../../client/mod.ts';
 import { groupSettingsOf, topicSettingsOf } from './answers.ts';
 import type { CopyRoute, TopicSettings } from './facts.ts';
 import { topicRequest } from './topic-request.ts';
@@ -19,7 +26,8 @@ export async function copyGroups(
   const missing = wanted.filter((group) =>
     onlyAdds ? !present.has(group.groupName) : !isSameGroup(group, present.get(group.groupName)),
   );
-  if (missing.length > 0) await admin.putGroups(to, missing);
+  const changed = missing.map((group) => replacing(group, present.get(group.groupName)));
+  if (changed.length > 0) await admin.putGroups(to, changed);
   const after = byName(await admin.groupConfigs(to));
   return wanted.filter((group) => isSameGroup(group, after.get(group.groupName))).length;
 }
@@ -80,11 +88,25 @@ function byName(groups: readonly GroupConfig[]): Map<string, GroupConfig> {
   return new Map(groups.map((group) => [group.groupName, group]));
 }
 
+/** A broker group that returns may still have a canary that has ended meanwhile. */
+function staleCanaryOf(group: GroupConfig, other: GroupConfig): Record<string, undefined> {
+  return canaryRemovalOf(
+    [...other.attributes.keys()].filter((name) => !group.attributes.has(name)),
+  );
+}
+
+function replacing(group: GroupConfig, other: GroupConfig | undefined): GroupConfig {
+  if (other === undefined) return group;
+  const attributes = new Map([...other.attributes, ...group.attributes]);
+  return withAttributes({ ...group, attributes }, staleCanaryOf(group, other));
+}
+
 function isSameGroup(group: GroupConfig, other: GroupConfig | undefined): boolean {
   if (other === undefined) return false;
   const textOf = (one: GroupConfig) => JSON.stringify({ ...groupSettingsOf(one), attributes: {} });
   return (
     textOf(group) === textOf(other) &&
+    Object.keys(staleCanaryOf(group, other)).length === 0 &&
     [...group.attributes].every(([name, value]) => other.attributes.get(name) === value)
   );
 }

@@ -48,3 +48,48 @@ test('an invalid spec is reported, and no broker is queried', async () => {
     message: expect.stringContaining('spec.retry.maxTimes'),
   });
 });
+
+const canary = { messages: "version = 'v2'", consumers: 'new', timeout: '1m' };
+const ATTRIBUTES = {
+  'canary.messages': "version = 'v2'",
+  'canary.consumers': 'new',
+  'canary.timeout.seconds': '60',
+};
+const stall = () => world.condition('consumerGroups', 'billing', 'Stalled');
+
+/** Returns what was last written to each broker. */
+async function become(spec: object) {
+  world.put('ConsumerGroup', { name: 'billing' }, spec);
+  await settle();
+  return onBrokers();
+}
+
+test('the canary of the spec reaches every broker, and ends with its block', async () => {
+  expect(await become({ canary })).toMatchObject(Array(2).fill({ attributes: ATTRIBUTES }));
+  for (const group of await become({})) {
+    expect(Object.entries(group?.attributes ?? {})).toEqual(
+      Object.keys(ATTRIBUTES).map((name) => [name, undefined]),
+    );
+  }
+});
+
+test('a wrong expression shows in the status, and does not end the running canary', async () => {
+  await become({ canary });
+  const after = await become({ canary: { ...canary, messages: 'version =' } });
+  expect(after).toMatchObject(Array(2).fill({ attributes: ATTRIBUTES }));
+  expect(stall()).toMatchObject({
+    reason: 'InvalidSpec',
+    message: expect.stringContaining('spec.canary.messages is not valid'),
+  });
+});
+
+test('after a rollback, a broker is not asked to change the canary that it ignores', async () => {
+  await become({ canary });
+  for (const group of onBrokers()) Object.assign(group ?? {}, { ignoresCanary: true });
+  await settle();
+  expect(stall()).toMatchObject({ message: expect.stringContaining('has no effect on') });
+  for (const group of await become({ retry: { maxTimes: 3 } })) {
+    expect([group?.retryTimesMax, group?.attributes]).toEqual([3, undefined]);
+  }
+  expect(world.condition('consumerGroups', 'billing', 'Ready')).toMatchObject({ status: 'True' });
+});

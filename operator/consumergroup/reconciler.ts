@@ -12,17 +12,23 @@ import {
   type Outcome,
   type Reconciler,
   resources,
+  type Stall,
   writeStatus,
 } from '../kube/mod.ts';
 import { act } from '../topics-and-groups/act.ts';
 import { signedInFor } from '../topics-and-groups/cluster-view.ts';
 import { followsOf } from '../topics-and-groups/duplicates.ts';
 import { type EntityKind, isClaimed, type LiveEntity } from '../topics-and-groups/kind.ts';
-import { observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
+import { type BrokerView, observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
 import { type Scope, whyForeign, whyUnreadable } from '../topics-and-groups/scope.ts';
-import { entityStatus, syncedBrokers, withRefusals } from '../topics-and-groups/status.ts';
-import { differences, settingsOf } from './settings.ts';
+import {
+  entityStatus,
+  syncedBrokers,
+  withProblem,
+  withRefusals,
+} from '../topics-and-groups/status.ts';
+import { differences, settingsOf, whyInvalid } from './settings.ts';
 
 const kind: EntityKind<GroupSettings> = {
   noun: 'consumer group',
@@ -50,11 +56,13 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
   const name = 'name' in wanted ? wanted.name : object.metadata.name;
   const { observed, cluster } = await observeEntity(kind, object, wanted, context);
   const plan = planEntity(observed, {
-    settingsFor: () => settingsOf(requireManifest(read)),
+    settingsFor: ({ found }) =>
+      settingsOf(requireManifest(read), found === 'none' ? undefined : found),
     differences,
   });
   const refusals = await act({ kind, object, name, cluster, context }, plan.actions);
-  const said = withRefusals(plan, refusals);
+  const problem = 'manifest' in read ? findCanaryStall(read.manifest, observed.brokers) : undefined;
+  const said = withProblem(withRefusals(plan, refusals), problem);
   if (said.conditions.length > 0) {
     const isOurs =
       isClaimed(object, kind) || plan.actions.some((action) => action.kind === 'Claim');
@@ -76,6 +84,19 @@ function wantedOf({ metadata }: LiveEntity, group: ConsumerGroup): Wanted {
   const whyOutside = (scope: Scope) =>
     whyForeign(scope, name) ?? (bound && whyUnreadable(scope, 'spec.lite.topic', bound.topic));
   return { name, clusterRef, brokerSets: [], deletionPolicy, whyOutside };
+}
+
+function findCanaryStall(
+  { spec: { canary } }: ConsumerGroup,
+  brokers: readonly BrokerView<GroupSettings>[],
+): Stall | undefined {
+  const invalid = whyInvalid(canary);
+  if (invalid !== undefined) return { reason: 'InvalidSpec', message: invalid };
+  const older = brokers.filter(({ found }) => typeof found === 'object' && found.ignoresCanary);
+  if (canary === undefined || older.length === 0) return undefined;
+  const names = older.map(({ group }) => group).join(', ');
+  const message = `spec.canary has no effect on ${names}: that version of Gantry has no canaries`;
+  return { reason: 'InvalidConfig', message };
 }
 
 function requireManifest(read: ReturnType<typeof readObject<'ConsumerGroup'>>): ConsumerGroup {

@@ -82,3 +82,12 @@ test.each([
 ])('the lite settings %j are refused', (lite, reason) => {
   expect(() => withSpec({ lite: { topic: 'chats', ...lite } })).toThrow(reason);
 });
+
+test.each([
+  [{ timeout: '500ms' }, {}, '1s to 24h'],
+  [{ timeout: '25h' }, {}, '1s to 24h'],
+  [{}, { lite: { topic: 'chats' } }, 'cannot have a canary'],
+])('a canary with %j is refused beside %j', (more, rest, reason) => {
+  const canary = { messages: 'a = 1', consumers: 'new', ...more };
+  expect(() => withSpec({ canary, ...rest })).toThrow(reason);
+});

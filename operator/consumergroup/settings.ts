@@ -2,15 +2,20 @@
  * The settings that a `ConsumerGroup` should have on every broker, and how a broker's settings
  * differ. Pure.
  */
+import { canaryAttributesOf, canaryRemovalOf, findCanaryProblem } from '../../admin/mod.ts';
 import { findGroupAttribute } from '../../client/mod.ts';
 import { type ConsumerGroup, consumerGroupName, parseDurationMs } from '../../manifest/mod.ts';
 import type { GroupSettings } from '../admin/mod.ts';
 
-export function settingsOf(group: ConsumerGroup): GroupSettings {
-  const { consume, retry, priorityFactor, lite } = group.spec;
+type CanarySpec = ConsumerGroup['spec']['canary'];
+
+/** `present` is what the broker has now. */
+export function settingsOf(group: ConsumerGroup, present?: GroupSettings): GroupSettings {
+  const { consume, retry, priorityFactor, lite, canary } = group.spec;
   const attributes = {
     ...(priorityFactor !== undefined && { 'priority.factor': String(priorityFactor) }),
     ...(lite && liteAttributesOf(lite)),
+    ...canaryChangesOf(canary, present),
   };
   return {
     group: consumerGroupName(group),
@@ -22,6 +27,23 @@ export function settingsOf(group: ConsumerGroup): GroupSettings {
     ...pausesOf(retry),
     ...(Object.keys(attributes).length > 0 && { attributes }),
   };
+}
+
+/** Why brokers would refuse the canary. The API server cannot check its expression. */
+export function whyInvalid(canary: CanarySpec): string | undefined {
+  const problem = canary && findCanaryProblem(ruleOf(canary));
+  return problem && `spec.canary.${problem}`;
+}
+
+/** An invalid rule must not end a running canary, and a broker that ignores one cannot change it. */
+function canaryChangesOf(canary: CanarySpec, present: GroupSettings | undefined) {
+  if (present?.ignoresCanary || whyInvalid(canary) !== undefined) return {};
+  if (canary !== undefined) return canaryAttributesOf(ruleOf(canary));
+  return canaryRemovalOf(Object.keys(present?.attributes ?? {}));
+}
+
+function ruleOf({ messages, consumers, timeout }: NonNullable<CanarySpec>) {
+  return { messages, consumers, timeoutSeconds: Math.ceil(parseDurationMs(timeout) / 1000) };
 }
 
 function liteAttributesOf(lite: NonNullable<ConsumerGroup['spec']['lite']>) {

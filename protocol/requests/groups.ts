@@ -222,6 +222,7 @@ export const groupRequests = {
     request: header({ consumerGroup: group }),
     response: nothing,
     responseBody: bodies.canaryState,
+    whenAbsent: ['REQUEST_CODE_NOT_SUPPORTED'],
   },
   FIND_SUBSCRIPTIONGROUP: {
     code: 52_021,

@@ -38,7 +38,7 @@ const NEEDS = {
     'overview events history search settings* tenants topics topics/:topic topics/:topic/lite-topics producers groups groups/:group topics/:topic/messages groups/:group/dead-letters messages messages/PLACE messages/PLACE/life delayed transactions',
   reader: 'groups/:group/stacks topics/:topic/export messages/PLACE/body',
   operator:
-    'actions/create-topic actions/update-topic actions/delete-topic actions/create-group actions/update-group actions/delete-group actions/reset-offsets actions/restore-offsets actions/send-message actions/resend-dead-letters actions/redeliver-message actions/recall-message actions/check-transactions jobs/:id jobs/:id/stop',
+    'actions/create-topic actions/update-topic actions/delete-topic actions/create-group actions/update-group actions/start-canary actions/end-canary actions/delete-group actions/reset-offsets actions/restore-offsets actions/send-message actions/resend-dead-letters actions/redeliver-message actions/recall-message actions/check-transactions jobs/:id jobs/:id/stop',
   admin:
     'users* audit* actions/hand-over* actions/force-election* actions/change-setting* actions/create-user* actions/update-user* actions/delete-user* actions/put-rule* actions/delete-rule* actions/put-grant* actions/delete-grant*',
 };
@@ -59,6 +59,8 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
   offsets: [{ brokerName: 'broker-a', queueId: 0, offset: 0 }],
   body: 'b',
   handle: 'h',
+  messages: 'a = 1',
+  consumers: 'c',
   ids: ['i'],
   state: 'open',
   key: 'k',

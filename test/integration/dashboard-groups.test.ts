@@ -34,6 +34,22 @@ test('offsets are moved as the preview says, and the undo leads back', async () 
   await expect(api.call('/groups/replaying')).rejects.toThrow('NotFound');
 });
 
+test('a canary is started and ended as the preview says', async () => {
+  const group = 'releasing';
+  const rule = { messages: "version = 'v2'", consumers: 'new', timeoutSeconds: 60 };
+  await act('create-group', { group });
+  const wrong = act('start-canary', { group, ...rule, messages: 'version =' });
+  await expect(wrong).rejects.toThrow('messages is not valid');
+  await act('start-canary', { group, ...rule });
+  expect((await api.call(`/groups/${group}`)).canary).toMatchObject({ rule });
+  const { preview } = await act('end-canary', { group });
+  expect(preview.changes).toContainEqual(
+    expect.objectContaining({ name: 'canary.consumers', before: 'new', after: null }),
+  );
+  expect((await api.call(`/groups/${group}`)).canary).toBeUndefined();
+  await expect(act('end-canary', { group })).rejects.toThrow('has no canary');
+});
+
 test('dead letters are resent once each, and those of a message group to one queue', async () => {
   await createTopic('failing', 2);
   for (const body of ['a', 'b', 'c']) {

@@ -13,6 +13,7 @@ import {
 
 const QUEUES_MAX = 1024;
 const RETRIES_MAX = 1_000_000;
+const DAY_SECONDS = 86_400;
 
 const group = argument('<group>', 'its name');
 const cluster = word(
@@ -59,6 +60,47 @@ const settings = {
   ),
 };
 
+const canaryCommands: CommandTable = {
+  start: command({
+    doc: 'give the selected messages only to the selected members; replaces the rule of a running canary',
+    arguments: { group },
+    options: {
+      cluster,
+      messages: needed(
+        word(
+          '--messages <expression>',
+          `the canary's messages, in SQL92, such as "version = 'v2'"`,
+        ),
+      ),
+      consumers: needed(
+        word('--consumers <text>', 'a member belongs to the canary if its client id contains this'),
+      ),
+      timeout: option(
+        '--timeout <seconds>',
+        'the stable members get its messages when the canary is absent for this long; 30 when left out',
+        wholeNumber(1, DAY_SECONDS),
+      ),
+    },
+    run: async (it, { group: name, ...options }) =>
+      (await import('./canary.ts')).startCanary(it, name, options),
+  }),
+  status: command({
+    doc: 'show the rule, the members of each version, and how far each version is',
+    arguments: { group },
+    options: { cluster },
+    isWatched: true,
+    run: async (it, { group: name, ...options }) =>
+      (await import('./canary.ts')).showCanary(it, name, options),
+  }),
+  end: command({
+    doc: 'promote or abort the canary: all members share all messages again',
+    arguments: { group },
+    options: { cluster },
+    run: async (it, { group: name, ...options }) =>
+      (await import('./canary.ts')).endCanary(it, name, options),
+  }),
+};
+
 export const groupCommands: CommandTable = {
   list: command({
     doc: 'show the groups and how far behind they are',
@@ -96,6 +138,10 @@ export const groupCommands: CommandTable = {
     run: async (it, { group: name, ...options }) =>
       (await import('./retries.ts')).showRetries(it, name, options),
   }),
+  canary: {
+    doc: 'try a new version of the consumers on a part of the messages',
+    commands: canaryCommands,
+  },
   reset: command({
     doc: 'reset the offsets of a group with --to or --offset; shows the changes, then asks',
     arguments: { group },

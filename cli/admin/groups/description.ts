@@ -47,7 +47,7 @@ export async function describeGroup(
 }
 
 /** The texts contain client ids and filters, which anyone may choose. */
-function verdictText({ severity, summary, advice }: admin.Verdict): string {
+export function verdictText({ severity, summary, advice }: admin.Finding): string {
   return `${severity.toUpperCase()}: ${showText(summary)}\n  ${showText(advice)}`;
 }
 

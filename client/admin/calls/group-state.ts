@@ -1,5 +1,5 @@
 /** Questions to one broker about one group and its clients. None of them creates a group. */
-import type { ConsumeResult, PopGroupState } from '../../../protocol/bodies/mod.ts';
+import type { CanaryState, ConsumeResult, PopGroupState } from '../../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
 import { RemoteRefusal } from '../../../remoting/mod.ts';
 import type { ReceivedMessage } from '../../messages/message.ts';
@@ -88,6 +88,11 @@ export async function queueTimes(
 export function findPopState(broker: Server, group: string): Promise<PopGroupState | undefined> {
   const what = `read the POP state of "${group}"`;
   return broker.ask('GET_POP_STATE', what, { consumerGroup: group }).catch(ignoreRefusal);
+}
+
+/** Undefined if the broker has no canaries, as a Java broker or an older Gantry. */
+export function findCanaryState(broker: Server, group: string): Promise<CanaryState | undefined> {
+  return broker.find('GET_CANARY_STATE', `read the canary of "${group}"`, { consumerGroup: group });
 }
 
 /** Where a message is for a POP group; undefined if the group does not pop from its queue. */

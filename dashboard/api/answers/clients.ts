@@ -85,6 +85,22 @@ export const verdict = object({
   messages: list(object({ ...queue, queueOffset: number })),
 });
 
+const byVersion = object({ stable: number, canary: number });
+
+const canary = object({
+  /** Null while the members catch up after the end of a canary. */
+  rule: orNull(object({ messages: text, consumers: text, timeoutSeconds: number })),
+  members: list(object({ clientId: text, version: oneOf('stable', 'canary') })),
+  delivered: byVersion,
+  topics: list(
+    object({
+      topic: text,
+      phase: oneOf('running', 'waiting', 'handedBack', 'ending'),
+      lag: byVersion,
+    }),
+  ),
+});
+
 export const group = object({
   timestamp: number,
   row: orNull(groupRow),
@@ -122,6 +138,7 @@ export const group = object({
       inFlight: figure,
     }),
   ),
+  canary: optional(canary),
   /** Only of a group that consumes lite topics: those with the most unread messages, and the oldest. */
   lite: optional(
     object({

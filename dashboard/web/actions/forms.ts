@@ -244,6 +244,41 @@ export function deleteGroup(group: string): ActionForm {
   };
 }
 
+export function startCanary(group: string, { canary }: Group): ActionForm {
+  const rule = canary?.rule;
+  return formOf('start-canary', rule ? t('Change canary') : t('Start canary'), { group }, [
+    {
+      name: 'messages',
+      label: t('Messages of the canary'),
+      type: 'text',
+      value: rule?.messages,
+      isNeeded: true,
+      hint: t('An SQL92 expression'),
+      placeholder: "version = 'v2'",
+    },
+    {
+      name: 'consumers',
+      label: t('Client ids of the canary contain'),
+      type: 'text',
+      value: rule?.consumers,
+      isNeeded: true,
+      hint: t('The pod name of a gRPC client, or the instanceName of a remoting client'),
+    },
+    {
+      name: 'timeoutSeconds',
+      label: t('Timeout in seconds'),
+      type: 'number',
+      value: rule?.timeoutSeconds ?? 30,
+      hint: t('The stable version gets its messages when the canary is absent for this long'),
+    },
+    ...clusterFields(),
+  ]);
+}
+
+export function endCanary(group: string): ActionForm {
+  return formOf('end-canary', t('End canary'), { group }, clusterFields());
+}
+
 export function resetOffsets(group: string, topics: readonly string[]): ActionForm {
   const places: Options = [
     ['time', t('A time')],

@@ -10,6 +10,7 @@ import { Loaded, Notice, Partial } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { sentencesOf, showCount, showDuration, showRate, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
+import { Canary } from './canary.tsx';
 import { DeadLetters } from './dead-letters.tsx';
 import { ManagedBadge, Trend } from './groups.tsx';
 import { LiteLags } from './lite-topics.tsx';
@@ -23,14 +24,7 @@ export function GroupPage({ name }: { readonly name: string }) {
   const { data } = reading;
   const movable = data?.queues.filter(({ lag, topic }) => lag > 0 || !topic.startsWith('%RETRY%'));
   const topics = [...new Set(movable?.map(({ topic }) => topic))];
-  const badges = data && (
-    <>
-      {data.messageModel === 'BROADCASTING' && <Badge>{t('Broadcast')}</Badge>}
-      {data.lite && <Badge>{t('Lite topics')}</Badge>}
-      {data.row && <Trend row={data.row} />}
-      <ManagedBadge managedBy={data.managedBy} />
-    </>
-  );
+  const badges = data && <Badges group={data} />;
   return (
     <>
       <PageHeader title={name} parent={[t('Consumer groups'), ['groups']]} badges={badges}>
@@ -49,6 +43,18 @@ export function GroupPage({ name }: { readonly name: string }) {
   );
 }
 
+function Badges({ group }: { readonly group: Group }) {
+  return (
+    <>
+      {group.messageModel === 'BROADCASTING' && <Badge>{t('Broadcast')}</Badge>}
+      {group.lite && <Badge>{t('Lite topics')}</Badge>}
+      {group.canary?.rule && <Badge tone="info">{t('Canary')}</Badge>}
+      {group.row && <Trend row={group.row} />}
+      <ManagedBadge managedBy={group.managedBy} />
+    </>
+  );
+}
+
 function hasOnlyLiteTopics({ lite, queues }: Group): boolean {
   return lite !== undefined && queues.every(({ topic }) => topic.startsWith('%RETRY%'));
 }
@@ -57,6 +63,7 @@ function Contents({ name, group }: { readonly name: string; readonly group: Grou
   const { gaps, lag, members, row } = group;
   const counted = (label: string, count: number | null | undefined) =>
     count ? `${label} (${showCount(count)})` : label;
+  const canary = () => <Canary name={name} group={group} />;
   const isKnown = group.messageModel !== 'BROADCASTING' && (gaps.length === 0 || lag > 0);
   return (
     <>
@@ -85,6 +92,7 @@ function Contents({ name, group }: { readonly name: string; readonly group: Grou
             () => <DeadLetters group={name} />,
           ],
           ['retries', t('Retries'), () => <Delayed topic={`%RETRY%${name}`} />],
+          ...(group.lite ? [] : [['canary', t('Canary'), canary] as const]),
           ['settings', t('Settings'), () => <Settings group={group} />],
         ]}
       />

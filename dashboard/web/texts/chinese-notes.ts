@@ -50,6 +50,11 @@ export const CHINESE_NOTES = {
     '此操作不影响这类重试消息：到期后该组仍会收到。',
   ],
   retriesShared: ['其重试主题会保留，因为另一个消费者组的重试消息也在其中。', ''],
+  canaryStarts: ['选定的消息只投递给灰度版本的消费者，其余消息只投递给其他消费者。', ''],
+  canaryEnds: [
+    '所有消费者（包括灰度版本）将重新共同消费所有消息。',
+    '如果要放弃新版本，请先停止其消费者。',
+  ],
   groupCopied: ['还会在 {brokers} 上创建该消费者组。', ''],
   messageHeld: ['消息 {messageId} 正在等待到期。', ''],
   mayNotRedeliver: ['消费者使用 gRPC。只有 PushConsumer 会响应此操作，SimpleConsumer 不会。', ''],

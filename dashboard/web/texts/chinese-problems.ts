@@ -142,7 +142,7 @@ export const CHINESE_PROBLEMS = {
   ],
   groupBehind: [
     '消费者组 {group} 延迟 {lagMs}，堆积 {lag} 条。',
-    '如果所有队列都有堆积，请增加消费者。如果只有一个队列，说明其消费者出错或卡住。',
+    '如果所有队列都有堆积，请增加消费者。如果只有一个队列，说明其消费者出错或卡住。如果该组正在灰度，请先检查是否只有一个版本延迟或缺席。',
   ],
   moreGroupsBehind: ['另有 {count} 个消费者组存在延迟。', '在消费者组列表中按堆积量排序即可查看。'],
   deadLettersArriving: [

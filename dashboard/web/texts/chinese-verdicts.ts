@@ -100,6 +100,30 @@ export const CHINESE_VERDICTS = {
     '主题 {topic} 的生产速率为 {inPerSecond}，所有消费者都在忙碌，但该组只能消费 {outPerSecond}（消费者 {members} 个，队列 {queues} 个）。',
     '请增加消费者：按当前速度需要 {membersNeeded} 个才能跟上。也可以加快处理逻辑或增加消费线程。',
   ],
+  stableAbsent: [
+    '所有消费者的客户端 ID 都包含“{consumers}”，因此都属于灰度版本。其余消息无人消费。',
+    '请启动稳定版本的消费者，或改用只有灰度版本的客户端 ID 才包含的文本。如果新版本已取代旧版本，请结束灰度：gantry admin group canary end {group}',
+  ],
+  canaryIgnored: [
+    '灰度在 {brokers} 上不生效：RocketMQ 和旧版本的 Gantry 会把消息投递给任意消费者。',
+    '请升级这些 Broker，然后重新开始或结束灰度。',
+  ],
+  canaryRulesDiffer: [
+    '各 Broker 组的灰度规则不一致：{otherBroker} 的规则在 {brokers} 上缺失或不同。消息可能被投递给错误的版本。',
+    '有变更未到达所有 Broker 组。如果持续如此，请重新开始或结束灰度：两者都会写入所有 Broker 组。',
+  ],
+  canaryAbsent: [
+    '没有客户端 ID 包含“{consumers}”，因此没有消费者属于灰度版本。灰度版本缺席 {timeoutMs} 后，其消息交给稳定版本。',
+    '请启动灰度版本，或将该文本与消费者的客户端 ID 对照。如果灰度已完成，请结束它：gantry admin group canary end {group}',
+  ],
+  canaryBehind: [
+    '灰度版本在主题 {topic} 上有延迟：堆积 {lag} 条，最早的已等待 {lagMs}。稳定版本堆积 {otherLag} 条。',
+    '请确认灰度版本订阅了该主题，并检查其日志。增加稳定版本的消费者没有帮助。要把其消息交给所有消费者，请结束灰度：gantry admin group canary end {group}',
+  ],
+  stableBehind: [
+    '稳定版本在主题 {topic} 上有延迟：堆积 {lag} 条，最早的已等待 {lagMs}。灰度版本堆积 {otherLag} 条。',
+    '请检查稳定版本的日志，或增加其消费者。灰度版本不会消费稳定版本的消息。',
+  ],
   liteTopicsBehind: [
     '该组在 {topic} 的轻量主题上有堆积：共 {lag} 条消息，最早的一条位于轻量主题 {liteTopic}，已等待 {lagMs}。',
     '请查询该轻量主题。如果没有成员订阅它，消息会一直等到有成员订阅或该轻量主题过期；否则请检查该成员的日志：未确认的消息会阻塞其所在的轻量主题。',

@@ -1,5 +1,8 @@
 /** The texts of the page in Simplified Chinese, by their English text. Terms are RocketMQ's own. */
+import { CHINESE_CANARY } from './chinese-canary.ts';
+
 export const CHINESE = {
+  ...CHINESE_CANARY,
   '0: as long as the broker keeps other messages': '0：与 Broker 上的其他消息相同',
   '0: never': '0：永不过期',
   'A broker has refused the request': 'Broker 拒绝了请求',

@@ -156,6 +156,29 @@ spec:
                   description: Percentage of its pops that follow the priorities; the others keep low priorities from starving. When left out, the brokers keep what they have, at first 100.
                   minimum: 0
                   maximum: 100
+                canary:
+                  type: object
+                  description: A new version of the consumers gets the selected messages, and the stable version gets all others. Removing this block ends the canary, also one that a command has started.
+                  properties:
+                    messages:
+                      type: string
+                      description: An SQL92 expression that selects the messages for the canary, such as `version = 'v2'`.
+                      minLength: 1
+                      maxLength: 255
+                    consumers:
+                      type: string
+                      description: A consumer belongs to the canary if its client id contains this text. The id contains the pod name of a gRPC client, and the `instanceName` of a remoting client.
+                      minLength: 1
+                      maxLength: 255
+                    timeout:
+                      type: string
+                      description: The stable consumers get the messages of the canary when it has been absent for this long. It is rounded up to whole seconds.
+                      default: 30s
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                  required:
+                    - messages
+                    - consumers
                 lite:
                   type: object
                   description: It consumes lite topics. Without this block, the brokers keep the attributes `lite.…` that they have.
@@ -215,6 +238,14 @@ spec:
                   message: "`resetOnTakeover` needs `exclusive`"
                   reason: FieldValueForbidden
                   fieldPath: .lite
+                - rule: "!has(self.canary) || !has(self.lite)"
+                  message: a group that consumes lite topics cannot have a canary
+                  reason: FieldValueForbidden
+                  fieldPath: .canary
+                - rule: "!has(self.canary) || duration(self.canary.timeout) >= duration('1s') && duration(self.canary.timeout) <= duration('24h')"
+                  message: expected 1s to 24h
+                  reason: FieldValueForbidden
+                  fieldPath: .canary.timeout
                 - rule: has(self.lite) || !has(oldSelf.lite)
                   message: it cannot be removed, because the brokers would keep it; use another group
                   reason: FieldValueForbidden

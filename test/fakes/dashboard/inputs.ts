@@ -40,6 +40,8 @@ export const USUAL: Input = {
   actions: ['Pub'],
   readQueues: 2,
   retries: 3,
+  messages: "version = 'v2'",
+  consumers: 'canary',
   clean: true,
   id: 'none',
 };

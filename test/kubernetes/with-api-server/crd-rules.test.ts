@@ -241,6 +241,14 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       some({
         groupName: clientName,
         retry: some({ delays: oneOf(['1s']), exponential: oneOf({}) }),
+        canary: fc.record(
+          {
+            messages: oneOf('a = 1'),
+            consumers: oneOf('a'),
+            timeout: oneOf('0', '1s', '24h', '25h'),
+          },
+          { requiredKeys: ['messages', 'consumers'] },
+        ),
         lite: fc.record(
           {
             topic: oneOf('a'),

@@ -1,0 +1,46 @@
+/** The rule of a canary as attributes of its group, and the checks that need no broker. Pure. */
+import { type CanaryRule, GROUP_ATTRIBUTES } from '../../protocol/bodies/mod.ts';
+import { FilterSyntaxError, readExpression } from '../../protocol/mod.ts';
+
+/** The attribute of each field of a rule. */
+const ATTRIBUTES = {
+  messages: 'canary.messages',
+  consumers: 'canary.consumers',
+  timeoutSeconds: 'canary.timeout.seconds',
+} as const;
+const FIELDS = Object.keys(ATTRIBUTES) as (keyof CanaryRule)[];
+
+export const CANARY_TIMEOUT_SECONDS = GROUP_ATTRIBUTES[ATTRIBUTES.timeoutSeconds].fallback;
+
+export function canaryAttributesOf(rule: CanaryRule): Record<string, string> {
+  return Object.fromEntries(FIELDS.map((field) => [ATTRIBUTES[field], String(rule[field])]));
+}
+
+/**
+ * The changes that remove the attributes of a canary among `names`. A group without any gets no
+ * changes, because a broker that does not know these attributes also refuses their removal.
+ */
+export function canaryRemovalOf(names: Iterable<string>): Record<string, undefined> {
+  const known: readonly string[] = Object.values(ATTRIBUTES);
+  const present = [...names].filter((name) => known.includes(name));
+  return Object.fromEntries(present.map((name) => [name, undefined]));
+}
+
+/** Why brokers would refuse the rule. The text begins with the name of the field. */
+export function findCanaryProblem(rule: CanaryRule): string | undefined {
+  const field = FIELDS.find((one) => !GROUP_ATTRIBUTES[ATTRIBUTES[one]].allows(String(rule[one])));
+  if (field === undefined) return undefined;
+  const mistake = field === 'messages' ? findSyntaxError(rule.messages) : undefined;
+  const { expected } = GROUP_ATTRIBUTES[ATTRIBUTES[field]];
+  return `${field} is not valid${mistake === undefined ? '' : ` (${mistake})`}, expected ${expected}`;
+}
+
+function findSyntaxError(expression: string): string | undefined {
+  try {
+    readExpression(expression);
+    return undefined;
+  } catch (error) {
+    if (error instanceof FilterSyntaxError) return error.message;
+    throw error;
+  }
+}

@@ -57,11 +57,21 @@ async function act(viewer: Viewer, button: string, fields: Record<string, string
   for (const [label, value] of Object.entries(fields)) {
     await viewer.page.locator('dialog').getByLabel(label).first().fill(value);
   }
-  await viewer.click(viewer.button('Preview'));
+  if (Object.keys(fields).length > 0) await viewer.click(viewer.button('Preview'));
   commands.push((await viewer.page.locator('dialog pre').textContent()) ?? '');
   await viewer.click(viewer.page.locator('dialog [type=submit]'));
   await viewer.notice('done').waitFor();
   await viewer.click(viewer.button('Close'));
+}
+
+async function startAndEndCanary(viewer: Viewer, admin: Api): Promise<void> {
+  const messages = "version = '<img src=x onerror=alert(1)>'";
+  await admin.act('create-group', { group: 'pay%billing' });
+  await viewer.open('/groups/pay%25billing?tab=canary');
+  await act(viewer, 'Start canary', { 'Messages of the canary': messages, 'Client ids': 'new' });
+  await expect.poll(() => viewer.text()).toContain(messages);
+  await act(viewer, 'End canary', {});
+  await expect.poll(() => viewer.text()).toContain('The group has no canary');
 }
 
 test('an administrator of a tenant sees only it, and manages its users and grants', async () => {
@@ -111,6 +121,8 @@ test('an administrator of a tenant sees only it, and manages its users and grant
   await viewer.click(viewer.link('shop%orders'));
   await expect.poll(() => viewer.text()).toContain('from pay');
   expect(await viewer.text()).not.toMatch(/Delete|Send message|Not delivered yet/);
+
+  await startAndEndCanary(viewer, admin);
 
   await viewer.click(viewer.button('Log out'));
   await viewer.button('Log in').waitFor();

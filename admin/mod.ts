@@ -74,7 +74,6 @@ export {
   type CanaryStart,
   previewCanaryEnd,
   previewCanaryStart,
-  readCanary,
 } from './groups/canary.ts';
 export { canaryAttributesOf, canaryRemovalOf, findCanaryProblem } from './groups/canary-rule.ts';
 export type { Canary, CanaryPhase } from './groups/canary-state.ts';
@@ -230,6 +229,7 @@ export {
   type RuleRow,
   type UserRow,
 } from './users/users.ts';
+export { readCanary } from './verdicts/canary-status.ts';
 export {
   type DiagnosedMember,
   type DiagnosedQueue,

@@ -1,25 +1,18 @@
-/** Starts, shows and ends the canary of a consumer group. */
+/** Starts and ends the canary of a consumer group. */
 import { type CanaryRule, groupAttribute } from '../../protocol/bodies/mod.ts';
-import { Failure, requireGroupName } from '../../protocol/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { askMasters, deadlineAfter, type Gap } from '../brokers/answering-masters.ts';
-import { lookUpMasters, withMasters } from '../brokers/masters.ts';
-import { type ClusterSelection, requireBrokers } from '../brokers/selection.ts';
+import { lookUpMasters } from '../brokers/masters.ts';
+import type { ClusterSelection } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { type Finding, findingOf } from '../findings/finding.ts';
-import { canaryWarningsOf } from '../verdicts/canary-rules.ts';
-import { type VerdictKind, verdictTexts } from '../verdicts/texts.ts';
 import {
   CANARY_TIMEOUT_SECONDS,
   canaryAttributesOf,
   canaryRemovalOf,
   findCanaryProblem,
 } from './canary-rule.ts';
-import { type Canary, readCanaryOn, sumCanary } from './canary-state.ts';
 import { updateGroup } from './changes.ts';
-import { groupNotFound, requireGroup } from './configs.ts';
-
-const ANSWER_MS = 3000;
+import { requireGroup } from './configs.ts';
 
 export interface CanaryStart extends ClusterSelection {
   /** An SQL92 expression that selects the messages for the canary. */
@@ -37,15 +30,6 @@ export interface CanaryPreview extends ClusterSelection {
   readonly brokers: readonly string[];
   /** An undefined value removes the attribute. */
   readonly attributes: Readonly<Record<string, string | undefined>>;
-}
-
-export interface CanaryStatus {
-  readonly group: string;
-  /** Null if the group has no canary, and has caught up after the last one. */
-  readonly canary: Canary | null;
-  readonly warnings: readonly Finding<VerdictKind>[];
-  /** The broker groups that did not answer. All figures are without them. */
-  readonly gaps: readonly Gap[];
 }
 
 /** Throws if any master would refuse the rule. The rule replaces that of a running canary. */
@@ -99,28 +83,4 @@ export async function applyCanaryChange(
   { group, cluster, brokers, attributes }: CanaryPreview,
 ): Promise<void> {
   if (brokers.length > 0) await updateGroup(connection, group, { cluster, attributes });
-}
-
-/** Throws if all masters answer and none has the group. */
-export async function readCanary(
-  connection: Connection,
-  group: string,
-  { cluster }: ClusterSelection = {},
-): Promise<CanaryStatus> {
-  requireGroupName(group);
-  const brokers = await requireBrokers(connection, { cluster });
-  using deadline = deadlineAfter(connection.runtime.clock, ANSWER_MS);
-  const { answers, gaps } = await askMasters(brokers, deadline.attempt, async (master) => {
-    const { config } = await connection.inspector.groups.entry(master.address, group);
-    return { master, config, canary: await readCanaryOn(connection, master, group, config) };
-  });
-  if (gaps.length === 0 && answers.every(({ config }) => config === undefined)) {
-    const masters = answers.map(({ master }) => master);
-    throw await groupNotFound(withMasters(connection, masters), group, 'show the canary of');
-  }
-  const canary = sumCanary(answers.map((answer) => answer.canary));
-  const warnings = canaryWarningsOf(canary).map(({ kind, facts }) =>
-    findingOf(verdictTexts, kind, { type: 'group', name: group }, { ...facts, group }),
-  );
-  return { group, canary: canary ?? null, warnings, gaps };
 }

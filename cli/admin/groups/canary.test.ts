@@ -1,9 +1,8 @@
 /** The commands for canaries, on a cluster of two real brokers. */
 import { expect, test, vi } from 'vitest';
 import * as admin from '../../../admin/mod.ts';
-import { Consumer, Producer } from '../../../client/mod.ts';
+import { Consumer, DirectAdmin, Producer } from '../../../client/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
-import { RemotingClient } from '../../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../../runtime/mod.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
 import { NAME_SERVER as nameServers, withCluster } from '../../../test/fakes/real-cluster.ts';
@@ -143,16 +142,19 @@ test('a rule that one broker would refuse changes no broker', () =>
     await createGroup(terminal(), 'chats', { liteParent: 'T' });
     await expect(start('chats')).rejects.toThrow('consumes lite topics');
     // The second broker gets a code that it does not know, as an older broker does.
-    const call = Reflect.get(RemotingClient.prototype, 'call');
-    using _older = vi.spyOn(RemotingClient.prototype, 'call').mockImplementation(function (
-      this: RemotingClient,
+    const at = Reflect.get(DirectAdmin.prototype, 'at');
+    using _older = vi.spyOn(DirectAdmin.prototype, 'at').mockImplementation(function (
+      this: DirectAdmin,
       address,
-      request,
-      ...rest
+      limits,
     ) {
-      const isUnknown =
-        address === BROKER_B && request.code === brokerRequests.GET_CANARY_STATE.code;
-      return call.call(this, address, isUnknown ? { ...request, code: 59_999 } : request, ...rest);
+      const server = at.call(this, address, limits);
+      const { link } = server;
+      const request: typeof link.request = (to, row, fields) => {
+        const isUnknown = to === BROKER_B && row.code === brokerRequests.GET_CANARY_STATE.code;
+        return link.request(to, isUnknown ? { ...row, code: 59_999 } : row, fields);
+      };
+      return Object.assign(server, { link: { ...link, request } });
     });
     await expect(start('g')).rejects.toThrow('is the master of broker-b');
     expect((await status()).canary).toBeNull();

@@ -60,7 +60,7 @@ const leftOut = byForm({
     'operator/brokerset/tiering/tiering.test.ts',
     'operator/{cluster/security-steps,entitlement,revocation,site-changes,sites,tenants}.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
-    'proxy/{limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
+    'proxy/{http/operations,limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
     'simulation/life/{acting-master,models,two-sites,versions}.test.ts',
     'simulation/scenarios/{*-and-crash,*failover,elected-master}.test.ts',
     'store/{durability,long-run,appending/record-copier,checkpoint/write-behind}.test.ts',

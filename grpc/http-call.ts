@@ -22,7 +22,7 @@ export interface HttpCall extends Omit<Call, 'metadata' | 'timeoutMs' | 'end'> {
 }
 
 export interface BodyReader {
-  /** A longer body is refused, before it is read if the request states its length. */
+  /** A longer body is refused, and not kept. */
   readonly bytesMax: number;
   /** The whole body, which is never overwritten. It must not throw. */
   onBody(body: Buffer): void;

@@ -14,6 +14,8 @@ import type {
 import { Stream, type StreamOwner } from './stream.ts';
 
 export interface HttpOwner extends StreamOwner {
+  /** The request is answered before its end. Returns whether the answer must wait for that end. */
+  ignoreBody(stream: HttpStream): boolean;
   /** Without `bytes`, the length of the body is not known. */
   sendHead(stream: HttpStream, status: number, headers: ResponseHeaders, bytes?: number): void;
 }
@@ -38,6 +40,7 @@ export class HttpStream extends Stream implements HttpCall {
   reader: BodyReader | undefined;
   readonly #owner: HttpOwner;
   readonly #service: HttpService;
+  #heldAnswer: Parameters<HttpCall['answer']> | undefined;
 
   constructor(owner: HttpOwner, id: number, service: HttpService, request: HttpRequest) {
     const { head, contentBytes } = request;
@@ -60,10 +63,22 @@ export class HttpStream extends Stream implements HttpCall {
 
   answer(status: number, headers: ResponseHeaders, body: string): void {
     if (!this.isOpen) return;
+    if (!this.hasRequestEnded && this.#owner.ignoreBody(this)) {
+      this.#heldAnswer = [status, headers, body];
+      this.isOpen = false;
+      return;
+    }
     const bytes = Buffer.from(body);
     this.#owner.sendHead(this, status, headers, bytes.length);
     this.write(bytes, 0, bytes.length);
     this.end();
+  }
+
+  /** Call it at the end of the request. */
+  sendHeldAnswer(): void {
+    if (this.#heldAnswer === undefined) return;
+    this.isOpen = true;
+    this.answer(...this.#heldAnswer);
   }
 
   begin(status: number, headers: ResponseHeaders): void {

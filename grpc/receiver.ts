@@ -19,7 +19,7 @@ import type { Stream } from './stream.ts';
 const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
 
 /** A larger request may be a batch that takes long to decode, so such requests take turns. */
-const CHEAP_BYTES_MAX = 4096;
+export const CHEAP_BYTES_MAX = 4096;
 const EMPTY_MESSAGE = Buffer.alloc(MESSAGE_HEAD_BYTES);
 
 export class Receiver {
@@ -106,7 +106,6 @@ export class Receiver {
 
   /** Called after the last `receiveBody` of a stream. */
   endBody(stream: HttpStream): void {
-    if (!stream.isOpen) return;
     stream.request = stream.input?.buffer ?? EMPTY_MESSAGE;
     this.#deliver(stream, stream.request, 0);
   }

@@ -16,7 +16,6 @@ import {
   INT31_MAX,
   MESSAGE_HEAD_BYTES,
   PAYLOAD_BYTES_MAX,
-  RECEIVE_WINDOW_BYTES,
 } from './frames.ts';
 import type { OutputBudget } from './output-budget.ts';
 import { RESPONSE_HEADERS } from './response-headers.ts';
@@ -81,7 +80,7 @@ export class Sender {
       return;
     }
     const block = stream.hasSentHeaders ? trailers : Buffer.concat([RESPONSE_HEADERS, trailers]);
-    if (block.length === 0) this.#endBody(stream);
+    if (block.length === 0) this.#writer.writeFrame(FRAME.DATA, FLAG.END_STREAM, stream.id, block);
     else this.sendLastHeaders(stream.id, block, stream.hasRequestEnded);
     this.#onFinished(stream);
   }
@@ -130,13 +129,6 @@ export class Sender {
     stream.output = undefined;
     this.#budget.forget(stream);
     this.#waiting.delete(stream);
-  }
-
-  /** curl drops a response that a reset follows. So a client may send the rest, which is ignored. */
-  #endBody({ id, hasRequestEnded }: Stream): void {
-    const allBytes = INT31_MAX - RECEIVE_WINDOW_BYTES;
-    if (!hasRequestEnded) this.#writer.writeNumber(FRAME.WINDOW_UPDATE, id, allBytes);
-    this.#writer.writeFrame(FRAME.DATA, FLAG.END_STREAM, id, NO_BYTES);
   }
 
   #enqueue(stream: Stream, head: Buffer, content: Buffer): boolean {

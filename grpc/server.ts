@@ -21,6 +21,7 @@ import type { Method } from './call.ts';
 import { CallTurns } from './call-turns.ts';
 import { HeaderNames } from './header-names.ts';
 import type { HttpService } from './http-call.ts';
+import { FieldNames } from './http1/field-names.ts';
 import { type Http1Parts, Http1Session } from './http1/session.ts';
 import { UnreadInput } from './http1/unread-input.ts';
 import { OutputBudget } from './output-budget.ts';
@@ -109,6 +110,7 @@ export class GrpcServer {
     this.#http1Parts = http && {
       ...this.#parts,
       http,
+      fieldNames: new FieldNames(http.headerNames),
       unreadInput: new UnreadInput(freeBytes * UNREAD_SHARE),
       onInputLost: (remote) => options.onDropped?.('grpcRequests', remote),
     };

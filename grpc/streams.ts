@@ -90,8 +90,13 @@ export class Streams implements HttpOwner {
     return this.#parts.outputBudget.makeRoom(bytes);
   }
 
-  sendHead(stream: HttpStream, status: number, headers: ResponseHeaders): void {
+  /** After an early answer, curl 7 waits for ever, or drops the answer if a reset follows. */
+  ignoreBody(stream: HttpStream): boolean {
     this.#parts.receiver.release(stream);
+    return true;
+  }
+
+  sendHead(stream: HttpStream, status: number, headers: ResponseHeaders): void {
     this.sender.sendHeaders(stream, httpHeaders(status, headers));
   }
 
@@ -141,7 +146,7 @@ export class Streams implements HttpOwner {
     if (stream instanceof HttpStream) {
       receiver.receiveBody(stream, frame.buffer, frame.start, frame.end);
     } else receiver.receive(stream, frame.buffer, frame.start, frame.end);
-    if (isLast && stream.isOpen) this.#endRequest(stream);
+    if (isLast && this.#awaitsEnd(stream)) this.#endRequest(stream);
   }
 
   onReset({ streamId }: Frame): void {
@@ -228,8 +233,13 @@ export class Streams implements HttpOwner {
 
   #endRequest(stream: Stream): void {
     if ((stream.missingBytes ?? 0) > 0) this.#failLength(stream);
-    else if (stream instanceof HttpStream) this.#parts.receiver.endBody(stream);
-    else this.#parts.receiver.endRequest(stream);
+    else if (!(stream instanceof HttpStream)) this.#parts.receiver.endRequest(stream);
+    else if (stream.isOpen) this.#parts.receiver.endBody(stream);
+    else stream.sendHeldAnswer();
+  }
+
+  #awaitsEnd(stream: Stream): boolean {
+    return stream.isOpen || (stream instanceof HttpStream && this.open.has(stream.id));
   }
 
   #failLength({ id }: Stream): void {

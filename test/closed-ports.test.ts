@@ -14,7 +14,7 @@ import {
   responseCodes,
   roleCredentials,
 } from '../protocol/mod.ts';
-import { type CallName, calls } from '../proxy/mod.ts';
+import { type CallName, calls, type OperationName, operations } from '../proxy/mod.ts';
 import { type Outgoing, RemotingClient, signing } from '../remoting/mod.ts';
 import { codeOf } from '../simulation/clusters/proxied-cluster.ts';
 import { pullHeader } from './fakes/broker-world.ts';
@@ -283,6 +283,28 @@ test.each([8081, 8080])(
         }
         expect(outcomes, name).toEqual(CLOSED);
         note(`proxy ${port}, gRPC`, name, needed.join(', '), outcomes);
+      }
+    }),
+);
+
+test.each([8081, 8080])(
+  'proxy %s serves each HTTP operation only to a user with its action',
+  (port) =>
+    ClosedCluster.run({}, async (cluster) => {
+      const callers = await callersOf(cluster);
+      for (const [name, { call }] of Object.entries(operations)) {
+        const needed = call === 'SendMessage' ? 'pub' : 'sub';
+        const statuses: number[] = [];
+        for (const caller of await callers([needed])) {
+          const client = await cluster.httpClient(caller, port);
+          statuses.push((await client.call(name as OperationName)).status);
+          client.close();
+        }
+        // The request has no body, and its topic does not exist.
+        expect(statuses, name).toEqual([401, 401, 403, expect.toBeOneOf([400, 404])]);
+        const isRefused = (status: number) => status === 401 || status === 403;
+        const outcomes = statuses.map((status) => (isRefused(status) ? 'refused' : 'served'));
+        note(`proxy ${port}, HTTP`, name, needed, outcomes);
       }
     }),
 );

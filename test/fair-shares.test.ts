@@ -45,6 +45,20 @@ const byGrpc: Way = async (cluster, who) => {
   };
 };
 
+/** A connection has one open request, so each takes a free one. */
+const byHttp: Way = async (cluster, who) => {
+  const free = await Promise.all(Array.from({ length: 100 }, () => cluster.httpClient(who)));
+  return async (bytes) => {
+    const client = free.pop();
+    const response = await client?.call('send', {
+      topic: who.accessKey,
+      body: Buffer.alloc(bytes),
+    });
+    if (client !== undefined) free.push(client);
+    return response?.status === 200;
+  };
+};
+
 /** How many of `count` calls are still open when another has ended, which began after the first. */
 async function overtaken(
   count: number,
@@ -66,7 +80,7 @@ test.each([75, 0])('on a slow disk, only fair shares let a send pass a flood: %i
     async (cluster) => {
       const { loud, quiet } = await addTenants(cluster);
       for (const host of cluster.brokerHosts) host.diskFaults.bytesPerSecond = 4e6;
-      for (const way of [byRemoting(), byRemoting('proxy:8080'), byGrpc]) {
+      for (const way of [byRemoting(), byRemoting('proxy:8080'), byGrpc, byHttp]) {
         const [flood, other] = [await way(cluster, loud), await way(cluster, quiet)];
         const results = [await flood(1), await other(1)];
         const left = await overtaken(

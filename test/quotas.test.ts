@@ -47,6 +47,14 @@ const sends: Readonly<Record<string, Way>> = {
       return Number(code === 'OK');
     };
   },
+  async HTTP(cluster, user) {
+    const client = await cluster.httpClient(user);
+    return async () => {
+      const { outcome } = await client.call('send', { body: BODY });
+      expect(['200', '429 TOO_MANY_REQUESTS']).toContain(outcome);
+      return Number(outcome === '200');
+    };
+  },
 };
 
 const { PULL_MESSAGE, PEEK_MESSAGE } = brokerRequests;
@@ -59,6 +67,13 @@ const receives: Readonly<Record<string, Way>> = {
   async gRPC(cluster, user) {
     const client = await cluster.grpcClient(user);
     return async () => (await receive(client, { batchSize: 2 })).length;
+  },
+  async HTTP(cluster, user) {
+    const client = await cluster.httpClient(user);
+    return async () => {
+      const response = await client.call('receive', { query: { max: 2, waitMs: 5000 } });
+      return response.json<{ messages?: unknown[] }>().messages?.length ?? 0;
+    };
   },
 };
 

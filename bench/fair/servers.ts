@@ -41,6 +41,8 @@ export interface Setup {
   readonly ofBroker: readonly string[];
   readonly ofBoth: readonly string[];
   readonly ofProxy?: readonly string[];
+  /** Without users and tenants, but with their topics. */
+  readonly isOpen?: boolean;
   readonly limits: readonly string[];
 }
 
@@ -55,7 +57,7 @@ export async function startServers(stack: AsyncDisposableStack, setup: Setup): P
     await server.seen(/"Ready"/);
     pids.push(server.pid);
   };
-  const common = [...CLOSED, `namesrvAddr=${HOST}:${port + 2}`, ...ofBoth];
+  const common = [...(setup.isOpen ? [] : CLOSED), `namesrvAddr=${HOST}:${port + 2}`, ...ofBoth];
   const tls = setup.hasTls ? writeCertificate(store, [HOST]) : undefined;
   const ca = tls && readFileSync(`${tls}/ca.crt`, 'utf8');
   if (tls) common.push(`tls.server.certPath=${tls}/tls.crt`, `tls.server.keyPath=${tls}/tls.key`);
@@ -77,7 +79,10 @@ export async function startServers(stack: AsyncDisposableStack, setup: Setup): P
   }
   using wire = await Wire.connect(`${HOST}:${port}`);
   const limits = Object.fromEntries(setup.limits.map((one) => one.split('=') as [string, string]));
-  for (const tenant of ['quiet', 'loud']) await addTenant(wire, tenant, limits);
+  for (const tenant of ['quiet', 'loud']) {
+    if (!setup.isOpen) await addTenant(wire, tenant, limits);
+    await addTopic(wire, `${tenant}-orders`);
+  }
   const loudOffset = await sendFirst(wire, 'loud');
   if (!hasProxy) return { port, ca, pids, store, loudOffset };
   const ports = [`remotingListenPort=${port + 3}`, `grpcServerPort=${port + 4}`];
@@ -85,11 +90,13 @@ export async function startServers(stack: AsyncDisposableStack, setup: Setup): P
   return { port: port + 3, ca, pids, store, loudOffset };
 }
 
+function askAsAdmin(wire: Wire, { code }: { code: number }, fields: object, value: object) {
+  const body = Buffer.from(JSON.stringify(value));
+  return wire.success({ code, fields: signedFields(ADMIN, fields, body), body });
+}
+
 async function addTenant(wire: Wire, tenant: string, limits: object): Promise<void> {
-  const ask = ({ code }: { code: number }, fields: object, value: object) => {
-    const body = Buffer.from(JSON.stringify(value));
-    return wire.success({ code, fields: signedFields(ADMIN, fields, body), body });
-  };
+  const ask = askAsAdmin.bind(undefined, wire);
   const user = userOf(tenant);
   const subject = `User:${user.username}`;
   const entries = ['Topic', 'Group'].map((type) => ({
@@ -98,15 +105,17 @@ async function addTenant(wire: Wire, tenant: string, limits: object): Promise<vo
     decision: 'Allow',
     sourceIps: [],
   }));
-  const { AUTH_PUT_TENANT, AUTH_CREATE_USER, AUTH_CREATE_ACL, UPDATE_AND_CREATE_TOPIC } =
-    brokerRequests;
+  const { AUTH_PUT_TENANT, AUTH_CREATE_USER, AUTH_CREATE_ACL } = brokerRequests;
   await ask(AUTH_PUT_TENANT, { subject: tenant }, { prefixes: [`${tenant}-`], limits });
   await ask(AUTH_CREATE_USER, { username: user.username }, { ...user, tenant });
   await ask(AUTH_CREATE_ACL, { subject }, { subject, policies: [{ entries }] });
-  const topic = `${tenant}-orders`;
+}
+
+async function addTopic(wire: Wire, topic: string): Promise<void> {
   const queues = { readQueueNums: 64, writeQueueNums: 64, perm: 6, order: false };
-  await ask(
-    UPDATE_AND_CREATE_TOPIC,
+  await askAsAdmin(
+    wire,
+    brokerRequests.UPDATE_AND_CREATE_TOPIC,
     { topic, defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', ...queues },
     {},
   );

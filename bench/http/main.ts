@@ -22,20 +22,16 @@ const WARM_MS = 4000;
 const WINDOW_MS = 2000;
 const WINDOWS = 5;
 
-const rows: { title: string; hasTls: boolean; ofBoth?: string[]; ofProxy?: string[] }[] = [
-  {
-    title: 'open',
-    hasTls: false,
-    ofBoth: ['authenticationEnabled=false', 'authorizationEnabled=false'],
-  },
-  { title: 'users', hasTls: false, ofProxy: ['passwordsWithoutTls=true'] },
-  { title: 'users and TLS', hasTls: true },
+const rows = [
+  { title: 'open', isOpen: true, hasTls: false },
+  { title: 'users', isOpen: false, hasTls: false },
+  { title: 'users and TLS', isOpen: false, hasTls: true },
 ];
 
-function requestOf(): Buffer {
+function requestOf(key: number): Buffer {
   const { username, password } = userOf('loud');
   const head = [
-    `POST /v1/topics/${TOPIC}/messages?tag=paid&keys=order-1 HTTP/1.1`,
+    `POST /v1/topics/${TOPIC}/messages?tag=paid&keys=order-${key} HTTP/1.1`,
     `Host: ${HOST}`,
     'User-Agent: bench',
     'Accept: */*',
@@ -46,19 +42,21 @@ function requestOf(): Buffer {
   return Buffer.concat([Buffer.from(`${head.join('\r\n')}\r\n\r\n`), BODY]);
 }
 
+/** They differ, as real ones do. */
+const REQUESTS = Array.from({ length: 997 }, (_, key) => requestOf(key));
+
 /** Sends until `load.isStopped`. A response is short enough to arrive in one piece. */
 function keepSending(
   socket: Socket,
   load: { answered: number; isStopped: boolean },
 ): Promise<void> {
-  const request = requestOf();
   return new Promise((resolve, reject) => {
-    socket.setNoDelay().on('error', reject).write(request);
+    socket.setNoDelay().on('error', reject).write(requestOf(0));
     socket.on('data', (response: Buffer) => {
       if (response.toString('latin1', 9, 12) !== '200') return reject(new Error(String(response)));
       load.answered++;
       if (load.isStopped) socket.end(resolve);
-      else socket.write(request);
+      else socket.write(REQUESTS[load.answered % REQUESTS.length] as Buffer);
     });
   });
 }
@@ -103,9 +101,7 @@ async function measure({ ca, pids, port }: Servers): Promise<string[]> {
 
 const selected = new RegExp(process.argv[2] ?? '');
 console.log('| proxy | sends for each CPU second of the proxy | sends a second |\n|---|---|---|');
-for (const { title, hasTls, ofBoth = [], ofProxy = [] } of rows.filter((row) =>
-  selected.test(row.title),
-)) {
+for (const { title, isOpen, hasTls } of rows.filter((row) => selected.test(row.title))) {
   await using stack = new AsyncDisposableStack();
   const servers = await startServers(stack, {
     port: PORT,
@@ -114,8 +110,9 @@ for (const { title, hasTls, ofBoth = [], ofProxy = [] } of rows.filter((row) =>
     hasTls,
     hasReplica: false,
     ofBroker: [],
-    ofBoth,
-    ofProxy: ['httpEnabled=true', ...ofProxy],
+    isOpen,
+    ofBoth: [],
+    ofProxy: ['httpEnabled=true', 'passwordsWithoutTls=true'],
     limits: [],
   });
   console.log(`| ${[title, ...(await measure(servers))].join(' | ')} |`);

@@ -3,11 +3,24 @@
  * on a new connection, until SIGTERM. Then it prints its figures.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { ApiClient } from '../../simulation/clients/api-client.ts';
 import { Wire } from '../../test/processes/wire.ts';
-import { addressOf, connectGrpc, grpcCall, grpcSend, type PortName, usualCall } from './ports.ts';
+import {
+  addressOf,
+  connectGrpc,
+  grpcCall,
+  grpcSend,
+  HOST,
+  PORTS,
+  type PortName,
+  TOPIC,
+  usualCall,
+} from './ports.ts';
 
 /** The time limit of RocketMQ's clients. */
 const TIMEOUT_MS = 3000;
+const runtime = nodeRuntime();
 
 interface Link extends Disposable {
   /** Resolves with `OK`, or with what went wrong. */
@@ -24,6 +37,14 @@ async function connect(name: PortName): Promise<Link> {
     const session = connectGrpc();
     const call = () => grpcCall(session, ['SendMessage', 'good'], grpcSend('hello'));
     return { call, [Symbol.dispose]: () => session.destroy() };
+  }
+  if (name === 'proxy, HTTP') {
+    const client = await ApiClient.connect(runtime, { host: HOST, port: PORTS[name].port });
+    const call = async (): Promise<string> => {
+      const { outcome } = await client.call('send', { topic: TOPIC, body: 'hello' });
+      return outcome === '200' ? 'OK' : outcome;
+    };
+    return { call, [Symbol.dispose]: () => client.close() };
   }
   const wire = await Wire.connect(addressOf(name === 'replication' ? 'broker' : name), 0);
   const call = async (): Promise<string> => {

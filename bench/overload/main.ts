@@ -5,6 +5,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { type OperationName, operations } from '../../proxy/mod.ts';
 import { serverCertificate, serverKey } from '../../test/fakes/certificates.ts';
 import { Running } from '../../test/processes/running.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
@@ -24,7 +25,7 @@ const rows: readonly Row[] = [
   ...remoting.map(
     (port): Row => [port, '300 unfinished frames of 15 MiB', clients.unfinishedFrames(300)],
   ),
-  ...[...remoting, 'proxy, gRPC' as const].map(
+  ...[...remoting, 'proxy, gRPC' as const, 'proxy, HTTP' as const].map(
     (port): Row => [port, '11,000 idle connections, 1,024 files', clients.idle(11_000), 1024],
   ),
   ['broker', '11,000 silent connections, 1,024 files', clients.silent(11_000), 1024],
@@ -42,6 +43,15 @@ const rows: readonly Row[] = [
   ['broker', '470,000 new producer groups', clients.newProducerGroups(470_000)],
   ['proxy, gRPC', 'up to 500,000 new clients', clients.newClients(500_000)],
   ['proxy, gRPC', '50,000 waiting consumers', clients.waitingConsumers(50_000)],
+  ...(Object.keys(operations) as OperationName[]).map(
+    (name): Row => [
+      'proxy, HTTP',
+      `300 unfinished requests to ${name}`,
+      clients.unfinishedRequests(300, name),
+    ],
+  ),
+  ['proxy, HTTP', '500 connections with pipelined requests', clients.pipelinedRequests(500)],
+  ['proxy, HTTP', '800 stalled consumers of 4 MiB messages', clients.stalledHttpConsumers(800)],
 ];
 
 const needs: Readonly<Record<Role, readonly Role[]>> = {
@@ -72,6 +82,7 @@ function settingsOf(role: Role, folder: string): string[] {
       `remotingListenPort=${PORTS['proxy, remoting'].port}`,
       `grpcServerPort=${PORTS['proxy, gRPC'].port}`,
       'enableTopicMessageTypeCheck=false',
+      'httpEnabled=true',
     ],
   };
   const managementPort = role === 'broker' ? PORTS.management.port : 0;

@@ -2,6 +2,8 @@
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecureContext, connect as secure } from 'node:tls';
+import { type OperationName, operations } from '../../proxy/mod.ts';
+import { encodeRequest } from '../../simulation/clients/api-client.ts';
 import { pullFields } from '../../test/processes/message-fields.ts';
 import { type Call, frameOf, Wire } from '../../test/processes/wire.ts';
 import {
@@ -16,6 +18,7 @@ import {
   PORTS,
   type PortName,
   sendTo,
+  TOPIC,
   usualCall,
 } from './ports.ts';
 
@@ -40,7 +43,10 @@ function open({ port, cleanUp, tell }: Offence): Promise<Socket> {
   const socket = connect({ host: HOST, port: PORTS[port].port, localAddress: OFFENDER });
   let remark: string | undefined;
   socket.on('data', (bytes) => {
-    remark ??= /"remark":"([^"]*)|(The server takes.*)/.exec(bytes.toString())?.slice(1).join('');
+    remark ??= /"(?:remark|message)":"([^"]*)|(The server takes.*)/
+      .exec(bytes.toString())
+      ?.slice(1)
+      .join('');
   });
   socket.on('error', () => undefined).on('close', () => tell(remark ?? 'closed'));
   cleanUp.defer(() => socket.removeAllListeners('close').destroy());
@@ -67,7 +73,10 @@ const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\
 export const silent = (count: number): Offender => holding(count, () => Buffer.alloc(0));
 
 export const idle = (count: number): Offender =>
-  holding(count, (port) => (port === 'proxy, gRPC' ? PREFACE : frameOf(usualCall(port), 1)));
+  holding(count, (port) => {
+    if (port === 'proxy, HTTP') return encodeRequest('send', { topic: TOPIC, body: 'hello' });
+    return port === 'proxy, gRPC' ? PREFACE : frameOf(usualCall(port), 1);
+  });
 
 export const unfinishedFrames = (count: number): Offender =>
   holding(count, (port) =>
@@ -209,6 +218,39 @@ export function stalledGrpcConsumers(count: number): Offender {
       const stream = beginCall(openGrpc(offence), 'ReceiveMessage', `client-${at}`);
       stream.on('error', () => undefined).on('close', () => offence.tell('closed'));
       stream.pause().end(message);
+      if (at % 10 === 0) await sleep(10);
+    }
+    await sleep(HOLD_MS);
+  };
+}
+
+/** Each body is as large as the operation allows, and lacks its last byte. */
+export function unfinishedRequests(count: number, name: OperationName): Offender {
+  const bytes = operations[name].bodyBytesMax({ maxMessageSize: 4 * MiB } as never);
+  return holding(count, () => encodeRequest(name, { body: Buffer.alloc(bytes) }).subarray(0, -1));
+}
+
+/** Each connection sends a mebibyte of small requests at once, and reads no response. */
+export function pipelinedRequests(count: number): Offender {
+  const all = Buffer.concat(
+    (Object.keys(operations) as OperationName[]).map((name) =>
+      encodeRequest(name, {
+        topic: TOPIC,
+        query: name === 'receive' ? { waitMs: 0 } : {},
+        body: 'a',
+      }),
+    ),
+  );
+  return holding(count, () => Buffer.alloc(MiB, all), false);
+}
+
+export function stalledHttpConsumers(count: number): Offender {
+  return async (offence) => {
+    await storeLarge();
+    for (let at = 0; at < count; at++) {
+      const query = { max: 32, consumer: `client-${at}` };
+      const request = encodeRequest('receive', { topic: 'Large', group: `readers-${at}`, query });
+      (await open(offence)).pause().write(request);
       if (at % 10 === 0) await sleep(10);
     }
     await sleep(HOLD_MS);

@@ -4,7 +4,7 @@ import { sendFields } from '../../test/processes/message-fields.ts';
 import type { Call } from '../../test/processes/wire.ts';
 
 export const HOST = '127.0.0.1';
-const TOPIC = 'Orders';
+export const TOPIC = 'Orders';
 
 export const PORTS = {
   nameserver: { role: 'nameserver', port: 20_876 },
@@ -14,6 +14,7 @@ export const PORTS = {
   management: { role: 'broker', port: 20_090 },
   'proxy, remoting': { role: 'proxy', port: 20_080 },
   'proxy, gRPC': { role: 'proxy', port: 20_081 },
+  'proxy, HTTP': { role: 'proxy', port: 20_081 },
 } as const;
 
 export type PortName = keyof typeof PORTS;

@@ -10,13 +10,17 @@
 import { HEADER_LIST_BYTES_MAX } from '../frames.ts';
 import type { RefusalStatus } from '../http-call.ts';
 import type { HttpRequest } from '../http-stream.ts';
+import type { FieldNames } from './field-names.ts';
 
 export const HEAD_BYTES_MAX = HEADER_LIST_BYTES_MAX;
 const LINE_BYTES_MAX = 256;
-const [CR, LF] = [0x0d, 0x0a];
+const [CR, LF, SPACE] = [0x0d, 0x0a, 0x20];
+const EMPTY_LINE = Buffer.from('\r\n\r\n');
 
-const REQUEST_LINE = /^([A-Z]+) (?:https?:\/\/[!-.0-~]*)?(\/[!-~\x80-\xff]*|\*) HTTP\/1\.([01])$/;
+const REQUEST_LINE =
+  /^([A-Z]+) (?:https?:\/\/[!-.0-~]*)?(\/[!-~\x80-\xff]*|\*) HTTP\/1\.([01])\r\n/;
 const FIELD = /^[\w!#$%&'*+.^`|~-]+:[\t -~\x80-\xff]*$/;
+const FIELDS = new RegExp(`(?:${FIELD.source.slice(1, -1)}\\r\\n)*$`, 'y');
 const CHUNK_SIZE = /^([\da-f]{1,12})(?:[\t ]*;[\t -~]*)?$/i;
 const CLOSE = /(?:^|[\t ,])close(?:$|[\t ,])/i;
 const KEEP_ALIVE = /(?:^|[\t ,])keep-alive(?:$|[\t ,])/i;
@@ -47,11 +51,13 @@ type State = 'head' | 'body' | 'chunk size' | 'chunk' | 'chunk end' | 'trailers'
 
 export class RequestReader {
   readonly #sink: RequestSink;
+  readonly #names: FieldNames;
   #state: State = 'head';
   /** What is left of the body or the chunk, or what the trailers may still take. */
   #leftBytes = 0;
 
-  constructor(sink: RequestSink) {
+  constructor(sink: RequestSink, names: FieldNames) {
+    this.#names = names;
     this.#sink = sink;
   }
 
@@ -85,7 +91,7 @@ export class RequestReader {
   #readHead(bytes: Buffer, start: number): number {
     // Some clients send an empty line after a body.
     if (bytes[start] === CR && bytes[start + 1] === LF) return start + 2;
-    const end = bytes.indexOf('\r\n\r\n', start, 'latin1');
+    const end = bytes.indexOf(EMPTY_LINE, start);
     if ((end < 0 ? bytes.length : end + 4) - start > HEAD_BYTES_MAX) {
       throw new MalformedRequest(`at most ${HEAD_BYTES_MAX} bytes of address and headers`, 431);
     }
@@ -93,7 +99,7 @@ export class RequestReader {
       if (bytes.includes('\n\n', start)) throw new MalformedRequest('CRLF after each line');
       return start;
     }
-    const request = parseHead(bytes.toString('latin1', start, end));
+    const request = parseHead(bytes.toString('latin1', start, end + 2), this.#names);
     const { contentBytes } = request;
     this.#leftBytes = contentBytes ?? 0;
     if (contentBytes === undefined) this.#state = 'chunk size';
@@ -125,36 +131,44 @@ export class RequestReader {
   }
 }
 
-function parseHead(text: string): Http1Request {
-  const lines = text.split('\r\n');
-  const first = REQUEST_LINE.exec(lines[0] as string);
+/** `text` ends with the line end of the last header. */
+function parseHead(text: string, names: FieldNames): Http1Request {
+  const first = REQUEST_LINE.exec(text);
   if (first === null) {
     throw new MalformedRequest('a first line such as "POST /path HTTP/1.1", with %20 for a space');
   }
-  const headers = new Map<string, string>();
-  for (let index = 1; index < lines.length; index++) addField(headers, lines[index] as string);
+  FIELDS.lastIndex = first[0].length;
+  if (!FIELDS.test(text)) throw new MalformedRequest('headers in the form "Name: value"');
+  const headers = readFields(text, first[0].length, names);
   const isVersion10 = first[3] === '0';
   if (!isVersion10 && !headers.has('host')) throw new MalformedRequest('the header Host');
-  const connection = headers.get('connection') ?? '';
+  const connection = headers.get('connection');
+  const closes = connection !== undefined && CLOSE.test(connection);
   return {
     head: { method: first[1] as string, target: first[2] as string, headers },
     contentBytes: contentBytesOf(headers, isVersion10),
     isVersion10,
-    keepsAlive: !CLOSE.test(connection) && (!isVersion10 || KEEP_ALIVE.test(connection)),
+    keepsAlive: !closes && (!isVersion10 || KEEP_ALIVE.test(connection ?? '')),
   };
 }
 
 /** The values of a repeated name become one list. */
-function addField(headers: Map<string, string>, line: string): void {
-  if (!FIELD.test(line)) throw new MalformedRequest('headers in the form "Name: value"');
-  const colon = line.indexOf(':');
-  let [start, end] = [colon + 1, line.length];
-  while (start < end && line.charCodeAt(start) <= 0x20) start++;
-  while (start < end && line.charCodeAt(end - 1) <= 0x20) end--;
-  const name = line.slice(0, colon).toLowerCase();
-  const value = line.slice(start, end);
-  const before = headers.get(name);
-  headers.set(name, before === undefined ? value : `${before}, ${value}`);
+function readFields(text: string, first: number, names: FieldNames): Map<string, string> {
+  const headers = new Map<string, string>();
+  for (let at = first; at < text.length; ) {
+    const colon = text.indexOf(':', at);
+    const name = names.find(text, at, colon);
+    let start = colon + 1;
+    let end = text.indexOf('\r', colon);
+    at = end + 2;
+    if (name === undefined) continue;
+    while (start < end && text.charCodeAt(start) <= SPACE) start++;
+    while (start < end && text.charCodeAt(end - 1) <= SPACE) end--;
+    const value = text.slice(start, end);
+    const before = headers.get(name);
+    headers.set(name, before === undefined ? value : `${before}, ${value}`);
+  }
+  return headers;
 }
 
 /** Undefined for a chunked body. */

@@ -16,9 +16,11 @@ import type { ByteQueue } from '../byte-queue.ts';
 import type { Waiting } from '../call-turns.ts';
 import type { HttpService, RefusalStatus, ResponseHeaders } from '../http-call.ts';
 import { type HttpOwner, HttpStream } from '../http-stream.ts';
+import { CHEAP_BYTES_MAX } from '../receiver.ts';
 import { type SessionOwner, SWEEPS } from '../session.ts';
 import type { Stream } from '../stream.ts';
 import type { SharedParts } from '../streams.ts';
+import type { FieldNames } from './field-names.ts';
 import {
   HEAD_BYTES_MAX,
   type Http1Request,
@@ -42,6 +44,7 @@ const UNREADABLE: Http1Request = {
 
 export interface Http1Parts extends SharedParts {
   readonly http: HttpService;
+  readonly fieldNames: FieldNames;
   readonly unreadInput: UnreadInput;
   readonly onInputLost: (remote: Address) => void;
 }
@@ -60,10 +63,12 @@ export class Http1Session
   readonly #parts: Http1Parts;
   readonly #connection: Connection;
   readonly #owner: SessionOwner;
-  readonly #reader: RequestReader = new RequestReader(this);
+  readonly #reader: RequestReader;
   readonly #writer: ResponseWriter;
   /** From the head of a request until its response has left. */
   #stream: HttpStream | undefined;
+  /** A short body that came in one piece. It is passed on within the same read, and needs no budget. */
+  #shortBody: Buffer | undefined;
   #isVersion10 = false;
   /** The connection ends after the response to this request, or to the next if there is none. */
   #isLast = false;
@@ -86,6 +91,7 @@ export class Http1Session
     this.#parts = parts;
     this.#connection = connection;
     this.#owner = owner;
+    this.#reader = new RequestReader(this, parts.fieldNames);
     this.#writer = new ResponseWriter(connection, parts, () => this.#onSent());
   }
 
@@ -135,14 +141,25 @@ export class Http1Session
   }
 
   onBody(buffer: Buffer, start: number, end: number): void {
-    if (this.#stream?.isOpen) this.#parts.receiver.receiveBody(this.#stream, buffer, start, end);
+    const stream = this.#stream;
+    if (stream === undefined || !stream.isOpen) return;
+    const bytes = end - start;
+    if (bytes !== stream.contentBytes || bytes > CHEAP_BYTES_MAX) {
+      this.#parts.receiver.receiveBody(stream, buffer, start, end);
+      return;
+    }
+    this.#shortBody = Buffer.allocUnsafe(bytes);
+    buffer.copy(this.#shortBody, 0, start, end);
   }
 
   onEnd(): void {
     const stream = this.#stream;
+    const body = this.#shortBody;
+    this.#shortBody = undefined;
     if (stream === undefined || !stream.isOpen) return;
     stream.hasRequestEnded = true;
-    this.#parts.receiver.endBody(stream);
+    if (body === undefined) this.#parts.receiver.endBody(stream);
+    else stream.reader?.onBody(body);
   }
 
   onInputLost(): void {
@@ -156,9 +173,14 @@ export class Http1Session
     return this.#parts.outputBudget.makeRoom(bytes);
   }
 
+  ignoreBody(): boolean {
+    this.#isLast = true;
+    return false;
+  }
+
   sendHead(stream: HttpStream, status: number, headers: ResponseHeaders, bytes?: number): void {
     const framing = bytes ?? (this.#isVersion10 ? 'close' : 'chunks');
-    this.#isLast ||= !stream.hasRequestEnded || framing === 'close';
+    this.#isLast ||= framing === 'close';
     const kept = this.#isVersion10 ? 'keep-alive' : undefined;
     const connection = this.#isLast ? 'close' : kept;
     stream.hasSentHeaders = true;

@@ -1,26 +1,27 @@
 /** Turns the query and the body of a request into values of JSON, which `fields.ts` then checks. */
 import { isUtf8 } from 'node:buffer';
 import { quoted, StatusError } from '../api/status.ts';
-import { type Fields, refuseName } from './fields.ts';
+import { type Field, type Fields, refuseName } from './fields.ts';
 
 /** As many as a gRPC request may have fields. `JSON.parse` needs up to a hundred bytes for each. */
 const VALUES_MAX = 200_000;
+const ESCAPED = /[%+\x80-\xff]/;
 const MEMBER = /^(\w+)\[(.*)\]$/s;
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
 
+/** A repeated name gives a list, which `fields.ts` refuses unless the field is one. */
 export function decodeQuery(query: string, fields: Fields): Record<string, unknown> {
   const values: Record<string, unknown> = {};
-  if (query === '') return values;
-  const texts = new Map<string, string[]>();
-  for (const part of query.split('&')) {
-    if (part === '') continue;
-    const split = part.includes('=') ? part.indexOf('=') : part.length;
-    const name = decodeText(part.slice(0, split).replaceAll('+', ' '));
-    const known = texts.get(name) ?? [];
-    known.push(decodeText(part.slice(split + 1).replaceAll('+', ' ')));
-    texts.set(name, known);
+  const decode = ESCAPED.test(query) ? decodeWithSpaces : String;
+  for (let at = 0; at < query.length; ) {
+    const next = query.indexOf('&', at);
+    const part = query.slice(at, next < 0 ? query.length : next);
+    const split = part.indexOf('=');
+    at += part.length + 1;
+    if (split >= 0) {
+      addParameter(values, fields, decode(part.slice(0, split)), decode(part.slice(split + 1)));
+    } else if (part !== '') addParameter(values, fields, decode(part), '');
   }
-  for (const [name, given] of texts) addParameter(values, fields, name, given);
   return values;
 }
 
@@ -28,19 +29,32 @@ function addParameter(
   values: Record<string, unknown>,
   fields: Fields,
   whole: string,
-  texts: readonly string[],
+  text: string,
 ): void {
-  const [, name = whole, member] = MEMBER.exec(whole) ?? [];
-  const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
-  if (field === undefined) refuseName(whole, fields);
-  if ((field.schema['type'] === 'object') !== (member !== undefined)) {
-    const expected = member === undefined ? `${name}[NAME]=VALUE` : `${name}=VALUE`;
+  const inBrackets = whole.endsWith(']') ? MEMBER.exec(whole) : null;
+  const name = inBrackets?.[1] ?? whole;
+  if (!Object.hasOwn(fields, name)) refuseName(whole, fields);
+  const { schema, fromQuery } = fields[name] as Field;
+  if ((schema['type'] === 'object') !== (inBrackets !== null)) {
+    const expected = inBrackets === null ? `${name}[NAME]=VALUE` : `${name}=VALUE`;
     throw new StatusError('BAD_REQUEST', `Cannot read ${quoted(whole)}: expected ${expected}`);
   }
-  // A list is no text, so a name that must not be repeated is refused later.
-  const value = field.fromQuery?.(texts) ?? (texts.length === 1 ? texts[0] : texts);
-  if (member === undefined) values[name] = value;
-  else ((values[name] ??= Object.create(null)) as Record<string, unknown>)[member] = value;
+  if (inBrackets !== null) {
+    add((values[name] ??= Object.create(null)) as typeof values, inBrackets[2] as string, text);
+    return;
+  }
+  if (schema['type'] === 'array') values[name] ??= [];
+  add(values, name, fromQuery === undefined ? text : fromQuery(text));
+}
+
+function add(values: Record<string, unknown>, name: string, value: unknown): void {
+  const before = values[name];
+  if (Array.isArray(before)) before.push(value);
+  else values[name] = before === undefined ? value : [before, value];
+}
+
+function decodeWithSpaces(text: string): string {
+  return decodeText(text.replaceAll('+', ' '));
 }
 
 /** Reads UTF-8 from percent escapes, and from characters that stand for bytes. */

@@ -14,8 +14,8 @@ export interface Field<T = unknown> {
   readonly members?: Fields | undefined;
   /** Checks a value of JSON, which is undefined if the field is absent. */
   read(value: unknown, name: string): T;
-  /** The value of JSON for the texts in a query. Without this function, it is the only text. */
-  fromQuery?(texts: readonly string[]): unknown;
+  /** The value of JSON for a text in a query. Without this function, it is the text. */
+  readonly fromQuery?: (text: string) => unknown;
 }
 
 export type Fields = Readonly<Record<string, Field>>;
@@ -58,7 +58,7 @@ export function integer(doc: string, minimum: number, maximum: number): Field<nu
   const expected = `a whole number from ${minimum} to ${maximum}`;
   return {
     ...field<number>(doc, { type: 'integer', minimum, maximum }, expected, accepts),
-    fromQuery: (texts) => (/^\d{1,16}$/.test(texts.join()) ? Number(texts[0]) : texts.join()),
+    fromQuery: (given) => (/^\d{1,16}$/.test(given) ? Number(given) : given),
   };
 }
 
@@ -66,8 +66,7 @@ export function flag(doc: string): Field<boolean> {
   const accepts = (value: unknown): boolean => typeof value === 'boolean';
   return {
     ...field<boolean>(doc, { type: 'boolean' }, 'true or false', accepts),
-    fromQuery: (texts) =>
-      /^(?:true|false)$/.test(texts.join()) ? texts[0] === 'true' : texts.join(),
+    fromQuery: (given) => (given === 'true' || given === 'false' ? given === 'true' : given),
   };
 }
 
@@ -83,7 +82,6 @@ export function list<T>(doc: string, of: Field<T>, minItems: number, maxItems: n
       }
       return value.map((item, index) => of.read(item, `${name}[${index}]`));
     },
-    fromQuery: (texts) => texts,
   };
 }
 
@@ -121,11 +119,13 @@ export function object<F extends Fields>(doc: string, members: F): Field<Values<
     read(value, name) {
       const given = requireObject(value, name || 'the body');
       const prefix = name === '' ? '' : `${name}.`;
-      for (const member in given) if (!Object.hasOwn(members, member)) refuseName(member, members);
       const values: Record<string, unknown> = {};
-      for (const [member, one] of entries) {
-        const isLeftOut = given[member] === undefined && !one.isRequired;
-        values[member] = isLeftOut ? undefined : one.read(given[member], prefix + member);
+      for (const member in given) {
+        if (!Object.hasOwn(members, member)) refuseName(member, members);
+        values[member] = members[member]?.read(given[member], prefix + member);
+      }
+      for (const member of required) {
+        if (!(member in values)) members[member]?.read(undefined, prefix + member);
       }
       return values as Values<F>;
     },

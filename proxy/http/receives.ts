@@ -54,7 +54,6 @@ const received = object('', {
   priority: optional(integer('The priority.', 0, NUMBER_MAX)),
   bornTimeMs: integer('When it was sent, in milliseconds since 1970.', 0, NUMBER_MAX),
   deliveryTimeMs: optional(integer('The time for which it was delayed.', 0, NUMBER_MAX)),
-  originTopic: optional(text('For a dead letter: the topic to which it was sent.')),
 });
 
 export const receive = operation({
@@ -247,6 +246,5 @@ function toJson(
     priority: system.priority,
     bornTimeMs: system.bornTimestamp ?? 0,
     deliveryTimeMs: system.deliveryTimestamp,
-    originTopic: system.deadLetterQueue?.topic,
   };
 }

@@ -22,7 +22,7 @@ import { DESCRIPTION_PATH, describeApi } from './openapi.ts';
 import type { Operation, OperationParts } from './operation.ts';
 import { operations } from './operations.ts';
 import { CONSUMER_HEADER, consumerName } from './receives.ts';
-import { proofOf, SIGN_IN_HEADERS } from './sign-in.ts';
+import { SIGN_IN_HEADERS, shownBy } from './sign-in.ts';
 
 export interface ApiParts extends Omit<OperationParts, 'messageIds'> {
   readonly runtime: Pick<Runtime, 'internalErrors'>;
@@ -151,12 +151,12 @@ export class ApiService implements HttpService {
       clientId = clientIdOf(http, query);
       // All that the rules need of a request.
       const names = { topic, group, messageQueue: { topic }, messages: [{ topic }] };
-      const checked = parts.access?.checkShown(row.call, names as never, call, {
-        ...proofOf(http, parts.config),
-        clientId,
-        denial: 'FORBIDDEN',
-        bytes: bytes.length,
-      });
+      const checked = parts.access?.checkShown(
+        row.call,
+        names as never,
+        call,
+        shownBy(http, parts.config, clientId, bytes.length),
+      );
       const clientFields = checked instanceof Promise ? await checked : checked;
       const body = typeof row.body === 'string' ? bytes : row.body.read(decodeJson(bytes), '');
       const context = { call, clientId, clientFields, deadlineMs: Infinity };

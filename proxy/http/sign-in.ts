@@ -2,7 +2,7 @@
  * Reads how an HTTP request signs in: Basic with a password, Bearer with a token, or only the name of
  * a user whose certificate the connection has shown. `ProxyAccess` checks it like a gRPC call.
  */
-import { hash, timingSafeEqual } from 'node:crypto';
+import { timingSafeEqual } from 'node:crypto';
 import type { HttpCall } from '../../grpc/mod.ts';
 import type { Shown } from '../access.ts';
 import type { ProxyConfig } from '../config.ts';
@@ -11,16 +11,27 @@ import type { ProxyConfig } from '../config.ts';
 export const USER_HEADER = 'x-mq-access-key';
 export const SIGN_IN_HEADERS = ['authorization', USER_HEADER];
 
+const COLON = 0x3a;
 const AUTHORIZATION = /^(basic|bearer) +([\w.~+/-]+=*)$/i;
 const EXPECTED = `expected "Authorization: Basic" with access key and secret key, or ${USER_HEADER} with "Authorization: Bearer" or a client certificate`;
 const NO_TLS =
   'Cannot sign in with a password: expected a connection with TLS, or passwordsWithoutTls=true.';
 
-export type Proof = Pick<Shown, 'userName' | 'token' | 'isSignedWith' | 'whyRefused'>;
+type Proof = Pick<Shown, 'userName' | 'token' | 'isSignedWith' | 'whyRefused'>;
 
 const never = (): boolean => false;
 
-export function proofOf({ connection, head }: HttpCall, config: ProxyConfig): Proof {
+export function shownBy(
+  call: HttpCall,
+  config: ProxyConfig,
+  clientId: string,
+  bytes: number,
+): Shown {
+  const { userName, token, isSignedWith, whyRefused } = proofOf(call, config);
+  return { clientId, userName, token, isSignedWith, whyRefused, denial: 'FORBIDDEN', bytes };
+}
+
+function proofOf({ connection, head }: HttpCall, config: ProxyConfig): Proof {
   const authorization = head.headers.get('authorization');
   const [, scheme = '', value = ''] = AUTHORIZATION.exec(authorization ?? '') ?? [];
   if (scheme.toLowerCase() === 'basic') {
@@ -34,15 +45,21 @@ export function proofOf({ connection, head }: HttpCall, config: ProxyConfig): Pr
 
 /** A password that others may have read is not compared, so that nobody comes to rely on that. */
 function proofByPassword(encoded: string, isPrivate: boolean): Proof {
-  const pair = Buffer.from(encoded, 'base64').toString();
-  const colon = pair.indexOf(':');
+  const pair = Buffer.from(encoded, 'base64');
+  const colon = pair.indexOf(COLON);
   // Without a colon the text may be a password, which must not reach the log as a name.
-  const userName = pair.slice(0, Math.max(0, colon));
-  const given = hash('sha256', pair.slice(colon + 1), 'buffer');
+  const userName = pair.toString(undefined, 0, Math.max(0, colon));
+  const given = pair.subarray(colon + 1);
   return {
     userName,
     token: undefined,
-    isSignedWith: (password) => timingSafeEqual(given, hash('sha256', password, 'buffer')),
+    isSignedWith: (password) => isSame(given, Buffer.from(password)),
     whyRefused: isPrivate ? undefined : NO_TLS,
   };
+}
+
+/** Takes the same time wherever the two differ, also in their length. */
+function isSame(given: Buffer, expected: Buffer): boolean {
+  const hasSameLength = given.length === expected.length;
+  return timingSafeEqual(given, hasSameLength ? expected : given) && hasSameLength;
 }

@@ -8,6 +8,7 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import { codeName, type RunningProxy } from '../../proxy/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { ApiClient } from '../clients/api-client.ts';
 import { GrpcClient, type RequestOf, type ResponseOf } from '../clients/grpc-client.ts';
 import type { Host } from '../host.ts';
 import { Simulation } from '../simulation.ts';
@@ -68,6 +69,10 @@ export class ProxiedCluster {
 
   connect(id: string, proxy = 0, port = 8081): Promise<GrpcClient> {
     return GrpcClient.connect(this.runtime, { host: `proxy-${proxy}`, port }, id);
+  }
+
+  connectHttp(proxy = 0, port = 8081): Promise<ApiClient> {
+    return ApiClient.connect(this.runtime, { host: `proxy-${proxy}`, port });
   }
 
   /** Clients of the remoting protocol. */

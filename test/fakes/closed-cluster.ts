@@ -8,6 +8,7 @@ import type { PolicyEntry, TenantChange } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type Credentials } from '../../protocol/mod.ts';
 import { clientTls, type Outgoing, overTls, RemotingClient, signing } from '../../remoting/mod.ts';
 import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
+import { ApiClient, signInHeaders } from '../../simulation/clients/api-client.ts';
 import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
 import * as servers from '../../simulation/clusters/servers.ts';
 import type { Host, Main } from '../../simulation/host.ts';
@@ -28,6 +29,7 @@ export const CLOSED = [
   `initAuthenticationUser=${JSON.stringify({ username: ADMIN.accessKey, password: ADMIN.secretKey })}`,
   `innerClientAuthenticationCredentials=${JSON.stringify(SERVERS)}`,
 ];
+const HTTP = ['httpEnabled=true', 'passwordsWithoutTls=true'];
 const CERTIFICATE = ['tls.server.certPath=/tls/server.pem', 'tls.server.keyPath=/tls/server.key'];
 export const ENFORCED_TLS = [...CERTIFICATE, 'tls.server.mode=enforcing', 'useTLS=true'];
 
@@ -220,6 +222,12 @@ export class ClosedCluster {
     return client;
   }
 
+  async httpClient(who: Credentials | undefined, port = 8081): Promise<ApiClient> {
+    const client = await ApiClient.connect(this.#runtime, { host: 'proxy', port });
+    if (who !== undefined) client.headers = signInHeaders(who);
+    return client;
+  }
+
   async #start({
     all = [],
     brokers = [],
@@ -255,7 +263,7 @@ export class ClosedCluster {
     }
     this.#boot(
       proxy,
-      servers.proxyProgram(proxy, [...ofClients, ...ofProxy], () => undefined),
+      servers.proxyProgram(proxy, [...ofClients, ...HTTP, ...ofProxy], () => undefined),
     );
     await this.sleep(15_000);
   }

@@ -64,6 +64,15 @@ export const targets: Readonly<Record<string, Target>> = {
       'grpc/sender.ts',
     ],
   },
+  'http-requests': {
+    load: () => import('./targets/http-requests.ts'),
+    sources: [
+      'grpc/http1/',
+      'proxy/http/decoding.ts',
+      'proxy/http/fields.ts',
+      'proxy/http/cloud-events.ts',
+    ],
+  },
   hpack: {
     load: () => import('./targets/hpack.ts'),
     sources: [

@@ -27,12 +27,23 @@ test('the README leads from nothing to messages, and leaves nothing running', as
   const [firstScreen = ''] = read('README.md').split('\n## Test it\n');
   const said = await followPage(firstScreen);
   expect(said).toContain('SEND_OK');
+  expect(said).toContain('"body":"hi from curl"');
   expect(said).toContain('received: hi from gRPC');
   expect(await status()).toContain('quickstart: stopped');
 }, 600_000);
 
 test('the guide to a local cluster leads to a program that gets its message', async () => {
   expect(await followPage(read('docs/guides/local-cluster.md'))).toMatch(/^hi$/m);
+  expect(await status()).toContain('quickstart: stopped');
+}, 600_000);
+
+test('the guide to HTTP sends, receives, acknowledges and extends without an error', async () => {
+  // Its blocks share variables.
+  const blocks = [...read('docs/guides/http.md').matchAll(/```sh\n(.*?)```/gs)];
+  const said = await follow(blocks.map(([, commands]) => commands).join(''));
+  expect(said).toContain('"body":"order 7 is paid"');
+  expect(said).toMatch(/\{"results":\[\{\}.*\{"receiptHandle":/s);
+  expect(said).not.toContain('"code":');
   expect(await status()).toContain('quickstart: stopped');
 }, 600_000);
 

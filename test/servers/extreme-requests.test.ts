@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../../broker/mod.ts';
 import { brokerRequests, type Command, parseOffsetMessageId } from '../../protocol/mod.ts';
-import { type CallName, calls } from '../../proxy/mod.ts';
+import { type CallName, calls, type OperationName, operations } from '../../proxy/mod.ts';
 import type { Outgoing } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import { Prng } from '../../simulation/mod.ts';
@@ -13,7 +13,7 @@ import { seeds } from '../../simulation/seeds.ts';
 import { ADMIN, ClosedCluster, SERVERS } from '../fakes/closed-cluster.ts';
 import { metricsPageOf } from '../fakes/metrics-page.ts';
 import { byForm } from '../form.ts';
-import { grpcTemplate, isForTeams, ownRequest } from '../teams/requests.ts';
+import { grpcTemplate, httpTemplate, isForTeams, ownRequest } from '../teams/requests.ts';
 import { Application, BROKER_SETTINGS, FEATURES, WAIT_MS } from '../teams/team.ts';
 import { Extremes, NUMBERS, TEXTS } from './extremes.ts';
 import { addressOf, findLeader, SERVED, type Served, usualRequest } from './usual-requests.ts';
@@ -104,6 +104,26 @@ class Run {
     client.close();
   }
 
+  /** Each operation, with some values replaced by an extreme one. */
+  async httpRound({ body, own }: Application): Promise<void> {
+    const ask = async (name: OperationName): Promise<void> => {
+      const usual = ownRequest(httpTemplate(name), own)['call'] as object;
+      const text = this.prng.pick([...NUMBERS, ...TEXTS]);
+      const extreme = NUMBERS.includes(text) ? Number(text) : text;
+      const request = JSON.parse(
+        JSON.stringify({ body, ...usual, headers: {} }),
+        (_, value: unknown) =>
+          typeof value !== 'object' && this.prng.pick([0, 1, 2, 3]) === 0 ? extreme : value,
+      ) as object;
+      const client = await this.cluster.httpClient(ADMIN);
+      const { status } = await client.call(name, request);
+      if (status === 0 || status === 500) this.unanswered.add(`http ${name}: ${status}`);
+      client.close();
+    };
+    const names = Object.keys(operations) as OperationName[];
+    await Promise.all([...names, ...names].map(ask));
+  }
+
   /** Lets waiting messages become due, and each broker start from its files. */
   async age(): Promise<void> {
     const { cluster } = this;
@@ -157,6 +177,7 @@ test.each(seeds({ quick: 1, gate: 1, long: 30 }))(
         waiting.push(
           run.grpcRound(run.prng.pick(applications)),
           run.grpcRound(run.prng.pick(applications)),
+          run.httpRound(run.prng.pick(applications)),
         );
       }
       await Promise.all(waiting);

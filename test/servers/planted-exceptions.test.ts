@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 import { HistogramSeries } from '../../metrics/mod.ts';
 import * as bodies from '../../protocol/bodies/mod.ts';
 import { type Command } from '../../protocol/mod.ts';
-import { type CallName, calls, codeName } from '../../proxy/mod.ts';
+import { type CallName, calls, codeName, type OperationName, operations } from '../../proxy/mod.ts';
 import { INTERNAL_ERROR, ServerConnection } from '../../remoting/mod.ts';
 import { FatalError, InternalErrors } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
@@ -225,6 +225,17 @@ test('an exception fails only its gRPC call', () =>
       ]);
     }
     expect(client.isGone).toBe(false);
+  }));
+
+test('an exception in an HTTP operation fails only that request', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    allowPlantedBugs(cluster);
+    const client = await cluster.httpClient(ADMIN);
+    for (const [name, row] of Object.entries(operations)) {
+      using _bug = plantBug(row.query, 'read');
+      const response = await client.call(name as OperationName);
+      expect([response.status, response.json().message]).toEqual([500, INTERNAL_ERROR.remark]);
+    }
   }));
 
 test.each(['PULL_MESSAGE', 'POP_MESSAGE'] as const)(

@@ -15,7 +15,7 @@ test('guesses are slowed on every way in, and the right password waits a second 
       expect((await send()).said).toBe('OK');
       return Math.round((it.nowMs - startMs) / 1000);
     };
-    for (const way of ['master', 'proxy', 'gRPC'] as const) {
+    for (const way of ['master', 'proxy', 'gRPC', 'HTTP'] as const) {
       for (const [connections, depth] of [
         [1, 20],
         [60, 1],
@@ -51,7 +51,8 @@ test('guesses are slowed on every way in, and the right password waits a second 
 
 test('the right password or token does not wait behind the old requests of its connection', () =>
   World.run([], TOKENS, async (it) => {
-    for (const way of WAYS) {
+    // A connection of HTTP/1 has one open request.
+    for (const way of WAYS.filter((one) => one !== 'HTTP')) {
       await it.addUser(way, { tokenSubject: `corp:${way}` });
       for (const right of [{ secretKey: `${way}-password` }, it.withToken(way, 900_000)]) {
         const who = it.withToken(way, -2000);
@@ -77,7 +78,7 @@ test('attempts that wait together are checked one after another, up to the longe
     await Promise.all(all);
   }));
 
-test.each(['master', 'proxy', 'gRPC'] as const)(
+test.each(['master', 'proxy', 'gRPC', 'HTTP'] as const)(
   '%s: many guesses from its own address do not lock a new client out',
   (way) =>
     World.run([], TOKENS, async (it) => {

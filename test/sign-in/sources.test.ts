@@ -17,7 +17,7 @@ test.each([
     };
     // A slave puts its own header first, and the master reads no second one.
     await expect(it.sendOnce('slave', user, runtime)).rejects.toThrow('closed');
-    for (const way of ['master', 'proxy', 'gRPC'] as const) {
+    for (const way of ['master', 'proxy', 'gRPC', 'HTTP'] as const) {
       expect(await it.sendOnce(way, user, runtime), way).toContain(expected);
     }
   }),

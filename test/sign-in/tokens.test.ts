@@ -194,7 +194,9 @@ test('a user without a password takes no signature, and no token without TLS', (
     expect(password).toMatch(/[\da-f]{48}/);
     for (const way of WAYS) {
       expect(await it.sendOnce(way, it.withToken('shop', 60_000))).toContain('connection with TLS');
-      expect(await it.sendOnce(way, { ...ADMIN, securityToken: 'of another cloud' })).toBe('OK');
+      // An HTTP request has either a password or a token.
+      const both = { ...ADMIN, securityToken: 'of another cloud' };
+      expect(await it.sendOnce(way, way === 'HTTP' ? ADMIN : both)).toBe('OK');
       for (const secretKey of ['', 'shop-password', password]) {
         expect(await it.sendOnce(way, { accessKey: 'shop', secretKey })).toContain(REFUSED);
       }

@@ -5,13 +5,14 @@ import type { UserInfo } from '../../protocol/bodies/mod.ts';
 import { type Credentials, responseCodeName } from '../../protocol/mod.ts';
 import { clientTls, overTls, RemotingClient, signing } from '../../remoting/mod.ts';
 import { type KeyPair, makeCertificate, type Runtime } from '../../runtime/mod.ts';
+import { ApiClient, signInHeaders } from '../../simulation/clients/api-client.ts';
 import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
 import { codeOf, message, send } from '../../simulation/clusters/proxied-cluster.ts';
 import { authority } from '../fakes/certificates.ts';
 import { ADMIN, ClosedCluster, ENFORCED_TLS } from '../fakes/closed-cluster.ts';
 import { FakeIssuer } from './issuer.ts';
 
-export const WAYS = ['master', 'slave', 'proxy', 'gRPC'] as const;
+export const WAYS = ['master', 'slave', 'proxy', 'gRPC', 'HTTP'] as const;
 export type Way = (typeof WAYS)[number];
 
 export const TOKENS = ['tokenIssuersPath=/issuers.json', 'tokensWithoutTls=true'];
@@ -122,6 +123,7 @@ export class World {
 
   /** The result sends on one connection, with what `who` has at that time. */
   async connect(way: Way, who: Credentials, runtime = this.cluster.plain) {
+    if (way === 'HTTP') return this.#connectHttp(who, runtime);
     if (way !== 'gRPC') {
       const client = new RemotingClient(signing(runtime, who));
       const request = { code: 310, fields: SEND, body: Buffer.from('x') };
@@ -154,6 +156,15 @@ export class World {
     );
     client.metadata = metadataOf(who, this.nowMs);
     return client;
+  }
+
+  async #connectHttp(who: Credentials, runtime: Runtime) {
+    const client = await ApiClient.connect(runtime, { host: 'proxy', port: 8081 });
+    return async () => {
+      const response = await client.call('send', { headers: signInHeaders(who), body: 'x' });
+      const said = response.status === 200 ? 'OK' : `${response.status} ${String(response.body)}`;
+      return { said, offset: Number.NaN };
+    };
   }
 }
 

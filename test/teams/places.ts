@@ -1,6 +1,6 @@
 /**
  * One decision for each place in which a client can name something: header fields, members of bodies,
- * message properties, attributes and fields of gRPC. The test fails if a table of the product has a
+ * message properties, attributes and fields of gRPC and HTTP. The test fails if a table of the product has a
  * place that is missing here.
  *
  * - `checked`: a request with another team's value is refused.
@@ -264,4 +264,21 @@ export const GRPC_FIELDS: Decisions = {
      timestamp`,
     UNSET,
   ),
+};
+
+/** The names in paths, queries, headers and bodies. */
+export const HTTP_FIELDS: Decisions = {
+  topic,
+  group,
+  ...all('messageId keys', scoped('key')),
+  ...all('receiptHandle receiptHandles', scoped('receipt')),
+  ...all('consumer x-mq-client-id', clientId),
+  ...all('ce- tracestate', optional(scoped('topic'))),
+  tags: '*',
+  max: 1,
+  waitMs: 0,
+  invisibleMs: 600_000,
+  // Decided in `PROPERTIES`, and by the feature.
+  ...all('properties body messageGroup deliveryTimeMs priority', UNSET),
+  ...all('bodyBase64 tag delayMs sql base64 traceparent content-type', UNSET),
 };

@@ -7,13 +7,21 @@ import {
   PROPERTY,
   type RequestRow,
 } from '../../protocol/mod.ts';
-import { type CallName, calls, type MessageCodec } from '../../proxy/mod.ts';
+import {
+  type CallName,
+  calls,
+  type Fields,
+  type MessageCodec,
+  type OperationName,
+  operations,
+} from '../../proxy/mod.ts';
 import type { Outgoing } from '../../remoting/mod.ts';
 import {
   BODIES,
   type Decisions,
   FIELDS,
   GRPC_FIELDS,
+  HTTP_FIELDS,
   OF_TOPICS,
   PLAIN_MEMBERS,
   Place,
@@ -77,6 +85,28 @@ export function grpcTemplate(name: CallName): Decisions {
   return {
     call: fill(calls[name].request, [name]),
     ...(name === 'SendMessage' && { properties: propertiesTemplate() }),
+  };
+}
+
+export function httpTemplate(name: OperationName): Decisions {
+  const { body, call, headers, path, query } = operations[name];
+  const decideAll = (names: readonly string[]): Decisions =>
+    Object.fromEntries(names.map((one) => [one, decide(HTTP_FIELDS, one)]));
+  const fill = (fields: Fields = {}): Decisions =>
+    Object.fromEntries(
+      Object.entries(fields).map(([field, { members, schema }]) => {
+        const value = members === undefined ? decide(HTTP_FIELDS, field) : fill(members);
+        return [field, schema['type'] === 'array' && value !== UNSET ? [value, value] : value];
+      }),
+    );
+  return {
+    call: {
+      ...decideAll(Array.from(path.matchAll(/\{(\w+)\}/g), ([, part = '']) => part)),
+      query: fill(query.members),
+      headers: decideAll(Object.keys(headers)),
+      ...(typeof body === 'object' && { body: fill(body.members) }),
+    },
+    ...(call === 'SendMessage' && { properties: propertiesTemplate() }),
   };
 }
 

@@ -8,12 +8,14 @@ import {
   parseOffsetMessageId,
   type RequestRow,
 } from '../../protocol/mod.ts';
-import { type CallName, calls, codeName } from '../../proxy/mod.ts';
+import { type CallName, calls, codeName, type OperationName, operations } from '../../proxy/mod.ts';
+import type { ApiRequest } from '../../simulation/clients/api-client.ts';
 import type { GrpcClient } from '../../simulation/clients/grpc-client.ts';
 import { ADMIN, type ClosedCluster, NAME_SERVER, SERVERS } from '../fakes/closed-cluster.ts';
 import type { Decisions } from './places.ts';
 import {
   grpcTemplate,
+  httpTemplate,
   isForTeams,
   pairsOf,
   remotingTemplate,
@@ -50,7 +52,7 @@ export class Trial {
   /** Open requests to a name server that have shown names of bravo. */
   readonly listings = new Set<string>();
   readonly places = new Set<string>();
-  readonly attempts = { broker: 0, proxy: 0, nameserver: 0, grpc: 0 };
+  readonly attempts = { broker: 0, proxy: 0, nameserver: 0, grpc: 0, http: 0 };
   readonly #cluster: ClosedCluster;
   readonly #addTeam: typeof addTeam;
   /** Names that alpha has put into its own messages and settings. */
@@ -107,6 +109,7 @@ export class Trial {
       await this.#tryRequest(pair, name, row);
     }
     await this.#tryGrpc(pair);
+    await this.#tryHttp(pair);
     await this.#resendDeadLetters(alpha);
     for (const [name, row] of ROWS.filter(([one]) => lateness(one) >= 0)) {
       await this.#tryRequest(pair, name, row);
@@ -211,6 +214,21 @@ export class Trial {
         value?.type === 'Buffer' ? Buffer.from(value.data).toString() : value,
     );
     return { isServed: code === 'OK', text };
+  }
+
+  async #tryHttp({ alpha, bravo, triesAll }: Pair): Promise<void> {
+    const tryOperation = async (name: OperationName): Promise<void> => {
+      const client = await this.#cluster.httpClient(alpha.user);
+      for (const variant of variantsOf(httpTemplate(name), alpha.own, bravo.own, triesAll)) {
+        const { status, body } = await client.call(name, httpRequestOf(alpha, variant));
+        const text = `${status} ${body.toString()}`;
+        this.attempts.http++;
+        if (status === 0) this.findings.add(`unanswered: http ${name} ${variant.place}`);
+        this.#judge(`http ${name}`, variant, { isServed: status < 300, text });
+      }
+      client.close();
+    };
+    await Promise.all((Object.keys(operations) as OperationName[]).map(tryOperation));
   }
 
   #judgeOpen(name: string, { text }: Outcome): void {
@@ -320,6 +338,30 @@ function grpcRequestOf({ body, feature, own }: Application, { place, request }: 
     }),
   );
   return { messages };
+}
+
+function httpRequestOf({ body, feature, own }: Application, variant: Variant): ApiRequest {
+  const { call, properties } = variant.request as {
+    call: ApiRequest & { body?: { messages: object[] } };
+    properties?: Decisions;
+  };
+  if (properties === undefined) return call;
+  const tried = pairsOf(properties).filter(
+    ({ key }) => !isReservedProperty(key) || variant.place === `.properties.${key}`,
+  );
+  const { deliveryTimestamp, messageGroup, priority } = feature.system?.(own) ?? {};
+  const ofFeature = pairsOf({ deliveryTimeMs: deliveryTimestamp, messageGroup, priority });
+  const fields = {
+    ...Object.fromEntries(
+      ofFeature.map(({ key, value }) => [key, key === 'messageGroup' ? value : Number(value)]),
+    ),
+    properties: Object.fromEntries(tried.map(({ key, value }) => [key, value])),
+  };
+  if (call.body === undefined) return { ...call, query: { ...call.query, ...fields }, body };
+  return {
+    ...call,
+    body: { messages: call.body.messages.map((one) => ({ ...one, ...fields, body })) },
+  };
 }
 
 function textOf({ body, code, fields, remark = '' }: Command): string {

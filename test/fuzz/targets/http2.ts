@@ -1,6 +1,7 @@
 /** HTTP/2 and the framing of gRPC. The server refuses by frames, so it must never throw. */
 import { equal } from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
+import { EchoService } from '../../../grpc/fixtures/http-service.ts';
 import { OPENING, RawClient } from '../../../grpc/fixtures/raw-client.ts';
 import {
   data,
@@ -32,6 +33,7 @@ const block = requestBlock('/one', { 'grpc-timeout': '5m', 'content-length': '7'
 const gzipped = (bytes: number) => message(gzipSync(Buffer.alloc(bytes)), 1);
 
 const conversations = [
+  [headers(1, '/', { 'content-type': 'a', 'ce-id': '1' }), data(1, block), lastData(1, block)],
   [unary(1, '/one', 'hello'), unary(3, '/none'), frame(FRAME.PING, 0, 0, Buffer.alloc(8))],
   [
     headers(1, '/many'),
@@ -62,6 +64,7 @@ export const parsers: Parsers = {
       const runtime = simulation.host('proxy').boot();
       const server = new GrpcServer(runtime, {
         methods,
+        http: new EchoService(),
         metadataNames: [],
         messageBytesMax: 100_000,
         budgetBytes: 300_000,

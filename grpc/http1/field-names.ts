@@ -1,0 +1,34 @@
+/** The headers of HTTP/1 that a server reads. A name is compared in place, so no string is made for it. */
+
+/** Those that the connection itself needs. */
+const OWN_NAMES = ['host', 'connection', 'content-length', 'transfer-encoding', 'expect'];
+/** Makes a capital letter small. Of the other characters of names, it changes only `^` and `_`. */
+const SMALL = 0x20;
+
+export class FieldNames {
+  readonly #byLength: (string[] | undefined)[] = [];
+  readonly #prefixes: readonly string[];
+
+  /** The names and prefixes of an `HttpService`. They have only letters, digits and `-`. */
+  constructor(wanted: readonly string[]) {
+    this.#prefixes = wanted.filter((name) => name.endsWith('-'));
+    for (const name of [...OWN_NAMES, ...wanted]) (this.#byLength[name.length] ??= []).push(name);
+  }
+
+  /** The valid name in this part of `text` in lower case, if it is wanted. */
+  find(text: string, start: number, end: number): string | undefined {
+    const names = this.#byLength[end - start];
+    if (names !== undefined) for (const name of names) if (isAt(name, text, start)) return name;
+    for (const prefix of this.#prefixes) {
+      if (isAt(prefix, text, start)) return text.slice(start, end).toLowerCase();
+    }
+    return undefined;
+  }
+}
+
+function isAt(name: string, text: string, start: number): boolean {
+  for (let index = 0; index < name.length; index++) {
+    if ((text.charCodeAt(start + index) | SMALL) !== name.charCodeAt(index)) return false;
+  }
+  return true;
+}

@@ -82,7 +82,7 @@ const leftOut = byForm({
     'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',
     'test/java/{delays,promotion,verdicts}.test.ts',
     'test/java/{exported-metrics,traces}.test.ts',
-    'test/grpc-clients/{gateways,slow-consumer}.test.ts',
+    'test/grpc-clients/{canary/release,gateways,slow-consumer}.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,ledger}.test.ts',
     'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus}.test.ts',

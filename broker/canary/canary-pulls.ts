@@ -79,8 +79,8 @@ interface Move {
 /** What is known of one group in one topic, as long as its `VersionOffsets` are the same object. */
 interface Reading {
   readonly queues: Map<number, PulledQueue>;
-  /** Set while the `VersionOffsets` are not safe. */
-  unsafe?: boolean;
+  /** Set while the `VersionOffsets` or a first commit are not safe; another object for each change. */
+  unsafe?: object | undefined;
   /** After the end of the canary: the ends of the queues at that time. */
   ends?: readonly number[] | undefined;
 }
@@ -122,11 +122,12 @@ export class CanaryPulls {
     const clientId = canaries.findClientId(place.group, pull.connection, pull.fields);
     const assigned = canaries.assign(place.group, place.topic, clientId);
     const stored = topic.stored.queue(place.queueId);
-    this.#requireCommit(place, pull.offset, stored.nextOffset);
+    const isNew = this.#commitFirst(place, pull.offset, stored.nextOffset);
     const versions = this.#findVersions(place, topic, assigned);
     if (versions === undefined) return undefined;
     const reading = this.#readingOf(versions);
-    if (reading.unsafe === true) return this.#makeSafe(reading);
+    if (isNew) reading.unsafe = {};
+    if (reading.unsafe !== undefined) return this.#makeSafe(reading);
     const queue =
       reading.queues.get(place.queueId) ?? new PulledQueue(this.#parts, place, stored, versions);
     reading.queues.set(place.queueId, queue);
@@ -174,7 +175,7 @@ export class CanaryPulls {
       return known;
     }
     const versions = offsets.beginVersions(topic.name, group, assigned.messages);
-    this.#readingOf(versions).unsafe = true;
+    this.#readingOf(versions).unsafe = {};
     return versions;
   }
 
@@ -196,17 +197,22 @@ export class CanaryPulls {
   }
 
   async #makeSafe(reading: Reading): Promise<void> {
+    const { unsafe } = reading;
     await this.#parts.whenSafe();
-    reading.unsafe = false;
+    if (reading.unsafe === unsafe) reading.unsafe = undefined;
   }
 
-  /** A new group begins where its first consumer does. No group may be beyond the end of a queue. */
-  #requireCommit(place: GroupQueue, offset: number, end: number): void {
+  /**
+   * A new group begins where its first consumer does, and no group may be beyond the end of a queue.
+   * Returns true if it has set the committed offset.
+   */
+  #commitFirst(place: GroupQueue, offset: number, end: number): boolean {
     const { lostOffsets, offsets } = this.#parts;
     const committed = lostOffsets.findCommit(place);
-    if (committed !== undefined && committed <= end) return;
+    if (committed !== undefined && committed <= end) return false;
     const first = Math.max(0, Math.min(committed ?? offset, end));
     offsets.commit(place.topic, place.group, place.queueId, first);
+    return true;
   }
 
   #plan(queue: PulledQueue, reader: Reader, assignment: Assignment, pull: AskedPull): CanaryPull {

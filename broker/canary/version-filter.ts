@@ -8,7 +8,7 @@
 import type { ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import type { Evaluate } from '../../protocol/mod.ts';
 import { type PropertyReader, type QueueRead, queueOffset } from '../../store/mod.ts';
-import type { RecordFilter } from '../filters/record-filter.ts';
+import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
 
 export interface VersionChoice {
   readonly isForCanary: Evaluate;
@@ -20,13 +20,20 @@ export interface VersionChoice {
 }
 
 export class VersionFilter {
-  readonly #properties: Pick<PropertyReader, 'find'>;
+  readonly #isForCanary: RecordFilter;
   readonly #choice: VersionChoice;
+  /** Whether the properties of the last examined record could not be read. */
+  #isDamaged = false;
   /** The offset at which the running read must end. */
   #end = Number.POSITIVE_INFINITY;
 
   constructor(properties: Pick<PropertyReader, 'find'>, choice: VersionChoice) {
-    this.#properties = properties;
+    const find = (logOffset: number, size: number) => {
+      const found = properties.find(logOffset, size);
+      this.#isDamaged = found === undefined;
+      return found;
+    };
+    this.#isForCanary = recordFilter({ find }, choice.isForCanary);
     this.#choice = choice;
   }
 
@@ -37,7 +44,9 @@ export class VersionFilter {
       subscription?.(logOffset, size, offset) !== false &&
       this.#accepts(logOffset, size, offset);
     accepts.endsRead = (): boolean =>
-      subscription?.endsRead?.() === true || this.#end < Number.POSITIVE_INFINITY;
+      subscription?.endsRead?.() === true ||
+      this.#isForCanary.endsRead?.() === true ||
+      this.#end < Number.POSITIVE_INFINITY;
     return accepts;
   }
 
@@ -51,11 +60,10 @@ export class VersionFilter {
   }
 
   #accepts(logOffset: number, size: number, offset: number): boolean {
-    const { isForCanary, isOrdered, positionOf, versions } = this.#choice;
-    const properties = this.#properties.find(logOffset, size);
+    const { isOrdered, positionOf, versions } = this.#choice;
+    const version = this.#isForCanary(logOffset, size, offset) ? 'canary' : 'stable';
     // A damaged record is found, and the queue repaired, when it is to be sent.
-    if (properties === undefined) return true;
-    const version = isForCanary(properties) === true ? 'canary' : 'stable';
+    if (this.#isDamaged) return true;
     if (offset < positionOf(version)) return false;
     if (versions.includes(version)) return true;
     if (isOrdered) this.#end = offset;

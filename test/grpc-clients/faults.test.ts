@@ -5,7 +5,7 @@
 import { expect, test, vi } from 'vitest';
 import { isLong } from '../form.ts';
 import { Scratch } from '../processes/scratch.ts';
-import { Cluster, ENDPOINT } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
 import { findOvertaken, Ledger, LOW_LOAD } from './ledger.ts';
 import { POLLING, Topic } from './topic.ts';
@@ -33,8 +33,10 @@ const faults: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
 test('nothing is lost and order is kept under faults', { timeout: 900_000 * ROUNDS }, async () => {
   await using open = new AsyncDisposableStack();
   const folder = open.use(new Scratch()).path;
-  const drivers = languages.map((language) => open.use(new Driver(language, ENDPOINT, folder)));
   const cluster = open.use(new Cluster(folder, proxyOptions));
+  const drivers = languages.map((language) =>
+    open.use(new Driver(language, cluster.endpoint, folder)),
+  );
   await cluster.start();
   for (const [name, strike] of Object.entries(faults)) {
     console.log(name);
@@ -60,8 +62,8 @@ for (const language of liteLanguages) {
   }, async () => {
     await using open = new AsyncDisposableStack();
     const folder = open.use(new Scratch()).path;
-    const driver = open.use(new Driver(language, ENDPOINT, folder));
     const cluster = open.use(new Cluster(folder, proxyOptions));
+    const driver = open.use(new Driver(language, cluster.endpoint, folder));
     await cluster.start();
     const topic = await Topic.create(driver, await cluster.servers(), { type: 'LITE' });
     await topic.start('producer');
@@ -91,7 +93,7 @@ test('the simple consumer of every library goes on with a new proxy', async () =
   await cluster.start();
   const topics = await Promise.all(
     LANGUAGES.map(async (language) => {
-      const driver = open.use(new Driver(language, ENDPOINT, folder));
+      const driver = open.use(new Driver(language, cluster.endpoint, folder));
       const topic = await Topic.create(driver, await cluster.servers(), { type: 'NORMAL' });
       await Promise.all([topic.start('producer'), topic.start('simple', '*')]);
       return topic;

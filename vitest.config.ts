@@ -37,6 +37,7 @@ const leftOut = byForm({
     'broker/{changed-bytes,changed-derived-files,changed-entries,changed-files,damaged-files}.test.ts',
     'broker/tier/{consumers,lost-objects,mistakes,searches,sharing,threads,tiered-requests,tiering,converting/conversion}.test.ts',
     'broker/failover/majority.test.ts',
+    '{broker/canary/slaves,client/consumer/canary}.test.ts',
     'broker/acting/{acting,lacking-messages,slave-commits}.test.ts',
     'broker/dledger/{conversion,dledger}.test.ts',
     'broker/failover/{damaged-logs,imperfect-stores,lost-controllers}.test.ts',

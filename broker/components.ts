@@ -432,14 +432,14 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
 }
 
 function createCanaryPulls({ config, runtime, store }: Base, core: Core, polling: LongPolling) {
-  const { groups, metadata, offsets, topics } = core.tables;
+  const { groups, metadata, offsets } = core.tables;
   const { canaries, consumers, locks } = core.clients;
   const { group, journal, lostOffsets } = core;
   const pulls = new CanaryPulls({
     clock: runtime.clock,
     config,
+    role: group.role,
     store,
-    topics,
     groups,
     consumers,
     locks,

@@ -288,6 +288,7 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
     ...popStateHandlers({ pop, statistics }),
     ...canaryStateHandler({
       canaries: parts.clients.canaries,
+      canaryPulls: parts.pulling.canaryPulls,
       topics,
       offsets,
       findPopped: (topic, group) => pop.state?.findQueues(topic, group),

@@ -26,6 +26,8 @@ import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 
 /** A canary that has asked or was registered within this time counts as running. */
 const LOOK_MS = 1000;
+/** A request that waits for messages asks for its assignment this often. */
+export const ASSIGN_AGAIN_MS = LOOK_MS / 2;
 const EXPRESSIONS_MAX = 1000;
 
 interface CanariesParts {
@@ -195,9 +197,11 @@ export class Canaries {
   }
 
   #isRegistered(group: string, topic: string): boolean {
-    const topics = this.#parts.consumers.find(group)?.memberTopics;
+    const { broadcasting, memberTopics } = this.#parts.consumers.find(group) ?? {};
     return this.membersOf(group, 'canary').some(
-      ({ connection }) => topics?.get(connection)?.includes(topic) === true,
+      ({ connection }) =>
+        broadcasting?.has(connection) === false &&
+        memberTopics?.get(connection)?.includes(topic) === true,
     );
   }
 }

@@ -4,11 +4,11 @@
  * The broker decides where a consumer reads: one that would skip messages is set back, and one that
  * asks for consumed messages is moved forward. This also replaces the checks of `lost-offsets.ts`.
  * The saved `VersionOffsets` of a topic tell the next master to do the same, so no message is passed
- * before they are safe. They are removed when the group has consumed all that was stored at the end of
+ * before they are safe, and only a master begins them. They are removed when the group has consumed all that was stored at the end of
  * the canary. All else is in memory, and its loss only sets consumers back.
  */
 import type { ConsumerVersion } from '../../protocol/bodies/mod.ts';
-import { Failure, responseCodes, type WireFields } from '../../protocol/mod.ts';
+import { brokerRequests, Failure, responseCodes, type WireFields } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
@@ -19,7 +19,6 @@ import type { ConsumerOffsets, VersionOffsets } from '../offsets/consumer-offset
 import type { GroupQueue } from '../offsets/group-queue.ts';
 import type { LostOffsets } from '../offsets/lost-offsets.ts';
 import type { Topic } from '../topics/topic.ts';
-import type { Topics } from '../topics/topics.ts';
 import { type Assignment, assignmentAfterEnd, type Canaries } from './canaries.ts';
 import { PulledQueue, type Reader } from './pulled-queue.ts';
 import { VersionFilter } from './version-filter.ts';
@@ -29,12 +28,13 @@ const STALE_COMMITS_MS = 30_000;
 /** Pulls carry commits, and learn of the death of a canary only when they are repeated. */
 const WAIT_MS_MAX = 1000;
 const PAUSE_MS_MIN = 2;
+const PAUSE_MS_MAX = 250;
 
 export interface CanaryPullsParts {
   readonly clock: Clock;
   readonly config: { readonly brokerName: string };
+  readonly role: { readonly isMaster: boolean };
   readonly store: Pick<MessageStore, 'properties' | 'writtenEnd'>;
-  readonly topics: Pick<Topics, 'find'>;
   readonly groups: Pick<SubscriptionGroups, 'peek'>;
   readonly consumers: Pick<Consumers, 'find'>;
   readonly locks: Pick<QueueLocks, 'findOwner'>;
@@ -61,7 +61,7 @@ export interface AskedPull extends Sender {
 
 /** How one pull is served. */
 export interface CanaryPull {
-  readonly filter: VersionFilter;
+  readonly filter?: VersionFilter;
   /** The answer, if the pull must not read at its offset. */
   readonly move: Move | undefined;
   /** The pull begins after this time. */
@@ -95,9 +95,13 @@ export class CanaryPulls {
 
   /** Undefined if pulls of the group are ordinary ones. Another value means another treatment. */
   findMode(group: string, topic: string): object | 'ending' | undefined {
-    const { canaries, consumers, offsets } = this.#parts;
-    const mode = canaries.findRule(group) ?? (offsets.findVersions(topic, group) && 'ending');
-    return mode && consumers.find(group)?.messageModel !== 'BROADCASTING' ? mode : undefined;
+    const { canaries, offsets } = this.#parts;
+    return canaries.findRule(group) ?? (offsets.findVersions(topic, group) && 'ending');
+  }
+
+  /** For a group without a canary: whether its consumers may have passed messages that nobody has got. */
+  isEnding(group: string, topic: Topic): boolean {
+    return this.#findVersions(group, topic, undefined) !== undefined;
   }
 
   /** For a change of this broker's role: the offsets that it has given may mean other messages now. */
@@ -118,12 +122,15 @@ export class CanaryPulls {
    * Throws a `Failure` for an unknown client.
    */
   begin(place: GroupQueue, topic: Topic, pull: AskedPull): CanaryPull | Promise<void> | undefined {
-    const { canaries, clock } = this.#parts;
+    const { canaries, consumers, offsets, role } = this.#parts;
+    if (consumers.find(place.group)?.broadcasting.has(pull.connection) === true) return undefined;
     const clientId = canaries.findClientId(place.group, pull.connection, pull.fields);
     const assigned = canaries.assign(place.group, place.topic, clientId);
+    const isUnknown = assigned && offsets.findVersions(place.topic, place.group) === undefined;
+    if (isUnknown && !role.isMaster) return nothingAt(pull.offset);
     const stored = topic.stored.queue(place.queueId);
     const isNew = this.#commitFirst(place, pull.offset, stored.nextOffset);
-    const versions = this.#findVersions(place, topic, assigned);
+    const versions = this.#findVersions(place.group, topic, assigned);
     if (versions === undefined) return undefined;
     const reading = this.#readingOf(versions);
     if (isNew) reading.unsafe = {};
@@ -132,15 +139,14 @@ export class CanaryPulls {
       reading.queues.get(place.queueId) ?? new PulledQueue(this.#parts, place, stored, versions);
     reading.queues.set(place.queueId, queue);
     const name = clientId ?? nameOf(pull.connection);
-    const { commitOffset = -1 } = pull;
-    if (queue.commit(name, commitOffset, clock.monotonicMs())) this.#parts.wake(stored);
+    this.#commit(queue, name, pull.commitOffset);
     const reader = queue.beginPull(name, pull.connection, pull.offset);
     return this.#plan(queue, reader, assigned ?? assignmentAfterEnd(versions.messages), pull);
   }
 
   /** Returns false if the commit is an ordinary one. Throws a `Failure` if no consumer has sent it. */
   commit(place: GroupQueue, offset: number, { connection, fields }: Sender): boolean {
-    const { canaries, clock, offsets, topics } = this.#parts;
+    const { canaries, offsets } = this.#parts;
     const { group, queueId, topic } = place;
     if (this.findMode(group, topic) === undefined) return false;
     const clientId = canaries.findClientId(group, connection, fields);
@@ -148,21 +154,26 @@ export class CanaryPulls {
     // Nobody has passed a message yet. But a canary has only the offset that it once asked for.
     if (versions === undefined) return canaries.versionOf(group, clientId) === 'canary';
     const queue = this.#readingOf(versions).queues.get(queueId);
-    const name = clientId ?? nameOf(connection);
-    if (clientId === undefined && ![...(queue?.readers ?? [])].some((it) => it.clientId === name)) {
+    const name = clientId ?? findPuller(queue, connection);
+    if (name === undefined) {
       throw new Failure(
         'SubscriptionNotFound',
         `Cannot commit: group ${group} has a canary, or catches up after one, and only its consumers may commit. To move the group, reset its offsets`,
       );
     }
-    const stored = topics.find(topic)?.stored.queue(queueId);
-    if (queue?.commit(name, offset, clock.monotonicMs()) === true && stored) {
-      this.#parts.wake(stored);
-    }
+    if (queue !== undefined) this.#commit(queue, name, offset);
     return true;
   }
 
-  #findVersions({ group }: GroupQueue, topic: Topic, assigned: Assignment | undefined) {
+  /** In an ordered group, the other version may wait for this commit. */
+  #commit(queue: PulledQueue, clientId: string, offset: number | undefined): void {
+    const { clock, wake } = this.#parts;
+    if (offset !== undefined && queue.commit(clientId, offset, clock.monotonicMs())) {
+      wake(queue.stored);
+    }
+  }
+
+  #findVersions(group: string, topic: Topic, assigned: Assignment | undefined) {
     const { offsets } = this.#parts;
     const known = offsets.findVersions(topic.name, group);
     if (assigned === undefined) {
@@ -236,7 +247,7 @@ export class CanaryPulls {
     return {
       filter: new VersionFilter(store.properties, { isForCanary, isOrdered, positionOf, versions }),
       move,
-      pauseMs: pauses ? Math.min(Math.max(PAUSE_MS_MIN, sinceMs / 2), WAIT_MS_MAX / 4) : 0,
+      pauseMs: pauses ? Math.min(Math.max(PAUSE_MS_MIN, sinceMs / 2), PAUSE_MS_MAX) : 0,
       waitMsMax: pauses ? 0 : WAIT_MS_MAX,
       noteAnswer(code, nextOffset, count) {
         if (move !== undefined || code === responseCodes.PULL_OFFSET_MOVED) return;
@@ -293,6 +304,23 @@ function mustWait(
       (other.clientId === owners.stable || other.clientId === owners.canary) &&
       versions.some((version) => queue.holds(other, version)),
   );
+}
+
+/** A refusal would not do: a Java client asks the same slave until it gets a result. */
+function nothingAt(offset: number): CanaryPull {
+  const move = { to: offset, status: 'OFFSET_FOUND_NULL' } as const;
+  return { move, pauseMs: PAUSE_MS_MAX, waitMsMax: 0, noteAnswer: () => undefined };
+}
+
+/** With `vipChannelEnabled`, a client commits at the port that takes no pulls. Then its host must tell. */
+function findPuller(queue: PulledQueue | undefined, sender: ServerConnection): string | undefined {
+  const isSecond = sender.listener.codes?.has(brokerRequests.PULL_MESSAGE.code) === false;
+  const [first, ...others] = [...(queue?.readers ?? [])].filter(({ connection }) =>
+    isSecond
+      ? !connection.closed && connection.remote.host === sender.remote.host
+      : connection === sender,
+  );
+  return others.length === 0 ? first?.clientId : undefined;
 }
 
 /** For a consumer without a heartbeat, after the end of a canary. */

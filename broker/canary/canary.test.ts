@@ -327,6 +327,49 @@ test('a consumer without a heartbeat gets nothing, and a broadcasting one gets a
     expect(await (await canary.join('BROADCASTING')).read(false)).toBe('s1 c1');
   }));
 
+test('a member that broadcasts by mistake makes nobody skip', () =>
+  withCanary(async ({ canary, committed, send, stable }) => {
+    await send('s1 c1 s2');
+    await canary.join('BROADCASTING');
+    expect(await stable.read()).toBe('s1 s2');
+    await canary.join();
+    expect([await committed(), await canary.read()]).toEqual([0, 'c1']);
+  }));
+
+test('a topic is ending until all that was passed is committed, or the group is reset', () =>
+  withCanary(async ({ ask, send, setGroup, stable, state }) => {
+    await send('s1 c1 s2');
+    await stable.read(false);
+    await setGroup(NO_RULE);
+    expect((await state()).topics).toMatchObject([{ phase: 'ending' }]);
+    const reset = { topic: 'orders', group: 'consumers', timestamp: -1, isForce: true };
+    await ask('INVOKE_BROKER_TO_RESET_OFFSET', reset);
+    expect((await state()).topics).toEqual([]);
+  }));
+
+test('a commit at the port without pulls counts for the only consumer on that host', () =>
+  withCanary(async ({ canary, client, send, stable, state }) => {
+    const { code, request } = brokerRequests.UPDATE_CONSUMER_OFFSET;
+    const commit = { code, fields: request.encode({ ...QUEUE, commitOffset: 2 }) };
+    await send('s1 s2');
+    await stable.read(false);
+    await client.call('127.0.0.1:10909', commit);
+    expect((await state()).topics[0]?.queues).toMatchObject([{ stable: 2 }]);
+    await canary.read(false);
+    expect((await client.call('127.0.0.1:10909', commit)).code).toBe(SUBSCRIPTION_NOT_EXIST);
+  }));
+
+test('a canary without heartbeats runs while its pop waits', () =>
+  withCanary(async ({ canary, send, setGroup, stable, state, wait }) => {
+    await setGroup({ 'canary.timeout.seconds': '2' });
+    await canary.join('CLUSTERING', 'other');
+    const waiting = [stable, canary].map(({ pops }) => pops.texts({ pollTime: 20_000 }));
+    await wait(10_000);
+    expect((await state()).topics).toMatchObject([{ phase: 'running' }]);
+    await send('c1');
+    expect(await Promise.all(waiting)).toEqual([[], ['c1']]);
+  }));
+
 test('pops of one version pass the other one, also across a restart and after the end', () =>
   withCanary(async ({ canary, restart, send, setGroup, stable }) => {
     await send('s1 c1 s2 c2 c3 s3');

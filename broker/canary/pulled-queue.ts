@@ -35,8 +35,8 @@ export interface QueueParts {
 
 export class PulledQueue {
   readonly place: GroupQueue;
+  readonly stored: ConsumeQueue;
   readonly #parts: QueueParts;
-  readonly #stored: ConsumeQueue;
   readonly #versions: VersionOffsets;
   /** The longest silent first. */
   readonly #readers = new Map<string, Reader>();
@@ -49,7 +49,7 @@ export class PulledQueue {
   ) {
     this.#parts = parts;
     this.place = place;
-    this.#stored = stored;
+    this.stored = stored;
     this.#versions = versions;
   }
 
@@ -61,7 +61,7 @@ export class PulledQueue {
   readonly positionOf = (version: ConsumerVersion): number => {
     const { group, queueId, topic } = this.place;
     const committed = this.#parts.offsets.find(topic, group, queueId) ?? 0;
-    return Math.max(committed, this.#versions[version].get(queueId) ?? 0, this.#stored.servedFrom);
+    return Math.max(committed, this.#versions[version].get(queueId) ?? 0, this.stored.servedFrom);
   };
 
   /** Notes a pull from `offset`: the client has nothing of what it was given from there on. */

@@ -10,10 +10,12 @@ import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Canaries } from './canaries.ts';
+import type { CanaryPulls } from './canary-pulls.ts';
 import { type PopPosition, positionsOf } from './popped-versions.ts';
 
 interface StateParts {
   readonly canaries: Canaries;
+  readonly canaryPulls: Pick<CanaryPulls, 'isEnding'>;
   readonly topics: Pick<Topics, 'find'>;
   readonly offsets: ConsumerOffsets;
   /** Port to `pop/`. */
@@ -58,6 +60,8 @@ function findState(parts: StateParts, group: string, topic: Topic): CanaryTopicS
   const { name, stored } = topic;
   const [pulled, popped] = [offsets.findVersions(name, group), findPopped(name, group)];
   const phase = canaries.phaseOf(group, name);
+  const isAhead = [...(popped?.values() ?? [])].some(({ ahead }) => ahead !== undefined);
+  if (phase === 'ending' && !isAhead && !parts.canaryPulls.isEnding(group, topic)) return undefined;
   const queues = Array.from(offsets.queues(name, group), ([queueId, committed]) => {
     const { maxOffset, servedFrom } = stored.queue(queueId);
     const ofPops = positionsOf(popped?.get(queueId) ?? { next: 0, ahead: undefined });
@@ -65,6 +69,5 @@ function findState(parts: StateParts, group: string, topic: Topic): CanaryTopicS
       Math.max(committed, servedFrom, ofPops[version], pulled?.[version].get(queueId) ?? 0);
     return { queueId, maxOffset, stable: positionOf('stable'), canary: positionOf('canary') };
   });
-  const isOver = phase === 'ending' && queues.every(({ stable, canary }) => stable === canary);
-  return isOver ? undefined : { topic: name, phase, queues };
+  return { topic: name, phase, queues };
 }

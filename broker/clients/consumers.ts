@@ -36,6 +36,8 @@ export interface ConsumerGroup {
   readonly fingerprints: Map<ServerConnection, number>;
   /** The topics of each member. They may differ, and `subscriptions` has only the last heartbeat's. */
   readonly memberTopics: Map<ServerConnection, readonly string[]>;
+  /** The members that broadcast; `messageModel` is only that of the last heartbeat. */
+  readonly broadcasting: Set<ServerConnection>;
 }
 
 /** The topics to which any member subscribes. */
@@ -103,6 +105,8 @@ export class Consumers {
     const known = group.members.get(member.connection);
     const isNew = known === undefined || known.clientId !== member.clientId;
     group.members.set(member.connection, member);
+    if (joining.messageModel === 'BROADCASTING') group.broadcasting.add(member.connection);
+    else group.broadcasting.delete(member.connection);
     if (known === undefined) this.#noteJoined(member.connection, group);
     if (joining.subscriptions !== undefined) {
       const topics = joining.subscriptions.slice(0, MEMBER_TOPICS_MAX).map(({ topic }) => topic);
@@ -174,6 +178,7 @@ export class Consumers {
       subscriptions: new Map(),
       fingerprints: new Map(),
       memberTopics: new Map(),
+      broadcasting: new Set(),
     };
     this.#groups.set(group, created);
     this.#left.delete(group);
@@ -189,6 +194,7 @@ export class Consumers {
   #drop(group: ConsumerGroup, connection: ServerConnection): void {
     group.fingerprints.delete(connection);
     group.memberTopics.delete(connection);
+    group.broadcasting.delete(connection);
     if (!group.members.delete(connection)) return;
     const joined = this.#joined.get(connection);
     joined?.delete(group);

@@ -10,7 +10,7 @@
 import { groupAttribute, type VersionAhead } from '../../protocol/bodies/mod.ts';
 import { PROPERTY, realTopicOf } from '../../protocol/mod.ts';
 import { type ConsumeQueue, LOADING, QueueQuery, QueueRead } from '../../store/mod.ts';
-import type { Assignment } from '../canary/canaries.ts';
+import { ASSIGN_AGAIN_MS, type Assignment } from '../canary/canaries.ts';
 import { PoppedVersions } from '../canary/popped-versions.ts';
 import { recordFilter } from '../filters/record-filter.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -83,7 +83,6 @@ const CHECKPOINTS_RESERVE = 25_000;
  * Delay before the next search of a queue that is in repair, or has too many messages in flight.
  */
 const AGAIN_MS = 100;
-const HAND_BACK_MS = 1000;
 const PATIENCE_MS = 500;
 const SEEDS = 2 ** 30;
 
@@ -128,6 +127,8 @@ export class Selection {
     this.#before = before;
     const { client, group, topic } = options;
     this.assignment = client && parts.canaries.assign(group, topic.name, client.id);
+    // A waiting canary shows so that it runs, and a stable consumer learns of its death.
+    if (this.assignment !== undefined) this.#retryAfter(ASSIGN_AGAIN_MS);
     this.#seed = before?.seed ?? parts.random.below(SEEDS);
     this.#isByPriority = this.#drawsPriority();
     if (!options.isNew || !this.#loadsStarts()) this.#selectAll();
@@ -228,7 +229,7 @@ export class Selection {
   /** Returns the offset after what was selected or skipped. */
   #select(queue: GroupQueue, stored: ConsumeQueue, filter: Filter): number {
     const { messagesMax, isPeek } = this.#options;
-    const next = this.#begin(queue, stored);
+    const next = this.#begin(queue);
     if (this.#isFull || next === stored.maxOffset || this.#isHeldBack(queue, stored)) return next;
     query.queue = stored;
     query.offset = next;
@@ -249,13 +250,11 @@ export class Selection {
   }
 
   /** Returns the offset at which this consumer reads the queue. */
-  #begin(queue: GroupQueue, stored: ConsumeQueue): number {
+  #begin(queue: GroupQueue): number {
     const { assignment } = this;
     const { ahead, next = 0 } = queue;
     this.#versions = undefined;
     if (assignment === undefined && ahead === undefined) return next;
-    // The messages of the other version may become this consumer's without a new arrival.
-    if (next !== stored.maxOffset) this.#retryAfter(HAND_BACK_MS);
     const { isOrdered } = this.#options;
     this.#versions = PoppedVersions.find(this.#parts, queue, { assignment, isOrdered });
     return this.#versions?.start ?? next;

@@ -269,7 +269,7 @@ export class ActivePull extends HeldPull {
   #setFilters({ subscription, expression }: PullPermit): void {
     this.#matches = filterOf(subscription);
     const accepts = expression && recordFilter(this.#parts.store.properties, expression);
-    this.#accepts = this.#parameters.canary?.filter.after(accepts) ?? accepts;
+    this.#accepts = this.#parameters.canary?.filter?.after(accepts) ?? accepts;
   }
 
   /**
@@ -297,7 +297,7 @@ export class ActivePull extends HeldPull {
     }
     this.#fillQuery();
     store.read(query, read);
-    this.#parameters.canary?.filter.limit(read, this.#offset);
+    this.#parameters.canary?.filter?.limit(read, this.#offset);
     this.#status = read.status;
     // The reader may be ahead of this slave.
     const wouldMove =

@@ -78,7 +78,9 @@ const table = {
   canary: {
     oneIn: 6,
     needs: 'present version',
-    create: ({ complain }) => new CanaryModel(complain, 'pull'),
+    // Its consumers also meet slaves that serve pulls.
+    create: ({ cluster, complain, connectTo }) =>
+      new CanaryModel(complain, 'pull', () => connectTo(() => cluster.brokers)),
   },
   'canary with POP': {
     oneIn: 6,

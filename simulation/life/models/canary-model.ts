@@ -31,6 +31,7 @@ export class CanaryModel implements Model {
   readonly counts = { split: 0, handedBack: 0, restarted: 0, promoted: 0, repeats: 0 };
   readonly #complain: Complain;
   readonly #kind: 'pull' | 'pop';
+  readonly #connectConsumer: Connect | undefined;
   readonly #sent = new Map<string, Sent>();
   /** The acknowledged messages that are not consumed, in the order of the queue. */
   readonly #open = new Set<string>();
@@ -44,7 +45,8 @@ export class CanaryModel implements Model {
   #isIdle = true;
   #processes = 0;
 
-  constructor(complain: Complain, kind: 'pull' | 'pop') {
+  constructor(complain: Complain, kind: 'pull' | 'pop', connectConsumer?: Connect) {
+    this.#connectConsumer = connectConsumer;
     this.#complain = complain;
     this.#kind = kind;
     this.#release = { topic: `${kind}-releases`, group: `${kind}-service`, isOrdered: false };
@@ -63,7 +65,8 @@ export class CanaryModel implements Model {
     this.#release = { ...this.#release, isOrdered: producer.runtime.random.below(2) === 0 };
     await producer.createTopic(this.#release.topic);
     await this.#setGroup(operator, {});
-    const clients = { stable: connect(), canary: connect() };
+    const connectConsumer = this.#connectConsumer ?? connect;
+    const clients = { stable: connectConsumer(), canary: connectConsumer() };
     this.#startProcess('stable', clients.stable);
     let count = 0;
     void repeat(producer, 150, () => this.#send(producer, `message ${count++}`));

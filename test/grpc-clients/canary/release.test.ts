@@ -2,9 +2,10 @@
  * A release with unmodified Java consumers of both protocols, under load: the canary is started, lives
  * through a failover, is killed, restarted and promoted. Every message group has messages for both versions.
  */
+import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Admin, Producer } from '../../../client/mod.ts';
 import { peer } from '../../processes/java.ts';
 import { Running } from '../../processes/running.ts';
@@ -47,8 +48,9 @@ test('a canary gets only its messages, and none is lost or out of order', async 
         admin.putGroup({ group, consumeMessageOrderly: topic === 'ordered', attributes }),
       ),
     );
-  for (const topic of TOPICS)
+  for (const topic of TOPICS) {
     await admin.putTopic({ topic, readQueues: QUEUES, writeQueues: QUEUES });
+  }
   await setGroups({});
   await using release = new Release(scratch.path, nameServers, cluster.endpoint);
   const stable = await release.start('stable');
@@ -170,7 +172,7 @@ class Release implements AsyncDisposable {
         (group) => got.filter((it) => it.group === group).length < 20,
       );
     };
-    await expect.poll(waiting, PATIENCE).toEqual([]);
+    await vi.waitFor(() => assert.deepEqual(waiting(), []), PATIENCE);
   }
 
   countLost(): number {

@@ -18,7 +18,7 @@ const ADDRESS = `${HOST}:20911`;
 const MANAGEMENT_PORT = 20_090;
 const COUNT = 10_000;
 const REPEATS = 11;
-const EXPORT_MS = 4000;
+const [EXPORT_MS, PERIOD_MS, PERIODS] = [6000, 2000, 21];
 const IDLE = { ms: 5000, cpuSeconds: 0.1, roundsMax: 36 };
 const [PULL_MESSAGE, UPDATE_CONSUMER_OFFSET, SEND_MESSAGE] = [11, 15, 310];
 
@@ -101,19 +101,20 @@ async function measure(title: string): Promise<void> {
   });
 }
 
-/** Each period has one export. The first ones also have the writing of the new queues. */
+/** Periods without requests show how long sends wait for other reasons. */
 async function measureExports(requests: Buffer[]): Promise<void> {
   using sender = await Wire.connect(ADDRESS);
-  for (let period = 0; period < REPEATS; period++) {
-    const [before, endMs] = [cpuSecondsOf(broker.process.pid), performance.now() + EXPORT_MS];
+  for (let period = 0; period < PERIODS; period++) {
+    const [before, endMs] = [cpuSecondsOf(broker.process.pid), performance.now() + PERIOD_MS];
     requests.length = 0;
     const longestMs = await longestSendWhile(sender, () => performance.now() < endMs, 5);
-    console.log({
+    const figures = {
       requests: requests.length,
       bytes: requests.reduce((sum, { length }) => sum + length, 0),
       cpuSeconds: (cpuSecondsOf(broker.process.pid) - before).toFixed(2),
       longestSendMs: longestMs.toFixed(1),
-    });
+    };
+    console.log(JSON.stringify(figures));
   }
 }
 

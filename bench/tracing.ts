@@ -1,10 +1,11 @@
 /**
- * What tracing costs a send: CPU time of the broker, and the 99th percentile. All brokers run at once
- * and take short turns, every other round in the reverse order. They start anew for each session,
- * because two processes of the same code differ by a few percent.
+ * What tracing costs a send. All brokers are under load at the same time, on one core, so a busy
+ * machine slows them alike and their CPU times can be compared. They start anew for each session,
+ * because two processes of the same code differ too. For the 99th percentile, each then runs alone.
  *
  * Usage: node bench/tracing.ts [sessions] [checkout of an earlier version]
  */
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { startReceiver } from '../test/opentelemetry/receiver.ts';
@@ -20,12 +21,12 @@ interface Side {
   readonly checkout?: string;
 }
 
-const HOST = '127.0.173.1';
+const HOST = '127.0.236.1';
 const [WORKING, FROZEN] = [4317, 4318];
-const ROUNDS = { warm: 2, measured: 8 };
-const SHAPE = { connections: 4, depth: 64, bodyBytes: 128, seconds: 0.4, warmSeconds: 0.05 };
+const SECONDS = { warm: 4, together: 6, alone: 0.3 };
+const SHAPE = { connections: 4, depth: 64, bodyBytes: 128, warmSeconds: 0.1 };
 
-const [sessions = '3', checkout] = process.argv.slice(2);
+const [sessions = '7', checkout] = process.argv.slice(2);
 const sides = Object.entries<Side>({
   off: { kind: 'unsampled' },
   ...(checkout !== undefined && { earlier: { kind: 'unsampled', checkout } }),
@@ -39,42 +40,46 @@ using receiver = await startReceiver(HOST);
 createServer({ pauseOnConnect: true }, (socket) => socket.unref())
   .listen(FROZEN, HOST)
   .unref();
-for (let session = 0; session < Number(sessions); session++) console.table(await runSession());
+const results: Awaited<ReturnType<typeof runSession>>[] = [];
+while (results.length < Number(sessions)) results.push(await runSession());
+for (const [index, [name]] of sides.entries()) {
+  const spread = (figure: keyof (typeof results)[0][0]): string =>
+    spreadOf(results.map((all) => all[index]?.[figure] ?? Number.NaN));
+  const figures = ['cpuUs', 'toOff', 'p99Ms', 'peakMiB'] as const;
+  console.log(name, Object.fromEntries(figures.map((figure) => [figure, spread(figure)])));
+}
 
 async function runSession() {
   using scratch = new Scratch();
   await using stack = new AsyncDisposableStack();
   const brokers = await Promise.all(
-    sides.map(async ([name, side], index) => {
-      const address = `127.0.173.${index + 2}:10911`;
+    sides.map(async ([, side], index) => {
+      const [address, folder] = [`127.0.236.${index + 2}:10911`, `${scratch.path}/${index}`];
       const options =
         side.port === undefined ? {} : { tracingTarget: `http://${HOST}:${side.port}` };
-      const place = { ...side, address, folder: `${scratch.path}/${index}`, options };
-      const { pid } = stack.use(await startBroker(place)).process;
+      const { pid } = stack.use(await startBroker({ ...side, address, folder, options })).process;
       await makeTopics(address, [BENCH_TOPIC]);
-      return { name, kind: side.kind, address, pid, cpuUs: [] as number[], p99Ms: [] as number[] };
+      const load = (seconds: number) =>
+        sendLoad({ address, pid }, { ...SHAPE, kind: side.kind, seconds }, folder);
+      return { pid, load };
     }),
   );
-  for (let round = -ROUNDS.warm; round < ROUNDS.measured; round++) {
-    for (const broker of round % 2 === 0 ? brokers : brokers.toReversed()) {
-      const load = await sendLoad(broker, { ...SHAPE, kind: broker.kind }, scratch.path);
-      receiver.requests.length = 0;
-      if (round < 0) continue;
-      broker.cpuUs.push(load.brokerCpuUs);
-      broker.p99Ms.push(load.p99Ms);
-    }
+  await Promise.all(brokers.map(({ load }) => load(SECONDS.warm)));
+  for (const { pid } of brokers) execFileSync('taskset', ['-a', '-p', '1', String(pid)]);
+  const loads = await Promise.all(brokers.map(({ load }) => load(SECONDS.together)));
+  const figures = [];
+  for (const [index, { load, pid }] of brokers.entries()) {
+    const [off = 0, cpuUs = 0] = [loads[0]?.brokerCpuUs, loads[index]?.brokerCpuUs];
+    const { p99Ms } = await load(SECONDS.alone);
+    const peakKiB = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
+    figures.push({ cpuUs, toOff: cpuUs / off, p99Ms, peakMiB: Number(peakKiB) / 1024 });
   }
-  return brokers.map(({ name, cpuUs, p99Ms, pid }) => ({
-    name,
-    cpuUs: median(cpuUs),
-    toOff: median(cpuUs.map((us, round) => us / (brokers[0]?.cpuUs[round] ?? Number.NaN))),
-    p99Ms: median(p99Ms),
-    peakMemory: /VmHWM:\s*(.*)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1],
-  }));
+  receiver.requests.length = 0;
+  return figures;
 }
 
-function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
-  return Number((((middle[0] ?? 0) + (middle[1] ?? 0)) / 2).toFixed(3));
+/** The median, the least and the most. */
+function spreadOf(values: readonly number[]): string {
+  const sorted = values.toSorted((a, b) => a - b).map((value) => value.toPrecision(4));
+  return `${sorted[sorted.length >> 1]} (${sorted[0]}–${sorted.at(-1)})`;
 }

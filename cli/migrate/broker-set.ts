@@ -6,28 +6,25 @@ import { type BrokerConfig, brokerSchema } from '../../broker/mod.ts';
 import {
   accessOptions,
   everyRole,
-  metricExportOptions,
   nameServerOptions,
   type Options,
   tlsOptions,
-  tracingOptions,
 } from '../../config/mod.ts';
 import { reservedBrokerKeys } from '../../manifest/mod.ts';
 import type { SurveyedBroker } from './survey.ts';
 import type { BrokerGroup } from './topology.ts';
 
 const TYPES = ['integer', 'number', 'bytes', 'flag', 'choice'];
-const TEXTS = ['deleteWhen', 'messageDelayLevel', 'msgTraceTopicName', 'regionId'];
-/** Other fields, or the operator, decide these. */
-const DECIDED = [
-  reservedBrokerKeys,
-  accessOptions,
-  tlsOptions,
-  everyRole,
-  metricExportOptions,
-  tracingOptions,
-  nameServerOptions,
+const TEXTS = [
+  'deleteWhen',
+  'messageDelayLevel',
+  'msgTraceTopicName',
+  'regionId',
+  'metricsGrpcExporterTarget',
+  'tracingTarget',
 ];
+/** Other fields, or the operator, decide these. */
+const DECIDED = [reservedBrokerKeys, accessOptions, tlsOptions, everyRole, nameServerOptions];
 const OF_OTHER_MODES = /^aclEnable$|DLeger|ActingMaster|RemoteEscape|PreOnline|Port$/i;
 const RETENTION_HOURS_MAX = 87_600;
 
@@ -39,7 +36,11 @@ export function brokerSetOf({ master, replicas }: BrokerGroup): Record<string, u
     retentionHours: Math.min(Math.max(config.fileReservedTime, 1), RETENTION_HOURS_MAX),
     ...watermarksOf(config),
     ...master.placement,
-    config: configOf(master),
+    config: {
+      ...configOf(master),
+      // `PROM` is left out: pods have their own port for Prometheus.
+      ...(config.metricsExporterType === 'OTLP_GRPC' && { metricsExporterType: 'OTLP_GRPC' }),
+    },
   };
 }
 

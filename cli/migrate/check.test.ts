@@ -224,6 +224,18 @@ test('what the manifest does not take over is named, for every role', () => {
   expect(documents[0].spec.auth).toEqual({ enabled: true });
 });
 
+test('an export of metrics by OTLP is taken over, and is no finding', () => {
+  const settings = {
+    metricsExporterType: 'OTLP_GRPC',
+    metricsGrpcExporterTarget: 'collector:4317',
+    metricGrpcExporterIntervalInMills: '10000',
+    metricsInDelta: 'true',
+  };
+  const { report, documents } = checked({ 'broker.conf': lines(settings) });
+  expect(JSON.stringify(report.findings)).not.toMatch(/metrics?[A-Z]/);
+  expect(documents[0].spec.brokerSets[0].config).toMatchObject(settings);
+});
+
 test('a closed cluster stays closed, and no secret is repeated', () => {
   const { report, yaml, documents } = checked({
     'broker.conf': lines({

@@ -55,6 +55,7 @@ export const targets: Readonly<Record<string, Target>> = {
     load: () => import('./targets/http2.ts'),
     sources: [
       'grpc/frame-reader.ts',
+      'grpc/client.ts',
       'grpc/session.ts',
       'grpc/stream',
       'grpc/receiver.ts',

@@ -59,8 +59,8 @@ function shapeOf({ scope, name, unit, type, labels, bounds }: SeenPoint): string
 }
 
 test.each([false, true])('the same names, units, types and labels (delta: %s)', async (isDelta) => {
-  const java = await exported(startJavaBroker, '127.0.172.1', isDelta);
-  const ours = await exported(startBroker, '127.0.172.2', isDelta);
+  const java = await exported(startJavaBroker, '127.0.235.1', isDelta);
+  const ours = await exported(startBroker, '127.0.235.2', isDelta);
   expect(java.shapes.length).toBeGreaterThan(35);
   expect(ours).toEqual(java);
 });

@@ -15,11 +15,11 @@ import { Wire } from '../processes/wire.ts';
 import { createTopic } from './pending.ts';
 
 const [PEER, TOOLS] = [dirname(CACHE), `${dirname(CACHE)}/opentelemetry`];
-const COLLECTOR = '127.0.171.1';
-const NAME_SERVER = '127.0.171.2:9876';
-const BROKER = '127.0.171.3:10911';
-const PROXY = '127.0.171.4:8081';
-const CONTROLLER = '127.0.171.5';
+const COLLECTOR = '127.0.234.1';
+const NAME_SERVER = '127.0.234.2:9876';
+const BROKER = '127.0.234.3:10911';
+const PROXY = '127.0.234.4:8081';
+const CONTROLLER = '127.0.234.5';
 const POLLING = { timeout: 200_000, interval: 500 };
 const [GET_ROUTE, UPDATE_GROUP] = [105, 200];
 
@@ -149,11 +149,13 @@ test('one connected trace through a delay, a retry and a dead letter, by both pr
     'broker dead letter',
   ];
   const ofProxy = ['proxy proxy send', 'proxy proxy receive', 'proxy proxy receive'];
+  // A proxy pops a message once more to make it a dead letter.
+  const lastPop = ['broker retry', 'broker deliver'];
   await expect
     .poll(() => [traceOf(folder, 'Remoting'), traceOf(folder, 'Grpc')], POLLING)
     .toEqual([
       { roots: 1, steps: [...ofBoth, 'broker release'].toSorted() },
-      { roots: 1, steps: [...ofBoth, ...ofProxy].toSorted() },
+      { roots: 1, steps: [...ofBoth, ...ofProxy, ...lastPop].toSorted() },
     ]);
   const points = receivedIn(folder).flatMap(pointsOf);
   expect(points.map(({ name, service }) => `${String(service)} ${name}`)).toEqual(

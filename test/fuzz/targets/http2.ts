@@ -14,8 +14,10 @@ import {
   unary,
 } from '../../../grpc/fixtures/wire.ts';
 import { FLAG, FRAME } from '../../../grpc/frames.ts';
-import { GrpcServer, type Method } from '../../../grpc/mod.ts';
-import { Simulation } from '../../../simulation/mod.ts';
+import { GrpcClient, GrpcServer, type Method } from '../../../grpc/mod.ts';
+import { RESPONSE_HEADERS, trailersOf } from '../../../grpc/response-headers.ts';
+import { NetworkError } from '../../../runtime/mod.ts';
+import { Simulation, simulated } from '../../../simulation/mod.ts';
 import { inPieces, type Parsers } from '../parser.ts';
 
 const echo = (isClientStream: boolean): Method => ({
@@ -53,7 +55,39 @@ const conversations = [
   ],
 ];
 
+const answer = [
+  frame(FRAME.SETTINGS, 0, 0, Buffer.of(0, 4), int32(3)),
+  frame(FRAME.WINDOW_UPDATE, 0, 1, int32(100)),
+  frame(FRAME.PING, 0, 0, Buffer.alloc(8)),
+  frame(FRAME.GOAWAY, 0, 0, int32(1), int32(0)),
+  frame(FRAME.HEADERS, FLAG.END_HEADERS, 1, RESPONSE_HEADERS),
+  data(1, message('ab')),
+  frame(FRAME.HEADERS, FLAG.END_HEADERS | FLAG.END_STREAM, 1, trailersOf(3, '100% é')),
+];
+
 export const parsers: Parsers = {
+  answer: {
+    samples: [Buffer.concat(answer)],
+    refusals: [NetworkError],
+    slowness: 4,
+    read: (input) =>
+      simulated(1, async (runtime) => {
+        await runtime.network.listen({ host: '0.0.0.0', port: 1 }, (connection) => {
+          runtime.clock.after(10, () => connection.write(input));
+          return { onData() {}, onDrain() {}, onClose() {} };
+        });
+        const client = new GrpcClient(runtime, {
+          address: { host: 'node', port: 1 },
+          scheme: 'http',
+        });
+        await client.call({
+          path: '/one',
+          metadata: [],
+          message: Buffer.alloc(9),
+          timeoutMs: 1000,
+        });
+      }),
+  },
   connection: {
     samples: conversations.map((frames) => Buffer.concat([OPENING, ...frames])),
     refusals: [],

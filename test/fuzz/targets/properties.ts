@@ -2,6 +2,7 @@
 import { equal } from 'node:assert/strict';
 import { allocateWithView } from '../../../protocol/bytes/data-view.ts';
 import {
+  findContextText,
   formatProperties,
   PROPERTY,
   PropertyList,
@@ -12,6 +13,7 @@ import { type Parsers, textParser } from '../parser.ts';
 
 const samples = [
   { TAGS: 'a', KEYS: 'one two', UNIQ_KEY: '0A0B0C0D0E', WAIT: 'true', DELAY: '3', own: 'é' },
+  { traceparent: '00-1-2-01', TRACE_CONTEXT: '00-3-4-01', traceparenT: '5' },
   Object.fromEntries(Object.values(PROPERTY).map((name) => [name, 'true'])),
 ].map((properties) => formatProperties(new Map(Object.entries(properties))));
 // Both remember the last message, so they are shared as in a broker.
@@ -22,6 +24,7 @@ function checkScan(bytes: Buffer): void {
   const properties = parseProperties(bytes);
   equal(bytes.toString('utf8', scan.tagsStart, scan.tagsEnd), properties.get('TAGS') ?? '');
   equal(bytes.toString('utf8', scan.keysStart, scan.keysEnd), properties.get('KEYS') ?? '');
+  equal(bytes.toString('utf8', scan.traceStart, scan.traceEnd), findContextText(properties) ?? '');
 }
 
 export const parsers: Parsers = {

@@ -1,4 +1,4 @@
-/** The spans of brokers and proxies, as a collector gets them. */
+/** The spans and metrics of servers, as a collector gets them. */
 import { equal } from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { applyResend, connect, previewResend } from '../admin/mod.ts';
@@ -15,6 +15,8 @@ import {
   send,
   TOPIC,
 } from '../simulation/clusters/proxied-cluster.ts';
+import { controllerProgram } from '../simulation/clusters/servers.ts';
+import { Simulation } from '../simulation/mod.ts';
 import { encodeRejection } from './opentelemetry/otlp.ts';
 
 const BROKER = 'broker-0:10911';
@@ -212,6 +214,42 @@ test('pulls by gRPC and from light queues are deliveries too', () =>
       expect(await world.namesOf(1, 'gantry-proxy')).toEqual(['proxy receive orders']);
     },
     ['enableLmq=true'],
+  ));
+
+test('a controller exports its metrics too', async () => {
+  const simulation = new Simulation(1);
+  const collector = new SimulatedCollector(simulation.host('collector'));
+  const host = simulation.host('n0');
+  const settings = [
+    'metricsExporterType=OTLP_GRPC',
+    'metricsGrpcExporterTarget=http://collector:4317',
+  ];
+  host.start(controllerProgram(host, [host], undefined, settings));
+  await simulation.run(65_000);
+  expect(collector.metrics.flat()).toContainEqual(
+    expect.objectContaining({
+      service: 'gantry-controller',
+      name: 'gantry_controller_leader',
+      value: 1,
+    }),
+  );
+});
+
+test('brokers and proxies export their metrics, with the counts of spans', () =>
+  World.run(
+    ['metricsExporterType=OTLP_GRPC', 'metricsGrpcExporterTarget=http://collector:4317'],
+    async ({ client, cluster, collector }) => {
+      await send(client, message('M', { traceContext: traceParentOf(1) }));
+      await cluster.sleep(60_000);
+      const counted = collector.metrics
+        .flat()
+        .filter(({ name, value }) => /spans|messages_in/.test(name) && value > 0);
+      expect(counted.map(({ name }) => name).toSorted()).toEqual([
+        'gantry_proxy_spans_total',
+        'gantry_spans_total',
+        'rocketmq_messages_in_total',
+      ]);
+    },
   ));
 
 test('a refused send has a span with the reason', () =>

@@ -18,7 +18,7 @@ const ADDRESS = `${HOST}:20911`;
 const MANAGEMENT_PORT = 20_090;
 const COUNT = 10_000;
 const REPEATS = 11;
-const [EXPORT_MS, PERIOD_MS, PERIODS] = [6000, 2000, 21];
+const [EXPORT_MS, PERIOD_MS, PERIODS] = [4000, 2000, 18];
 const IDLE = { ms: 5000, cpuSeconds: 0.1, roundsMax: 36 };
 const [PULL_MESSAGE, UPDATE_CONSUMER_OFFSET, SEND_MESSAGE] = [11, 15, 310];
 

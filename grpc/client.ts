@@ -50,6 +50,7 @@ export interface Request {
   readonly path: string;
   /** Names in lower case and values in ASCII; at most 8 KiB together. */
   readonly metadata: readonly (readonly [string, string])[];
+  /** It is lent until the call has ended. Copies of large requests would cause full collections. */
   readonly message: Buffer;
   readonly timeoutMs: number;
 }
@@ -130,7 +131,7 @@ function closed(): NetworkError {
 }
 
 interface RunningCall extends PromiseWithResolvers<Response> {
-  unsent: Buffer;
+  readonly unsent: Buffer[];
   windowBytes: number;
   received: Buffer;
 }
@@ -169,8 +170,9 @@ class Link implements ConnectionEvents {
     assert(this.#call === undefined, 'one call at a time');
     assert(block.length <= PAYLOAD_BYTES_MAX, 'headers that fit into a frame');
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    const unsent = Buffer.concat([Buffer.alloc(MESSAGE_HEAD_BYTES), message]);
-    unsent.writeUInt32BE(message.length, 1);
+    const head = Buffer.alloc(MESSAGE_HEAD_BYTES);
+    head.writeUInt32BE(message.length, 1);
+    const unsent = message.length === 0 ? [head] : [head, message];
     const outcome = Promise.withResolvers<Response>();
     this.#call = { ...outcome, unsent, windowBytes: this.#initialWindowBytes, received: NOTHING };
     this.#streamId += 2;
@@ -196,7 +198,7 @@ class Link implements ConnectionEvents {
   }
 
   onDrain(): void {
-    // Its buffers are not used again.
+    // A server answers after it has read the request, or else the connection is ended.
   }
 
   onClose(error?: Error): void {
@@ -274,22 +276,23 @@ class Link implements ConnectionEvents {
     const [call, connection] = [this.#call, this.#connection];
     if (connection === undefined) return;
     if (call !== undefined) this.#addRequest(call);
-    if (this.#output.length > 0) connection.write(Buffer.concat(this.#output));
+    if (this.#output.length > 0) connection.writeAll(this.#output);
     this.#output = [];
     if (connection.unsentBytes <= UNSENT_BYTES_MAX) return;
     this.end(new NetworkError('Other', 'the server does not read'));
   }
 
   #addRequest(call: RunningCall): void {
-    for (;;) {
-      const { unsent, windowBytes } = call;
-      const bytes = Math.min(unsent.length, windowBytes, this.#windowBytes, PAYLOAD_BYTES_MAX);
+    const { unsent } = call;
+    for (let part = unsent[0]; part !== undefined; part = unsent[0]) {
+      const bytes = Math.min(part.length, call.windowBytes, this.#windowBytes, PAYLOAD_BYTES_MAX);
       if (bytes <= 0) return;
-      call.unsent = unsent.subarray(bytes);
+      if (bytes < part.length) unsent[0] = part.subarray(bytes);
+      else unsent.shift();
       call.windowBytes -= bytes;
       this.#windowBytes -= bytes;
-      const flags = bytes === unsent.length ? FLAG.END_STREAM : 0;
-      this.#addFrame(FRAME.DATA, flags, this.#streamId, unsent.subarray(0, bytes));
+      const flags = unsent.length === 0 ? FLAG.END_STREAM : 0;
+      this.#addFrame(FRAME.DATA, flags, this.#streamId, part.subarray(0, bytes));
     }
   }
 

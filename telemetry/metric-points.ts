@@ -66,8 +66,9 @@ export class MetricPoints {
   }
 
   /**
-   * Yields requests, promises to wait for, and `undefined` where others should get a turn. If the
-   * caller stops early, the remaining series keep their differences for the next export.
+   * Yields requests, promises to wait for, and `undefined` where others should get a turn. A request
+   * is valid until the next step. If the caller stops early, the remaining series keep their
+   * differences for the next export.
    */
   *requests(): Generator<Buffer | Promise<void> | undefined> {
     this.#writer.clear();

@@ -134,7 +134,10 @@ export class OtlpWriter extends WireWriter {
     return bytes;
   }
 
-  /** Begins a request whose items follow. Returns the function that ends it. */
+  /**
+   * Begins a request whose items follow. Returns the function that ends it. Its result is valid
+   * until the writer is used again.
+   */
   beginRequest(source: Source, scope: { name: string; schemaUrl?: string }): () => Buffer {
     const ofResource = this.begin(TAG.request.ofResource);
     const resource = this.begin(TAG.request.resource);
@@ -152,7 +155,9 @@ export class OtlpWriter extends WireWriter {
     return () => {
       this.close(ofScope);
       this.close(ofResource);
-      return this.take();
+      const request = this.buffer.subarray(0, this.at);
+      this.at = 0;
+      return request;
     };
   }
 }

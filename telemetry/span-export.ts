@@ -74,6 +74,7 @@ export class SpanExport {
   readonly #collector: Collector;
   readonly #counts: Record<'exported' | 'overLimit' | 'queueFull' | 'failed', CounterSeries>;
   readonly #writer = new OtlpWriter();
+  readonly #request = new OtlpWriter();
   readonly #text = Buffer.alloc(CONTEXT_LENGTH + 1);
   readonly #queue: Buffer[] = [];
   #queueBytes = 0;
@@ -189,9 +190,9 @@ export class SpanExport {
       least = this.#isStopped ? 1 : REQUEST_SPANS_MAX
     ) {
       const spans = this.#queue.splice(0, REQUEST_SPANS_MAX);
-      const endRequest = this.#writer.beginRequest(this.#source, SCOPE);
+      const endRequest = this.#request.beginRequest(this.#source, SCOPE);
       for (const span of spans) {
-        this.#writer.encoded(span);
+        this.#request.encoded(span);
         this.#queueBytes -= span.length;
       }
       const rejected = await this.#collector.send(endRequest());

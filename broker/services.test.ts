@@ -5,7 +5,13 @@ import { startOrder } from './lifecycle.ts';
 import { type Endpoints, servicesOf } from './services.ts';
 
 /** The table alone: no service is started, so the parts can be empty. */
-const parts = { group: {}, tables: {}, storing: {}, pulling: {}, delivery: {} } as BrokerParts;
+const parts = {
+  group: {},
+  tables: {},
+  storing: { intake: {} },
+  pulling: {},
+  delivery: {},
+} as BrokerParts;
 const services = servicesOf(parts, {} as Endpoints);
 type Name = keyof typeof services;
 

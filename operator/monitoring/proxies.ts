@@ -9,7 +9,8 @@ const ERRORS =
 const SERVER_ERRORS =
   'code=~"INTERNAL_SERVER_ERROR|SYSTEM_ERROR|(PROXY|.*_PERSISTENCE|FLUSH_.*)_TIMEOUT|.*_NOT_AVAILABLE"';
 /** These stay open on purpose. */
-const SHORT_CALLS = 'method!~"ReceiveMessage|http.receive|Telemetry|.*PULL_MESSAGE|POP_MESSAGE|NOTIFICATION"';
+const SHORT_CALLS =
+  'method!~"ReceiveMessage|http.receive|Telemetry|.*PULL_MESSAGE|POP_MESSAGE|NOTIFICATION"';
 
 const POD = 'namespace, gantry_cluster, pod';
 

@@ -107,6 +107,17 @@ export const bodySamples = [
     bodies.popGroupState,
     '{"queues":[{"inFlight":1,"isLocked":false,"isOrdered":true,"lagMs":5,"oldest":{"attempts":2,"popTimestamp":3,"queueOffset":7,"visibleTimestamp":4},"queueId":0,"topic":"T"}],"recentDeliveries":6,"stage":"inFlight"}',
   ],
+  [
+    'canaryOffsets',
+    bodies.canaryOffsets,
+    '{"at":900,"canary":{0:3},"messages":"v > 1","stable":{0:7}}',
+  ],
+  ['versionAhead', bodies.versionAhead, '{"messages":"v > 1","offset":7,"version":"stable"}'],
+  [
+    'canaryState',
+    bodies.canaryState,
+    '{"delivered":{"canary":1,"stable":6},"members":[{"clientId":"h@new","version":"canary"}],"rule":{"consumers":"new","messages":"v > 1","timeoutSeconds":30},"topics":[{"phase":"running","queues":[{"canary":3,"maxOffset":7,"queueId":0,"stable":7}],"topic":"T"}]}',
+  ],
   ['kvTable', bodies.kvTable, '{"table":{"brokerVersion":"479"}}'],
   ['topicList', bodies.topicList, '{"brokerAddr":"10.0.0.1:10911","topicList":["T"]}'],
   ['groupList', bodies.groupList, '{"groupList":["cg"]}'],

@@ -77,6 +77,7 @@ describe('with any one value set,', () => {
       '/site/other/ports/0/port',
       '/site/primary',
       '/site/secretName',
+      '/telemetry/endpoint',
       ...bucketOf('tiering'),
     ]);
   });

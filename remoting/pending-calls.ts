@@ -5,7 +5,7 @@
  * timed out, aborted, or failed with its connection.
  */
 import type { Command } from '../protocol/mod.ts';
-import { type Clock, NetworkError, type Timer } from '../runtime/mod.ts';
+import { type Clock, NetworkError, offAbort, onAbort, type Timer } from '../runtime/mod.ts';
 
 const CALLS_MAX = 16_384;
 
@@ -63,9 +63,9 @@ export class PendingCalls {
       });
       const disarm = (): void => {
         timer.cancel();
-        signal?.removeEventListener('abort', abort);
+        offAbort(signal, abort);
       };
-      signal?.addEventListener('abort', abort, { once: true });
+      onAbort(signal, abort);
       this.#calls.set(opaque, { resolve, reject, disarm });
     });
   }

@@ -1,4 +1,5 @@
 /** The interface to time: the current time and timers. */
+import { offAbort, onAbort } from './abort.ts';
 
 export interface Timer {
   /** Idempotent; a cancelled timer never runs again. */
@@ -42,10 +43,10 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
       reject(signal?.reason as Error);
     };
     const timer = clock.after(delayMs, () => {
-      signal?.removeEventListener('abort', abort);
+      offAbort(signal, abort);
       resolve();
     });
-    signal?.addEventListener('abort', abort, { once: true });
+    onAbort(signal, abort);
   });
 }
 

@@ -1,3 +1,4 @@
+export { offAbort, onAbort } from './abort.ts';
 export { AssertionError, assert } from './assert.ts';
 export type {
   BackgroundDisk,

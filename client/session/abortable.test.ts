@@ -1,6 +1,8 @@
 /** Tests that a signal ends starts and sends at once, even if no server answers. */
+import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { Simulation } from '../../simulation/mod.ts';
+import { withMessages } from '../../test/fakes/client/consumer-world.ts';
 import {
   Consumer,
   LiteConsumer,
@@ -60,3 +62,24 @@ test.each(Object.entries(calls))('%s rejects at once and leaves no timer', async
   await simulation.settle(new Promise<void>((resolve) => plain.clock.after(30_000, resolve)));
   expect(repeating.size).toBe(0);
 });
+
+test('any number of waits put one listener on a signal, and none stays', () =>
+  withMessages([], async ({ consume, nameServers, pass, runtime }) => {
+    const { signal } = new AbortController();
+    const count = () => getEventListeners(signal, 'abort').length;
+    await using producer = Producer.start(runtime, { nameServers });
+    const consumer = await consume({ subscriptions: { none: '*' } });
+    const waits = Array.from({ length: 12 }).flatMap(() => [
+      producer.send(message, { signal }),
+      producer.request(message, { signal, timeoutMs: 500 }),
+      consumer.messages({ signal }).next(),
+    ]);
+    const all = Promise.allSettled(waits);
+    for (let turn = 0; turn < 100; turn++) {
+      expect(count()).toBe(1);
+      await pass(1);
+    }
+    await consumer.close();
+    await all;
+    expect(count()).toBe(0);
+  }));

@@ -1,4 +1,5 @@
 /** Ends waits when the application's `AbortSignal` says so. */
+import { offAbort, onAbort } from '../../runtime/mod.ts';
 
 export interface StartOptions {
   /** Ends the start, which then rejects with the signal's reason. A started client ignores it. */
@@ -11,8 +12,8 @@ export function abortable<T>(work: Promise<T>, signal: AbortSignal | undefined):
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(signal.reason as Error);
     if (signal.aborted) abort();
-    signal.addEventListener('abort', abort, { once: true });
-    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+    else onAbort(signal, abort);
+    void work.then(resolve, reject).finally(() => offAbort(signal, abort));
   });
 }
 

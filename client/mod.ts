@@ -76,7 +76,7 @@ export {
 } from './admin/message-search.ts';
 export { isOwnGroup, topicKind } from './admin/name-kinds.ts';
 export type { BaseConsumer } from './consumer/base-consumer.ts';
-export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
+export { Consumer, type ConsumerOptions, type ConsumerStartOptions } from './consumer/consumer.ts';
 export type { LoopOptions } from './consumer/inbox.ts';
 export { LiteConsumer, type LiteConsumerOptions } from './consumer/lite-consumer.ts';
 export type { LiteStart } from './consumer/lite-subscription.ts';
@@ -84,7 +84,7 @@ export type { MemberOptions, MessageHandler } from './consumer/member-options.ts
 export { PopConsumer, type PopConsumerOptions } from './consumer/pop-consumer.ts';
 export type { PoppingOptions } from './consumer/popping.ts';
 export type { OffsetStore } from './consumer/queue-consumer.ts';
-export { Reader, type ReaderOptions } from './consumer/reader.ts';
+export { Reader, type ReaderOptions, type ReaderStartOptions } from './consumer/reader.ts';
 export type { Filter, StartFrom } from './consumer/subscription.ts';
 export {
   type BegunRecord,

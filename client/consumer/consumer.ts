@@ -13,16 +13,17 @@ import { type StartArguments, withRuntime } from '../session/start-arguments.ts'
 import { BaseConsumer } from './base-consumer.ts';
 import { deliverInOrder, deliverTogether } from './delivery.ts';
 import { Member } from './member.ts';
-import type { MemberOptions } from './member-options.ts';
+import type { MemberOptions, MessageHandler } from './member-options.ts';
 import { type OffsetStore, QueueConsumer } from './queue-consumer.ts';
 import { QueueLock } from './queue-lock.ts';
 import { Rebalancer } from './rebalance.ts';
+import { StartPlace } from './start-place.ts';
 import type { Filter, StartFrom, Subscription } from './subscription.ts';
 
 const REBALANCE_MS = 20_000;
 const COMMIT_MS = 5000;
 
-export interface ConsumerOptions extends MemberOptions {
+export interface ConsumerStartOptions extends MemberOptions {
   /** Filter by topic: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
   readonly subscriptions: Readonly<Record<string, Filter>>;
   /** @deprecated Use `onError`. */
@@ -48,17 +49,25 @@ export interface ConsumerOptions extends MemberOptions {
   readonly batchMessages?: number;
 }
 
+/** The options of a consumer that has a handler. */
+export interface ConsumerOptions extends ConsumerStartOptions {
+  readonly onMessage: MessageHandler;
+}
+
 /** A member of a group that owns queues and pulls from them, like Java's push consumer. */
 export class Consumer extends BaseConsumer {
   readonly #member: Member;
-  readonly #options: ConsumerOptions;
+  readonly #options: ConsumerStartOptions;
+  readonly #startPlace: StartPlace;
+  /** Handlers often use the consumer, which the application has only after `start`. */
+  readonly #started = Promise.withResolvers<void>();
   readonly #rebalancer: Rebalancer;
   /** Bound of the default: the number of queues. */
   readonly #ownOffsets: OffsetStore | undefined;
   readonly #end = new AbortController();
   readonly #timers: readonly Timer[];
 
-  private constructor(runtime: Runtime, options: ConsumerOptions) {
+  private constructor(runtime: Runtime, options: ConsumerStartOptions) {
     const isBroadcasting = options.assignment === 'all';
     if (options.offsets !== undefined && !isBroadcasting) {
       const message = `Cannot use the option offsets: it needs assignment "all", brokers keep the offsets of other groups`;
@@ -75,6 +84,7 @@ export class Consumer extends BaseConsumer {
     super(member);
     this.#member = member;
     this.#options = options;
+    this.#startPlace = new StartPlace(member.session, options.startFrom ?? 'last');
     this.#ownOffsets = isBroadcasting ? (options.offsets ?? new Map()) : undefined;
     this.#rebalancer = new Rebalancer({
       session: member.session,
@@ -82,6 +92,7 @@ export class Consumer extends BaseConsumer {
       subscriptions: member.subscriptions,
       isBroadcasting,
       signal: this.#end.signal,
+      onError: member.warnIfLasting,
       startQueue: (subscription, queue) => this.#startQueue(subscription, queue),
     });
     const { clock } = runtime;
@@ -92,16 +103,19 @@ export class Consumer extends BaseConsumer {
   }
 
   /**
-   * Resolves after the first assignment of queues. Queues whose brokers could not be reached are
+   * Resolves after the first assignment of queues, and before the first message. Queues whose brokers could not be reached are
    * assigned later. Throws a `Failure` if an option is wrong, or a broker refuses an SQL92 filter.
    */
-  static async start(options: ConsumerOptions): Promise<Consumer>;
-  static async start(runtime: Runtime, options: ConsumerOptions): Promise<Consumer>;
-  static async start(...given: StartArguments<ConsumerOptions>): Promise<Consumer> {
+  static async start(options: ConsumerStartOptions): Promise<Consumer>;
+  static async start(runtime: Runtime, options: ConsumerStartOptions): Promise<Consumer>;
+  static async start(...given: StartArguments<ConsumerStartOptions>): Promise<Consumer> {
     const consumer = new Consumer(...withRuntime(given));
     return started(consumer, consumer.#options, async () => {
       await consumer.#member.join();
       await consumer.#rebalancer.rebalance();
+      await Promise.all(consumer.#rebalancer.queues.map(({ placed }) => placed));
+      consumer.#startPlace.settle();
+      consumer.#started.resolve();
     });
   }
 
@@ -124,7 +138,7 @@ export class Consumer extends BaseConsumer {
 
   #startQueue(subscription: Subscription, queue: MessageQueue): QueueConsumer {
     const member = this.#member;
-    const { startFrom = 'last', batchMessages, ordered, onTrouble } = this.#options;
+    const { batchMessages, ordered, onTrouble, onError = onTrouble } = this.#options;
     const deliver = ordered === true ? deliverInOrder : deliverTogether;
     const isLocked = ordered === true && this.#ownOffsets === undefined;
     return new QueueConsumer({
@@ -132,12 +146,16 @@ export class Consumer extends BaseConsumer {
       group: member.group,
       queue,
       subscription,
-      startFrom,
+      startPlace: this.#startPlace,
+      started: this.#started.promise,
       batchMessages,
       ownOffsets: this.#ownOffsets,
-      lock: isLocked ? new QueueLock(member, queue) : undefined,
+      lock: isLocked ? new QueueLock(member, queue, this.#end.signal) : undefined,
       deliver: (messages, delivery) => deliver(member, messages, delivery),
-      onError: this.#options.onError ?? onTrouble,
+      onError: (error) => {
+        member.warnIfLasting(error);
+        onError?.(error);
+      },
     });
   }
 

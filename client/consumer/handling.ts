@@ -26,6 +26,8 @@ export class Handling {
   readonly inbox: Inbox | undefined;
   /** Calls the application, without a place in the pool. */
   readonly call: MessageHandler;
+  /** Told when a loop, or the handler in an `attempt`, gets a message. */
+  onGiven: ((message: ReceivedMessage) => void) | undefined;
   readonly #runtime: Runtime;
   readonly #inPlaceMs: number;
 
@@ -38,7 +40,10 @@ export class Handling {
     this.#inPlaceMs = retryDelayMs;
     const onMessage = options.onMessage?.bind(options);
     if (onMessage === undefined) {
-      this.inbox = new Inbox(runtime.clock, (message) => tracing?.beginProcess(message, group));
+      this.inbox = new Inbox(runtime.clock, (message) => {
+        this.onGiven?.(message);
+        return tracing?.beginProcess(message, group);
+      });
       this.call = this.inbox.offer.bind(this.inbox);
     } else if (tracing === undefined) this.call = onMessage;
     else this.call = (one, signal) => tracing.process(one, group, () => onMessage(one, signal));
@@ -51,6 +56,7 @@ export class Handling {
     try {
       await this.pool.run([message], async () => {
         if (isOver()) throw LEFT;
+        if (this.inbox === undefined) this.onGiven?.(message);
         await this.call(message, signal);
       });
       return 'done';

@@ -38,7 +38,7 @@ interface Entry {
 
 export class Inbox {
   readonly #clock: Clock;
-  readonly #beginSpan: ((message: ReceivedMessage) => OpenSpan | undefined) | undefined;
+  readonly #onTake: ((message: ReceivedMessage) => OpenSpan | undefined) | undefined;
   #waiting: Entry[] = [];
   /** The messages that loops have. */
   readonly #open = new Map<ReceivedMessage, Entry>();
@@ -48,9 +48,9 @@ export class Inbox {
   readonly #watched = new WeakSet<AbortSignal>();
   #isClosed = false;
 
-  constructor(clock: Clock, beginSpan?: (message: ReceivedMessage) => OpenSpan | undefined) {
+  constructor(clock: Clock, onTake?: (message: ReceivedMessage) => OpenSpan | undefined) {
     this.#clock = clock;
-    this.#beginSpan = beginSpan;
+    this.#onTake = onTake;
   }
 
   offer(message: ReceivedMessage, signal: AbortSignal): Promise<void> {
@@ -75,7 +75,7 @@ export class Inbox {
         continue;
       }
       const { message } = entry;
-      entry.span = this.#beginSpan?.(message);
+      entry.span = this.#onTake?.(message);
       this.#open.set(message, entry);
       try {
         yield message;

@@ -7,10 +7,17 @@ import {
   Failure,
   requireGroupName,
   requireTopicName,
+  responseCodes,
   retryTopic,
 } from '../../protocol/mod.ts';
-import type { Reply, TypedRequest, TypedRow } from '../../remoting/mod.ts';
-import { AssertionError, type Runtime } from '../../runtime/mod.ts';
+import {
+  isStandbyRefusal,
+  RemoteRefusal,
+  type Reply,
+  type TypedRequest,
+  type TypedRow,
+} from '../../remoting/mod.ts';
+import { AssertionError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
 import type { Settlement } from '../messages/tracing.ts';
 import { findMaster } from '../session/route.ts';
@@ -56,6 +63,7 @@ export class Member {
   readonly #options: MemberOptions;
   readonly #kind: MemberKind;
   readonly #startTimestamp: number;
+  readonly #warning: SampledWarning;
 
   /** Throws a `Failure` if an option is wrong. */
   constructor(runtime: Runtime, options: MemberOptions, kind: MemberKind) {
@@ -69,6 +77,10 @@ export class Member {
     this.group = group;
     this.#options = options;
     this.#kind = kind;
+    this.#warning = new SampledWarning(
+      runtime,
+      'A consumer gets no messages until this is corrected',
+    );
     this.#startTimestamp = runtime.clock.wallMs();
     this.subscriptions = topics.map(([topic, filter]) =>
       subscriptionOf(topic, filter, this.#startTimestamp),
@@ -100,6 +112,11 @@ export class Member {
   readonly report = (error: unknown): void => {
     if (error instanceof AssertionError) throw error;
     if (error instanceof Error) this.#options.onError?.(error);
+  };
+
+  /** A missing right or a wrong setting would otherwise look like a topic without messages. */
+  readonly warnIfLasting = (error: unknown): void => {
+    if (isLasting(error)) this.#warning.raise({ group: this.group, problem: error.message });
   };
 
   /** The route gives the address, because the one in a message may belong to another broker by now. */
@@ -173,6 +190,12 @@ export class Member {
       queues: this.#kind.queues?.() ?? [],
     });
   }
+}
+
+function isLasting(error: unknown): error is Error {
+  if (error instanceof Failure) return error.name === 'InvalidParameter';
+  if (!(error instanceof RemoteRefusal) || isStandbyRefusal(error)) return false;
+  return error.code === responseCodes.NO_PERMISSION;
 }
 
 function fromWhere(startFrom: StartFrom): ConsumerData['consumeFromWhere'] {

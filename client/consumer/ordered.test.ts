@@ -56,7 +56,8 @@ test('a key stays in order and with one handler while members change and the mas
     expect(repeats).toBe(0);
     await using _third = await join('third');
     await world.failOver();
-    await cluster.sleep(60_000);
+    // Less than a broker keeps a lock that nobody releases.
+    await cluster.sleep(45_000);
     expect(problems).toEqual([]);
     expect([...next.values()]).toEqual(keys.map(() => 60));
   }));

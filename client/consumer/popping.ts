@@ -34,7 +34,10 @@ const EMPTY_MS = 100;
 export interface PoppingOptions extends MemberOptions {
   /** How long the broker hides a message from the group; 30,000 if absent, at least 1,000. */
   readonly invisibleMs?: number;
-  /** Whether that time is renewed until the message is done; true if absent. */
+  /**
+   * Whether that time is renewed while the application has the message; true if absent. It is always
+   * renewed while the message waits for its turn.
+   */
   readonly autoRenew?: boolean;
   /** Number of messages to ask for in one pop, up to 32; `concurrency` if absent. */
   readonly batchMessages?: number;
@@ -98,6 +101,10 @@ export class Popping {
     this.#kind = kind;
     this.#clock = member.session.runtime.clock;
     this.#invisibleMs = Math.ceil(options.invisibleMs ?? INVISIBLE_MS);
+    member.handling.onGiven = ({ properties }) => {
+      const receipt = this.#receipts.get(properties);
+      if (receipt !== undefined) receipt.isGiven = true;
+    };
   }
 
   start(): void {
@@ -168,7 +175,11 @@ export class Popping {
     const warning = new SampledWarning(session.runtime, 'A broker refuses to pop messages');
     const rest = (ms: number) => sleep(this.#clock, ms, source.end.signal).catch(() => undefined);
     let attemptId: string | undefined;
-    while (this.#isWanted(place)) {
+    while (this.#isWanted(source)) {
+      if (!this.#isInRoute(place)) {
+        await rest(WATCH_MS_MAX);
+        continue;
+      }
       if (runs.size >= handling.concurrency) {
         await new Promise<void>((resolve) => {
           source.onRoom = resolve;
@@ -196,8 +207,12 @@ export class Popping {
     await Promise.all(Array.from(runs, ({ done }) => done));
   }
 
-  #isWanted({ topic, brokerName }: Place): boolean {
-    return !this.#isStopping && brokerNamesOf(this.#member, topic).has(brokerName);
+  #isWanted({ place, runs }: Source): boolean {
+    return !this.#isStopping && (runs.size > 0 || this.#isInRoute(place));
+  }
+
+  #isInRoute({ topic, brokerName }: Place): boolean {
+    return brokerNamesOf(this.#member, topic).has(brokerName);
   }
 
   #callOf({ end, place, subscription }: Source, attemptId: string): PopCall {
@@ -246,12 +261,13 @@ export class Popping {
   #watch(): void {
     for (const run of this.#runs()) {
       if (!run.isHeld) run.interrupt('The invisible time has ended');
-      else if (this.#options.autoRenew !== false) for (const one of run.receipts) this.#renew(one);
+      else for (const one of run.receipts) this.#renew(one);
     }
   }
 
   #renew(receipt: Receipt): void {
     if (receipt.isSettled || receipt.isExtending || receipt.leftMs > this.#invisibleMs / 2) return;
+    if (receipt.isGiven && this.#options.autoRenew === false) return;
     void receipt.extend(this.#invisibleMs).catch(this.#member.report);
   }
 }

@@ -20,6 +20,7 @@ import { RemoteRefusal, type Reply } from '../../remoting/mod.ts';
 import { AssertionError, sleep } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';
+import { abortable } from '../session/abortable.ts';
 import { findMaster, findReplica, MASTER_ID } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
@@ -36,14 +37,14 @@ import {
 import type { QueueLock } from './queue-lock.ts';
 import type { QueueState } from './running-info.ts';
 import { FilterWarning } from './sql-filter.ts';
-import { type StartFrom, type Subscription, wants } from './subscription.ts';
+import { type StartPlace, wire } from './start-place.ts';
+import { type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
 /** Slower handlers gain nothing from large pulls, which would let other queues wait longer. */
 const FAST_MESSAGE_MS = 0.25;
 
 const { PULL_MESSAGE, QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET } = brokerRequests;
-const { GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, QUERY_NOT_FOUND } =
   responseCodes;
 
@@ -61,14 +62,16 @@ export interface QueueConsumerParts {
   readonly group: string;
   readonly queue: MessageQueue;
   readonly subscription: Subscription;
-  readonly startFrom: StartFrom;
+  readonly startPlace: StartPlace;
+  /** The first pull waits for it. */
+  readonly started: Promise<void>;
   readonly batchMessages: number | undefined;
   /** Offsets by queue. On the broker, the members would overwrite each other's offsets. */
   readonly ownOffsets: OffsetStore | undefined;
   readonly lock: QueueLock | undefined;
   /** Resolves when each message is done, or is left because the signal was aborted. */
   readonly deliver: (messages: readonly ReceivedMessage[], delivery: Delivery) => Promise<void>;
-  readonly onError: ((error: Error) => void) | undefined;
+  readonly onError: (error: Error) => void;
 }
 
 export class QueueConsumer {
@@ -76,6 +79,7 @@ export class QueueConsumer {
   readonly #end = new AbortController();
   readonly #hold: Hold;
   readonly #filterWarning: FilterWarning;
+  readonly #placed = Promise.withResolvers<void>();
   readonly #running: Promise<void>;
   #progress: Progress | undefined;
   #lastPullTimestamp = 0;
@@ -93,6 +97,11 @@ export class QueueConsumer {
 
   get queue(): MessageQueue {
     return this.#parts.queue;
+  }
+
+  /** Resolves when the first attempt to find the offset has ended, in whatever way. */
+  get placed(): Promise<void> {
+    return this.#placed.promise;
   }
 
   get work(): QueueState {
@@ -145,7 +154,7 @@ export class QueueConsumer {
     try {
       await store.set(showQueue(queue), offset);
     } catch (cause) {
-      onError?.(new Error(`Cannot save the offset of ${showQueue(queue)}`, { cause }));
+      onError(new Error(`Cannot save the offset of ${showQueue(queue)}`, { cause }));
     }
   }
 
@@ -155,11 +164,16 @@ export class QueueConsumer {
       try {
         if (!this.#hold.isHeld) {
           this.#progress = undefined;
-          await this.#parts.lock?.acquire(signal);
+          await this.#parts.lock?.acquire(signal, this.#placed.resolve);
         }
-        this.#progress ??= new Progress(await this.#startOffset());
+        if (this.#progress === undefined) {
+          this.#progress = new Progress(await this.#startOffset());
+          this.#placed.resolve();
+          await abortable(this.#parts.started, signal);
+        }
         await this.#pullAndDeliver(this.#progress);
       } catch (error) {
+        this.#placed.resolve();
         if (error instanceof AssertionError) throw error;
         await this.#backOff(error);
       }
@@ -235,7 +249,8 @@ export class QueueConsumer {
     const { session, group, queue, ownOffsets } = this.#parts;
     const address = await this.#requireReplica();
     if (ownOffsets !== undefined) {
-      const saved: unknown = (await ownOffsets.get(showQueue(queue))) ?? undefined;
+      const reading = Promise.resolve(ownOffsets.get(showQueue(queue)));
+      const saved: unknown = (await abortable(reading, this.#end.signal)) ?? undefined;
       if (saved === undefined) return this.#firstOffset(address);
       if (typeof saved === 'number' && Number.isSafeInteger(saved) && saved >= 0) return saved;
       const message = `Cannot use the saved offset of ${showQueue(queue)}: it is ${JSON.stringify(saved)}, expected a whole number`;
@@ -250,16 +265,8 @@ export class QueueConsumer {
   }
 
   async #firstOffset(address: string): Promise<number> {
-    const { session, queue, startFrom } = this.#parts;
-    if (startFrom === 'first' || isRetryTopic(queue.topic)) return 0;
-    const header = wire(queue);
-    const { header: found } =
-      startFrom === 'last'
-        ? await session.ask(address, GET_MAX_OFFSET, { header })
-        : await session.ask(address, SEARCH_OFFSET_BY_TIMESTAMP, {
-            header: { ...header, timestamp: startFrom.getTime() },
-          });
-    return found.offset ?? 0;
+    const { queue, startPlace } = this.#parts;
+    return isRetryTopic(queue.topic) ? 0 : startPlace.offsetIn(queue, address);
   }
 
   async #requireReplica(): Promise<string> {
@@ -283,7 +290,7 @@ export class QueueConsumer {
     this.#filterWarning.note(error);
     const isFlowControl =
       error instanceof RemoteRefusal && error.code === responseCodes.FLOW_CONTROL;
-    if (!isFlowControl && error instanceof Error) onError?.(error);
+    if (!isFlowControl && error instanceof Error) onError(error);
     const restMs = isFlowControl ? FLOW_CONTROL_MS : pauseMsAfter(error);
     this.#brokerId = MASTER_ID;
     await sleep(session.runtime.clock, restMs, signal).catch(() => undefined);
@@ -302,8 +309,4 @@ function withOriginalTopic(message: ReceivedMessage, offsetDelta: number): Recei
   const topic = message.properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
   if (topic === message.topic && offsetDelta === 0) return message;
   return { ...message, topic, queueOffset: message.queueOffset + offsetDelta };
-}
-
-function wire({ topic, brokerName, queueId }: MessageQueue) {
-  return { topic, queueId, bname: brokerName };
 }

@@ -1,7 +1,8 @@
 /**
  * The broker's lock on one queue, which lets one member of a group consume it. A broker keeps a lock
  * for 60 s after its last renewal. The member trusts it for half of that, as Java's does, and only
- * while its connection lasts: a broker that restarts forgets its locks.
+ * while its connection lasts: a broker that restarts forgets its locks. A new master has them,
+ * so the member also releases a lock that it no longer trusts.
  */
 import { lockAnswer, lockRequest } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
@@ -12,9 +13,10 @@ import { unlessRefused } from '../session/unless-refused.ts';
 import type { Hold } from './handling.ts';
 import type { Member } from './member.ts';
 
-const TRUST_MS = 30_000;
+const KEPT_MS = 60_000;
+const TRUST_MS = KEPT_MS / 2;
 const RENEW_MS = 10_000;
-/** The pause while another member has the lock. */
+/** The pause while another member has the lock, or while no master takes a release. */
 const RETRY_MS = 1000;
 
 const { LOCK_BATCH_MQ, UNLOCK_BATCH_MQ } = brokerRequests;
@@ -32,12 +34,17 @@ export class QueueLock implements Hold {
   readonly #member: Member;
   readonly #queue: MessageQueue;
   readonly #clock: Clock;
+  readonly #closed: AbortSignal;
+  /** Until then a broker may keep the lock for this member. */
+  #keptUntilMs = Number.NEGATIVE_INFINITY;
   #work = new AbortController();
   #grant: Grant | undefined;
   #timers: readonly Timer[] = [];
   #renewing: Promise<void> | undefined;
 
-  constructor(member: Member, queue: MessageQueue) {
+  /** `closed` is aborted when the consumer is closed. */
+  constructor(member: Member, queue: MessageQueue, closed: AbortSignal) {
+    this.#closed = closed;
     this.#member = member;
     this.#queue = queue;
     this.#clock = member.session.runtime.clock;
@@ -52,11 +59,12 @@ export class QueueLock implements Hold {
     return this.#grant !== undefined && this.#clock.monotonicMs() < this.#grant.untilMs;
   }
 
-  /** Waits until no other member has the lock. Rejects if the broker cannot be asked. */
-  async acquire(signal: AbortSignal): Promise<void> {
+  /** Calls `onTaken` and waits while another member has the lock. Rejects if the broker cannot be asked. */
+  async acquire(signal: AbortSignal, onTaken: () => void): Promise<void> {
     this.#lose();
     let grant = await this.#ask();
     while (grant === undefined) {
+      onTaken();
       await sleep(this.#clock, RETRY_MS, signal);
       grant = await this.#ask();
     }
@@ -70,14 +78,19 @@ export class QueueLock implements Hold {
     this.#work.abort(reason);
   }
 
+  /** Tries until a master confirms it, but only once if the consumer is closed. */
   async release(): Promise<void> {
-    const wasGranted = this.#grant !== undefined;
     this.#lose();
     // A renewal that arrives after the release would take the lock again.
     await this.#renewing;
-    if (!wasGranted) return;
     const request = { header: {}, body: this.#body() };
-    await unlessRefused(this.#member.askMaster(this.#queue, UNLOCK_BATCH_MQ, request));
+    while (this.#clock.monotonicMs() < this.#keptUntilMs) {
+      const asked = this.#member.askMaster(this.#queue, UNLOCK_BATCH_MQ, request);
+      if ((await unlessRefused(asked)) !== undefined) return;
+      await sleep(this.#clock, RETRY_MS, this.#closed).catch(() => undefined);
+      if (this.#closed.aborted) return;
+      await unlessRefused(this.#member.session.routes.refresh(this.#queue.topic));
+    }
   }
 
   /** Undefined if another member has the lock. */
@@ -87,6 +100,8 @@ export class QueueLock implements Hold {
     await session.greet(address);
     const connection = await session.remoting.connect(address);
     const untilMs = this.#clock.monotonicMs() + TRUST_MS;
+    // The broker may grant the lock although its answer is lost.
+    this.#keptUntilMs = this.#clock.monotonicMs() + KEPT_MS;
     const { body } = await session.remoting.request(address, LOCK_BATCH_MQ, {
       header: {},
       body: this.#body(),

@@ -31,6 +31,7 @@ import {
   SUSPEND_MS,
 } from './pull-limits.ts';
 import { FilterWarning, requireUsableFilter } from './sql-filter.ts';
+import { StartPlace, wire } from './start-place.ts';
 import {
   type Filter,
   type StartFrom,
@@ -41,10 +42,10 @@ import {
 
 const ROUTE_POLL_MS = 10_000;
 
-const { PULL_MESSAGE, GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;
+const { PULL_MESSAGE } = brokerRequests;
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED } = responseCodes;
 
-export interface ReaderOptions extends ClientOptions, StartOptions {
+export interface ReaderStartOptions extends ClientOptions, StartOptions {
   readonly topic: string;
   /** `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`; every message if absent. */
   readonly expression?: Filter;
@@ -58,10 +59,15 @@ export interface ReaderOptions extends ClientOptions, StartOptions {
   readonly onTrouble?: (error: Error) => void;
 }
 
+/** The options of a reader that has a handler. */
+export interface ReaderOptions extends ReaderStartOptions {
+  readonly onMessage: (message: ReceivedMessage) => void;
+}
+
 /** Reads a topic without a group, and stores no offsets. It is also an async iterable. */
 export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #session: Session;
-  readonly #options: ReaderOptions;
+  readonly #options: ReaderStartOptions;
   readonly #subscription: Subscription;
   readonly #filterWarning: FilterWarning;
   readonly #inbox: Inbox;
@@ -69,7 +75,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #reading = new Map<string, Promise<void>>();
   #routePoll: Timer | undefined;
 
-  private constructor(runtime: Runtime, options: ReaderOptions) {
+  private constructor(runtime: Runtime, options: ReaderStartOptions) {
     const { topic, expression = '*' } = options;
     requireTopicName(topic);
     this.#options = options;
@@ -80,12 +86,12 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   }
 
   /**
-   * Resolves once the topic is found. Rejects with a `Failure` if there is no such topic, an
+   * Resolves once the topic and the places to begin are found. Rejects with a `Failure` if there is no such topic, an
    * option is wrong or a broker refuses the SQL92 filter, and with a `NetworkError` if no name server can be reached.
    */
-  static async start(options: ReaderOptions): Promise<Reader>;
-  static async start(runtime: Runtime, options: ReaderOptions): Promise<Reader>;
-  static async start(...given: StartArguments<ReaderOptions>): Promise<Reader> {
+  static async start(options: ReaderStartOptions): Promise<Reader>;
+  static async start(runtime: Runtime, options: ReaderStartOptions): Promise<Reader>;
+  static async start(...given: StartArguments<ReaderStartOptions>): Promise<Reader> {
     const reader = new Reader(...withRuntime(given));
     return started(reader, reader.#options, () => reader.#begin());
   }
@@ -120,11 +126,20 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
       throw new Failure('TopicNotFound', `Cannot read "${topic}": no broker has the topic`);
     }
     await requireUsableFilter(this.#session, TOOLS_GROUP, this.#subscription);
+    const place = new StartPlace(this.#session, startFrom);
+    const offsets = await Promise.all(
+      // The reading of a queue tries again, and reports the error.
+      queues.map((queue) => unlessRefused(this.#firstOffset(queue, place))),
+    );
     if (this.#end.signal.aborted) return;
-    this.#readAll(queues, startFrom);
+    place.settle();
+    for (const [at, queue] of queues.entries()) this.#add(queue, place, offsets[at]);
     // Queues that appear later contain only new messages, so they are read from their beginning.
     this.#routePoll = this.#session.runtime.clock.every(ROUTE_POLL_MS, () => {
-      void this.#queues().then((later) => this.#readAll(later ?? [], 'first'), this.#reportError);
+      void this.#queues().then((later = []) => {
+        for (const queue of later) this.#add(queue, place, 0);
+        return undefined;
+      }, this.#reportError);
     });
   }
 
@@ -133,20 +148,18 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     return route && subscribeQueues(route);
   }
 
-  #readAll(queues: readonly MessageQueue[], startFrom: StartFrom): void {
-    if (this.#end.signal.aborted) return;
-    for (const queue of queues) {
-      const name = showQueue(queue);
-      if (!this.#reading.has(name)) this.#reading.set(name, this.#read(queue, startFrom));
-    }
+  #add(queue: MessageQueue, place: StartPlace, offset: number | undefined): void {
+    const name = showQueue(queue);
+    if (this.#end.signal.aborted || this.#reading.has(name)) return;
+    this.#reading.set(name, this.#read(queue, place, offset));
   }
 
-  async #read(queue: MessageQueue, startFrom: StartFrom): Promise<void> {
+  async #read(queue: MessageQueue, place: StartPlace, first: number | undefined): Promise<void> {
     const { signal } = this.#end;
-    let offset: number | undefined;
+    let offset = first;
     while (!signal.aborted) {
       try {
-        offset ??= await this.#firstOffset(queue, startFrom);
+        offset ??= await this.#firstOffset(queue, place);
         offset = await this.#pullOnce(queue, offset);
       } catch (error) {
         if (error instanceof AssertionError) throw error;
@@ -155,18 +168,8 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     }
   }
 
-  async #firstOffset(queue: MessageQueue, startFrom: StartFrom): Promise<number> {
-    if (startFrom === 'first') return 0;
-    const { remoting } = this.#session;
-    const address = await this.#requireBroker(queue);
-    const header = wire(queue);
-    const { header: found } =
-      startFrom === 'last'
-        ? await remoting.request(address, GET_MAX_OFFSET, { header })
-        : await remoting.request(address, SEARCH_OFFSET_BY_TIMESTAMP, {
-            header: { ...header, timestamp: startFrom.getTime() },
-          });
-    return found.offset ?? 0;
+  async #firstOffset(queue: MessageQueue, place: StartPlace): Promise<number> {
+    return place.offsetIn(queue, await this.#requireBroker(queue));
   }
 
   /** Makes one pull; returns the offset of the next one. */
@@ -225,8 +228,4 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     const { onTrouble, onError = onTrouble } = this.#options;
     if (error instanceof Error) onError?.call(this.#options, error);
   };
-}
-
-function wire({ topic, brokerName, queueId }: MessageQueue) {
-  return { topic, queueId, bname: brokerName };
 }

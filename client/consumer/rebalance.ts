@@ -3,7 +3,8 @@
  * topic it asks a broker for the members of the group, computes its own share of the queues as
  * every other member does, stops the queues that it has lost and starts the new ones.
  *
- * Invariant: one rebalance runs at a time. Requests during a run cause one more run.
+ * Invariant: one rebalance runs at a time. Requests during a run cause one more run. A run never waits
+ * for handlers: a lost queue stops by itself, and is not started again before that.
  */
 import { consumerIdList } from '../../protocol/bodies/mod.ts';
 import { averageShare, brokerRequests, responseCodes } from '../../protocol/mod.ts';
@@ -24,12 +25,16 @@ export interface RebalancerParts {
   readonly isBroadcasting: boolean;
   /** Once it is aborted, no rebalance and no queue is started. */
   readonly signal: AbortSignal;
+  /** Gets the errors that keep this member from finding its share. */
+  readonly onError: (error: unknown) => void;
   readonly startQueue: (subscription: Subscription, queue: MessageQueue) => QueueConsumer;
 }
 
 export class Rebalancer {
   readonly #parts: RebalancerParts;
   readonly #queues = new Map<string, QueueConsumer>();
+  /** The lost queues whose handlers still run. */
+  readonly #stopping = new Map<string, { readonly end: Promise<void>; isWanted: boolean }>();
   #running: Promise<void> | undefined;
   #isRequested = false;
 
@@ -53,17 +58,20 @@ export class Rebalancer {
   /** Waits for a running rebalance, then stops all queues. Abort the signal first. */
   async stop(): Promise<void> {
     await this.#running;
-    await Promise.all(this.queues.map((queue) => queue.stop()));
+    const lost = Array.from(this.#stopping.values(), ({ end }) => end);
+    await Promise.all([...lost, ...this.queues.map((queue) => queue.stop())]);
   }
 
   async #runWhileRequested(): Promise<void> {
-    const { signal, subscriptions } = this.#parts;
+    const { onError, signal, subscriptions } = this.#parts;
     while (this.#isRequested && !signal.aborted) {
       this.#isRequested = false;
       for (const subscription of subscriptions) {
         // If the brokers of a topic do not answer, this member keeps its queues of the topic.
-        const queues = await unlessRefused(this.#findShare(subscription.topic));
-        if (queues !== undefined) await this.#assign(subscription, queues);
+        const finding = this.#findShare(subscription.topic);
+        void finding.catch(onError);
+        const queues = await unlessRefused(finding);
+        if (queues !== undefined) this.#assign(subscription, queues);
       }
     }
   }
@@ -97,17 +105,28 @@ export class Rebalancer {
     return reply.code === 0 ? [...consumerIdList.decode(reply.body).consumerIdList] : [];
   }
 
-  async #assign(subscription: Subscription, queues: readonly MessageQueue[]): Promise<void> {
+  #assign(subscription: Subscription, queues: readonly MessageQueue[]): void {
     const { signal, startQueue } = this.#parts;
     const wanted = new Map(queues.map((queue) => [showQueue(queue), queue]));
     const lost = [...this.#queues].filter(([name, { queue }]) => {
       return queue.topic === subscription.topic && !wanted.has(name);
     });
-    for (const [name] of lost) this.#queues.delete(name);
-    await Promise.all(lost.map(([, queue]) => queue.stop()));
+    for (const [name, queue] of lost) this.#giveUp(name, queue);
     if (signal.aborted) return;
     for (const [name, queue] of wanted) {
-      if (!this.#queues.has(name)) this.#queues.set(name, startQueue(subscription, queue));
+      const stopping = this.#stopping.get(name);
+      if (stopping !== undefined) stopping.isWanted = true;
+      else if (!this.#queues.has(name)) this.#queues.set(name, startQueue(subscription, queue));
     }
+  }
+
+  #giveUp(name: string, queue: QueueConsumer): void {
+    this.#queues.delete(name);
+    const end = queue.stop().finally(() => {
+      this.#stopping.delete(name);
+      if (stopping.isWanted) void this.rebalance();
+    });
+    const stopping = { end, isWanted: false as boolean };
+    this.#stopping.set(name, stopping);
   }
 }

@@ -21,6 +21,8 @@ export class Receipt {
   readonly message: ReceivedMessage;
   /** Whether the consumer is done with it. Nothing extends it then. */
   isSettled = false;
+  /** Whether a handler or a loop has got it. */
+  isGiven = false;
   readonly #member: Member;
   readonly #clock: Clock;
   readonly #turns = new Semaphore(1);

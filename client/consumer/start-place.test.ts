@@ -1,0 +1,91 @@
+/** Tests what holds when `start` has resolved, for all that pull. */
+import { describe, expect, test } from 'vitest';
+import { type ConsumerWorld, withMessages } from '../../test/fakes/client/consumer-world.ts';
+import { withClientWorld } from '../../test/fakes/client-world.ts';
+import { Consumer, Producer, Reader, type ReceivedMessage } from '../mod.ts';
+
+type Start = (
+  world: ConsumerWorld,
+  onMessage: (message: ReceivedMessage) => void,
+) => Promise<AsyncDisposable>;
+
+const kinds: Record<string, Start> = {
+  shared: ({ consume }, onMessage) => consume({ startFrom: 'last', onMessage }),
+  broadcasting: ({ consume }, onMessage) =>
+    consume({ startFrom: 'last', assignment: 'all', onMessage }),
+  reader: ({ nameServers, runtime }, onMessage) =>
+    Reader.start(runtime, { nameServers, topic: 'T', onMessage }),
+};
+
+async function send({ nameServers, runtime }: ConsumerWorld, topic: string, body: string) {
+  await using producer = Producer.start(runtime, { nameServers });
+  await producer.send({ topic, body });
+}
+
+describe.each(Object.entries(kinds))('%s: `last` gives all that is stored', (_name, start) => {
+  test('right after the start', () =>
+    withMessages(['old'], async (world) => {
+      const seen: number[] = [];
+      await using _client = await start(world, ({ queueOffset }) => seen.push(queueOffset));
+      const queue = world.cluster.brokers[0]?.queue('T', 0) ?? [];
+      queue.push(...queue.map((old) => ({ ...old, queueOffset: 1 })));
+      await world.pass(1000);
+      expect(seen).toEqual([1]);
+    }));
+
+  test('by a broker that was down at the start', () =>
+    withMessages(['old'], async (world) => {
+      const { cluster, pass } = world;
+      const seen: string[] = [];
+      for (const broker of cluster.brokers) await cluster.stopBroker(broker);
+      await pass(1000);
+      await using _client = await start(world, ({ body }) => seen.push(body.toString()));
+      await pass(100);
+      for (const broker of cluster.brokers) await cluster.startBroker(broker);
+      await send(world, 'T', 'new');
+      await pass(25_000);
+      expect(seen).toEqual(['new']);
+    }));
+});
+
+test('a broadcasting member gets the first messages of a topic that is created later', () =>
+  withMessages([], async (world) => {
+    const seen: string[] = [];
+    await using _consumer = await world.consume({
+      subscriptions: { later: '*' },
+      startFrom: 'last',
+      assignment: 'all',
+      onMessage: ({ body }) => void seen.push(body.toString()),
+    });
+    world.cluster.topics.set('later', 1);
+    await send(world, 'later', 'first');
+    await world.pass(25_000);
+    expect(seen).toEqual(['first']);
+  }));
+
+test('no handler runs before the application has its consumer', () =>
+  withMessages('a', async ({ cluster, consume, pass }) => {
+    const topics = ['T', ...'abcdefgh'.split('')];
+    for (const topic of topics) cluster.topics.set(topic, 1);
+    const ids: string[] = [];
+    await using consumer: Consumer = await consume({
+      subscriptions: Object.fromEntries(topics.map((topic) => [topic, '*'])),
+      onMessage: () => void ids.push(consumer.clientId),
+    });
+    await pass(1000);
+    expect([ids.length, cluster.brokers[0]?.handedBack]).toEqual([1, []]);
+  }));
+
+test('a member that cannot consume until somebody acts says so, also without onError', () =>
+  withClientWorld([], async ({ asAdmin, cluster, runtime, warnings }) => {
+    await using users = cluster.users;
+    await users.createUser(cluster.master, 'guest', { password: 'guest-password' });
+    const credentials = { accessKey: 'guest', secretKey: 'guest-password' };
+    const offsets = { get: () => '7' as never, set: () => undefined };
+    for (const more of [{ credentials }, { assignment: 'all', offsets } as const]) {
+      const options = { ...asAdmin, group: 'g', subscriptions: { orders: '*' }, ...more };
+      await using _consumer = await Consumer.start(runtime, options);
+      await cluster.sleep(500);
+      expect(warnings.splice(0)).toEqual(['A consumer gets no messages until this is corrected']);
+    }
+  }));

@@ -1,0 +1,44 @@
+/**
+ * Finds where a client begins in a queue that has no saved offset. `last` is the end of the queue
+ * during `start`. A queue that is found later may have got messages since, so it is searched by time.
+ */
+import { brokerRequests } from '../../protocol/mod.ts';
+import type { MessageQueue } from '../messages/message.ts';
+import type { Session } from '../session/session.ts';
+import type { StartFrom } from './subscription.ts';
+
+const { GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;
+
+export class StartPlace {
+  readonly #session: Session;
+  #from: StartFrom;
+
+  constructor(session: Session, from: StartFrom) {
+    this.#session = session;
+    this.#from = from;
+  }
+
+  /** Call it when `start` resolves. */
+  settle(): void {
+    if (this.#from === 'last') this.#from = new Date(this.#session.runtime.clock.wallMs());
+  }
+
+  async offsetIn(queue: MessageQueue, address: string): Promise<number> {
+    const from = this.#from;
+    if (from === 'first') return 0;
+    const { remoting } = this.#session;
+    const header = wire(queue);
+    const { header: found } =
+      from === 'last'
+        ? await remoting.request(address, GET_MAX_OFFSET, { header })
+        : await remoting.request(address, SEARCH_OFFSET_BY_TIMESTAMP, {
+            header: { ...header, timestamp: from.getTime() },
+          });
+    return found.offset ?? 0;
+  }
+}
+
+/** The fields that name a queue in a request. */
+export function wire({ topic, brokerName, queueId }: MessageQueue) {
+  return { topic, queueId, bname: brokerName };
+}

@@ -128,7 +128,8 @@ export const OF_GROUPS: Decisions = {
   ...all('lite.bind.topic +lite.bind.topic', optional(topic)),
   ...all(
     `priority.factor lite.sub.model lite.sub.reset.offset.exclusive lite.sub.reset.offset.unsubscribe
-     lite.sub.client.quota lite.sub.client.max.event.cnt lite.sub.wildcard`,
+     lite.sub.client.quota lite.sub.client.max.event.cnt lite.sub.wildcard canary.messages
+     canary.consumers canary.timeout.seconds`,
     UNSET,
   ),
 };

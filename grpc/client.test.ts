@@ -99,3 +99,41 @@ test('an answer of HTTP without a gRPC status is no success', () => {
     expect(await call('/t/Who')).toMatchObject({ status: 2, statusMessage: /502/ });
   });
 });
+
+test.each([
+  ['pings', frame(FRAME.PING, 0, 0, Buffer.alloc(8))],
+  ['settings', SETTINGS],
+  ['tiny windows', frame(FRAME.WINDOW_UPDATE, 0, 0, int32(1))],
+  ['content of another call', frame(FRAME.DATA, 0, 3, Buffer.of(0))],
+  ['frames of an unknown type', frame(99, 0, 0)],
+])('a flood of %s ends the connection', (_, one) =>
+  withServer(scripted([SETTINGS, Buffer.alloc(30_000 * one.length, one)]), (call) =>
+    expect(call('/t/Who')).rejects.toThrow('more than 262144 bytes since the last request'),
+  ),
+);
+
+test('a connection serves any number of calls, until the server answers without reading', () =>
+  simulated(1, async ({ clock, network }) => {
+    const block = Buffer.from(encodeField('grpc-status', '0'));
+    const ignored = frame(99, 0, 0, Buffer.alloc(16_000));
+    const state = { dials: 0, unsentBytes: 0 };
+    const dial: typeof network.dial = async (_, events) => {
+      state.dials++;
+      let streamId = -1;
+      const writeAll = (parts: Buffer[]) => {
+        if (!parts.some((part) => part.includes('/t/Who'))) return;
+        streamId += 2;
+        const answer = frame(FRAME.HEADERS, FLAG.END_HEADERS | FLAG.END_STREAM, streamId, block);
+        clock.after(1, () => events.onData(Buffer.concat([SETTINGS, ignored, answer])));
+      };
+      return Object.assign(state, { writeAll, destroy: () => undefined }) as unknown as Connection;
+    };
+    const options = { address: { host: 'node', port: 4317 }, scheme: 'http' } as const;
+    const client = new GrpcClient({ clock, network: { ...network, dial } }, options);
+    const request = { path: '/t/Who', metadata: [], message: Buffer.of(1), timeoutMs: 1000 };
+    for (let count = 0; count < 40; count++) await client.call(request);
+    expect(state.dials).toBe(1);
+    state.unsentBytes = 100_000;
+    await client.call(request);
+    expect(state.dials).toBe(2);
+  }));

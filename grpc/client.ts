@@ -3,7 +3,8 @@
  * and keeps its connection for the next one. After any failure of the connection, and after a
  * timeout, the next call connects again.
  *
- * Bounds: it holds one request, and one response of at most `RESPONSE_BYTES_MAX`.
+ * Bounds: it holds one request, and one response of at most `RESPONSE_BYTES_MAX`. From one request to
+ * the next it reads at most `INPUT_BYTES_MAX`, which limits its work and its answers to pings.
  */
 import {
   type Address,
@@ -35,8 +36,9 @@ import { encodeSetting, readSettings } from './settings.ts';
 
 /** Below half of the default window, which is all that a stream gets. */
 const RESPONSE_BYTES_MAX = 30_000;
-/** A server that sends pings and does not read the answers is given up beyond this. */
-const UNSENT_BYTES_MAX = 32 * 1024 * 1024;
+const INPUT_BYTES_MAX = 256 * 1024;
+/** Room for answers to pings. With more left over from earlier calls, the server does not read. */
+const UNSENT_BYTES_MAX = 1024;
 const NOTHING = Buffer.alloc(0);
 const TABLE_SIZE_ZERO = 0x20;
 
@@ -146,6 +148,7 @@ class Link implements ConnectionEvents {
   #output: Buffer[] = [PREFACE];
   #failure: NetworkError | undefined;
   #isLeaving = false;
+  #inputBytes = 0;
   #streamId = -1;
   #call: RunningCall | undefined;
   #windowBytes = DEFAULT_WINDOW_BYTES;
@@ -156,8 +159,9 @@ class Link implements ConnectionEvents {
   }
 
   get isUsable(): boolean {
-    const isOpen = this.#connection !== undefined && this.#failure === undefined;
-    return isOpen && !this.#isLeaving && this.#streamId < INT31_MAX;
+    if (this.#connection === undefined || this.#failure !== undefined) return false;
+    const isRead = this.#connection.unsentBytes <= UNSENT_BYTES_MAX;
+    return isRead && !this.#isLeaving && this.#streamId < INT31_MAX;
   }
 
   start(connection: Connection): void {
@@ -176,6 +180,7 @@ class Link implements ConnectionEvents {
     const outcome = Promise.withResolvers<Response>();
     this.#call = { ...outcome, unsent, windowBytes: this.#initialWindowBytes, received: NOTHING };
     this.#streamId += 2;
+    this.#inputBytes = 0;
     this.#addFrame(FRAME.HEADERS, FLAG.END_HEADERS, this.#streamId, block);
     this.#flush();
     return outcome.promise;
@@ -189,6 +194,12 @@ class Link implements ConnectionEvents {
   }
 
   onData(bytes: Buffer): void {
+    this.#inputBytes += bytes.length;
+    if (this.#inputBytes > INPUT_BYTES_MAX) {
+      const reason = `the server sent more than ${INPUT_BYTES_MAX} bytes since the last request`;
+      this.end(new NetworkError('Other', reason));
+      return;
+    }
     try {
       this.#reader.push(bytes);
     } catch (error) {
@@ -278,8 +289,6 @@ class Link implements ConnectionEvents {
     if (call !== undefined) this.#addRequest(call);
     if (this.#output.length > 0) connection.writeAll(this.#output);
     this.#output = [];
-    if (connection.unsentBytes <= UNSENT_BYTES_MAX) return;
-    this.end(new NetworkError('Other', 'the server does not read'));
   }
 
   #addRequest(call: RunningCall): void {

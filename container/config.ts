@@ -78,3 +78,18 @@ export function brokerFilesOf({ brokerConfigPaths }: ContainerConfig): string[] 
     .map((path) => path.trim())
     .filter((path) => path !== '');
 }
+
+/**
+ * The `given` keys of a broker that have no effect, because the container serves health and
+ * `/metrics` for all its brokers. Each broker sends to a collector by itself.
+ */
+export function keysWithoutEffect(
+  { metricsExporterType }: { readonly metricsExporterType: string },
+  given: Iterable<string>,
+): string[] {
+  return [...given].filter((key) =>
+    key === 'metricsExporterType'
+      ? metricsExporterType === 'PROM'
+      : /^(?:management|metricsPromExporter)/.test(key),
+  );
+}

@@ -4,7 +4,7 @@ import { containerRequests, responseCodes } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
-import { containerSchema } from './config.ts';
+import { containerSchema, keysWithoutEffect } from './config.ts';
 import type { HostedBroker, Inherited } from './hosted-broker.ts';
 import { type Container, startContainer } from './main.ts';
 import type { containerMetrics } from './metrics.ts';
@@ -285,3 +285,17 @@ test('an open container is no way around a closed broker', () =>
     expect(answers.map(({ code }) => code)).toEqual(answers.map(() => responseCodes.NO_PERMISSION));
     expect(world.brokers[0]?.settings).not.toHaveProperty('accessLogOnly');
   }));
+
+test.each([
+  ['PROM', ['managementPort', 'metricsExporterType', 'metricsPromExporterPort']],
+  ['OTLP_GRPC', ['managementPort', 'metricsPromExporterPort']],
+])('with metricsExporterType=%s, only the ports of a broker have no effect', (type, expected) => {
+  const given = [
+    'managementPort',
+    'metricsExporterType',
+    'metricsPromExporterPort',
+    'metricsGrpcExporterTarget',
+    'tracingTarget',
+  ];
+  expect(keysWithoutEffect({ metricsExporterType: type }, given)).toEqual(expected);
+});

@@ -1,4 +1,10 @@
-export { brokerFilesOf, type ContainerConfig, containerSchema, INHERITED_KEYS } from './config.ts';
+export {
+  brokerFilesOf,
+  type ContainerConfig,
+  containerSchema,
+  INHERITED_KEYS,
+  keysWithoutEffect,
+} from './config.ts';
 export {
   type BrokerFacts,
   type BrokerIdentity,

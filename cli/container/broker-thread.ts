@@ -20,6 +20,7 @@ import {
   type BrokerIdentity,
   formatIdentity,
   type Inherited,
+  keysWithoutEffect,
 } from '../../container/mod.ts';
 import { printPage } from '../../metrics/mod.ts';
 import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
@@ -34,8 +35,6 @@ import type { Order, Report, ThreadData } from './thread-messages.ts';
 
 const READY_POLL_MS = 100;
 const FILE_BYTES_MAX = 1024 * 1024;
-/** The container serves health and metrics for all its brokers. */
-const OF_CONTAINER = /^(?:management|metrics(?:Prom)?Exporter)/;
 
 const { file, inherited, readyAtNs, beats } = workerData as ThreadData;
 
@@ -61,7 +60,7 @@ function serve(): void {
   let broker: Broker | undefined;
   const start = async (parts: number): Promise<void> => {
     logNotes(log, notes);
-    const keys = [...given].filter((key) => OF_CONTAINER.test(key));
+    const keys = keysWithoutEffect(config, given);
     if (keys.length > 0) log.warn('Settings without effect: those of the container hold', { keys });
     const options = {
       configFile: file,

@@ -60,6 +60,6 @@ export { type Elsewhere, environmentName, type Missing, type Schema } from './sc
 export { readSettingsFile } from './settings-file.ts';
 export { shareOptions } from './share-options.ts';
 export { HIDDEN, shownValue, withoutPasswords } from './shown-values.ts';
-export { metricExportOptions, tracingOptions } from './telemetry-options.ts';
+export { metricExportOptions, parseTarget, tracingOptions } from './telemetry-options.ts';
 export { checkTls, tlsOptions } from './tls-options.ts';
 export { printConfig } from './update.ts';

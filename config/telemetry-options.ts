@@ -1,14 +1,25 @@
 /** Options of the export to an OpenTelemetry collector. Those of metrics have RocketMQ's names. */
+import type { Address } from '../runtime/mod.ts';
 import { flag, integer, lenient, number, type Option, oneOf, secret, text } from './options.ts';
 
 const FILE = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };
-const URL_FORM = /^(?:(?:https?:\/\/)?(?:[\w.-]+|\[[\da-fA-F:.]+\])(?::\d{1,5})?\/?)?$/;
+const URL_FORM = /^(?:(?:(https?):\/\/)?(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d{1,5}))?\/?)?$/;
+
+/**
+ * Undefined if `url` is empty or invalid. Without a scheme it is `https`, as in RocketMQ. Only the
+ * lookup judges the host, so a server starts with each endpoint that a manifest may have.
+ */
+export function parseTarget(url: string): { isSecure: boolean; address: Address } | undefined {
+  const [, scheme, name, ip, digits] = URL_FORM.exec(url) ?? [];
+  const isSecure = scheme !== 'http';
+  const [host, port] = [name ?? ip, Number(digits ?? (isSecure ? 443 : 80))];
+  return host === undefined || port > 65_535 ? undefined : { isSecure, address: { host, port } };
+}
 
 function target(doc: string): Option<string> {
   const expected = 'http://host:port or https://host:port';
   const option = text({ fallback: '', pattern: URL_FORM, expected, doc });
-  const isUrl = (raw: string): boolean =>
-    raw === '' || URL.canParse(raw.includes('://') ? raw : `https://${raw}`);
+  const isUrl = (raw: string): boolean => raw === '' || parseTarget(raw) !== undefined;
   return { ...option, read: (raw) => (isUrl(raw) ? option.read(raw) : { expected }) };
 }
 

@@ -2,10 +2,12 @@
  * Sends one kind of data to an OpenTelemetry collector by OTLP over gRPC, one request at a time.
  * A request that fails is not repeated. The values of headers are secrets: no log line has them.
  */
+import { parseTarget } from '../config/mod.ts';
 import { GRPC_STATUS, GrpcClient } from '../grpc/mod.ts';
 import { MalformedFrame, WireReader } from '../protocol/mod.ts';
 import { overTls, plainOf } from '../remoting/mod.ts';
 import {
+  assert,
   Certificates,
   DiskError,
   NetworkError,
@@ -22,7 +24,7 @@ export interface CollectorSettings {
 
 interface Destination {
   readonly signal: keyof typeof PATHS;
-  /** A URL. Without a scheme it is `https`, as in RocketMQ. */
+  /** A URL that `parseTarget` accepts. */
   readonly target: string;
   /** `name:value`, separated by commas. */
   readonly headers?: string;
@@ -53,13 +55,11 @@ export class Collector {
   /** Throws a `TlsError` if the file of authorities is unusable. */
   constructor(runtime: Runtime, settings: CollectorSettings, destination: Destination) {
     const { signal, target } = destination;
-    const { protocol, hostname, port } = new URL(
-      /^https?:\/\//.test(target) ? target : `https://${target}`,
-    );
-    const isSecure = protocol === 'https:';
-    const host = hostname.replace(/^\[(.*)\]$/, '$1');
+    const parsed = parseTarget(target);
+    assert(parsed !== undefined, 'a checked target');
+    const { isSecure, address } = parsed;
     this.#client = new GrpcClient(isSecure ? withTls(runtime, settings) : plainOf(runtime), {
-      address: { host, port: Number(port || (isSecure ? 443 : 80)) },
+      address,
       scheme: isSecure ? 'https' : 'http',
     });
     this.#runtime = runtime;
@@ -76,7 +76,7 @@ export class Collector {
       return true;
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      this.#warn(error.message, []);
+      this.#warn(error.message);
       return false;
     }
   }
@@ -84,22 +84,21 @@ export class Collector {
   /** Resolves with the number of items that the collector has rejected; undefined if all failed. */
   async send(message: Buffer): Promise<number | undefined> {
     const { signal, timeoutMs } = this.#destination;
-    let metadata: readonly Header[] = [];
     try {
-      metadata = this.#readHeaders();
+      const metadata = this.#readHeaders();
       const answer = await this.#client.call({ path: PATHS[signal], metadata, message, timeoutMs });
       if (answer.status === GRPC_STATUS.OK) {
         const { count, reason } = readRejected(answer.message);
-        if (count > 0) this.#warn(`it has rejected ${count}: ${reason}`, metadata);
+        if (count > 0) this.#warn(`it has rejected ${count}: ${withoutValues(reason, metadata)}`);
         return count;
       }
-      this.#warn(`gRPC status ${answer.status}: ${answer.statusMessage}`, metadata);
+      this.#warn(`gRPC status ${answer.status}: ${withoutValues(answer.statusMessage, metadata)}`);
     } catch (error) {
       const isExpected = [NetworkError, DiskError, MalformedFrame].some(
         (of) => error instanceof of,
       );
       if (!isExpected) throw error;
-      this.#warn((error as Error).message, metadata);
+      this.#warn((error as Error).message);
     }
     return undefined;
   }
@@ -139,16 +138,19 @@ export class Collector {
     return headers;
   }
 
-  /** A collector may quote the token that it refuses. */
-  #warn(reason: string, headers: readonly Header[]): void {
+  #warn(reason: string): void {
     if (this.#isClosed) return;
-    const secrets = headers.flatMap(([, value]) => value.split(/ +/));
-    const shown = secrets
-      .toSorted((left, right) => right.length - left.length)
-      .reduce((text, secret) => text.replaceAll(secret, '*'), reason);
     const { target } = this.#destination;
-    this.#failures.raise({ collector: target, reason: shown.slice(0, REASON_LENGTH_MAX) });
+    this.#failures.raise({ collector: target, reason: reason.slice(0, REASON_LENGTH_MAX) });
   }
+}
+
+/** A collector may quote the token that it refuses. */
+function withoutValues(reason: string, headers: readonly Header[]): string {
+  return headers
+    .flatMap(([, value]) => value.split(/ +/))
+    .toSorted((left, right) => right.length - left.length)
+    .reduce((text, secret) => text.replaceAll(secret, '*'), reason);
 }
 
 function withTls(runtime: Runtime, { otlpTrustCertPath: trusted }: CollectorSettings): Runtime {

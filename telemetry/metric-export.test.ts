@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadConfig, metricExportOptions } from '../config/mod.ts';
+import { loadConfig, metricExportOptions, parseTarget, tracingOptions } from '../config/mod.ts';
 import { counter, gauge, histogram, MetricsRegistry, meter } from '../metrics/mod.ts';
 import { replaceFile, sleep } from '../runtime/mod.ts';
 import { SimulatedCollector } from '../simulation/clusters/collector.ts';
@@ -152,3 +152,37 @@ test('without a target the server starts, as in RocketMQ', () =>
     expect(running).toBeUndefined();
     expect(warnings).toHaveLength(1);
   }));
+
+test.each(['10.0.0.256', 'collector.1', 'xn--a', '[:]'])(
+  'the host %s, which a manifest may have, costs the export and not the start',
+  (name) => {
+    const target = `http://${name}:4317`;
+    expect(tracingOptions.tracingTarget.read(target)).toEqual({ value: target });
+    return exporting([`metricsGrpcExporterTarget=${target}`], async ({ next, warnings }) => {
+      await next();
+      expect(JSON.stringify(warnings)).toContain('Cannot export metrics');
+    });
+  },
+);
+
+test.each([
+  ['collector', { isSecure: true, address: { host: 'collector', port: 443 } }],
+  ['http://collector/', { isSecure: false, address: { host: 'collector', port: 80 } }],
+  ['https://[::1]:80', { isSecure: true, address: { host: '::1', port: 80 } }],
+  ['http://collector:65536', undefined],
+  ['http://user:word@collector', undefined],
+])('the target %s', (text, expected) => expect(parseTarget(text)).toEqual(expected));
+
+test('a short header is hidden only in the text of the collector', () =>
+  exporting(
+    ['metricsGrpcExporterHeader=x-tenant:1'],
+    async ({ collector, next, sent, warnings }) => {
+      sent('a').add(1);
+      collector.answer = (call) => {
+        call.end(14, 'tenant 1');
+        return false;
+      };
+      await next();
+      expect(JSON.stringify(warnings)).toContain('status 14: tenant *');
+    },
+  ));

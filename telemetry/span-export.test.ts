@@ -30,7 +30,7 @@ test('a frozen collector holds a bounded queue, each span is counted, and a stop
     const span = { operation: 'store', startMs: 1, endMs: 2, group: long, error: long };
     assert(context !== undefined, 'a sampled context');
     const message = { context, topic: long, id: long };
-    const keys = Array(9).fill(long.slice(0, 300)).join(' ');
+    const keys = spans.keysOf(new Map([['KEYS', Array(9).fill(long.slice(0, 300)).join(' ')]]));
     await sleep(runtime.clock, 100);
     collector.host.pause(3000);
     for (let added = 0; added < 2000; added++) spans.add({ ...span, message, keys });

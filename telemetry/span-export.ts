@@ -11,6 +11,7 @@ import {
   CONTEXT_LENGTH,
   findContextText,
   isSampled,
+  PROPERTY,
   type PropertyLookup,
   parseContext,
   type TraceContext,
@@ -38,9 +39,10 @@ export interface Span {
   readonly startMs: number;
   readonly endMs: number;
   readonly group?: string | undefined;
-  /** Separated by spaces. Exported only on request, because keys may name people. */
-  readonly keys?: string | undefined;
+  /** From `keysOf`. */
+  readonly keys?: readonly string[] | undefined;
   readonly attributes?: Attributes;
+  /** A code or a fixed text. The text of a refusal may quote properties of the message. */
   readonly error?: string | undefined;
 }
 
@@ -131,6 +133,16 @@ export class SpanExport {
     return true;
   }
 
+  /**
+   * The keys to export. There are some only on request, because keys may name people. They are
+   * copies, because a slice would keep the whole text in memory while its span is open.
+   */
+  keysOf(properties: PropertyLookup): string[] | undefined {
+    if (!this.#settings.tracingExportsKeys) return undefined;
+    const keys = properties.get(PROPERTY.KEYS)?.split(' ', KEYS_MAX).filter(Boolean);
+    return keys?.map((key) => Buffer.from(cut(key)).toString());
+  }
+
   /** For a span that was admitted. */
   add(span: Span): void {
     if (this.#isStopped || this.#queueBytes >= QUEUE_BYTES_MAX) {
@@ -203,7 +215,7 @@ export class SpanExport {
   }
 
   #encode(span: Span): Buffer {
-    const { operation, message, startMs, error } = span;
+    const { operation, message, startMs, error, keys } = span;
     const { context, id, queueId, topic } = message;
     const writer = this.#writer;
     const whole = writer.begin(TAG.request.item);
@@ -223,8 +235,7 @@ export class SpanExport {
       'messaging.consumer.group.name': span.group && cut(span.group),
     });
     writer.attributes(TAG.span.attribute, span.attributes ?? {});
-    if (this.#settings.tracingExportsKeys && span.keys) {
-      const keys = span.keys.split(' ', KEYS_MAX).filter(Boolean).map(cut);
+    if (keys !== undefined) {
       writer.listAttribute(TAG.span.attribute, 'messaging.rocketmq.message.keys', keys);
     }
     if (error !== undefined) {

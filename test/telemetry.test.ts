@@ -18,6 +18,7 @@ import {
 import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { Simulation } from '../simulation/mod.ts';
 import { encodeRejection } from './opentelemetry/otlp.ts';
+import { usedHeapBytes } from './used-memory.ts';
 
 const BROKER = 'broker-0:10911';
 const parent = (number: number) => formatProperty('traceparent', traceParentOf(number));
@@ -252,11 +253,46 @@ test('brokers and proxies export their metrics, with the counts of spans', () =>
     },
   ));
 
-test('a refused send has a span with the reason', () =>
-  World.run([], async (world) => {
-    await world.send(parent(1), { e: 99 });
-    expect((await world.spansOf(1))[0]?.error).toMatch(/queueId\[99\] is illegal/);
-  }));
+test('a refused send has a span with the code, and without the property that the answer quotes', () =>
+  World.run(
+    [],
+    async (world) => {
+      const names = ['DELAY', 'TIMER_DELAY_MS', 'INNER_NUM'];
+      for (const name of names) {
+        const { remark } = await world.send(parent(1) + formatProperty(name, 'private'));
+        expect(remark).toContain('private');
+      }
+      const body = Buffer.alloc(5000);
+      await send(world.client, { ...message('M', { traceContext: traceParentOf(2) }), body });
+      const spans = [...(await world.spansOf(1)), ...(await world.spansOf(2))];
+      expect(spans.length).toBe(names.length + 2);
+      for (const { error } of spans) expect(error).toMatch(/^[A-Z_]+$/);
+      expect(JSON.stringify(spans)).not.toContain('private');
+    },
+    ['maxMessageSize=4096'],
+  ));
+
+test.each(['true', 'false'])('with tracingExportsKeys=%s, open spans hold no long texts', (flag) =>
+  World.run(
+    [`tracingExportsKeys=${flag}`],
+    async (world) => {
+      const sendLong = (number: number) => {
+        const long = `${number}`.padEnd(30_000, '.');
+        return world.send(parent(number) + formatProperty('KEYS', long));
+      };
+      await sendLong(1);
+      const hour = { syncUsMin: 3.6e9, syncUsMax: 3.6e9 };
+      Object.assign(world.cluster.brokers[0]?.diskFaults ?? {}, hour);
+      const before = usedHeapBytes();
+      for (let number = 2; number < 400; number++) {
+        sendLong(number).catch(() => undefined);
+        await world.cluster.sleep(1);
+      }
+      expect(usedHeapBytes() - before).toBeLessThan(400 * 15_000);
+    },
+    ['flushDiskType=SYNC_FLUSH'],
+  ),
+);
 
 test('a store span lasts until the answer, and says if the message is not safe in time', () =>
   World.run(

@@ -13,3 +13,9 @@ export function usedBufferBytes(): number {
   collectGarbage();
   return memoryUsage().arrayBuffers;
 }
+
+/** The bytes of all objects and texts of this process. */
+export function usedHeapBytes(): number {
+  collectGarbage();
+  return memoryUsage().heapUsed;
+}

@@ -22,6 +22,7 @@ import {
   RecordView,
   readInt,
   readLong,
+  responseCodeName,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
@@ -164,7 +165,7 @@ export class MessageSpans {
       isRequest: true,
       startMs: nowMs,
       endMs: nowMs,
-      error: error instanceof Failure ? error.message : 'internal error',
+      error: error instanceof Failure ? responseCodeName(error.code) : 'internal error',
     });
   }
 
@@ -263,7 +264,7 @@ export class MessageSpans {
       return;
     }
     const { topic, storedMs: startMs } = message;
-    const keys = properties.get(PROPERTY.KEYS);
+    const keys = this.#spans.keysOf(properties);
     this.#begin(last, output.waits, { ...purposeOf(topic), keys, startMs, isRequest: true });
   }
 

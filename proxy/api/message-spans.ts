@@ -3,7 +3,7 @@ import { PROPERTY, type Properties, parseProperties, TRACE_PARENT } from '../../
 import type { Address, Clock } from '../../runtime/mod.ts';
 import type { Span, SpanExport } from '../../telemetry/mod.ts';
 import type { Status } from './messages.ts';
-import { OK } from './status.ts';
+import { codeName, OK } from './status.ts';
 
 interface Sent {
   readonly topic: string;
@@ -39,7 +39,7 @@ export class MessageSpans {
     if (context === undefined) return;
     const end = this.#begin({ operation: 'proxy send', message: { context, topic, id } }, client);
     result.then(
-      ({ status }) => end(status === OK ? undefined : status.message),
+      ({ status }) => end(status === OK ? undefined : codeName(status.code)),
       () => end('internal error'),
     );
   }

@@ -7,7 +7,10 @@ export interface CountedConnection {
   readonly closed: boolean;
 }
 
-/** Closed connections are searched at most this often, so that a flood of refusals is cheap. */
+/**
+ * Closed connections are searched this often, so that a flood of refusals is cheap. They are also
+ * searched once after the last place was taken, because a client may connect for each request.
+ */
 const SWEEP_MS = 100;
 /** Users that have left are forgotten after this time. */
 const SWEEP_OF_ALL_MS = 60_000;
@@ -65,7 +68,7 @@ export class ConnectionQuota {
     if (isNew && this.#ofUsers.of(name).size >= userMax) return 'user';
     const tenant = user?.bounds;
     if (tenant !== undefined && !this.#joins(tenant, user, connection)) return tenant;
-    if (isNew) this.#ofUsers.of(name).add(connection);
+    if (isNew) this.#ofUsers.admits(name, connection, userMax);
     return undefined;
   }
 
@@ -99,6 +102,7 @@ class Connections {
     const open = this.of(name);
     if (open.size >= max) return false;
     open.add(connection);
+    if (open.size >= max) (this.#byName.get(name) as Counted).sweptMs = -Infinity;
     return true;
   }
 

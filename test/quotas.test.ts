@@ -195,6 +195,19 @@ test('a user has at most its quota of connections to each server, and a stranger
     expect(codes).toEqual(['OK', 'TOO_MANY_REQUESTS', 'OK']);
   }));
 
+test('a client that opens a connection for each request stays within its quota of connections', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const shop = await cluster.addUser('shop', 'Allow All *');
+    await setQuota(cluster, 'user', { connections: 2 });
+    const outcomes = new Set<string>();
+    for (let count = 0; count < 12; count++) {
+      const api = await cluster.httpClient(shop);
+      outcomes.add((await api.call('send', { body: 'a' })).outcome);
+      api.close();
+    }
+    expect([...outcomes]).toEqual(['200']);
+  }));
+
 test('a refused message uses no quota', () =>
   ClosedCluster.run({}, async (cluster) => {
     await setQuota(cluster, 'topic', { sendBytes: 1000 });

@@ -35,8 +35,11 @@ class World {
   }
 
   static run(settings: string[], body: (world: World) => Promise<void>, ofBroker: string[] = []) {
-    const proxySettings = ['tracingTarget=http://collector:4317', ...settings];
-    const options = { proxySettings, brokerSettings: [...proxySettings, ...ofBroker] };
+    const shared = ['tracingTarget=http://collector:4317', ...settings];
+    const options = {
+      proxySettings: [...shared, 'httpEnabled=true'],
+      brokerSettings: [...shared, ...ofBroker],
+    };
     return ProxiedCluster.run(options, (cluster, client) => body(new World(cluster, client)));
   }
 
@@ -152,6 +155,23 @@ test('gRPC: one trace through a delivery time, a retry and a dead letter', () =>
       'proxy receive orders',
       'proxy receive orders',
     ]);
+  }));
+
+test('HTTP: a trace passes in both directions, whichever way a client names its context', () =>
+  World.run([], async (world) => {
+    const api = await world.cluster.connectHttp();
+    await api.call('send', { headers: { traceparent: traceParentOf(1) }, body: 'body' });
+    await send(world.client, message('M', { traceContext: traceParentOf(2) }));
+    await world.cluster.sleep(100);
+    const response = await api.call('receive', { query: { max: 2 } });
+    const { messages } = response.json<{ messages: { properties: { traceparent?: string } }[] }>();
+    const parents = new Set(messages.map(({ properties }) => properties.traceparent));
+    expect(parents).toEqual(new Set([1, 2].map((number) => traceParentOf(number))));
+    for (const number of [1, 2]) {
+      expect(await world.namesOf(number)).toEqual(['store orders', 'deliver orders']);
+      const ofProxy = await world.namesOf(number, 'gantry-proxy');
+      expect(ofProxy).toEqual(['proxy send orders', 'proxy receive orders']);
+    }
   }));
 
 test('a transaction shows its checks and its decision', () =>

@@ -206,6 +206,8 @@ export type Response<N extends CallName> = Written<Decoded<(typeof calls)[N]['re
 export interface CallContext {
   readonly call: Call;
   readonly clientId: string;
+  /** Where several consumers share a client: the id that a broker gets with a pop. */
+  readonly consumerId?: string;
   /** With authentication: they name the client's user to a broker, for its rules and quotas. */
   readonly clientFields: Readonly<Record<string, string>> | undefined;
   /** By the monotonic clock; `Infinity` without a deadline. */

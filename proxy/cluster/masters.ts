@@ -48,12 +48,20 @@ export type Wanted = 'master' | 'reader';
 
 const NO_CALLER: Caller = { deadlineMs: Infinity, call: { isOpen: true } };
 
+interface Avoided {
+  readonly untilMs: number;
+  /** Only a timeout moves it. */
+  readonly silentUntilMs: number;
+}
+
+const NOT_AVOIDED: Avoided = { untilMs: -Infinity, silentUntilMs: -Infinity };
+
 export class Masters {
   readonly #clock: Clock;
   readonly #addresses: Cache<ReadonlyMap<string, string>>;
   /** Of the groups without a master. */
   readonly #slaves = new Map<string, string>();
-  readonly #avoidedUntilMs = new Map<string, number>();
+  readonly #failures = new Map<string, Avoided>();
 
   constructor(clock: Clock, nameServers: NameServerClient) {
     this.#clock = clock;
@@ -73,7 +81,7 @@ export class Masters {
           if (slave !== undefined) this.#slaves.set(name, slave);
           continue;
         }
-        if (address !== previous?.get(name)) this.#avoidedUntilMs.delete(name);
+        if (address !== previous?.get(name)) this.#failures.delete(name);
         addresses.set(name, address);
       }
       return addresses;
@@ -104,16 +112,26 @@ export class Masters {
   }
 
   hasFailed(brokerName: string): boolean {
-    const untilMs = this.#avoidedUntilMs.get(brokerName);
-    return untilMs !== undefined && this.#clock.monotonicMs() < untilMs;
+    const avoided = this.#failures.get(brokerName);
+    return avoided !== undefined && this.#clock.monotonicMs() < avoided.untilMs;
+  }
+
+  /** Whether a call has lately timed out, and the group has no new master since. */
+  isSilent(brokerName: string): boolean {
+    const { silentUntilMs } = this.#failures.get(brokerName) ?? NOT_AVOIDED;
+    return this.#clock.monotonicMs() < silentUntilMs;
   }
 
   noteFailure(brokerName: string, error?: unknown): void {
-    const avoided = this.#avoidedUntilMs;
+    const avoided = this.#failures;
     for (const name of avoided.keys()) if (!this.hasFailed(name)) avoided.delete(name);
     const isSilent = error instanceof NetworkError && error.code === 'TimedOut';
     const untilMs = this.#clock.monotonicMs() + (isSilent ? AVOID_SILENT_MS : AVOID_MS);
-    avoided.set(brokerName, Math.max(untilMs, avoided.get(brokerName) ?? 0));
+    const before = avoided.get(brokerName) ?? NOT_AVOIDED;
+    avoided.set(brokerName, {
+      untilMs: Math.max(untilMs, before.untilMs),
+      silentUntilMs: isSilent ? untilMs : before.silentUntilMs,
+    });
   }
 
   /** Calls the broker once. */

@@ -1,10 +1,11 @@
 /** The operations of consumers. They make the calls of a gRPC simple consumer. */
 import { isUtf8 } from 'node:buffer';
-import { sleep } from '../../runtime/mod.ts';
+import { TRACE_PARENT } from '../../protocol/mod.ts';
+import { type Address, sleep } from '../../runtime/mod.ts';
 import { calls, type Request } from '../api/calls.ts';
 import { topicName } from '../api/checks.ts';
 import { type ApiMessage, ENCODING, FILTER_TYPE } from '../api/messages.ts';
-import { CODE, StatusError, statusOf } from '../api/status.ts';
+import { CODE, ignoreFailure, StatusError } from '../api/status.ts';
 import { isReadable } from '../cluster/route-handlers.ts';
 import { base64, flag, integer, list, object, optional, pairs, text } from './fields.ts';
 import {
@@ -22,13 +23,19 @@ import {
 
 export const CONSUMER_HEADER = 'x-mq-client-id';
 export const consumerName = text(
-  'The name of this consumer, like the client id of gRPC. By default `http@` and its IP address.',
+  'The name of this consumer, for logs and canaries. By default `http@` and its IP address.',
   512,
 );
+
+export function clientIdAt({ host }: Address): string {
+  return `http@${host}`;
+}
 
 const MESSAGES_MAX = 32;
 /** With several broker groups, a receive waits this long at one of them, and then asks all again. */
 const ROUND_MS = 1000;
+/** A pop on a shared connection cannot be cancelled. It keeps a place at the broker for this long. */
+const ONLY_GROUP_ROUND_MS = 5000;
 /** Between rounds, because a round may end at once, such as when it has found only dead letters. */
 const PAUSE_MS = 10;
 /** A gRPC receive waits until this long before its deadline. */
@@ -49,7 +56,7 @@ const received = object('', {
   isCompressed: optional(flag('The body is still as a client has compressed it, mostly by gzip.')),
   tag: optional(text('The tag.')),
   keys: list('The keys.', text(''), 0, NUMBER_MAX),
-  properties: pairs('The properties of the application.'),
+  properties: pairs('The properties of the application, and the trace context in `traceparent`.'),
   messageGroup: optional(text('The message group.')),
   priority: optional(integer('The priority.', 0, NUMBER_MAX)),
   bornTimeMs: integer('When it was sent, in milliseconds since 1970.', 0, NUMBER_MAX),
@@ -169,45 +176,62 @@ type Context = Input<unknown, unknown>['context'];
 
 /**
  * A gRPC client goes from one broker group to the next. An HTTP client knows none, so each round asks
- * all of them, in another order, and waits at the last one. It fails only if all have failed.
+ * all of them, in another order, and waits at the last one. A round fails if all of them fail. Only
+ * the first round reports that; after a later one, the next receive of the client will.
+ *
+ * A name costs nothing, and a script may choose a new one each time. So all consumers of one user at
+ * one address are one client of the proxy, and share its connections to the brokers.
  */
 async function poll(
   parts: OperationParts,
-  context: Context,
+  own: Context,
   request: Request<'ReceiveMessage'>,
   waitMs: number,
 ): Promise<void> {
   const { clock } = parts;
-  const { call } = context;
+  const { call } = own;
+  const context = { ...own, clientId: clientIdAt(call.remote), consumerId: own.clientId };
   const endMs = clock.monotonicMs() + waitMs;
   const isOver = (): boolean => !call.isOpen || call.messageCount > 0;
-  const failed = new Set<string>();
-  for (;;) {
-    const all = await brokersOf(parts, topicName(request.messageQueue.topic));
-    const names = all.filter((name) => !failed.has(name));
-    const roundMs = all.length > 1 ? ROUND_MS : Infinity;
+  const askAll = async (): Promise<void> => {
+    const names = await brokersOf(parts, topicName(request.messageQueue.topic));
+    const isOnly = names.length === 1;
+    // With other broker groups to ask, a failed one is not waited for.
+    const asking = isOnly ? context : { ...context, deadlineMs: 0 };
+    let failures = 0;
     for (const [index, name] of names.entries()) {
       if (isOver()) return;
       const leftMs = Math.max(0, Math.ceil(endMs - clock.monotonicMs()));
+      const roundMs = isOnly ? ONLY_GROUP_ROUND_MS : ROUND_MS;
       const pollMs = index === names.length - 1 ? Math.min(leftMs, roundMs) : 0;
-      // With other broker groups to ask, a failed one is not waited for.
-      const once = all.length > 1 ? { ...context, deadlineMs: 0 } : context;
-      await popFrom(parts, once, request, { name, pollMs }).catch((error: unknown) => {
-        statusOf(error);
-        if (failed.add(name).size >= all.length) throw error;
+      await popFrom(parts, asking, request, { name, pollMs }).catch((error: unknown) => {
+        if (++failures === names.length) throw error;
+        ignoreFailure(error);
       });
     }
-    if (isOver() || clock.monotonicMs() + PAUSE_MS >= endMs) return;
-    await sleep(clock, PAUSE_MS);
+  };
+  await askAll();
+  try {
+    while (!isOver() && clock.monotonicMs() + PAUSE_MS < endMs) {
+      await sleep(clock, PAUSE_MS);
+      await askAll();
+    }
+  } catch (error) {
+    ignoreFailure(error);
   }
 }
 
-/** Begins at a random one. Without a readable one, the handler gets an empty name and refuses it. */
+/**
+ * Begins at a random one. A silent one is left out, because each receive would wait for its timeout.
+ * Without a readable one, the handler gets an empty name and refuses it.
+ */
 async function brokersOf({ cluster, random }: OperationParts, topic: string): Promise<string[]> {
   const { brokers } = await cluster.topics.require(topic);
   const readable = brokers.filter(isReadable).map(({ brokerName }) => brokerName);
-  const first = random.below(readable.length || 1);
-  return readable.length === 0 ? [''] : [...readable.slice(first), ...readable.slice(0, first)];
+  const answering = readable.filter((name) => !cluster.masters.isSilent(name));
+  const names = answering.length > 0 ? answering : readable;
+  const first = random.below(names.length || 1);
+  return names.length === 0 ? [''] : [...names.slice(first), ...names.slice(0, first)];
 }
 
 async function popFrom(
@@ -232,6 +256,8 @@ function toJson(
 ): Record<keyof ReturnType<typeof received.read>, unknown> {
   const asText = !wantsBase64 && isUtf8(body) ? body.toString() : undefined;
   const isText = asText !== undefined && !CONTROL.test(asText);
+  const properties = Object.fromEntries(userProperties.map(({ key, value }) => [key, value]));
+  if (system.traceContext) properties[TRACE_PARENT] ??= system.traceContext;
   return {
     messageId: system.messageId,
     receiptHandle: system.receiptHandle,
@@ -241,7 +267,7 @@ function toJson(
     isCompressed: system.bodyEncoding === ENCODING.GZIP || undefined,
     tag: system.tag,
     keys: system.keys,
-    properties: Object.fromEntries(userProperties.map(({ key, value }) => [key, value])),
+    properties,
     messageGroup: system.messageGroup,
     priority: system.priority,
     bornTimeMs: system.bornTimestamp ?? 0,

@@ -21,7 +21,7 @@ import { Exchange } from './exchange.ts';
 import { DESCRIPTION_PATH, describeApi } from './openapi.ts';
 import type { Operation, OperationParts } from './operation.ts';
 import { operations } from './operations.ts';
-import { CONSUMER_HEADER, consumerName } from './receives.ts';
+import { CONSUMER_HEADER, clientIdAt, consumerName } from './receives.ts';
 import { SIGN_IN_HEADERS, shownBy } from './sign-in.ts';
 
 export interface ApiParts extends Omit<OperationParts, 'messageIds'> {
@@ -182,7 +182,7 @@ function resourceOf(encoded = ''): Resource {
 /** The header is taken as gRPC takes it. */
 function clientIdOf({ head, remote }: HttpCall, query: unknown): string {
   const named = (query as { consumer?: string }).consumer || head.headers.get(CONSUMER_HEADER);
-  return named ? consumerName.read(named, CONSUMER_HEADER) : `http@${remote.host}`;
+  return named ? consumerName.read(named, CONSUMER_HEADER) : clientIdAt(remote);
 }
 
 function wrongMethod(method: string, allow: string): HttpError {

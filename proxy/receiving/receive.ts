@@ -280,9 +280,10 @@ function askBroker(
     order: settings.consumeMessageOrderly,
     attemptId,
   });
+  const id = context.consumerId ?? client.id;
   return client.remoting.call(
     address,
-    { code, fields: { ...fields, ...context.clientFields, [CLIENT_ID]: client.id } },
+    { code, fields: { ...fields, ...context.clientFields, [CLIENT_ID]: id } },
     { timeoutMs },
   );
 }

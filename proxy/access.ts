@@ -49,8 +49,8 @@ export interface Shown extends Pick<Claim, 'userName' | 'token' | 'isSignedWith'
   readonly clientId: string;
   /** Why it is refused without a check. */
   readonly whyRefused?: string | undefined;
-  /** The status for a user that has signed in, but lacks a right. */
-  readonly denial: CodeName;
+  /** The status for a user that lacks a right, and for a proof that is not checked after guesses. */
+  readonly codes: { readonly denied: CodeName; readonly unchecked: CodeName };
   /** The size of its request. */
   readonly bytes: number;
 }
@@ -101,6 +101,7 @@ const WAITING_CALLS: ReadonlySet<CallName> = new Set([
   'ReceiveMessage',
   'PullMessage',
 ]);
+const GRPC_CODES: Shown['codes'] = { denied: 'UNAUTHORIZED', unchecked: 'UNAUTHORIZED' };
 const AUTHORIZATION = { user: /\bCredential=([^/,\s]+)/, signature: /\bSignature=([\da-f]+)/i };
 
 interface AccessParts {
@@ -176,7 +177,7 @@ export class ProxyAccess {
       token,
       isSignedWith: (password) => time !== '' && isTextSignedWith(time, signature, password),
       whyOld: () => this.#whyOld(time, stream?.openedMs ?? this.#clock.wallMs()),
-      denial: 'UNAUTHORIZED',
+      codes: GRPC_CODES,
       bytes,
     });
   }
@@ -209,7 +210,7 @@ export class ProxyAccess {
       const wait = guard.identifies(listedAs) ? signIn.prepare(claim) : undefined;
       if (wait !== undefined) return wait;
       const nowMs = this.#clock.wallMs();
-      let code = shown.denial;
+      let code = shown.codes.denied;
       const refusal = guard.check({
         request: name,
         listedAs,
@@ -218,9 +219,10 @@ export class ProxyAccess {
         user,
         identify(refuses) {
           const stranger = whyRefused
-            ? { reason: whyRefused, isTold: true }
+            ? { reason: whyRefused, isTold: true, isUnchecked: false }
             : signIn.identify(claim, refuses);
-          if (stranger !== undefined) code = 'UNAUTHORIZED';
+          if (stranger !== undefined)
+            code = stranger.isUnchecked ? shown.codes.unchecked : 'UNAUTHORIZED';
           return stranger;
         },
         needs: () => needsOfCalls[name](request),

@@ -49,6 +49,8 @@ export interface Claim {
 export interface Stranger {
   readonly reason: string;
   readonly isTold?: boolean;
+  /** Its proof may be right. */
+  readonly isUnchecked?: boolean;
 }
 
 /** The clock of an issuer may be ahead. */
@@ -59,6 +61,7 @@ const UNCHECKED: Stranger = {
   reason:
     'Cannot sign in now: check signature failed too often on this connection. Try again in a second.',
   isTold: true,
+  isUnchecked: true,
 };
 const NO_TLS: Stranger = {
   reason: 'Cannot sign in with a token: expected a connection with TLS, or tokensWithoutTls=true.',

@@ -11,6 +11,8 @@ import type { ProxyConfig } from '../config.ts';
 export const USER_HEADER = 'x-mq-access-key';
 export const SIGN_IN_HEADERS = ['authorization', USER_HEADER];
 
+/** A gateway puts many clients on one connection, and they would not repeat a request after 401. */
+const CODES: Shown['codes'] = { denied: 'FORBIDDEN', unchecked: 'TOO_MANY_REQUESTS' };
 const COLON = 0x3a;
 const AUTHORIZATION = /^(basic|bearer) +([\w.~+/-]+=*)$/i;
 const EXPECTED = `expected "Authorization: Basic" with access key and secret key, or ${USER_HEADER} with "Authorization: Bearer" or a client certificate`;
@@ -28,7 +30,7 @@ export function shownBy(
   bytes: number,
 ): Shown {
   const { userName, token, isSignedWith, whyRefused } = proofOf(call, config);
-  return { clientId, userName, token, isSignedWith, whyRefused, denial: 'FORBIDDEN', bytes };
+  return { clientId, userName, token, isSignedWith, whyRefused, codes: CODES, bytes };
 }
 
 function proofOf({ connection, head }: HttpCall, config: ProxyConfig): Proof {

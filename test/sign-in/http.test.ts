@@ -46,6 +46,19 @@ test('each request of a connection signs in by itself, as a gateway needs', () =
     }
   }));
 
+test('on a connection that it shares with a guesser, a right password is never called wrong', () =>
+  World.run([], [], async (it) => {
+    const gateway = await it.cluster.httpClient(undefined);
+    const ask = (secretKey: string) =>
+      gateway.call('send', { ...HI, headers: signInHeaders({ ...ADMIN, secretKey }) });
+    const outcomes = new Set<string>();
+    for (let count = 0; count < 14; count++) {
+      for (const guess of ['one', 'two']) expect((await ask(guess)).status).not.toBe(200);
+      outcomes.add((await ask(ADMIN.secretKey)).outcome);
+    }
+    expect([...outcomes]).toEqual(['200', '429 TOO_MANY_REQUESTS']);
+  }));
+
 test('a long poll ends when its token expires', () =>
   World.run([], TOKENS, async (it) => {
     await it.addUser('shop', { tokenSubject: 'corp:shop' });

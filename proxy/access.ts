@@ -221,8 +221,9 @@ export class ProxyAccess {
           const stranger = whyRefused
             ? { reason: whyRefused, isTold: true, isUnchecked: false }
             : signIn.identify(claim, refuses);
-          if (stranger !== undefined)
+          if (stranger !== undefined) {
             code = stranger.isUnchecked ? shown.codes.unchecked : 'UNAUTHORIZED';
+          }
           return stranger;
         },
         needs: () => needsOfCalls[name](request),

@@ -134,10 +134,10 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     if (this.#end.signal.aborted) return;
     place.settle();
     for (const [at, queue] of queues.entries()) this.#add(queue, place, offsets[at]);
-    // Queues that appear later contain only new messages, so they are read from their beginning.
+    // A queue that appears later may have old messages, if its broker was down.
     this.#routePoll = this.#session.runtime.clock.every(ROUTE_POLL_MS, () => {
       void this.#queues().then((later = []) => {
-        for (const queue of later) this.#add(queue, place, 0);
+        for (const queue of later) this.#add(queue, place, undefined);
         return undefined;
       }, this.#reportError);
     });

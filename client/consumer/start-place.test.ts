@@ -1,8 +1,10 @@
 /** Tests what holds when `start` has resolved, for all that pull. */
 import { describe, expect, test } from 'vitest';
+import { brokerRequests } from '../../protocol/mod.ts';
 import { type ConsumerWorld, withMessages } from '../../test/fakes/client/consumer-world.ts';
 import { withClientWorld } from '../../test/fakes/client-world.ts';
 import { Consumer, Producer, Reader, type ReceivedMessage } from '../mod.ts';
+import { StartPlace } from './start-place.ts';
 
 type Start = (
   world: ConsumerWorld,
@@ -46,6 +48,32 @@ describe.each(Object.entries(kinds))('%s: `last` gives all that is stored', (_na
       await pass(25_000);
       expect(seen).toEqual(['new']);
     }));
+
+  test('in a queue that was missing from the route at the start, and nothing older', () =>
+    withMessages(['old'], async (world) => {
+      const { cluster, pass } = world;
+      const seen: string[] = [];
+      cluster.topics.set('T', 0);
+      await pass(1000);
+      await using _client = await start(world, ({ body }) => seen.push(body.toString()));
+      cluster.topics.set('T', 1);
+      await send(world, 'T', 'new');
+      await pass(60_000);
+      expect(seen).toEqual(['new']);
+    }));
+});
+
+test('the end of a queue does not count if it is learned after the start', async () => {
+  const [endAtStart, laterEnd] = [3, 5];
+  const request = (_address: string, row: unknown) =>
+    Promise.resolve({
+      header: { offset: row === brokerRequests.GET_MAX_OFFSET ? laterEnd : endAtStart },
+    });
+  const session = { remoting: { request }, runtime: { clock: { wallMs: () => 0 } } };
+  const place = new StartPlace(session as never, 'last');
+  const offset = place.offsetIn({ topic: 'T', brokerName: 'a', queueId: 0 }, 'broker');
+  place.settle();
+  expect(await offset).toBe(endAtStart);
 });
 
 test('a broadcasting member gets the first messages of a topic that is created later', () =>

@@ -152,10 +152,7 @@ export class Consumer extends BaseConsumer {
       ownOffsets: this.#ownOffsets,
       lock: isLocked ? new QueueLock(member, queue, this.#end.signal) : undefined,
       deliver: (messages, delivery) => deliver(member, messages, delivery),
-      onError: (error) => {
-        member.warnIfLasting(error);
-        onError?.(error);
-      },
+      onError: onError ?? member.warnIfLasting,
     });
   }
 

@@ -615,6 +615,7 @@ metadata:
 data:
   rmq-proxy.json: >
     {
+      "httpEnabled": "true",
       "namesrvAddr": "quickstart-nameserver-0.quickstart-nameserver-headless.default.svc:9876",
       "remotingAccessAddr": "quickstart-proxy-remoting.default.svc",
       "remotingAccessPort": "8080",
@@ -709,7 +710,7 @@ metadata:
     app.kubernetes.io/version: 1.2.3
     gantrymq.io/cluster: quickstart
   annotations:
-    gantrymq.io/template-hash: 30fc20268bff8e9c
+    gantrymq.io/template-hash: e8767c19cfbb4bb0
 spec:
   replicas: 1
   strategy:
@@ -733,7 +734,7 @@ spec:
         app.kubernetes.io/version: 1.2.3
         gantrymq.io/cluster: quickstart
       annotations:
-        gantrymq.io/restart-hash: b435975de1d90fe5
+        gantrymq.io/restart-hash: 82fd7a3cca870702
     spec:
       serviceAccountName: quickstart-proxy
       automountServiceAccountToken: false

@@ -174,7 +174,10 @@ describe('each check can fail:', () => {
     [
       'a dead heading',
       tidy.links,
-      [...file('docs/a.md', '[b](../B.md#two)'), ...file('B.md', '# One\n')],
+      [
+        ...file('docs/a.md', '[b](../B.md#two), [b](../B.md#one), [b](../B.md#former)'),
+        ...file('B.md', '# One\n\n<a id="former"></a>\n'),
+      ],
       'docs/a.md:1 links to ../B.md#two, which is not there',
     ],
     [

@@ -1,4 +1,4 @@
-/** Makes Markdown tables from rows. */
+/** Pieces of Markdown: tables, code and the anchors of headings. */
 
 export function table(
   heads: readonly string[],
@@ -8,6 +8,14 @@ export function table(
 }
 
 export const code = (text: string): string => `\`${text}\``;
+
+/** The anchor that GitHub makes from a heading. */
+export function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}\- _]/gu, '')
+    .replaceAll(' ', '-');
+}
 
 function line(cells: readonly string[]): string {
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;

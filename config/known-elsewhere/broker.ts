@@ -26,7 +26,7 @@ const refused = {
 
 const unsupported = {
   ...atDefault(
-    'it closes nothing, and the broker is open to anybody unless authenticationEnabled is true',
+    'it secures nothing, and the broker is open to anybody unless authenticationEnabled is true',
     { enableAcl: 'false' },
   ),
   ...atDefault(

@@ -61,6 +61,6 @@ export function withCaveat<Settings>(
   const onlyLogs = cluster.security?.auth.logOnly === true;
   if (!plan.isSynced || !(onlyLogs || spec.keepExistingRules)) return plan;
   const field = onlyLogs ? '`auth.logOnly` of the cluster' : '`keepExistingRules`';
-  const message = `all broker groups have it, but it is not closed while ${field} is set`;
+  const message = `all broker groups have it, but its bounds are not enforced while ${field} is set`;
   return { ...plan, conditions: [condition('Ready', 'True', 'Synced', message)] };
 }

@@ -1,5 +1,6 @@
 /** Rules about documents: their links and paths must exist, and they must agree about versions. */
 import { posix } from 'node:path';
+import { anchorOf } from '../markdown.ts';
 import { eachFile, place, type Rule } from './rule.ts';
 
 /** Checks links between files of the repository and to their headings, but not links to the web. */
@@ -76,12 +77,8 @@ function foldersAbove(path: string): string[] {
   return parts.map((_, depth) => parts.slice(0, depth + 1).join('/'));
 }
 
-/** The anchors that GitHub makes from headings. */
+/** The anchors of a page: of its headings, and those that keep the address of a former heading. */
 function anchors(page: string): string[] {
-  return [...page.matchAll(/^#{1,6} (.+)$/gm)].map((match) =>
-    (match[1] ?? '')
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N}\- _]/gu, '')
-      .replaceAll(' ', '-'),
-  );
+  const found = page.matchAll(/^#{1,6} (.+)$|<a id="([^"]+)">/gm);
+  return [...found].map(([, heading = '', id]) => id ?? anchorOf(heading));
 }

@@ -15,7 +15,7 @@ const SWEEP_MS = 100;
 /** Users that have left are forgotten after this time. */
 const SWEEP_OF_ALL_MS = 60_000;
 /** The administrators of a tenant share this many above its limit, so that they can make room. */
-const SPARE_CONNECTIONS = 4;
+const RESERVED_CONNECTIONS = 4;
 
 interface Counted {
   readonly connections: Set<CountedConnection>;
@@ -28,17 +28,17 @@ export class ConnectionQuota {
   readonly #noteRefusal: (limit: string, facts: Facts) => void;
   readonly #ofUsers: Connections;
   readonly #ofTenants: Connections;
-  readonly #spare: Connections;
+  readonly #reserved: Connections;
 
   constructor(clock: Clock, noteRefusal: (limit: string, facts: Facts) => void) {
     this.#noteRefusal = noteRefusal;
     this.#ofUsers = new Connections(clock);
     this.#ofTenants = new Connections(clock);
-    this.#spare = new Connections(clock);
+    this.#reserved = new Connections(clock);
   }
 
   countOfTenant(name: string): number {
-    return this.#ofTenants.of(name).size + this.#spare.of(name).size;
+    return this.#ofTenants.of(name).size + this.#reserved.of(name).size;
   }
 
   /** Counts the connection if there is room. One that is counted stays, also under a lower quota. */
@@ -74,9 +74,9 @@ export class ConnectionQuota {
 
   #joins({ limits, name }: TenantInfo, user: User, connection: CountedConnection): boolean {
     const isAdmin = user?.isTenantAdmin === true;
-    if (isAdmin && this.#spare.has(name, connection)) return true;
+    if (isAdmin && this.#reserved.has(name, connection)) return true;
     if (this.#ofTenants.admits(name, connection, limits.get('connections'))) return true;
-    return isAdmin && this.#spare.admits(name, connection, SPARE_CONNECTIONS);
+    return isAdmin && this.#reserved.admits(name, connection, RESERVED_CONNECTIONS);
   }
 }
 

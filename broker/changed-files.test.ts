@@ -172,7 +172,7 @@ test('a start protects every file in config/, also if times are whole seconds', 
   }
 });
 
-test('the journal adds the locks that the spare copy lacks', async () => {
+test('the journal adds the locks that the fallback copy lacks', async () => {
   const group = await groupWithAllTables();
   const path = `${CONFIG}/gantry-locks.json`;
   const older = group.master.readFile(`${path}.bak`);

@@ -42,7 +42,7 @@ const ends = {
   'a clean stop': (group, host) => group.stop(host),
   'a power cut': (_, host) => host.crash(),
   'a kill': (_, host) => host.kill(),
-  'a stop that left no spare': async (group, host) => {
+  'a stop that left no reserve file': async (group, host) => {
     await group.stop(host);
     await group.simulation.settle(host.boot().disk.remove(`${STORE}/gantry-stopped`));
     host.kill();

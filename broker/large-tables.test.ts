@@ -8,9 +8,9 @@ import { endOfTurn, readText, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { brokerConfig, STORE } from '../test/fakes/broker-world.ts';
 import type { Joining } from './clients/consumers.ts';
-import { type BrokerParts, openParts } from './components.ts';
-import { forgetTopic } from './deletions.ts';
-import { observe } from './gauges.ts';
+import { type BrokerParts, openParts } from './composition/components.ts';
+import { forgetTopic } from './composition/deletions.ts';
+import { observe } from './composition/gauges.ts';
 import type { GroupQueue } from './pop/state.ts';
 import { newTopic } from './topics/topic-config.ts';
 

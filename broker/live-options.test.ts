@@ -26,7 +26,7 @@ import { backupExperiments } from '../test/s3/backup-experiments.ts';
 import { MemoryBucket } from '../test/s3/memory-bucket.ts';
 import { type BrokerConfig, brokerSchema } from './config.ts';
 import { startBroker } from './main.ts';
-import { storeOptions } from './store-options.ts';
+import { storeOptions } from './storing/store-options.ts';
 
 const MiB = 1_048_576;
 const body = Buffer.from('hello');

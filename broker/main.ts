@@ -1,7 +1,7 @@
 /**
- * A broker: receives, stores and delivers messages. This is the composition root: `components.ts`
- * creates the parts, `requests.ts` gives them their requests, and `services.ts` says in which order
- * they start and stop.
+ * A broker: receives, stores and delivers messages. This file and `composition/` are the composition
+ * root. There, `components.ts` creates the parts, `requests.ts` gives them their requests, and
+ * `services.ts` says in which order they start and stop.
  *
  * One turn of the event loop: handle all input and append the messages; write the log once; send
  * the answers to messages that are safe; then, while producers prepare their next messages, update
@@ -27,32 +27,32 @@ import {
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, parseAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
-import { addActingMaster, preferElections } from './acting-master.ts';
-import type { OpenBucket } from './backups.ts';
-import { type BrokerParts, openParts } from './components.ts';
+import type { OpenBucket } from './backup/backups.ts';
+import { restoreAtStart } from './backup/restoring.ts';
+import { addActingMaster, preferElections } from './composition/acting-master.ts';
+import { type BrokerParts, openParts } from './composition/components.ts';
+import { dropTopic } from './composition/deletions.ts';
+import { type BrokerHandlers, handlersOf, takeOverSettings } from './composition/requests.ts';
+import { servicesOf } from './composition/services.ts';
 import type { BrokerConfig } from './config.ts';
-import { dropTopic } from './deletions.ts';
 import { GroupPort, holdGroupAddress } from './failover/group-port.ts';
-import { whileJournalRoom } from './journaled-requests.ts';
-import { startServices } from './lifecycle.ts';
+import { type RedirectParts, withRedirects } from './failover/redirects.ts';
+import { startServices } from './lifecycle/lifecycle.ts';
+import type { BrokerRole } from './lifecycle/role.ts';
+import { whileJournalRoom } from './limits/journaled-requests.ts';
+import { withAccounts } from './limits/shares.ts';
 import { fastLiteAck, fastLitePop } from './lite/fast-requests.ts';
+import { timeLiteRequests, timeOthers } from './monitoring/request-times.ts';
 import { fastPull } from './pulling/fast-pull.ts';
 import { type PullName, pullNames } from './pulling/pull-request.ts';
-import { withRedirects } from './redirects.ts';
 import { Registration } from './registration/registration.ts';
 import type { OpenPort } from './replication/elections.ts';
 import type { Replication } from './replication/replication.ts';
-import { timeLiteRequests, timeOthers } from './request-times.ts';
-import { type BrokerHandlers, handlersOf, takeOverSettings } from './requests.ts';
-import { restoreAtStart } from './restoring.ts';
-import type { BrokerRole } from './role.ts';
 import { fastBatch } from './sending/fast-batch.ts';
 import { fastSend } from './sending/fast-send.ts';
-import { servicesOf } from './services.ts';
-import { withAccounts } from './shares.ts';
 import type { Site } from './site/site.ts';
 import { Surroundings } from './site/surroundings.ts';
-import { withStoredNames } from './stored-names.ts';
+import { withStoredNames } from './storing/stored-names.ts';
 import type { OpenTierThreads } from './tier/tiering.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 import { AuditedReads } from './users/audited-reads.ts';
@@ -316,7 +316,10 @@ async function listen(
     ],
     ...pullNames.map((name) => [brokerRequests[name].code, pullOf(name)] as const),
   ]);
-  const served = withRedirects(parts, handlers, () => !server.isHalfFull);
+  const served = withRedirects(
+    redirectsOf(parts, () => !server.isHalfFull),
+    handlers,
+  );
   const server: RemotingServer = await RemotingServer.listen(
     runtime,
     {
@@ -353,6 +356,24 @@ async function listen(
     throw error;
   }
   return server;
+}
+
+function redirectsOf(parts: BrokerParts, hasRoom: () => boolean): RedirectParts {
+  const { clients, config, delivery, group, pulling, runtime, tables } = parts;
+  return {
+    clock: runtime.clock,
+    config,
+    role: group.role,
+    replication: group.replication,
+    users: tables.users,
+    consumers: clients.consumers,
+    producers: clients.producers,
+    hasRoom,
+    releasePolls: (connections) => {
+      pulling.polling.giveUpOn(connections);
+      for (const connection of connections) delivery.pop.polls.disconnect(connection);
+    },
+  };
 }
 
 /** Lets clients reach whichever broker of the group is the master by one address. */

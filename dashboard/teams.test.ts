@@ -27,7 +27,7 @@ import { byForm } from '../test/form.ts';
 import { Jobs } from './actions/jobs.ts';
 import { apiErrorOf } from './api/api-error.ts';
 import { ROLES } from './api/roles.ts';
-import { findMisfit } from './api/shapes.ts';
+import { findMismatch } from './api/shapes.ts';
 import { Audit } from './login/audit.ts';
 import { type Grant, Person } from './login/person.ts';
 import { allRoutes } from './mod.ts';
@@ -61,7 +61,7 @@ async function answerOf(
   call: Call,
   [route, input]: [Route, Input],
 ) {
-  expect(findMisfit(route.input, input)).toBeUndefined();
+  expect(findMismatch(route.input, input)).toBeUndefined();
   try {
     authorize(call.person, route, input);
     const answer = await route.run(call, input as never);

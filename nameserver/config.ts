@@ -19,7 +19,7 @@ import {
   text,
   tlsOptions,
 } from '../config/mod.ts';
-import { outerAddresses } from './outer-addresses.ts';
+import { externalAddresses } from './external-addresses.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -32,7 +32,7 @@ const network = {
     fallback: 0,
     doc: 'A second port, for clients that cannot reach the addresses of the brokers. It serves only routes and lists, with the addresses of `externalBrokerAddresses`. 0: none. An option of Gantry.',
   }),
-  externalBrokerAddresses: outerAddresses(
+  externalBrokerAddresses: externalAddresses(
     'For clients of `externalListenPort`, the address that leads to the master of each broker group. They do not see other groups. An option of Gantry.',
   ),
   serverChannelMaxIdleTimeSeconds: integer({

@@ -19,11 +19,11 @@ import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { brokerHandlers } from './broker-handlers.ts';
 import type { NameServerConfig } from './config.ts';
 import { configHandlers } from './config-handlers.ts';
+import { EXTERNAL_CODES } from './external-port.ts';
 import { KvConfig } from './kv-config.ts';
 import { type Liveness, watchLiveness } from './liveness.ts';
 import { notifyMembers } from './member-notice.ts';
 import { type NameServerMeter, nameServerMeter, observe } from './metrics.ts';
-import { OUTER_CODES } from './outer-port.ts';
 import type { NameServerParts } from './parts.ts';
 import { isReady, routeHandlers } from './route-handlers.ts';
 import { type MinIdChange, Routes } from './routes.ts';
@@ -144,7 +144,7 @@ async function listen(
   if (externalListenPort === 0) return server;
   try {
     const address = { host: bindAddress, port: externalListenPort };
-    await server.alsoListen({ address, codes: OUTER_CODES });
+    await server.alsoListen({ address, codes: EXTERNAL_CODES });
   } catch (error) {
     await server.close();
     throw error;

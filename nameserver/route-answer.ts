@@ -3,8 +3,8 @@
 import type { BrokerData, QueueData, TopicRouteData } from '../protocol/bodies/mod.ts';
 import { PERMISSION } from '../protocol/mod.ts';
 import type { BrokerGroup } from './broker-group.ts';
-import type { OuterAddresses } from './outer-addresses.ts';
-import { outerGroups } from './outer-port.ts';
+import type { ExternalAddresses } from './external-addresses.ts';
+import { externalGroups } from './external-port.ts';
 import { MASTER_ID, minId, type Routes } from './routes.ts';
 
 /** Slaves are never shown as masters of these topics, by which brokers synchronise their groups. */
@@ -66,9 +66,12 @@ export function withinZone(zoneName: string, { groups, queues }: RouteAnswer): R
 }
 
 /** Keeps the groups that outside clients can reach; undefined if there is none. */
-export function fromOutside(answer: RouteAnswer, outer: OuterAddresses): RouteAnswer | undefined {
-  const groups = outerGroups(answer.groups, outer).map(atPrimary);
-  const queues = answer.queues.filter(({ brokerName }) => outer.has(brokerName));
+export function fromOutside(
+  answer: RouteAnswer,
+  external: ExternalAddresses,
+): RouteAnswer | undefined {
+  const groups = externalGroups(answer.groups, external).map(atPrimary);
+  const queues = answer.queues.filter(({ brokerName }) => external.has(brokerName));
   return groups.length === 0 ? undefined : { groups, queues };
 }
 

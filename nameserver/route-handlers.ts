@@ -4,9 +4,9 @@ import { STANDARD_JSON_VERSION, topicList, topicRouteData } from '../protocol/bo
 import { Failure, nameServerRequests } from '../protocol/mod.ts';
 import { type Handlers, type Request, type ServerConnection, TurnQueue } from '../remoting/mod.ts';
 import { take } from '../runtime/mod.ts';
+import { externalMembers, findExternalAddresses, type Members } from './external-port.ts';
 import { GuessedRoutes } from './guessed-routes.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
-import { findOuterAddresses, type Members, outerMembers } from './outer-port.ts';
 import type { NameServerParts } from './parts.ts';
 import {
   findRoute,
@@ -125,11 +125,13 @@ function route(parts: NameServerParts, request: RouteRequest, guessed: GuessedRo
       isGuessed && nameServerRequests.GET_ROUTEINFO_BY_TOPIC.response.encode({ isGuessed });
     throw new Failure('TopicNotFound', `${remark}${FAQ}`, fields && { fields });
   }
-  const inner = parts.config.supportActingMaster ? withActingMasters(header.topic, found) : found;
-  const outer = findOuterAddresses(parts, connection);
-  const shown = outer === undefined ? inner : fromOutside(inner, outer);
+  const internal = parts.config.supportActingMaster
+    ? withActingMasters(header.topic, found)
+    : found;
+  const external = findExternalAddresses(parts, connection);
+  const shown = external === undefined ? internal : fromOutside(internal, external);
   if (shown === undefined) {
-    const reason = 'None of its broker groups has an outer address.';
+    const reason = 'None of its broker groups has an external address.';
     throw new Failure('TopicNotFound', `${remark}\n${reason}`);
   }
   return { header: { isGuessed }, body: encodeRoute(parts, request, shown) };
@@ -154,8 +156,8 @@ function encodeRoute(
 }
 
 function membersFor(parts: NameServerParts, connection: ServerConnection): Members {
-  const outer = findOuterAddresses(parts, connection);
-  return outer === undefined ? parts.routes : outerMembers(parts.routes, outer);
+  const external = findExternalAddresses(parts, connection);
+  return external === undefined ? parts.routes : externalMembers(parts.routes, external);
 }
 
 /** Whether routes are served: always, or only after all brokers have had time to register. */

@@ -1,6 +1,6 @@
 /** Lists of all clusters, brokers or topics, for tools. */
 import { brokerMemberGroupAnswer, clusterInfo, type TopicList } from '../protocol/bodies/mod.ts';
-import type { Members } from './outer-port.ts';
+import type { Members } from './external-port.ts';
 import { brokerDataOf } from './route-answer.ts';
 import type { Routes } from './routes.ts';
 

@@ -36,7 +36,7 @@ export abstract class Outbox implements Flushable {
   /** The output buffer of an earlier write that is still being sent. */
   #aside: Buffer | undefined;
   /** Used as `output` when that buffer has to be put aside. */
-  #spare: Buffer = NOTHING;
+  #reusable: Buffer = NOTHING;
   /** Owners of lent buffers: those of this turn, and those whose bytes are on their way. */
   #lenders: (() => void)[] = [];
   #lendersUnsent: (() => void)[] = [];
@@ -58,7 +58,7 @@ export abstract class Outbox implements Flushable {
 
   /** `waitingBytes`, and the room that is kept for later answers. */
   protected get outputBytes(): number {
-    return this.waitingBytes + this.output.length - this.outputEnd + this.#spare.length;
+    return this.waitingBytes + this.output.length - this.outputEnd + this.#reusable.length;
   }
 
   /** Makes room for `bytes` more in `output`, to be written this turn; returns `outputEnd`. */
@@ -108,8 +108,8 @@ export abstract class Outbox implements Flushable {
     }
     this.#unsentBytes = this.connection.unsentBytes;
     this.#aside = this.output;
-    this.output = this.#spare;
-    this.#spare = NOTHING;
+    this.output = this.#reusable;
+    this.#reusable = NOTHING;
   }
 
   /** Schedules `flush` for the end of this turn. */
@@ -123,7 +123,7 @@ export abstract class Outbox implements Flushable {
   protected drained(): void {
     if (this.#aside !== undefined) {
       if (this.output.length === 0) this.output = this.#aside;
-      else this.#spare = this.#aside;
+      else this.#reusable = this.#aside;
       this.#aside = undefined;
     }
     this.#allLeft();
@@ -134,7 +134,7 @@ export abstract class Outbox implements Flushable {
     this.#dropTurn();
     this.#unsentBytes = 0;
     this.#aside = undefined;
-    this.#spare = NOTHING;
+    this.#reusable = NOTHING;
     const lenders = this.#lendersUnsent;
     this.#lendersUnsent = [];
     release(lenders);
@@ -142,7 +142,7 @@ export abstract class Outbox implements Flushable {
 
   /** Frees the buffer if it is empty. */
   protected trimOutput(): void {
-    this.#spare = NOTHING;
+    this.#reusable = NOTHING;
     if (this.outputEnd === 0 && this.#segments === undefined) this.output = NOTHING;
   }
 

@@ -51,7 +51,7 @@ import { clearUnreadable } from './log/leftovers.ts';
 import { recordBefore } from './log/log-scan.ts';
 import { LostFiles } from './log/lost-files.ts';
 import { TruncationArchive } from './log/truncation-archive.ts';
-import { findMissingLog } from './misfits.ts';
+import { findMissingLog } from './mismatches.ts';
 import { Observers } from './observers.ts';
 import type { DamageListener } from './queues/consume-queue.ts';
 import { Extents } from './queues/extents.ts';

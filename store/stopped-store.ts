@@ -11,7 +11,7 @@ import { findLogStart } from './files/log-places.ts';
 import { StoreError } from './files/store-error.ts';
 import { hasAbort } from './files/store-files.ts';
 import { lockStore } from './files/store-lock.ts';
-import { findMisfits } from './misfits.ts';
+import { findMismatches } from './mismatches.ts';
 import { UNIT_BYTES, UnitView } from './queues/batch-unit.ts';
 import { searchQueue } from './queues/consume-queue.ts';
 import { ENTRY_BYTES, SIZE_AT } from './queues/queue-entries.ts';
@@ -103,8 +103,8 @@ function requireUsable(disk: Disk, options: StoreOptions): void {
     throw new StoreError('InUse', reason);
   }
   const part = findUnsupportedParts(disk, options).find(({ name }) => name !== TIERED_PART);
-  const misfit = part ? `it has ${part.name}. ${part.remedy}` : findMisfits(disk, options)[0];
-  if (misfit !== undefined) throw new StoreError('NotSupported', misfit);
+  const mismatch = part ? `it has ${part.name}. ${part.remedy}` : findMismatches(disk, options)[0];
+  if (mismatch !== undefined) throw new StoreError('NotSupported', mismatch);
 }
 
 function unitOf({ buffer, byteOffset }: Buffer): UnitView {

@@ -12,7 +12,7 @@ const IN_FLIGHT = 512;
 const ENTRIES_PER_TOPIC = 100;
 const LIGHT_QUEUES_PER_MESSAGE = 100;
 /** For pops whose answer is lost, and for those after the failover. */
-const SPARE_MESSAGES = 10_000;
+const EXTRA_MESSAGES = 10_000;
 /** Rounds in a row that add nothing. */
 const FAILED_ROUNDS_MAX = 30;
 
@@ -39,7 +39,7 @@ export async function fill(group: Group, client: RemotingClient, size: number): 
   );
   await step('messages for light queues', Math.ceil(size / LIGHT_QUEUES_PER_MESSAGE), feedQueues);
   await step('light queues with an offset', size, commitOffset);
-  await step('spare messages', SPARE_MESSAGES, (caller) => caller.send(ORDERS));
+  await step('extra messages', EXTRA_MESSAGES, (caller) => caller.send(ORDERS));
   await step('POP checkpoints', size, (caller) => caller.pop(ORDERS));
 }
 

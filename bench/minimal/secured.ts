@@ -27,7 +27,7 @@ const UNSIGNED_BYTES = 250;
 const OUTER = Buffer.alloc(84);
 const REPORT_BYTES = 8;
 /** As in the broker, the second replica gets larger and rarer batches. */
-const SPARE_PERIOD_MS = 10;
+const SURPLUS_PERIOD_MS = 10;
 
 interface Queue {
   /** Where its undelivered records end in the tail of the log. */
@@ -65,10 +65,10 @@ class Master {
   constructor(path: string) {
     const held: Buffer[] = [];
     this.#log = new Log(path, (written) => {
-      const [needed, spare] = this.replicas;
+      const [needed, surplus] = this.replicas;
       needed?.write(written);
-      if (spare === undefined || held.push(written) > 1) return;
-      setTimeout(() => spare.writeAll(held.splice(0)), SPARE_PERIOD_MS);
+      if (surplus === undefined || held.push(written) > 1) return;
+      setTimeout(() => surplus.writeAll(held.splice(0)), SURPLUS_PERIOD_MS);
     });
   }
 

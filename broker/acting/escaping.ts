@@ -1,22 +1,22 @@
 /**
  * The work of a slave for a master that is down: finds the delayed and timed messages that are due and
- * the transactions that need a check, and gives them to the courier. An object lives as long as the
+ * the transactions that need a check, and gives them to `EscapeSender`. An object lives as long as the
  * log does not change.
  *
- * Bound: while the courier has `HELD_MAX` messages, further ones wait in the log.
+ * Bound: while the sender has `HELD_MAX` messages, further ones wait in the log.
  */
 import { SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { delayLevelsOf, dueTimeOf } from '../delays/delay-levels.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
+import { delayLevelsOf, dueTimeOf } from '../options/delay-levels.ts';
 import type { DueWalk } from '../timers/due-walk.ts';
 import type { Timers } from '../timers/timers.ts';
 import { ageOf } from '../transactions/half-messages.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { findUnnotedCommit } from '../transactions/unnoted-commit.ts';
-import type { Courier } from './courier.ts';
+import type { EscapeSender } from './escape-sender.ts';
 import type { Escapes } from './escapes.ts';
 
 const HELD_MAX = 10_000;
@@ -30,7 +30,7 @@ export interface EscapingParts {
   readonly transactions: Pick<Transactions, 'findOpen'>;
   readonly delays: DelayProgress;
   readonly timers: Pick<Timers, 'deliveredMs' | 'settleAdopted' | 'walkFrom'> | undefined;
-  readonly courier: Courier;
+  readonly sender: EscapeSender;
   readonly escapes: Escapes;
   /** Called when `escapes` has changed. */
   readonly onChange: () => void;
@@ -46,21 +46,21 @@ export class Escaping {
   constructor(parts: EscapingParts) {
     this.#parts = parts;
     this.#delaysMs = delayLevelsOf(parts.config);
-    for (const logOffset of parts.escapes.held) parts.courier.add(logOffset);
+    for (const logOffset of parts.escapes.held) parts.sender.add(logOffset);
   }
 
   /** Does a small part of the work. */
   step(): void {
-    const { clock, courier, store } = this.#parts;
+    const { clock, sender, store } = this.#parts;
     const nowMs = clock.wallMs();
     for (const queue of store.queuesOf(SCHEDULE_TOPIC)) this.#findDelayed(queue, nowMs);
     this.#findTimed(nowMs);
     this.#halves.next();
-    courier.send();
+    sender.send();
   }
 
   get #room(): number {
-    return Math.min(MESSAGES_AT_ONCE, HELD_MAX - this.#parts.courier.size);
+    return Math.min(MESSAGES_AT_ONCE, HELD_MAX - this.#parts.sender.size);
   }
 
   #findDelayed(queue: ConsumeQueue, nowMs: number): void {
@@ -121,7 +121,7 @@ export class Escaping {
 
   /** The last copy of each open transaction, if it has not escaped yet, stands for the earlier ones. */
   *#findHalves(): Generator<void> {
-    const { clock, config, courier, escapes, store, transactions } = this.#parts;
+    const { clock, config, sender, escapes, store, transactions } = this.#parts;
     let open = transactions.findOpen();
     for (; open === undefined; open = transactions.findOpen()) yield;
     let committed: string | undefined;
@@ -131,15 +131,15 @@ export class Escaping {
       while (this.#room <= 0 || ageOf(half, clock.wallMs()) < config.transactionTimeOut) yield;
       if (visited === 0) committed = findUnnotedCommit(store)?.key;
       const isLast = queueOffset === copies.at(-1);
-      if (isLast && key !== committed && !escapes.halves.has(logOffset)) courier.add(logOffset);
+      if (isLast && key !== committed && !escapes.halves.has(logOffset)) sender.add(logOffset);
       if (++visited % MESSAGES_AT_ONCE === 0) yield;
     }
   }
 
   #hold(logOffset: number): void {
-    const { courier, escapes, onChange } = this.#parts;
+    const { sender, escapes, onChange } = this.#parts;
     escapes.held.add(logOffset);
-    courier.add(logOffset);
+    sender.add(logOffset);
     onChange();
   }
 }

@@ -67,7 +67,7 @@ export class MasterSide implements OffsetWatcher {
   /** A slave that has not applied the journal beyond this offset may have missed a reset. */
   #resetAt = 0;
   /** By broker id: slaves with messages that this master has lost. It waits even if they are down. */
-  readonly #keepers = new Map<number, string>();
+  readonly #onlyCopies = new Map<number, string>();
   #timer: Timer | undefined;
   #isAsking = false;
   #warnMs = 0;
@@ -158,7 +158,7 @@ export class MasterSide implements OffsetWatcher {
   async #askSlaves(): Promise<void> {
     const { clock, escaped, log, members, onHalvesEscaped, onOnline, replication } = this.#parts;
     if (members.addresses === undefined) return;
-    const slaves = [...new Map([...this.#keepers, ...members.addresses])].filter(
+    const slaves = [...new Map([...this.#onlyCopies, ...members.addresses])].filter(
       ([id]) => id !== 0,
     );
     this.#answeredMs ??= clock.monotonicMs();
@@ -177,7 +177,7 @@ export class MasterSide implements OffsetWatcher {
       if (escaped.halvesEnd > 0) onHalvesEscaped();
     } else if (clock.monotonicMs() >= this.#warnMs) {
       this.#warnMs = clock.monotonicMs() + WARN_MS;
-      log.warn(awaited.some(([id]) => this.#keepers.has(id)) ? HAS_LOST : WAITS, {
+      log.warn(awaited.some(([id]) => this.#onlyCopies.has(id)) ? HAS_LOST : WAITS, {
         slaves: awaited.map(([, address]) => address).join(' '),
       });
     }
@@ -194,8 +194,8 @@ export class MasterSide implements OffsetWatcher {
         outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
         timeoutMs: ASK_MS,
       });
-      if (header.hasOnlyCopy === true) this.#keepers.set(id, slave);
-      return header.isHandedOver ?? !this.#keepers.has(id);
+      if (header.hasOnlyCopy === true) this.#onlyCopies.set(id, slave);
+      return header.isHandedOver ?? !this.#onlyCopies.has(id);
     } catch (error) {
       if (error instanceof NetworkError || error instanceof RemoteRefusal) return false;
       throw error;

@@ -10,19 +10,19 @@ import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Runtime, Timer } from '../../runtime/mod.ts';
 import { type MessageStore, StoreError } from '../../store/mod.ts';
+import type { OtherBrokers } from '../cluster/other-brokers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { MetadataFile } from '../metadata/metadata-file.ts';
 import { type Saved, TableFile } from '../metadata/table-file.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import type { OtherBrokers } from '../other-brokers.ts';
 import type { PopService } from '../pop/pop-service.ts';
 import type { ConfiguredRoles } from '../replication/configured-roles.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
-import { Courier } from './courier.ts';
+import { EscapeSender } from './escape-sender.ts';
 import { Escapes } from './escapes.ts';
 import { Escaping, type EscapingParts } from './escaping.ts';
 import type { Members } from './members.ts';
@@ -57,7 +57,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
   readonly #parts: SlaveSideParts;
   readonly #file: TableFile<SlaveProgress>;
   readonly #commits: SlaveCommits;
-  readonly #courier: Courier;
+  readonly #sender: EscapeSender;
   #escapes = new Escapes();
   /** The timer of the steps, and the end of the log that they read. */
   #escaping: { readonly timer: Timer; readonly logEnd: number } | undefined;
@@ -81,7 +81,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
       else this.#escapes.held.delete(logOffset);
       this.#onChange();
     };
-    this.#courier = new Courier({
+    this.#sender = new EscapeSender({
       internalErrors: parts.runtime.internalErrors,
       clock,
       log,
@@ -97,7 +97,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
 
   /** The number of messages that are due, and that no other group has taken. */
   get heldCount(): number {
-    return this.#escaping === undefined ? 0 : this.#courier.size;
+    return this.#escaping === undefined ? 0 : this.#sender.size;
   }
 
   /**
@@ -105,7 +105,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
    * it must not wait for a moment without commits.
    */
   hasHandedOverTo(startMs: number): boolean {
-    if (this.isActing || this.#courier.isSending || !this.#escapes.isEmpty) return false;
+    if (this.isActing || this.#sender.isSending || !this.#escapes.isEmpty) return false;
     return this.#commits.isEmpty || this.#takenByStartMs === startMs;
   }
 
@@ -205,7 +205,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     const { config, delays, runtime, store, timers, transactions } = this.#parts;
     const { clock } = runtime;
     const logEnd = store.writtenEnd;
-    if (store.confirmOffset < logEnd || this.#courier.isSending) return undefined;
+    if (store.confirmOffset < logEnd || this.#sender.isSending) return undefined;
     const escaping = new Escaping({
       clock,
       config,
@@ -213,7 +213,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
       transactions,
       delays,
       timers,
-      courier: this.#courier,
+      sender: this.#sender,
       escapes: this.#escapes,
       onChange: this.#onChange,
     });
@@ -224,14 +224,14 @@ export class SlaveSide implements Saved<SlaveProgress> {
   #stopEscaping(): void {
     this.#escaping?.timer.cancel();
     this.#escaping = undefined;
-    this.#courier.clear();
+    this.#sender.clear();
   }
 
   async #handOver(): Promise<void> {
     const { client, journal, replication } = this.#parts;
     const master = replication.elections.followed;
     if (master === undefined || this.#isHandingOver) return;
-    if (this.#courier.isSending || !this.#hasProgress) return;
+    if (this.#sender.isSending || !this.#hasProgress) return;
     const progress = this.toBody();
     this.#isHandingOver = true;
     const to = { ...master, journalOffset: journal.position };

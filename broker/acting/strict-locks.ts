@@ -7,7 +7,7 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import { type Handlers, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { BrokerRole } from '../role.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 import type { Members } from './members.ts';
 
 /** Clients wait one second. */

@@ -52,7 +52,7 @@ export interface GroupParts {
   /** `host:port` of this broker. */
   readonly address: string;
   readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>;
-  /** Port to all parts (`../deletions.ts`): removes what they keep for the group. */
+  /** Port to all parts (`composition/deletions.ts`): removes what they keep for the group. */
   readonly forgetGroup: (group: string, withOffsets: boolean) => Promise<void>;
 }
 

@@ -50,7 +50,7 @@ export interface TopicParts {
   readonly largeBodies: LargeBodies;
   readonly offsets: ConsumerOffsets;
   readonly consumers: Consumers;
-  /** Port to all parts (`../deletions.ts`): removes what they keep for the topic. */
+  /** Port to all parts (`composition/deletions.ts`): removes what they keep for the topic. */
   readonly forgetTopic: (topic: Topic) => void;
   /** Port to the journal: removes the queues of a topic that has no settings. */
   readonly removeQueues: (name: string) => void;

@@ -51,7 +51,7 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
   yield Buffer.alloc(2 * BLOCK_BYTES);
 }
 
-/** The keys of its passwords. A save renames the file to its spare copy. */
+/** The keys of its passwords. A save renames the file to its fallback copy. */
 export function keyIdsOfStore(disk: Disk, folder: string): string[] {
   requireStore(disk, folder);
   const path = `${folder}/config/gantry-users.json`;

@@ -19,6 +19,7 @@ import type { Bucket } from '../../bucket/mod.ts';
 import { backupManifest } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { type CompactedOffer, StoreError } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
 import { KEY_ID, NO_KEY } from '../keys/key.ts';
 
 /** Whose backups they are. */
@@ -263,4 +264,9 @@ function parseBackup(key: string, writtenMs: number): Backup | undefined {
     otherKeyIds: match[12]?.split('-').slice(1),
     writtenMs,
   };
+}
+
+/** Where the group has the objects of its tiered storage. */
+export function tierFolderOf({ brokerClusterName, brokerName, tierId }: BrokerConfig): string {
+  return folderOf('tier', { cluster: brokerClusterName, id: tierId, group: brokerName });
 }

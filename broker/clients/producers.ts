@@ -13,7 +13,7 @@ export interface OwnersPort {
   mark(half: PropertyList, userName: string): void;
   mayGetCheck(userName: string, half: PropertyLookup): boolean;
   mayEnd(userName: string, half: PropertyLookup): boolean;
-  findAddressee(sender: string, holders: readonly string[]): string | undefined;
+  findRecipient(sender: string, holders: readonly string[]): string | undefined;
 }
 
 export class Producers {
@@ -115,7 +115,7 @@ export class Producers {
     const holders = new Map(
       [...(this.#clients.get(clientId) ?? [])].filter(([, one]) => !one.closed),
     );
-    const userName = this.owners.findAddressee(sender, [...holders.keys()]);
+    const userName = this.owners.findRecipient(sender, [...holders.keys()]);
     return userName === undefined ? undefined : holders.get(userName);
   }
 

@@ -5,10 +5,10 @@
  */
 import { Failure, PROPERTY, type PropertyList, SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import { type ConsumeQueue, type MessageStore, TOPIC_BYTES_MAX } from '../../store/mod.ts';
+import { delayLevelOf } from '../options/delay-levels.ts';
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
-import { delayLevelOf } from './delay-levels.ts';
 
 /** The queue that a message is addressed to. */
 export interface Target {

@@ -22,13 +22,13 @@ import {
   type MessageStore,
   QueueEntries,
 } from '../../store/mod.ts';
+import { dueTimeOf } from '../options/delay-levels.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { findRealQueue } from '../storing/real-queue.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
 import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
-import { dueTimeOf } from './delay-levels.ts';
 import type { DelayProgress } from './delay-progress.ts';
 import { type DelayTopic, type Destination, firstWaiting } from './delay-topic.ts';
 import { ElapsedDelay } from './elapsed-delay.ts';

@@ -12,7 +12,7 @@ import {
   withBroker,
 } from '../../test/fakes/broker-world.ts';
 import { byForm } from '../../test/form.ts';
-import { delayLevelsOf, dueTimeOf } from './delay-levels.ts';
+import { delayLevelsOf, dueTimeOf } from '../options/delay-levels.ts';
 import { DelayProgress } from './delay-progress.ts';
 import { ElapsedDelay } from './elapsed-delay.ts';
 

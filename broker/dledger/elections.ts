@@ -13,7 +13,7 @@ import type { Elections, OpenPort } from '../replication/elections.ts';
 import { PLAIN_EPOCH } from '../replication/epochs.ts';
 import { diskCounter } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
-import { findDiskError } from '../replication/state/spare-file.ts';
+import { findDiskError } from '../replication/state/reserve-file.ts';
 import { RaftPort } from './raft-port.ts';
 import { VoteFile } from './vote-file.ts';
 
@@ -225,14 +225,14 @@ export class DledgerElections implements Elections {
     if (termOfRole === this.#termOfRole || store.damagedTail.isOpen) return;
     this.#termOfRole = termOfRole;
     // Raft has let the brokers with room campaign first.
-    const mayUseSpare = true;
+    const mayUseReserve = true;
     if (leader !== undefined) {
       runtime.log.info('This broker is a slave', { leader, term });
       this.#replication.step({ kind: 'lost', epoch: term, master: this.#port.heard.get(leader) });
     } else if (!isLeader) {
       if (role.isMaster) runtime.log.info('This broker is no longer the master', { term });
       this.#replication.step({ kind: 'lost' });
-    } else if (!this.#replication.lead(term, mayUseSpare, { term })) {
+    } else if (!this.#replication.lead(term, mayUseReserve, { term })) {
       this.#raft.stepDown();
       this.#termOfRole = undefined;
     }

@@ -8,7 +8,7 @@ import { type Disk, readText } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { peersOf } from '../options/dledger.ts';
-import { finishReplacing, replaceWithSpare } from '../replication/state/spare-file.ts';
+import { finishReplacing, replaceWithReserve } from '../replication/state/reserve-file.ts';
 
 export class VoteFile {
   readonly #disk: Disk;
@@ -47,6 +47,6 @@ export class VoteFile {
   save({ term, votedFor = '', isBehind }: Vote): void {
     const ours = isBehind === true ? 'gantryBehind=true' : `gantryMembers=${this.#members}`;
     const text = `currTerm=${term}\nvoteLeader=${votedFor}\n${ours}\n`;
-    replaceWithSpare(this.#disk, this.#path, text);
+    replaceWithReserve(this.#disk, this.#path, text);
   }
 }

@@ -73,8 +73,8 @@ export class ControllerRegistration {
   get header() {
     const { address, config, core, follower, journal, ownId } = this.#replication;
     const { requiredCopies, role, runtime, state, store } = this.#replication;
-    const { loneRank, rank } = state;
-    const sharedRank = requiredCopies > 1 ? (loneRank ?? rank) : rank;
+    const { formerRank, rank } = state;
+    const sharedRank = requiredCopies > 1 ? (formerRank ?? rank) : rank;
     return {
       clusterName: config.brokerClusterName,
       brokerName: config.brokerName,

@@ -168,7 +168,7 @@ export class ControllerElections implements Elections {
   /** Controllers must not be behind the last epoch that other brokers may know too. */
   #isOutdated({ masterBrokerId, masterEpoch }: GroupState): boolean {
     const { core, epochs, hasRole, runtime, state } = this.#replication;
-    const sharedEpoch = (state.loneRank ?? epochs.last)?.epoch ?? -1;
+    const sharedEpoch = (state.formerRank ?? epochs.last)?.epoch ?? -1;
     if (masterEpoch >= Math.max(core.epoch, sharedEpoch)) return false;
     if (hasRole || masterBrokerId === undefined || this.#ignoredEpoch === masterEpoch) return true;
     this.#ignoredEpoch = masterEpoch;
@@ -182,7 +182,7 @@ export class ControllerElections implements Elections {
   /** If the disk refuses, the next state from the controllers leads here again. */
   #win(state: GroupState): void {
     const { masterEpoch } = state;
-    const mayUseSpare = this.#fullEpoch === masterEpoch;
+    const mayUseReserve = this.#fullEpoch === masterEpoch;
     this.contact = 'electors';
     this.quorum.begin(state);
     if (state.mayLackTail === true) this.#replication.state.noteLack('lost');
@@ -191,7 +191,8 @@ export class ControllerElections implements Elections {
       this.#replication.standBy(masterEpoch);
       return;
     }
-    if (this.#replication.lead(masterEpoch, mayUseSpare, { masterEpoch }) || mayUseSpare) return;
+    if (this.#replication.lead(masterEpoch, mayUseReserve, { masterEpoch }) || mayUseReserve)
+      return;
     // If the others could take no sends either, consumers need this broker as their master.
     void this.countDisks().then((disks) => {
       const needed = Math.max(1, this.#replication.requiredCopies);

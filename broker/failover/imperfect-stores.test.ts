@@ -12,8 +12,8 @@ import { Group } from '../../test/fakes/group-world.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
 
 const MODES = ['controllers', 'dledger'] as const;
-/** These name a damaged record. `old` is before the checkpoint, and `lone` is only in that log. */
-const DAMAGES = ['message', 'topic', 'old', 'lone'] as const;
+/** These name a damaged record. `old` is before the checkpoint, and `uncopied` is only in that log. */
+const DAMAGES = ['message', 'topic', 'old', 'uncopied'] as const;
 const DEFECTS = [...DAMAGES, 'none', 'noEpochs', 'stale'] as const;
 type Defect = (typeof DEFECTS)[number];
 /** The first defect is the master's. The last broker may start late. */
@@ -22,14 +22,14 @@ type Case = [mode: (typeof MODES)[number], defects: Defect[], isLate: boolean];
 const PLACES = [0, 1, 2];
 const anyDefects = fc
   .array(fc.constantFrom(...DEFECTS), { minLength: 3, maxLength: 3 })
-  .filter((all) => !all.slice(0, 2).includes('stale') && !all.slice(1).includes('lone'));
+  .filter((all) => !all.slice(0, 2).includes('stale') && !all.slice(1).includes('uncopied'));
 const anyCase = fc.tuple(fc.constantFrom(...MODES), anyDefects, fc.boolean());
 const numRuns = byForm({ quick: 1, gate: 6, long: 300 });
 const known = MODES.flatMap((mode): Case[] => [
   [mode, ['message', 'message', 'message'], false],
   [mode, ['noEpochs', 'message', 'stale'], false],
   [mode, ['old', 'old', 'old'], false],
-  [mode, ['lone', 'none', 'none'], false],
+  [mode, ['uncopied', 'none', 'none'], false],
   [mode, ['none', 'none', 'message'], true],
 ]);
 
@@ -256,9 +256,9 @@ async function fill(group: Group, hosts: Group['roles'], defects: Defect[]): Pro
 
 async function killAndDamage(group: Group, hosts: Group['roles'], defects: Defect[]) {
   const paths = hosts.map((host) => group.brokerOn(host)?.store.rawLog.pathOf(0) ?? '');
-  if (defects[0] === 'lone') {
+  if (defects[0] === 'uncopied') {
     for (const host of hosts.slice(1)) if (host.isRunning) host.pause(100);
-    void group.sendSoon('old-0', 'note\u0001lone-0\u0002');
+    void group.sendSoon('old-0', 'note\u0001uncopied-0\u0002');
     await group.simulation.run(20);
   }
   for (const host of hosts) host.kill();

@@ -120,12 +120,12 @@ test('three brokers of five serve as soon as the third is back', async () => {
   expect(await group.send('orders')).toBe(1);
 });
 
-// With the longer pause, the next controllers give a lower epoch than the lone broker has.
+// With the longer pause, the next controllers give a lower epoch than the single broker has.
 test.each([0, 8_980_000])(
   'a broker cuts what it wrote alone, if the controllers lose their data again %i ms later',
   async (pauseMs) => {
     const group = await Group.ofThree();
-    const [lone, ...others] = group.roles;
+    const [single, ...others] = group.roles;
     const place = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
     await group.codeOf('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: 'readers' });
     await group.send('orders');
@@ -133,22 +133,22 @@ test.each([0, 8_980_000])(
     await group.simulation.run(1000);
     for (const host of group.brokers) host.kill();
     loseControllers(group);
-    group.start(lone);
+    group.start(single);
     await group.simulation.run(15_000);
-    const end = group.brokerOn(lone)?.store.writtenEnd ?? 0;
+    const end = group.brokerOn(single)?.store.writtenEnd ?? 0;
     await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...place, commitOffset: 1 });
     await group.simulation.run(1000);
-    expect(group.brokerOn(lone)?.store.writtenEnd).toBeGreaterThan(end);
-    const loneEpoch = epochOf(group);
-    for (const host of [lone, ...group.controllers]) host.kill();
+    expect(group.brokerOn(single)?.store.writtenEnd).toBeGreaterThan(end);
+    const singleEpoch = epochOf(group);
+    for (const host of [single, ...group.controllers]) host.kill();
     await group.simulation.run(pauseMs);
     loseControllers(group);
     for (const host of others) group.start(host);
     await group.simulation.run(10_000);
-    expect(Math.sign(epochOf(group) - loneEpoch)).toBe(pauseMs === 0 ? 1 : -1);
+    expect(Math.sign(epochOf(group) - singleEpoch)).toBe(pauseMs === 0 ? 1 : -1);
     for (let count = 0; count < 20; count++) await group.send('orders', 1000);
     await group.heal();
-    await group.handOverTo(lone);
+    await group.handOverTo(single);
     await group.heal();
     expect(await group.send('orders')).toBe(21);
   },

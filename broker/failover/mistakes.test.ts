@@ -231,7 +231,7 @@ test('a broker that ran alone follows again if it was elected, and died before a
   await group.heal();
 });
 
-test('a replica that has only the empty spare file of its log copies the log again', async () => {
+test('a replica that has only the empty next file of its log copies the log again', async () => {
   const group = await Group.ofThree();
   const [, emptied] = group.roles;
   for (let count = 0; count < 7; count++) await group.send('orders', 30_000);
@@ -243,8 +243,8 @@ test('a replica that has only the empty spare file of its log copies the log aga
   for (const { name } of disk.list(folder)) {
     if (Number(name) < end) await group.simulation.settle(disk.remove(`${folder}/${name}`));
   }
-  const spare = String(end - (end % LOG_FILE_BYTES) + LOG_FILE_BYTES).padStart(20, '0');
-  replaceFile(disk, `${folder}/${spare}`, Buffer.alloc(LOG_FILE_BYTES));
+  const next = String(end - (end % LOG_FILE_BYTES) + LOG_FILE_BYTES).padStart(20, '0');
+  replaceFile(disk, `${folder}/${next}`, Buffer.alloc(LOG_FILE_BYTES));
   emptied.kill();
   await group.heal();
   await group.handOverTo(emptied);

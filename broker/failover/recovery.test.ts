@@ -327,11 +327,11 @@ test('a slave refuses changes and locks', async () => {
 
 test('a replica keeps confirmed messages that its master has lost', async () => {
   const group = await Group.ofThree();
-  const [master, other, keeper] = group.roles;
+  const [master, other, holder] = group.roles;
   const snapshots = [master.snapshot(), other.snapshot()];
   await group.send('orders');
   await group.simulation.run(15_000);
-  const end = group.brokerOn(keeper)?.store.writtenEnd;
+  const end = group.brokerOn(holder)?.store.writtenEnd;
   for (const host of group.brokers) host.kill();
   for (const [index, host] of [master, other].entries()) {
     host.replaceDisk(snapshots[index]);
@@ -339,10 +339,10 @@ test('a replica keeps confirmed messages that its master has lost', async () => 
   }
   await group.simulation.run(3000);
   await group.send('others');
-  group.start(keeper);
+  group.start(holder);
   await group.simulation.run(3000);
   expect(group.state?.syncStateSet).toHaveLength(2);
-  expect(group.brokerOn(keeper)?.store.writtenEnd).toBe(end);
+  expect(group.brokerOn(holder)?.store.writtenEnd).toBe(end);
   expect(group.simulation.history.lines.join('\n')).toContain(
     'The master lacks confirmed messages',
   );

@@ -3,7 +3,7 @@ import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { QueueLocks } from '../clients/queue-locks.ts';
-import type { BrokerRole } from '../role.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { MetadataJournal } from './journal.ts';
 import type { JournalParts } from './parts.ts';

@@ -109,7 +109,7 @@ export class MetadataJournal implements LogTable {
   applyFromStart(): boolean {
     this.forgetSnapshot();
     this.#moveBackTo(journalQueue(this.#parts.store).minOffset);
-    this.#replay.includeSpare();
+    this.#replay.includeRepairSnapshot();
     this.#applyConfirmed();
     return this.#replay.hasReadSnapshot;
   }
@@ -433,7 +433,7 @@ export class MetadataJournal implements LogTable {
       this.#savedOffset.next();
       if (this.#queueChanges.run()) this.#parts.schedule();
       if (!this.#isMaster) return;
-      if (this.#writer.needsSpare) this.#wantedFor ??= 'repair';
+      if (this.#writer.needsRepairSnapshot) this.#wantedFor ??= 'repair';
       if (this.needsSnapshot || this.#wantedFor !== undefined || !this.isFlushed) this.flush();
     });
   }

@@ -27,8 +27,8 @@ export class Replay {
   readonly #queueChanges: QueueChanges;
   /** The journal offset of the last record that was read. */
   #last = -1;
-  /** The journal offsets of the spare snapshot that a repair applies. */
-  #spare: { readonly first: number; readonly last: number } | undefined;
+  /** The journal offsets of the repair snapshot that a repair applies. */
+  #repairSnapshot: { readonly first: number; readonly last: number } | undefined;
 
   constructor(parts: JournalParts, rows: readonly Row[], queueChanges: QueueChanges) {
     this.#parts = parts;
@@ -36,13 +36,13 @@ export class Replay {
     this.#queueChanges = queueChanges;
   }
 
-  /** For a repair: the last whole spare snapshot is applied too, when the reader gets there. */
-  includeSpare(): void {
+  /** For a repair: the last whole repair snapshot is applied too, when the reader gets there. */
+  includeRepairSnapshot(): void {
     let last: number | undefined;
     for (const { offset, record } of readBack(this.#parts.store)) {
       if (record?.endsSpare === true) last ??= offset;
       if (record?.beginsSpare !== true || last === undefined) continue;
-      this.#spare = { first: offset, last };
+      this.#repairSnapshot = { first: offset, last };
       break;
     }
   }
@@ -68,8 +68,8 @@ export class Replay {
 
   #needs({ flag, logOffset, queueOffset }: DecodedRecord, snapshotEnd: number): boolean {
     if (flag === AUDIENCE.newcomer) return logOffset < snapshotEnd;
-    const { first = 0, last = -1 } = this.#spare ?? {};
-    if (queueOffset >= last) this.#spare = undefined;
+    const { first = 0, last = -1 } = this.#repairSnapshot ?? {};
+    if (queueOffset >= last) this.#repairSnapshot = undefined;
     return flag !== AUDIENCE.repair || (queueOffset >= first && queueOffset <= last);
   }
 

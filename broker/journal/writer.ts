@@ -3,7 +3,7 @@
  * snapshot is the same for all keys. It is written over several turns, between other changes: each
  * value is read when it is appended, so the last record of a key is always right.
  *
- * A spare snapshot has only the tables, and is read only to repair a damaged file. Each log file gets
+ * A repair snapshot has only the tables, and is read only to repair a damaged file. Each log file gets
  * one, so that the retention leaves a snapshot. Large snapshots are written less often.
  */
 import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
@@ -76,7 +76,7 @@ export class Writer {
   }
 
   /** Whether the last log file, which the retention always keeps, should get a snapshot now. */
-  get needsSpare(): boolean {
+  get needsRepairSnapshot(): boolean {
     const { appendedEnd } = this.#parts.store;
     const fileBytes = this.#parts.config.mappedFileSizeCommitLog;
     const { start, end, bytes } = this.#snapshot;

@@ -18,9 +18,9 @@ import {
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { continueSoon, take } from '../../runtime/mod.ts';
+import type { OtherBrokers } from '../cluster/other-brokers.ts';
 import { describeQueue } from '../light/queue-handlers.ts';
 import { lightQueuesMax } from '../light/routing.ts';
-import type { OtherBrokers } from '../other-brokers.ts';
 import { liteExpirationOf } from '../topics/attributes.ts';
 import { countBacklogs } from './backlog.ts';
 import type { LiteConsumers } from './lite-consumers.ts';

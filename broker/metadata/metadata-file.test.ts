@@ -60,12 +60,12 @@ test.each([true, false])('a full disk only delays the checksums; copied: %s', (i
   expect(load).toThrow('checksum');
 });
 
-test('a stop renews the spare copy that a crash has left behind', () => {
+test('a stop renews the fallback copy that a crash has left behind', () => {
   const { at, file, host, load, runtime } = saved();
   file.saveNow(table('two'));
   const next = new MetadataFile(runtime, PATH, kvTable);
   next.load();
-  next.copyToSpare();
+  next.copyToFallback();
   host.flipBit(PATH, at);
   expect(load()).toEqual(table('two'));
 });
@@ -80,13 +80,13 @@ test('with times in whole seconds, damage differs from an edit in the second of 
   expect(loaded).toEqual([table('one'), table('two')]);
 });
 
-test('the spare copy is checked too, and is not replaced with a damaged file at a stop', () => {
+test('the fallback copy is checked too, and is not replaced with a damaged file at a stop', () => {
   const { at, file, host, load } = saved();
   file.saveNow(table('two'));
-  file.copyToSpare();
+  file.copyToFallback();
   file.saveNow(table('six'));
   host.flipBit(PATH, at);
-  file.copyToSpare();
+  file.copyToFallback();
   expect(load()).toEqual(table('two'));
   host.flipBit(`${PATH}.bak`, at);
   expect(load).toThrow('checksum');

@@ -52,9 +52,9 @@ export class MetadataFile<T> implements SavedFile<T> {
   readonly path: string;
   readonly #parts: FileParts;
   readonly #codec: TableCodec<T>;
-  /** Whether the file exists and is readable, so that it may become the spare copy. */
+  /** Whether the file exists and is readable, so that it may become the fallback copy. */
   #isWhole = false;
-  /** Whether the file is newer than the spare copy. */
+  /** Whether the file is newer than the fallback copy. */
   #isAhead = false;
   /** Whether `load` found less than was saved last, or nothing. */
   isLost = false;
@@ -81,22 +81,22 @@ export class MetadataFile<T> implements SavedFile<T> {
     this.#isWhole = isContent(newest);
     this.isProtected = isContent(newest) && this.#protect(newest);
     if (isContent(newest)) return newest.content;
-    const spare = this.#read(this.#sparePath);
-    // Between the two renames of a save, the spare copy is the last version that was saved.
+    const fallback = this.#read(this.#fallbackPath);
+    // Between the two renames of a save, the fallback copy is the last version that was saved.
     const wasSaving = newest === 'missing' && this.#parts.disk.exists(this.#nextPath);
-    this.isLost = !(wasSaving && isContent(spare));
+    this.isLost = !(wasSaving && isContent(fallback));
     const facts = { file: this.path, reason: newest === 'missing' ? newest : newest.message };
-    if (isContent(spare)) {
-      this.isProtected = spare.isProtected;
+    if (isContent(fallback)) {
+      this.isProtected = fallback.isProtected;
       this.#parts.log.warn('A metadata file is missing or damaged: its copy is used', facts);
-      return spare.content;
+      return fallback.content;
     }
-    if (newest === 'missing' && spare === 'missing') return undefined;
+    if (newest === 'missing' && fallback === 'missing') return undefined;
     const [path, { message }] =
-      newest === 'missing' ? [this.#sparePath, spare as Failure] : [this.path, newest];
+      newest === 'missing' ? [this.#fallbackPath, fallback as Failure] : [this.path, newest];
     throw new StoreError(
       'Unreadable',
-      `Cannot read ${path}: ${message}, and there is no readable copy. Put the file back from a backup, or remove it and ${this.#sparePath} to continue without its content`,
+      `Cannot read ${path}: ${message}, and there is no readable copy. Put the file back from a backup, or remove it and ${this.#fallbackPath} to continue without its content`,
     );
   }
 
@@ -134,15 +134,15 @@ export class MetadataFile<T> implements SavedFile<T> {
   }
 
   /**
-   * Makes the spare copy equal to the newest version, so that damage to one of the files loses
+   * Makes the fallback copy equal to the newest version, so that damage to one of the files loses
    * nothing. Called at a stop, and after a save that leaves no protected copy.
    */
-  copyToSpare(): void {
+  copyToFallback(): void {
     if (!this.#isWhole || !this.#isAhead) return;
     const { disk } = this.#parts;
     const [bytes, modifiedMs] = [readBytes(disk, this.path), disk.modifiedMs(this.path)];
     if (verifyChecksum(bytes, modifiedMs) === 'damaged') return;
-    replaceFile(disk, this.#sparePath, bytes, modifiedMs);
+    replaceFile(disk, this.#fallbackPath, bytes, modifiedMs);
     this.#isAhead = false;
   }
 
@@ -153,16 +153,16 @@ export class MetadataFile<T> implements SavedFile<T> {
   #protect({ bytes, isProtected }: Version<T>): boolean {
     const { clock, disk, log } = this.#parts;
     try {
-      const spare = isProtected ? readBytes(disk, this.#sparePath) : Buffer.alloc(0);
-      const spareMs = spare.length > 0 ? disk.modifiedMs(this.#sparePath) : 0;
-      if (verifyChecksum(spare, spareMs) === 'protected') {
-        this.#isAhead = !spare.equals(bytes);
+      const fallback = isProtected ? readBytes(disk, this.#fallbackPath) : Buffer.alloc(0);
+      const fallbackMs = fallback.length > 0 ? disk.modifiedMs(this.#fallbackPath) : 0;
+      if (verifyChecksum(fallback, fallbackMs) === 'protected') {
+        this.#isAhead = !fallback.equals(bytes);
         return true;
       }
       const timeMs = checksumTimeMs(clock.wallMs());
       const checked = withChecksum(bytes, timeMs);
       // In this order, a crash in between makes the next start copy an edit again.
-      for (const path of [this.#sparePath, this.path]) replaceFile(disk, path, checked, timeMs);
+      for (const path of [this.#fallbackPath, this.path]) replaceFile(disk, path, checked, timeMs);
       return true;
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
@@ -185,14 +185,14 @@ export class MetadataFile<T> implements SavedFile<T> {
    */
   #takeName(): string {
     const { disk } = this.#parts;
-    // A damaged file must not replace the spare copy, which is then the only good one.
-    if (this.#isWhole) disk.rename(this.path, this.#sparePath);
+    // A damaged file must not replace the fallback copy, which is then the only good one.
+    if (this.#isWhole) disk.rename(this.path, this.#fallbackPath);
     this.#isWhole = false;
     disk.rename(this.#nextPath, this.path);
     this.#isWhole = true;
     this.#isAhead = true;
     this.#next = undefined;
-    if (!this.isProtected) this.copyToSpare();
+    if (!this.isProtected) this.copyToFallback();
     this.isProtected = true;
     return this.#folder;
   }
@@ -205,7 +205,7 @@ export class MetadataFile<T> implements SavedFile<T> {
     return `${this.path}.tmp`;
   }
 
-  get #sparePath(): string {
+  get #fallbackPath(): string {
     return `${this.path}.bak`;
   }
 

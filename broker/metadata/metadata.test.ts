@@ -111,7 +111,7 @@ test('after a stop one of the two files is enough; without both the start is ref
     for (const value of ['first', 'second']) await file.save(table(value));
     void file.save(table('overtaken'));
     file.saveNow(table('third'));
-    file.copyToSpare();
+    file.copyToFallback();
     const load = (): string | undefined =>
       new MetadataFile(runtime, path, kvTable).load()?.table.get('value');
     const damages = ['', ' ', '{}', '\0'.repeat(40), '{"table":{"value":"thi', '\u0007'.repeat(40)];
@@ -165,7 +165,7 @@ async function isSaved(saving: () => Promise<void> | void): Promise<boolean> {
   }
 }
 
-test('a failed save is reported and does not become the spare copy', async () => {
+test('a failed save is reported and does not become the fallback copy', async () => {
   const simulation = new Simulation(1);
   const host = simulation.host('broker', { disk: { survival: 'none' } });
   const run = async (runtime: Runtime): Promise<void> => {

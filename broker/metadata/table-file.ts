@@ -29,10 +29,10 @@ export interface SavedFile<T> {
   /** Like `save`, but blocking, for a stop. Throws `DiskError`. */
   saveNow(content: T): void;
   /**
-   * Called last at a stop: makes the spare copy equal to the file, so that damage to one of them
+   * Called last at a stop: makes the fallback copy equal to the file, so that damage to one of them
    * loses nothing.
    */
-  copyToSpare(): void;
+  copyToFallback(): void;
 }
 
 export class TableFile<T> {
@@ -108,12 +108,12 @@ export class TableFile<T> {
     }
   }
 
-  /** Called at a stop: saves the table and its spare copy before it returns. */
+  /** Called at a stop: saves the table and its fallback copy before it returns. */
   saveNow(): DiskError | undefined {
     try {
       if (this.#table.isUnsaved || this.#isSaving) this.#file.saveNow(this.#table.toBody());
       this.#table.isUnsaved = false;
-      this.#file.copyToSpare();
+      this.#file.copyToFallback();
       return undefined;
     } catch (error) {
       return this.#failed(error);

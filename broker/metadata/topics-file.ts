@@ -10,7 +10,7 @@
  * so that one can be emptied after `topics.json` has its changes, while the other receives new
  * ones.
  *
- * These files have no spare copy. Instead each line has a checksum and is written twice, with an empty
+ * These files have no fallback copy. Instead each line has a checksum and is written twice, with an empty
  * line in between, so that no changed byte spoils both.
  */
 import {
@@ -115,10 +115,10 @@ export class TopicsFile implements SavedFile<TopicConfigTable> {
     this.#isOnDisk(content);
   }
 
-  copyToSpare(): void {
+  copyToFallback(): void {
     this.#isStopped = true;
     if (this.#behind !== undefined) this.saveNow(this.#behind);
-    this.#whole.copyToSpare();
+    this.#whole.copyToFallback();
   }
 
   /** Called when `topics.json` is complete: removes all lines. */

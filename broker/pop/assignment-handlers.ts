@@ -19,8 +19,8 @@ import {
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { RequestModes } from '../clients/request-modes.ts';
+import type { OtherBrokers } from '../cluster/other-brokers.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
-import type { OtherBrokers } from '../other-brokers.ts';
 import type { PopParts } from './parts.ts';
 
 type Names = 'QUERY_ASSIGNMENT' | 'SET_MESSAGE_REQUEST_MODE' | 'GET_ALL_MESSAGE_REQUEST_MODE';

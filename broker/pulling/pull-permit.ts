@@ -17,7 +17,7 @@ import {
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import { requireExpression } from '../filters/required-expression.ts';
-import { type BrokerRole, requirePrimarySite } from '../role.ts';
+import { type BrokerRole, requirePrimarySite } from '../lifecycle/role.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { areSlavesReadable } from './zone-reads.ts';

@@ -7,7 +7,7 @@
  */
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { BrokerRole } from '../role.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 
 const LEASE_MS = 5000;
 /** A lease is forgotten this long after its end, because its group may be gone. */

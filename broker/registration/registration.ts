@@ -23,11 +23,11 @@ import {
   type Runtime,
   type Timer,
 } from '../../runtime/mod.ts';
+import type { NameServerList } from '../cluster/name-server-list.ts';
 import { type BrokerConfig, heartbeatTimeoutMs } from '../config.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 import { noVersion } from '../metadata/data-version.ts';
 import { LargeBodies } from '../metadata/large-bodies.ts';
-import type { NameServerList } from '../name-server-list.ts';
-import type { BrokerRole } from '../role.ts';
 import { shownMapping } from '../static-topics/logical-queue.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';

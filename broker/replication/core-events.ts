@@ -46,8 +46,8 @@ export interface Facts {
 }
 
 export type Event = Readonly<
-  /** From the elections. `mayUseSpare`: lead even with a full disk. `standby`: its site may not write. */
-  | { kind: 'won'; epoch: number; mayUseSpare: boolean; standby?: { isWhole: boolean } }
+  /** From the elections. `mayUseReserve`: lead even with a full disk. `standby`: its site may not write. */
+  | { kind: 'won'; epoch: number; mayUseReserve: boolean; standby?: { isWhole: boolean } }
   /** Without `epoch`, the present one has lost its master. */
   | { kind: 'lost'; epoch?: number; master?: Master | undefined }
   | { kind: 'quorumChanged' }
@@ -75,7 +75,7 @@ export interface ElectionResult {
 export type Effect = Readonly<
   /** Stop acknowledging to the former master at once, and copy from this one. */
   | { kind: 'copyFrom'; master: Master | undefined }
-  | { kind: 'saveEpoch'; epoch: number; mayUseSpare: boolean }
+  | { kind: 'saveEpoch'; epoch: number; mayUseReserve: boolean }
   | { kind: 'becomeMaster' }
   | { kind: 'feedReplicas' }
   | { kind: 'standBy' }

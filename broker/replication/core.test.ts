@@ -205,7 +205,7 @@ function inputsOf(quorum: Quorum): Record<string, (...numbers: number[]) => stri
       .join(', ');
   };
   return {
-    won: (epoch) => step({ kind: 'won', epoch, mayUseSpare: false }),
+    won: (epoch) => step({ kind: 'won', epoch, mayUseReserve: false }),
     lost: (epoch) => step({ kind: 'lost', epoch, master: { address: { host: 'b', port: 1 } } }),
     noMaster: () => step({ kind: 'lost' }),
     epochSaved: (epoch, start) => step({ ...saved, epoch, start }),

@@ -181,11 +181,11 @@ export class ReplicaCore {
 
   // Roles
 
-  #win({ epoch, mayUseSpare, standby }: Extract<Event, { kind: 'won' }>, facts: Facts): Effect[] {
+  #win({ epoch, mayUseReserve, standby }: Extract<Event, { kind: 'won' }>, facts: Facts): Effect[] {
     assert(epoch > this.epoch, 'one election for an epoch');
     this.isElected = true;
     const leave = { kind: 'copyFrom', master: undefined } as const;
-    if (standby === undefined) return [leave, { kind: 'saveEpoch', epoch, mayUseSpare }];
+    if (standby === undefined) return [leave, { kind: 'saveEpoch', epoch, mayUseReserve }];
     const office = { ...standby, epoch, start: 0, acceptsLoss: true };
     return [{ kind: 'becomeSlave' }, leave, ...this.#lead(office, facts, true)];
   }

@@ -12,7 +12,7 @@
 import { crc32 } from '../../protocol/mod.ts';
 import { type Disk, readText } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import { replaceWithSpare } from './state/spare-file.ts';
+import { replaceWithReserve } from './state/reserve-file.ts';
 
 export interface Epoch {
   readonly epoch: number;
@@ -42,11 +42,11 @@ export class Epochs {
     return this.all.at(-1);
   }
 
-  /** Durable when it returns. A full disk refuses it, unless the spare file may be used. */
-  begin(epoch: number, start: number, mayUseSpare = false): void {
+  /** Durable when it returns. A full disk refuses it, unless the reserve file may be used. */
+  begin(epoch: number, start: number, mayUseReserve = false): void {
     if (this.last?.epoch === epoch) return;
     const older = this.all.filter((entry) => entry.epoch < epoch && entry.start < start);
-    this.#save([...older, { epoch, start }], mayUseSpare);
+    this.#save([...older, { epoch, start }], mayUseReserve);
   }
 
   /** The terms of a DLedger log are its epochs. RocketMQ does not note them in this file. */
@@ -95,8 +95,8 @@ export class Epochs {
     return index;
   }
 
-  #save(entries: readonly Epoch[], mayUseSpare = true): void {
-    replaceWithSpare(this.#disk, this.#path, format(entries), mayUseSpare);
+  #save(entries: readonly Epoch[], mayUseReserve = true): void {
+    replaceWithReserve(this.#disk, this.#path, format(entries), mayUseReserve);
     this.all = entries;
   }
 }

@@ -65,7 +65,7 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     },
     epochAt: ({ epochs, exitOffset }, at) => (at < exitOffset ? epochs.at(at) : undefined),
     beginEpoch(state, { minOffset, writtenEnd }, epoch, copies) {
-      if (copies > 1) state.keepRankIfLone(epoch);
+      if (copies > 1) state.keepFormerRank(epoch);
       // The epoch also covers the records from outside the group.
       return state.epochs.last === undefined ? minOffset : Math.min(writtenEnd, state.exitOffset);
     },

@@ -8,7 +8,7 @@ import { REPLICA_PACE, STEADY_MS } from './pacing.ts';
 
 type World = DledgerWorld | Group;
 const SENDS = STEADY_MS;
-const { checkMs: CHECK_MS, periodMs: SPARE_PERIOD_MS } = REPLICA_PACE;
+const { checkMs: CHECK_MS, periodMs: SURPLUS_PERIOD_MS } = REPLICA_PACE;
 
 const endOf = (world: World, host: Host) => world.brokerOn(host)?.store.writtenEnd;
 
@@ -54,7 +54,7 @@ test('a replica that no sender needs gets few batches, and the last one without 
   expect(batches[0]).toBeLessThan(SENDS / 2);
   expect(Math.max(...waitsMs)).toBeLessThan(1);
   await world.send('last');
-  await world.simulation.run(SPARE_PERIOD_MS + 2 * CHECK_MS);
+  await world.simulation.run(SURPLUS_PERIOD_MS + 2 * CHECK_MS);
   expect(new Set(world.roles.map((host) => endOf(world, host))).size).toBe(1);
 });
 
@@ -66,11 +66,11 @@ test('after a pause, every replica gets every message at once', async () => {
 
 test('whichever replica stops, and whenever, a sender loses at most two checks', async () => {
   const world = await majorityGroup();
-  for (let atMs = 0; atMs < SPARE_PERIOD_MS; atMs += 4) {
+  for (let atMs = 0; atMs < SURPLUS_PERIOD_MS; atMs += 4) {
     for (const host of world.replicas()) {
       await world.simulation.run(500);
       await load(world);
-      world.simulation.after(SPARE_PERIOD_MS + atMs, () => host.pause(30));
+      world.simulation.after(SURPLUS_PERIOD_MS + atMs, () => host.pause(30));
       const { waitsMs } = await load(world);
       expect(Math.max(...waitsMs)).toBeLessThan(2 * CHECK_MS + 1);
     }
@@ -90,7 +90,7 @@ test('if senders wait for no replica, each gets every message at once', async ()
   expect((await load(group)).batches).toEqual([SENDS, SENDS]);
 });
 
-test('with controllers, a replica gets back in sync under steady load, and one is spare', async () => {
+test('with controllers, a replica gets back in sync under steady load, and one is surplus', async () => {
   const group = await Group.ofThree();
   const [, away] = group.roles;
   const inSync = () => group.state?.syncStateSet.length;

@@ -2,13 +2,13 @@
  * Decides when one replica gets the new bytes of the log. A write and its report cost both brokers as
  * much as many messages do. So a replica that the quorum does not need gets larger and rarer batches.
  *
- * Nothing here knows the quorum rule: a replica is spare if its last report came when others had
+ * Nothing here knows the quorum rule: a replica is surplus if its last report came when others had
  * already made those bytes safe. It is needed again as soon as the others are late.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 
 export interface Pace {
-  /** The time between two batches of a spare replica. */
+  /** The time between two batches of a surplus replica. */
   readonly periodMs: number;
   /** How often the others are checked meanwhile. If they stop, a sender loses at most twice this time. */
   readonly checkMs: number;
@@ -32,7 +32,7 @@ export class Pacing {
   readonly #clock: Clock;
   readonly #progress: LogProgress;
   readonly #send: () => void;
-  #isSpare = false;
+  #isSurplus = false;
   #sentMs = Number.NEGATIVE_INFINITY;
   #steadyFromMs = Number.POSITIVE_INFINITY;
   /** Runs while bytes are held back. */
@@ -49,7 +49,7 @@ export class Pacing {
 
   /** The replica has more than before. Call this before that counts for the quorum. */
   noteReport(logEnd: number): void {
-    this.#isSpare = logEnd > 0 && logEnd <= this.#progress.quorumEnd();
+    this.#isSurplus = logEnd > 0 && logEnd <= this.#progress.quorumEnd();
   }
 
   noteSent(): void {
@@ -61,7 +61,7 @@ export class Pacing {
 
   /** Whether new bytes should wait for more. */
   holdsBack(): boolean {
-    if (!this.#isSpare || this.#sentMs < this.#steadyFromMs) return false;
+    if (!this.#isSurplus || this.#sentMs < this.#steadyFromMs) return false;
     const { checkMs, periodMs } = this.#progress.pace;
     if (this.#clock.monotonicMs() - this.#sentMs >= periodMs) return false;
     if (this.#timer === undefined) {
@@ -76,7 +76,7 @@ export class Pacing {
 
   readonly #check = (): void => {
     this.#timer = undefined;
-    if (this.#progress.quorumEnd() < this.#awaitedEnd) this.#isSpare = false;
+    if (this.#progress.quorumEnd() < this.#awaitedEnd) this.#isSurplus = false;
     this.#send();
   };
 }

@@ -5,8 +5,8 @@
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
 import { type Address, assert, type Facts } from '../../runtime/mod.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 import type { LogLoss } from '../offsets/loss-watch.ts';
-import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { SendTimeout } from '../storing/intake.ts';
 import { restoreTopics } from '../topics/restore-topics.ts';
@@ -20,7 +20,7 @@ import type { LinkParts } from './link.ts';
 import { LISTED_ID, NEEDS_SNAPSHOT, type Others, whenNoneHasMore } from './members.ts';
 import { Replicas } from './replicas.ts';
 import { ReplicaState } from './state/replica-state.ts';
-import { findDiskError } from './state/spare-file.ts';
+import { findDiskError } from './state/reserve-file.ts';
 
 const WAKE_MS = 2;
 const CONNECT = { connectTimeoutMs: 500 };
@@ -86,7 +86,7 @@ export class Replication<Source extends Elections = Elections> {
   readonly #parts: ReplicationParts;
   /** What ends the timers, clients and ports of the elections; undefined after `stop`. */
   atStop: (() => Promise<void> | void)[] | undefined = [];
-  /** The replicas that have accepted a log with a `loneRank` in this epoch. */
+  /** The replicas that have accepted a log with a `formerRank` in this epoch. */
   readonly #accepters = new Set<number>();
   #handOver = Promise.withResolvers<number>();
 
@@ -145,11 +145,11 @@ export class Replication<Source extends Elections = Elections> {
   }
 
   /** This broker has won an election. Returns false if its disk keeps it from leading. */
-  lead(epoch: number, mayUseSpare: boolean, logged: Facts): boolean {
+  lead(epoch: number, mayUseReserve: boolean, logged: Facts): boolean {
     const { role, runtime, store } = this;
     const logEnd = store.writtenEnd;
     if (this.core.isAtStandby) this.replicas.stop();
-    this.step({ kind: 'won', epoch, mayUseSpare });
+    this.step({ kind: 'won', epoch, mayUseReserve });
     if (role.isMaster) runtime.log.info('This broker is the master', { ...logged, logEnd });
     return this.isLeading;
   }
@@ -160,7 +160,7 @@ export class Replication<Source extends Elections = Elections> {
     this.mayLackTail ||= state.logState === 'mayLackTail' || (follower.lossEpoch ?? epoch) >= epoch;
     store.write();
     const isWhole = state.saved.lack !== 'tables' || store.writtenEnd === 0;
-    this.step({ kind: 'won', epoch, mayUseSpare: false, standby: { isWhole } });
+    this.step({ kind: 'won', epoch, mayUseReserve: false, standby: { isWhole } });
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     follower.cutOffset = undefined;
@@ -290,7 +290,7 @@ export class Replication<Source extends Elections = Elections> {
 
   readonly #performers: Performers = {
     copyFrom: ({ master }) => this.follower.followElected(master, this.core.epoch, this.ownId),
-    saveEpoch: ({ epoch, mayUseSpare }) => this.step(this.#saveEpoch(epoch, mayUseSpare)),
+    saveEpoch: ({ epoch, mayUseReserve }) => this.step(this.#saveEpoch(epoch, mayUseReserve)),
     becomeMaster: (_, { admission, journal, role, runtime, store, topics }) => {
       assert(this.follower.master === undefined, 'a master that follows no other');
       const hasLostTables = this.state.saved.lack === 'tables' && this.lastLoss !== undefined;
@@ -375,7 +375,7 @@ export class Replication<Source extends Elections = Elections> {
   };
 
   /** The whole log of this broker becomes the log of the group. */
-  #saveEpoch(epoch: number, mayUseSpare: boolean): Event {
+  #saveEpoch(epoch: number, mayUseReserve: boolean): Event {
     const { logKind, runtime, store } = this.#parts;
     const { epochs, follower, state } = this;
     assert(epoch >= (epochs.last?.epoch ?? 0), 'an epoch that is not older than the log');
@@ -387,7 +387,7 @@ export class Replication<Source extends Elections = Elections> {
       if (this.mayLackTail && hasEarlierTables) this.journal().applyFromStart();
       this.journal().prepareToLead(isLossAccepted);
       const start = logKind.beginEpoch(state, store, epoch, this.requiredCopies);
-      epochs.begin(epoch, start, mayUseSpare);
+      epochs.begin(epoch, start, mayUseReserve);
       epochs.shorten(store.minOffset);
     });
     if (error !== undefined) {
@@ -427,11 +427,11 @@ export class Replication<Source extends Elections = Elections> {
     }
   }
 
-  /** Whether a replica that has accepted the history may copy the log; see `loneRank`. */
+  /** Whether a replica that has accepted the history may copy the log; see `formerRank`. */
   #admit(replicaId: number): boolean {
     const { clock, log } = this.runtime;
     const { requiredCopies, state } = this;
-    if (state.loneRank === undefined) return true;
+    if (state.formerRank === undefined) return true;
     const haveOthersWaited = this.#accepters.size > 0;
     const areEnough = this.#accepters.add(replicaId).size + 1 >= requiredCopies;
     const isAdmitted = areEnough && !findDiskError(() => state.save({ lone: undefined }));

@@ -11,9 +11,9 @@ import {
   SYS_FLAG,
   TIME_PROPERTIES,
 } from '../../protocol/mod.ts';
-import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { DelayTopic, Destination, Target } from '../delays/delay-topic.ts';
 import { type RoutingParts, routeToLightQueues } from '../light/routing.ts';
+import { delayLevelOf } from '../options/delay-levels.ts';
 import type { TimedDestination, TimerTopic } from '../timers/timer-topic.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';

@@ -21,7 +21,7 @@ import {
 import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import type { BrokerRole } from '../role.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { fillAppend, findMessage } from '../storing/store-message.ts';
 import { addedPropertiesOf, type SlowSendParts } from './send-request.ts';

@@ -7,7 +7,7 @@ import type { Runtime } from '../../runtime/mod.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
 import { byForm } from '../../test/form.ts';
-import { type BrokerParts, openParts } from '../components.ts';
+import { type BrokerParts, openParts } from '../composition/components.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { sendHandlers } from './send.ts';
 

@@ -23,9 +23,9 @@ import {
   queueOffset,
   STAGED_BYTES_MAX,
 } from '../../store/mod.ts';
-import { delayLevelOf } from '../delays/delay-levels.ts';
 import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
 import { asksForLightQueues } from '../light/routing.ts';
+import { delayLevelOf } from '../options/delay-levels.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
 import { timeRequest } from '../timers/timed-message.ts';

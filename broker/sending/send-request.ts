@@ -15,9 +15,9 @@ import type { Random } from '../../runtime/mod.ts';
 import type { QueueLocks } from '../clients/queue-locks.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Destination } from '../delays/delay-topic.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { BrokerMeter } from '../metrics.ts';
-import type { BrokerRole } from '../role.ts';
 import { fillAppend } from '../storing/store-message.ts';
 import { offerUniqueKey, type SendParts } from './fast-send.ts';
 

@@ -25,13 +25,13 @@ import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
 import type { Destination, Target } from '../delays/delay-topic.ts';
 import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
+import { requirePrimarySite } from '../lifecycle/role.ts';
 import {
   countDeadLetter,
   deadLettersOf,
   requireGroup,
   retriesMax,
 } from '../retries/dead-letters.ts';
-import { requirePrimarySite } from '../role.ts';
 import { FAQ, requirePutOk } from '../storing/append-failures.ts';
 import type { TimedDestination } from '../timers/timer-topic.ts';
 import { createForGroup, createForSend } from '../topics/auto-create.ts';

@@ -12,7 +12,7 @@
 import type { SiteReport } from '../../protocol/bodies/mod.ts';
 import { journalQueue } from '../journal/records.ts';
 import type { Replication } from '../replication/replication.ts';
-import { findDiskError } from '../replication/state/spare-file.ts';
+import { findDiskError } from '../replication/state/reserve-file.ts';
 import { findMessage } from '../storing/store-message.ts';
 
 /** A record has about 130 bytes. `idle` is for a standby that restarts and has only its log. */

@@ -5,7 +5,7 @@
  */
 import { type brokerRequests, JAVA, versionName } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
-import { type BrokerRole, requirePrimarySite } from '../role.ts';
+import { type BrokerRole, requirePrimarySite } from '../lifecycle/role.ts';
 
 type Table = typeof brokerRequests;
 

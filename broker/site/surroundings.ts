@@ -18,7 +18,7 @@ import { formatAddress, readText, replaceFile } from '../../runtime/mod.ts';
 import { NO_KEY } from '../keys/key.ts';
 import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
-import { findDiskError } from '../replication/state/spare-file.ts';
+import { findDiskError } from '../replication/state/reserve-file.ts';
 import { visitClusterGroups } from '../users/cluster-groups.ts';
 import type { Users } from '../users/users.ts';
 import { type NeighbourParts, Neighbours } from './neighbours.ts';

@@ -26,8 +26,8 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { OtherBrokers } from '../cluster/other-brokers.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import type { OtherBrokers } from '../other-brokers.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
 import { newestPart, type QueuePart } from './logical-queue.ts';

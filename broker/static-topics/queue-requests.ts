@@ -11,8 +11,8 @@ import {
 } from '../../protocol/mod.ts';
 import { type Handler, type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import { assert } from '../../runtime/mod.ts';
+import type { OtherBrokers } from '../cluster/other-brokers.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { OtherBrokers } from '../other-brokers.ts';
 import type { PhysicalQueues } from './logical-offsets.ts';
 import type { QueuePart } from './logical-queue.ts';
 

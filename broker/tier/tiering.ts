@@ -9,14 +9,14 @@ import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { type Clock, prepareToFreeBuffers, type Runtime } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
-import { folderOf } from '../backup/catalog.ts';
+import { tierFolderOf } from '../backup/catalog.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import { isTiering } from '../options/tier.ts';
-import type { BrokerRole } from '../role.ts';
 import type { Topics } from '../topics/topics.ts';
 import { listBorrowed } from './borrowed-files.ts';
 import type { TierCatalog } from './catalog.ts';
@@ -71,11 +71,6 @@ export interface TieringParts {
   readonly threads: TierThreads | undefined;
   /** Port to the readers that wait for the queue. */
   readonly onLoaded: (queue: ConsumeQueue) => void;
-}
-
-/** Where the group has its objects. */
-export function tierFolderOf({ brokerClusterName, brokerName, tierId }: BrokerConfig): string {
-  return folderOf('tier', { cluster: brokerClusterName, id: tierId, group: brokerName });
 }
 
 export class Tiering {

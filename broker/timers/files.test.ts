@@ -32,7 +32,7 @@ const unit: Unit = {
   logOffset: 0x1000,
   size: 123,
   topicHash: 0x8e98_7641 | 0,
-  spareMs: 0,
+  beforeEndMs: 0,
 };
 
 describe('the timer log', () => {

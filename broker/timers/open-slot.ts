@@ -73,12 +73,13 @@ export class OpenSlot {
   }
 
   /** Returns false if the unit must be read again. */
-  #take({ flags, logOffset, spareMs }: Unit): boolean {
+  #take({ flags, logOffset, beforeEndMs }: Unit): boolean {
     if ((flags & (FLAG.recalls | FLAG.rolls)) === FLAG.recalls) {
       const key = this.#parts.recalledBy(logOffset);
       if (key === false) return false;
       this.recall(key);
-    } else if (this.endMs - spareMs > this.#untilMs) this.due.add(this.endMs - spareMs, logOffset);
+    } else if (this.endMs - beforeEndMs > this.#untilMs)
+      this.due.add(this.endMs - beforeEndMs, logOffset);
     return true;
   }
 

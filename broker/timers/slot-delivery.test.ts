@@ -5,7 +5,7 @@ import { TimerProgress } from './timer-progress.ts';
 test('a master that stops while it is behind skips nothing of the next slot', () => {
   // Two messages in two slots, due at 1100 and 2100. Both are late: it is 2500.
   const units = [1000, 2000].map((slotMs) => {
-    return { slotMs, spareMs: 900, logOffset: slotMs, previous: -1, flags: 0 };
+    return { slotMs, beforeEndMs: 900, logOffset: slotMs, previous: -1, flags: 0 };
   });
   const progress = new TimerProgress({ readMs: 1000, untilMs: 0, lateEnd: 0, queueOffset: 2 });
   const store = { appendedEnd: 100, confirmOffset: 100, flushedEnd: 100 };

@@ -99,8 +99,8 @@ export class TimerIndex {
     let parts = 0;
     this.#oldest = Math.min(Math.max(this.#oldest, timerLog.start), timerLog.end);
     for (const part of timerLog.parts(timerLog.writtenEnd, this.#oldest)) {
-      for (const [position, { logOffset, slotMs, spareMs }] of part) {
-        const isDelivered = slotMs === readMs && slotMs + precisionMs - spareMs <= untilMs;
+      for (const [position, { logOffset, slotMs, beforeEndMs }] of part) {
+        const isDelivered = slotMs === readMs && slotMs + precisionMs - beforeEndMs <= untilMs;
         if (slotMs >= readMs && !isDelivered) return logOffset;
         this.#oldest = position;
       }
@@ -259,7 +259,7 @@ export class TimerIndex {
       logOffset,
       size,
       topicHash: javaHash(timed.topic),
-      spareMs: slotMs < timed.outMs ? 0 : slotMs + precisionMs - timed.dueMs,
+      beforeEndMs: slotMs < timed.outMs ? 0 : slotMs + precisionMs - timed.dueMs,
     });
     wheel.add(slotMs, position, changeOf(flags));
     if (!timed.isRepeated) timerCounts.arrive(timed.topic, changeOf(flags));

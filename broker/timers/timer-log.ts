@@ -38,7 +38,7 @@ export interface Unit {
   readonly logOffset: number;
   readonly size: number;
   readonly topicHash: number;
-  readonly spareMs: number;
+  readonly beforeEndMs: number;
 }
 
 export class TimerLog {
@@ -313,7 +313,7 @@ function encode(unit: Unit, into: Buffer, at: number): void {
   writeLong(into, unit.logOffset, at + 28);
   into.writeInt32BE(unit.size, at + 36);
   into.writeInt32BE(unit.topicHash, at + 40);
-  writeLong(into, unit.spareMs, at + 44);
+  writeLong(into, unit.beforeEndMs, at + 44);
 }
 
 function decode(from: Buffer, at: number): Unit | undefined {
@@ -328,6 +328,6 @@ function decode(from: Buffer, at: number): Unit | undefined {
     logOffset: readLong(from, at + 28),
     size: from.readInt32BE(at + 36),
     topicHash: from.readInt32BE(at + 40),
-    spareMs: readLong(from, at + 44),
+    beforeEndMs: readLong(from, at + 44),
   };
 }

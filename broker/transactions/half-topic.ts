@@ -7,8 +7,8 @@ import {
   type PropertyLookup,
 } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { Destination, Target } from '../delays/delay-topic.ts';
+import { delayLevelOf } from '../options/delay-levels.ts';
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';

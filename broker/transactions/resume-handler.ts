@@ -12,7 +12,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import type { BrokerRole } from '../role.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
 import { findNamedMessage } from '../storing/store-message.ts';
 import type { Transactions } from './transactions.ts';
 

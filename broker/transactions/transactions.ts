@@ -30,7 +30,6 @@ import {
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
-import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
 import type { Answers, LogTable, LogTables, Written } from '../journal/log-tables.ts';
 import { ownRecord } from '../journal/own-records.ts';
@@ -38,6 +37,7 @@ import type { DiskShares } from '../limits/disk-shares.ts';
 import type { RequireShare } from '../metadata/table-limit.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import { delayLevelOf } from '../options/delay-levels.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 import { copyOf, storeTogether, type WholeMessage } from '../storing/store-message.ts';

@@ -52,7 +52,7 @@ export class Owners {
    * Of the users that have the client id to which a reply goes, the first in the sender's tenant, or
    * else the only one that can have sent it a request through a granted topic.
    */
-  findAddressee(sender: string, holders: readonly string[]): string | undefined {
+  findRecipient(sender: string, holders: readonly string[]): string | undefined {
     const tenantOf = (name: string) => this.#users.find(name)?.tenant;
     const own = tenantOf(sender);
     const others = holders.filter((one) => this.#shareTopic(one, sender));

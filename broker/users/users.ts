@@ -63,7 +63,7 @@ export class Users {
     ),
   };
   readonly passwords: StoredPasswords;
-  /** The keys of the passwords in the file, and in its spare copy. */
+  /** The keys of the passwords in the file, and in its fallback copy. */
   savedKeyIds: readonly (readonly string[])[] = [];
   readonly #namesByKey = new Map<string, Set<string>>();
   readonly #configured: ConfiguredUsers;
@@ -225,11 +225,11 @@ export class Users {
     for (const [key, entry] of tenants ?? []) tables.tenants.set(key, entry);
     for (const [name, user] of users) tables.users.set(name, user);
     this.savedKeyIds = [this.keyIds];
-    // The spare copy may have plain text or an older key.
+    // The fallback copy may have plain text or an older key.
     this.isUnsaved = isUnsaved || this.passwords.keys.path !== '';
   }
 
-  /** The former version becomes the spare copy. If it has another key, a second save replaces it. */
+  /** The former version becomes the fallback copy. If it has another key, a second save replaces it. */
   saving(): () => void {
     const { keyIds } = this;
     return () => {

@@ -1,7 +1,7 @@
 /** Looks at a store, whose broker may be running. It takes no lock and opens files only to read. */
 import {
   type BrokerConfig,
-  findStoreMisfits,
+  findStoreMismatches,
   findUnsupportedParts,
   hasRocketmqCrashed,
   offlineStoreOptions,
@@ -35,7 +35,7 @@ export function surveyStore(
     ...findUnsupportedParts(disk, config ? offlineStoreOptions(config) : { folder }).map(
       ({ name, path, remedy }) => `it has ${name} (${path}), which Gantry cannot use. ${remedy}`,
     ),
-    ...(config === undefined ? [] : findStoreMisfits(disk, config)),
+    ...(config === undefined ? [] : findStoreMismatches(disk, config)),
     ...readTables(survey, disk, folder, config),
   ];
   for (const problem of problems) survey.add('blocks', folder, problem);

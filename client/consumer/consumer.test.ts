@@ -224,10 +224,10 @@ describe('Consumer', () => {
       async ({ send, consume, cluster, runtime }) => {
         await send(1);
         const [first, second] = cluster.brokers;
-        const keeper = cluster.brokers.find(({ sends }) => sends.length > 0);
-        const other = keeper === first ? second : first;
+        const holder = cluster.brokers.find(({ sends }) => sends.length > 0);
+        const other = holder === first ? second : first;
         const port = Number(other?.address.split(':')[1]);
-        for (const queue of keeper?.queues.values() ?? []) {
+        for (const queue of holder?.queues.values() ?? []) {
           const moved = queue.map((message) => {
             return { ...message, storeHost: { ...message.storeHost, port } };
           });
@@ -242,7 +242,7 @@ describe('Consumer', () => {
         });
         await sleep(runtime.clock, 2000);
         expect(hosts).toEqual([other?.address]);
-        expect(keeper?.handedBack).toMatchObject([{ originTopic: 'T' }]);
+        expect(holder?.handedBack).toMatchObject([{ originTopic: 'T' }]);
         expect(other?.handedBack).toEqual([]);
       },
       2,

@@ -45,7 +45,7 @@ export function dictionary<T extends TSchema>(value: T) {
  * What is wrong with a value, and what would be right. It never repeats the value, and with `hasSecrets`
  * no unknown key: after a typing mistake, a password is part of one.
  */
-export function findMisfit(
+export function findMismatch(
   schema: TSchema,
   value: unknown,
   { hasSecrets = false } = {},

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Runtime } from '../../runtime/mod.ts';
 import { ApiError, apiErrorOf } from '../api/api-error.ts';
-import { findMisfit } from '../api/shapes.ts';
+import { findMismatch } from '../api/shapes.ts';
 import type { Audit } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';
 import { authorize } from '../routes/authorize.ts';
@@ -75,9 +75,9 @@ function requireInput({ input }: Route, { params, query, body }: FastifyRequest)
     ...(typeof body === 'object' && body),
     ...(Object.fromEntries(fields) as Fields),
   };
-  const misfit = findMisfit(input, value);
-  if (misfit === undefined) return value;
-  throw new ApiError('BadRequest', `Cannot use this input: ${misfit}`);
+  const mismatch = findMismatch(input, value);
+  if (mismatch === undefined) return value;
+  throw new ApiError('BadRequest', `Cannot use this input: ${mismatch}`);
 }
 
 function send(reply: FastifyReply, { contentType, fileName, body }: Download, runtime: Runtime) {

@@ -3,7 +3,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Log } from '../../runtime/mod.ts';
 import type { session } from '../api/answers/cluster.ts';
 import { ApiError, messageOf } from '../api/api-error.ts';
-import { findMisfit, type Shape } from '../api/shapes.ts';
+import { findMismatch, type Shape } from '../api/shapes.ts';
 import { type DashboardConfig, hasLogin } from '../config.ts';
 import type { Accounts } from '../login/accounts.ts';
 import type { Audit } from '../login/audit.ts';
@@ -38,8 +38,8 @@ export function addLoginRoutes(server: FastifyInstance, parts: LoginParts): void
     sessionOf(parts, await gate.findPerson(request), findFailure(request)),
   );
   server.post('/api/login', { bodyLimit: 4096 }, async (request, reply) => {
-    const misfit = findMisfit(loginInput, request.body);
-    if (misfit !== undefined) throw new ApiError('BadRequest', `Cannot log in: ${misfit}`);
+    const mismatch = findMismatch(loginInput, request.body);
+    if (mismatch !== undefined) throw new ApiError('BadRequest', `Cannot log in: ${mismatch}`);
     const { name, password } = request.body as Shape<typeof loginInput>;
     const client = gate.clientOf(request);
     const proof = await gate.requirePassword(request, name, password);

@@ -5,7 +5,7 @@ import { fitsHash, isPasswordHash } from '../../config/mod.ts';
 import { describeYamlError, parseYaml } from '../../config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { ROLES } from '../api/roles.ts';
-import { findMisfit, list, oneOf, optional, strict } from '../api/shapes.ts';
+import { findMismatch, list, oneOf, optional, strict } from '../api/shapes.ts';
 import type { DashboardConfig } from '../config.ts';
 import { parseSecret, WatchedFile, WrongContents } from '../watched-file.ts';
 import type { Grant } from './person.ts';
@@ -116,8 +116,8 @@ function parseAdmin(contents: string): AccountsFile {
 
 function parseAccounts(text: string): AccountsFile {
   const value: unknown = valueOf(text) || {};
-  const misfit = findMisfit(accountsFile, value, { hasSecrets: true });
-  if (misfit !== undefined) throw new WrongContents(misfit);
+  const mismatch = findMismatch(accountsFile, value, { hasSecrets: true });
+  if (mismatch !== undefined) throw new WrongContents(mismatch);
   const file = value as AccountsFile;
   for (const table of ['accounts', 'claims'] as const) {
     for (const [at, row] of (file[table] ?? []).entries()) {

@@ -4,7 +4,7 @@
  */
 import { gunzipSync } from 'node:zlib';
 import type { Runtime } from '../../runtime/mod.ts';
-import { dictionary, findMisfit, object, type Shape, text } from '../api/shapes.ts';
+import { dictionary, findMismatch, object, type Shape, text } from '../api/shapes.ts';
 import { WatchedFile, WrongContents } from '../watched-file.ts';
 
 /** By the name among clients: `namespace/name` of the Kubernetes object. */
@@ -66,8 +66,8 @@ function parse(contents: string): Shape<typeof managedFile> {
   } catch {
     throw new WrongContents('it is not JSON');
   }
-  const misfit = findMisfit(managedFile, value);
-  if (misfit !== undefined) throw new WrongContents(misfit);
+  const mismatch = findMismatch(managedFile, value);
+  if (mismatch !== undefined) throw new WrongContents(mismatch);
   return value as Shape<typeof managedFile>;
 }
 

@@ -54,14 +54,14 @@ export class BatchCursor {
     const room = this.buffer.length - start;
     if (room === 0) return false;
     const size = room >= FIXED_BYTES ? view.getInt32(start) : room;
-    if (size < FIXED_BYTES || size > room) throw this.#misfit(`its size is ${size}`);
+    if (size < FIXED_BYTES || size > room) throw this.#malformed(`its size is ${size}`);
     const bodyBytes = view.getInt32(start + BODY_LENGTH_AT);
     if (bodyBytes < 0 || bodyBytes > size - FIXED_BYTES) {
-      throw this.#misfit(`its body has ${bodyBytes} bytes`);
+      throw this.#malformed(`its body has ${bodyBytes} bytes`);
     }
     const propertiesBytes = view.getInt16(start + BODY_AT + bodyBytes);
     if (propertiesBytes < 0 || propertiesBytes > size - FIXED_BYTES - bodyBytes) {
-      throw this.#misfit(`its properties have ${propertiesBytes} bytes`);
+      throw this.#malformed(`its properties have ${propertiesBytes} bytes`);
     }
     this.flag = view.getInt32(start + FLAG_AT);
     this.bodyStart = start + BODY_AT;
@@ -78,7 +78,7 @@ export class BatchCursor {
     this.#position = this.count = 0;
   }
 
-  #misfit(problem: string): Failure {
+  #malformed(problem: string): Failure {
     return new Failure(
       'IllegalMessage',
       `Cannot read message ${this.count} of the batch: ${problem}`,

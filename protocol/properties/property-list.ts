@@ -29,7 +29,7 @@ export type PropertyLookup = Pick<Properties, 'get' | 'has'>;
 const NOTHING = Buffer.alloc(0);
 const NO_VIEW = viewOf(NOTHING);
 /** Room for the properties that a broker usually adds. */
-const SPARE_BYTES = 256;
+const EXTRA_BYTES = 256;
 const UTF8_BYTES_PER_UNIT = 3;
 const WORD_BYTES = 4;
 const DOUBLE_BYTES = 8;
@@ -177,7 +177,7 @@ export class PropertyList implements PropertyLookup {
   #parse(buffer: Buffer, start: number, sourceEnd: number): void {
     const end = sourceEnd - start;
     // What was needed for more properties than a record can hold is not kept.
-    if (this.#memory.length > PROPERTIES_BYTES_MAX + SPARE_BYTES) {
+    if (this.#memory.length > PROPERTIES_BYTES_MAX + EXTRA_BYTES) {
       this.#memory = NOTHING;
       this.#items.length = 0;
     }
@@ -264,7 +264,7 @@ export class PropertyList implements PropertyLookup {
   /** Makes the memory large enough, and keeps its content. */
   #reserve(bytes: number): void {
     if (this.#memory.length >= bytes) return;
-    const larger = Buffer.allocUnsafe(bytes + SPARE_BYTES);
+    const larger = Buffer.allocUnsafe(bytes + EXTRA_BYTES);
     this.#memory.copy(larger, 0, 0, this.#end);
     this.#memory = larger;
     this.#view = viewOf(larger);

@@ -7,7 +7,7 @@
 import type { Address } from '../network.ts';
 
 /** Even a full server has room for this many connections that have sent no request yet. */
-const SPARE = 32;
+const EXTRA = 32;
 
 interface Counted {
   readonly remote: Address;
@@ -59,10 +59,10 @@ export class ConnectionLimit<C extends Counted> {
     this.remove(connection);
     if (hasTls) this.#withTls.add(connection);
     const weight = this.#weightOf(connection);
-    const spare = SPARE * (this.#withTls.size > 0 ? this.#max : this.#tlsMax);
+    const extra = EXTRA * (this.#withTls.size > 0 ? this.#max : this.#tlsMax);
     const leaving: C[] = [];
     for (const oldest of this.#silent) {
-      if (this.#admittedWeight + this.#silentWeight + weight <= this.#capacity + spare) break;
+      if (this.#admittedWeight + this.#silentWeight + weight <= this.#capacity + extra) break;
       this.remove(oldest);
       leaving.push(oldest);
     }

@@ -12,7 +12,7 @@ export const PAGE_BYTES = 4096;
 /** The size that a disk writes atomically. */
 const SECTOR_BYTES = 512;
 
-let sparePages = Buffer.alloc(0);
+let freePages = Buffer.alloc(0);
 
 type Pages = Map<number, Buffer>;
 
@@ -252,9 +252,9 @@ export class StoredFile {
 
 /** An allocation costs much more than a write of a page, so several pages share one. */
 function newPage(): Buffer {
-  if (sparePages.length === 0) sparePages = Buffer.alloc(16 * PAGE_BYTES);
-  const page = sparePages.subarray(0, PAGE_BYTES);
-  sparePages = sparePages.subarray(PAGE_BYTES);
+  if (freePages.length === 0) freePages = Buffer.alloc(16 * PAGE_BYTES);
+  const page = freePages.subarray(0, PAGE_BYTES);
+  freePages = freePages.subarray(PAGE_BYTES);
   return page;
 }
 

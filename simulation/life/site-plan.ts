@@ -52,7 +52,7 @@ export function drawLayout(
     east,
     west,
     isStandbyLate: prng.chance(1, 3),
-    namesSpares: prng.chance(1, 8) || grows,
+    namesAllMachines: prng.chance(1, 8) || grows,
     roundTripMs: prng.pick([0, 0, 10, 50]),
   };
 }

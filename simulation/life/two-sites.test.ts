@@ -20,7 +20,7 @@ async function startSites(eastBrokers: number, westBrokers = 1, seed = 1): Promi
     west: { brokers: westBrokers, controllers: 1 },
     roundTripMs: 0,
     isStandbyLate: false,
-    namesSpares: false,
+    namesAllMachines: false,
   });
   sites.simulation.watch(() => sites.checkWriter());
   await sites.begin();

@@ -31,7 +31,7 @@ export interface Layout {
   /** The standby is added to a primary that has messages. */
   readonly isStandbyLate: boolean;
   /** `otherSiteAddr` also names machines that run no broker at first. */
-  readonly namesSpares: boolean;
+  readonly namesAllMachines: boolean;
 }
 
 abstract class Site extends Cluster {
@@ -58,9 +58,11 @@ abstract class Site extends Cluster {
   }
 
   protected override modeOf(host: Host): readonly string[] {
-    const { east, namesSpares, west } = this.layout;
+    const { east, namesAllMachines, west } = this.layout;
     const { machines } = this.other;
-    const named = namesSpares ? machines : machines.slice(0, (isWest(host) ? east : west).brokers);
+    const named = namesAllMachines
+      ? machines
+      : machines.slice(0, (isWest(host) ? east : west).brokers);
     const port = this.settings.includes(`groupListenPort=${GROUP_PORT}`) ? GROUP_PORT : 10_911;
     return [
       ...super.modeOf(host),

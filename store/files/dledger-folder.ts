@@ -92,8 +92,9 @@ export function openDledgerFolder(disk: Disk, options: DledgerOptions): DledgerF
   const { dledgerId, folder } = options;
   if (dledgerId === undefined) return undefined;
   const own = new DledgerFolder(disk, options, dledgerId);
-  const misfit = findDledgerMisfit(disk, options);
-  if (misfit !== undefined) throw new StoreError('BadOption', `Cannot open ${folder}: ${misfit}`);
+  const mismatch = findDledgerMismatch(disk, options);
+  if (mismatch !== undefined)
+    throw new StoreError('BadOption', `Cannot open ${folder}: ${mismatch}`);
   if (own.files.length > 0) useEntriesFormat(disk, folder);
   return own;
 }
@@ -112,9 +113,9 @@ export async function leaveDledger(
   const [found] = findUsedFolders(disk, options);
   // Version 0.1 ignored such a folder, and wrote its own log.
   if (found === undefined || (isOurs && !hasEntriesFormat(disk, folder))) return 0;
-  const misfit = findDledgerMisfit(disk, options);
-  if (misfit !== undefined) {
-    throw new StoreError('NotSupported', `Cannot open ${folder}: ${misfit}`);
+  const mismatch = findDledgerMismatch(disk, options);
+  if (mismatch !== undefined) {
+    throw new StoreError('NotSupported', `Cannot open ${folder}: ${mismatch}`);
   }
   useEntriesFormat(disk, folder);
   moveFiles(disk, found, storeFolders(options).log);
@@ -124,7 +125,7 @@ export async function leaveDledger(
 }
 
 /** Why the queues would refer to a DLedger log that the broker does not see. It only reads. */
-export function findDledgerMisfit(disk: Disk, options: DledgerOptions): string | undefined {
+export function findDledgerMismatch(disk: Disk, options: DledgerOptions): string | undefined {
   const { dledgerId, takesDledgerLog } = options;
   const [found, ...more] = findUsedFolders(disk, options);
   if (found === undefined) return findChangeOfDisk(disk, options);

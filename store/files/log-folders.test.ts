@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { byForm } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
-import { findMisfits } from '../misfits.ts';
+import { findMismatches } from '../mismatches.ts';
 import { hasSeveralLogFolders } from './log-folders.ts';
 
 const MIB = 1024 * 1024;
@@ -104,7 +104,7 @@ test('a missing folder and a file in two folders are refused', async () => {
   driven.kill();
   driven.runtime.disk.open(`${B}/${'0'.repeat(20)}`, 'create').close();
   const twice = `is both in ${A} and in ${B}. Remove the empty one in ${B}`;
-  expect(findMisfits(driven.runtime.disk, driven.options).join()).toContain(twice);
+  expect(findMismatches(driven.runtime.disk, driven.options).join()).toContain(twice);
   await expect(driven.open()).rejects.toThrow(twice);
 });
 

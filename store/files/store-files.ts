@@ -16,7 +16,7 @@ const ENTRIES_FORMAT = 2;
 const TEXT_BYTES_MAX = 4096;
 /** RocketMQ and version 0.1 write digits. */
 const OWN_ABORT = 'gantry';
-const SPARE_ABORT = 'gantry-stopped';
+const RENAMED_ABORT = 'gantry-stopped';
 const NOT_OURS = /^(?:lost\+found$|\.)/;
 
 /** Refuses a store written by a newer version; otherwise writes the format version. */
@@ -87,9 +87,9 @@ export function hasOwnAbort(disk: Disk, folder: string): boolean {
  */
 export function writeAbort(disk: Disk, folder: string): void {
   const path = `${folder}/abort`;
-  if (disk.exists(`${folder}/${SPARE_ABORT}`)) disk.rename(`${folder}/${SPARE_ABORT}`, path);
+  if (disk.exists(`${folder}/${RENAMED_ABORT}`)) disk.rename(`${folder}/${RENAMED_ABORT}`, path);
   writeText(disk, path, OWN_ABORT);
-  // Earlier versions leave no spare. After a clean stop the store does not need this file.
+  // Earlier versions leave no renamed file. After a clean stop the store does not need this file.
   const logEnd = `${folder}/gantry-log-end`;
   if (!disk.exists(path) && disk.exists(logEnd)) {
     writeText(disk, logEnd, OWN_ABORT, true);
@@ -118,7 +118,7 @@ export function writeText(disk: Disk, path: string, text: string, isSynced = fal
 }
 
 export function removeAbort(disk: Disk, folder: string): void {
-  if (hasAbort(disk, folder)) disk.rename(`${folder}/abort`, `${folder}/${SPARE_ABORT}`);
+  if (hasAbort(disk, folder)) disk.rename(`${folder}/abort`, `${folder}/${RENAMED_ABORT}`);
   disk.syncFolder(folder);
 }
 

@@ -2,7 +2,7 @@
  * The end of the commit log, kept in memory. Records are encoded here in place and written to the
  * files once a turn. Consumers and replicas read them here without a copy.
  *
- * It consists of chunks in log order. A record never spans two chunks. The last `SPARE_BYTES` of a
+ * It consists of chunks in log order. A record never spans two chunks. The last `EXTRA_BYTES` of a
  * chunk hold no record, so a blank record and an end mark always fit after the newest one.
  *
  * Invariant: unwritten records are never dropped, even beyond the memory limit; the writer must
@@ -16,7 +16,7 @@ import { viewOf } from '../../protocol/mod.ts';
 const CHUNK_BYTES_MIN = 256 * 1024;
 const CHUNK_BYTES = 1024 * 1024;
 /** Room for a blank record and for an end mark. */
-const SPARE_BYTES = 16;
+const EXTRA_BYTES = 16;
 
 export class Chunk {
   readonly buffer: Buffer;
@@ -39,7 +39,7 @@ export class Chunk {
   }
 
   hasRoom(bytes: number): boolean {
-    return this.used + bytes + SPARE_BYTES <= this.buffer.length;
+    return this.used + bytes + EXTRA_BYTES <= this.buffer.length;
   }
 }
 
@@ -56,7 +56,7 @@ export class LogTail {
   /** `fileBytes` is the size of the log's files; a chunk never extends beyond one. */
   constructor(bytesMax: number, start: number, fileBytes = CHUNK_BYTES) {
     this.#bytesMax = bytesMax;
-    this.#chunkBytesMax = Math.min(CHUNK_BYTES, fileBytes + SPARE_BYTES);
+    this.#chunkBytesMax = Math.min(CHUNK_BYTES, fileBytes + EXTRA_BYTES);
     this.current = this.#begin(start, 0);
   }
 
@@ -129,9 +129,9 @@ export class LogTail {
       this.#chunkBytesMax,
       this.#bytes === 0 ? CHUNK_BYTES_MIN : this.#bytes * 2,
     );
-    const bytes = Math.max(grown, recordBytes + SPARE_BYTES);
-    const spare = this.#dropOldest(bytes);
-    const chunk = spare ?? new Chunk(bytes, start);
+    const bytes = Math.max(grown, recordBytes + EXTRA_BYTES);
+    const reusable = this.#dropOldest(bytes);
+    const chunk = reusable ?? new Chunk(bytes, start);
     this.#bytes += chunk.buffer.length;
     chunk.start = start;
     chunk.used = 0;
@@ -142,14 +142,14 @@ export class LogTail {
 
   /** Drops the oldest written chunks until `bytes` more fit. Returns one that can hold them. */
   #dropOldest(bytes: number): Chunk | undefined {
-    let spare: Chunk | undefined;
+    let reusable: Chunk | undefined;
     while (this.#bytes + bytes > this.#bytesMax) {
       const [oldest] = this.#chunks;
       if (oldest === undefined || oldest.end > this.unwrittenFrom) break;
       this.#chunks.shift();
       this.#bytes -= oldest.buffer.length;
-      if (oldest.buffer.length >= bytes && oldest.lent === 0) spare = oldest;
+      if (oldest.buffer.length >= bytes && oldest.lent === 0) reusable = oldest;
     }
-    return spare;
+    return reusable;
   }
 }

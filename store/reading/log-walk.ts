@@ -7,7 +7,7 @@ import { LogScan, type ScannedRecord } from '../log/log-scan.ts';
 
 const BLOCK_BYTES = 64 * 1024;
 /** A step ends this far before its block, so that its last record mostly needs no second one. */
-const SPARE_BYTES = 4 * 1024;
+const EXTRA_BYTES = 4 * 1024;
 
 export interface LogWalkParts {
   readonly log: CommitLog;
@@ -32,7 +32,7 @@ export class LogWalk {
   /** `from` and `end` are in one file. Skips damage. Returns where the next step begins. */
   visitSome(from: number, end: number, visit: (record: ScannedRecord) => void): number {
     this.#scan ??= new LogScan(this.#parts.log.segments, BLOCK_BYTES, false);
-    const until = Math.min(end, from + BLOCK_BYTES - SPARE_BYTES);
+    const until = Math.min(end, from + BLOCK_BYTES - EXTRA_BYTES);
     try {
       return Math.max(until, this.#scan.run(from, visit, { until, validEnd: until }));
     } catch (error) {

@@ -41,8 +41,8 @@ const ALL: readonly Row[] = [
 ];
 const ROUNDS = isLong ? 5 : 2;
 /** Longer than the test may take. */
-const SPARE_MS = 360_000;
-const ROUND_MS = 2 * SPARE_MS;
+const MARGIN_MS = 360_000;
+const ROUND_MS = 2 * MARGIN_MS;
 /** They take more than the second in which servers end what has expired. */
 const SENDS_A_STEP = 60;
 const RECONNECT_MS = 20_000;
@@ -139,7 +139,7 @@ async function startSending(
     const env = { ...variables, ...(library === 'older-java' && { PEER_LIBRARY: 'older' }) };
     const programs = new ClientPrograms(address, folderOf(name), env);
     const sender = open.use(programs.repeat(library === 'go' ? 'go' : 'java', name));
-    await sender.seen(/^sent 0$/m, SPARE_MS);
+    await sender.seen(/^sent 0$/m, MARGIN_MS);
     return () => ({
       sent: sender.output.match(/^sent /gm)?.length ?? 0,
       failure: sender.exit && sender.tail(),
@@ -159,7 +159,7 @@ async function startSending(
 async function startProducer([library, proof, use]: Row, lastMs: number) {
   const name = `${library}-${proof}`;
   const reconnects = proof === 'certificate' && use === 'rotates';
-  const firstMs = clock.nowMs + (reconnects ? RECONNECT_BEFORE_MS + RECONNECT_MS : SPARE_MS);
+  const firstMs = clock.nowMs + (reconnects ? RECONNECT_BEFORE_MS + RECONNECT_MS : MARGIN_MS);
   const variables = await addUser(name, proof, use === 'fixed' ? lastMs : firstMs);
   const state = await startSending(library, name, variables);
   if (reconnects) {
@@ -205,7 +205,7 @@ test.each(LANGUAGES.filter((one) => isLong || one === 'go'))(
 
 // The last test, because the clock stays ahead.
 test('no send is refused while tokens and certificates are replaced, and all end with the last', async () => {
-  const lastMs = clock.nowMs + ROUNDS * ROUND_MS + SPARE_MS;
+  const lastMs = clock.nowMs + ROUNDS * ROUND_MS + MARGIN_MS;
   const producers: Awaited<ReturnType<typeof startProducer>>[] = [];
   for (const row of isLong ? ALL : IN_GATE) producers.push(await startProducer(row, lastMs));
   const states = () => producers.map(({ name, state }) => ({ name, ...state() }));
@@ -218,14 +218,14 @@ test('no send is refused while tokens and certificates are replaced, and all end
   for (let round = 0; round < ROUNDS; round++) {
     if (round === 1) corp.addKey();
     for (const { name, proof } of producers.filter((one) => one.rotatesToken)) {
-      writeProof(name, proof, clock.nowMs + ROUND_MS + SPARE_MS);
+      writeProof(name, proof, clock.nowMs + ROUND_MS + MARGIN_MS);
     }
     await sendOn();
     clock.advance(ROUND_MS);
     await sendOn();
   }
   expect([...servers.refusals, ...states().filter(({ failure }) => failure)]).toEqual([]);
-  clock.advance(SPARE_MS);
+  clock.advance(MARGIN_MS);
   await sendOn();
   console.table(states(), ['name', 'sent']);
   expect(states().filter(({ failure }) => !failure)).toEqual([]);

@@ -1,6 +1,6 @@
 /** Starts a broker on a changed copy of a store that has every kind of file, and uses it. */
 import { startBroker } from '../../broker/mod.ts';
-import { storeOptions } from '../../broker/store-options.ts';
+import { storeOptions } from '../../broker/storing/store-options.ts';
 import {
   brokerRequests,
   formatProperties,

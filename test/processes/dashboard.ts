@@ -91,8 +91,9 @@ export class Api {
         one.method === (body ? 'POST' : 'GET') &&
         new RegExp(`^${one.path.replaceAll(/:\w+/g, '[^/?]+')}(?:\\?|$)`).test(path),
     );
-    const [misfit] = typeof route?.answer === 'object' ? Value.Errors(route.answer, answer) : [];
-    if (misfit !== undefined) throw new Error(`${path}: ${misfit.instancePath} ${misfit.message}`);
+    const [mismatch] = typeof route?.answer === 'object' ? Value.Errors(route.answer, answer) : [];
+    if (mismatch !== undefined)
+      throw new Error(`${path}: ${mismatch.instancePath} ${mismatch.message}`);
     return answer;
   }
 

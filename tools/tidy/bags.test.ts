@@ -12,17 +12,18 @@ test.each([
   ["import { Timers } from './timers.ts'; new Timers({ log: f(a), ...all });", 'spreads all'],
   ['popHandlers({ ...parts });', 'spreads parts'],
   ["import { b, send } from './sending/send.ts'; send(parts);", 'gives all parts to send'],
+  ["import { send } from '../sending/send.ts'; send(parts);", 'gives all parts to send'],
   ["import { Lags } from './offsets/lag.ts'; new Lags(a, parts);", 'gives all parts to Lags'],
 ])('%s is refused', (text, what) => {
-  expect(check('broker/a.ts', text)).toEqual([
-    `broker/a.ts:1 ${what}: pass each dependency by name`,
+  expect(check('broker/composition/a.ts', text)).toEqual([
+    `broker/composition/a.ts:1 ${what}: pass each dependency by name`,
   ]);
 });
 
 test.each([
   ['broker/a.ts', 'const all = [...parts, ...parts.topics.all()];'],
   ['broker/a.ts', 'const a = { ...header, queueId };'],
-  ['broker/a.ts', "import { observe } from './gauges.ts'; observe(parts);"],
+  ['broker/a.ts', "import { observe } from './composition/gauges.ts'; observe(parts);"],
   ['broker/pop/a.ts', "import { take } from './take.ts'; take(parts);"],
   ['broker/a.ts', "import { Header } from '../protocol/mod.ts'; new Header({ ...fields });"],
   ['broker/a.test.ts', 'const a = { ...parts };'],

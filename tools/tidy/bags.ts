@@ -10,13 +10,13 @@ const SPREAD_BAG = /\.\.\.(?:this\.#?)?(?:\w*[pP]arts(?:\.tables)?|runtime|table
 const SPREAD_ARGUMENT = /(?:new (\w+)|(\w+Handlers))\(\s*\{(?:[^{}()[\]]|\([^()]*\))*?(\.\.\.\w+)/g;
 const IMPORT_OF_BROKER = /^import \{([^}]*)\} from '\.[^']*(?<!\/mod\.ts)'/gm;
 /** An import, by a file that combines parts, from the folder of a part. */
-const IMPORT_OF_PART = /^import \{([^}]*)\} from '\.\/[\w-]+\//gm;
+const IMPORT_OF_PART = /^import \{([^}]*)\} from '\.\.?\/(?!composition\/)[\w-]+\//gm;
 
 export const bags: Rule = (files) =>
   files
     .filter(({ path }) => /^broker\/.*\.ts$/.test(path) && !isTest(path))
     .flatMap(({ path, text }) => {
-      const isCombining = path.split('/').length === 2;
+      const isCombining = /^broker\/(?:composition\/)?[^/]+$/.test(path);
       const found = new Map([...spreads(text), ...(isCombining ? wholeBags(text) : [])]);
       return Array.from(
         found,

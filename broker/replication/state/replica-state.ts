@@ -6,7 +6,7 @@ import { type LogState, UNKNOWN_EPOCHS } from '../../../protocol/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
 import type { MessageStore } from '../../../store/mod.ts';
 import { Epochs } from '../epochs.ts';
-import { findDiskError } from './spare-file.ts';
+import { findDiskError } from './reserve-file.ts';
 import { LACKS, type Lack, loadState, type Rank, type Saved, saveState } from './state-file.ts';
 
 type Store = Pick<MessageStore, 'facts' | 'minOffset' | 'writtenEnd'>;
@@ -73,15 +73,15 @@ export class ReplicaState {
    * new epochs must not put this log above a complete one. So it keeps its former rank until enough
    * replicas for a send have accepted it: the controllers have then compared it with theirs.
    */
-  get loneRank(): Rank | undefined {
+  get formerRank(): Rank | undefined {
     const { lone } = this.saved;
     return lone?.lastEpoch === this.epochs.last?.epoch ? lone : undefined;
   }
 
   /** Call it before this broker begins an epoch as the master. Throws `DiskError`. */
-  keepRankIfLone(lastEpoch: number): void {
+  keepFormerRank(lastEpoch: number): void {
     const hasSkipped = lastEpoch > (this.epochs.last?.epoch ?? lastEpoch) + UNKNOWN_EPOCHS;
-    const before = this.loneRank ?? (hasSkipped ? this.rank : undefined);
+    const before = this.formerRank ?? (hasSkipped ? this.rank : undefined);
     if (before !== undefined) this.save({ lone: { ...before, lastEpoch } });
   }
 

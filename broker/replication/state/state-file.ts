@@ -10,7 +10,7 @@
 import type { MissedLog } from '../../../protocol/bodies/mod.ts';
 import { crc32 } from '../../../protocol/mod.ts';
 import { type Disk, type Log, readText, replaceFile } from '../../../runtime/mod.ts';
-import { findDiskError, withFile } from './spare-file.ts';
+import { findDiskError, withFile } from './reserve-file.ts';
 
 const COPY_BYTES = 4096;
 

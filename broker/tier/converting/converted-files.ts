@@ -104,7 +104,7 @@ export class ConvertedFiles implements AsyncDisposable {
     );
     this.#catalog.put(file);
     this.#file.saveNow(this.#catalog.toBody());
-    this.#file.copyToSpare();
+    this.#file.copyToFallback();
     await disk.remove(this.#notePath);
   }
 

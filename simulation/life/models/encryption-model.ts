@@ -46,7 +46,7 @@ export class EncryptionModel implements Model {
     this.#isCareless = !earlier.has('tenants') && cluster.simulation.prng.chance(1, 2);
     this.#backups = earlier.get('backups') as BackupModel | undefined;
     this.#backups?.restoring.push(ENCRYPTING, WITH_SERVER_USER);
-    this.#reader = new GroupClient(signing(cluster.addHost('keeper').boot(), SERVERS), () => {
+    this.#reader = new GroupClient(signing(cluster.addHost('passwords').boot(), SERVERS), () => {
       const restored = this.#backups?.restored;
       return (restored ? [restored] : cluster.brokers).map(({ name }) => `${name}:10911`);
     });
@@ -112,7 +112,7 @@ export class EncryptionModel implements Model {
       await client.pause(700);
       this.#wasRolledBack ||= cluster.version !== version;
       if (!this.isSending) continue;
-      const username = `keeper${count}`;
+      const username = `account${count}`;
       const body = userInfo.encode({ password: PASSWORD + username });
       const answer = await client.attempt('AUTH_CREATE_USER', { username }, body);
       // A slave remarks that it has changed nothing.

@@ -40,7 +40,7 @@ afterAll(() => world[Symbol.asyncDispose]());
 
 const nameServer = () => world.require('pods', 'it-nameserver-0');
 
-async function outerRoute(): Promise<string[]> {
+async function externalRoute(): Promise<string[]> {
   await using client = new RemotingClient(nodeRuntime());
   const address = `${(await nameServer())['status'].podIP}:9877`;
   const header = { topic: 'orders' };
@@ -70,12 +70,12 @@ async function balance(name: string, ip: string): Promise<void> {
 test('a running name server learns the addresses of load balancers, also of a new group', async () => {
   const { uid } = (await nameServer()).metadata;
   await world.awaitCondition('rocketmqclusters', 'it', { type: 'Reconciling', reason: 'Exposing' });
-  await expect(outerRoute()).rejects.toThrow('has an outer address');
+  await expect(externalRoute()).rejects.toThrow('has an external address');
   await world.patch('rocketmqclusters', 'it', { spec: { brokerSets: [{ ...SET, groups: 2 }] } });
   for (const [index, name] of ['it-main-0', 'it-main-1', 'it-nameserver'].entries()) {
     await balance(name, `192.0.2.${index + 1}`);
   }
-  await expect.poll(outerRoute, PATIENT).toEqual(['192.0.2.1:10911', '192.0.2.2:10911']);
+  await expect.poll(externalRoute, PATIENT).toEqual(['192.0.2.1:10911', '192.0.2.2:10911']);
   expect((await nameServer()).metadata.uid).toBe(uid);
   await converged({ world, namespace: 'default' });
   expect(await world.changesIn(2000)).toEqual([]);
@@ -83,7 +83,7 @@ test('a running name server learns the addresses of load balancers, also of a ne
 
 test('a new pod of a name server starts with the addresses', async () => {
   await world.server.kubectl(['delete', 'pod', 'it-nameserver-0']);
-  await expect.poll(outerRoute, PATIENT).toEqual(['192.0.2.1:10911', '192.0.2.2:10911']);
+  await expect.poll(externalRoute, PATIENT).toEqual(['192.0.2.1:10911', '192.0.2.2:10911']);
 });
 
 test('load balancers become node ports, and are removed with the field', async () => {
@@ -92,7 +92,7 @@ test('load balancers become node ports, and are removed with the field', async (
   await world.patch('rocketmqclusters', 'it', { spec: { external } });
   const { nodePort } = (await world.require('services', 'it-main-0-external'))['spec'].ports[0];
   await expect
-    .poll(outerRoute, PATIENT)
+    .poll(externalRoute, PATIENT)
     .toEqual([30_011, nodePort].map((port) => `mq.example.com:${port}`).sort());
   await expect(world.patch('rocketmqclusters', 'it', { spec: { auth: null } })).rejects.toThrow(
     'anybody outside',

@@ -1,0 +1,161 @@
+/** Connects the backups in a bucket with the store, the journal and the group. */
+import type { Bucket, BucketSettings } from '../../bucket/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { MetadataJournal } from '../journal/journal.ts';
+import { NO_KEY } from '../keys/key.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
+import type { BrokerMeter } from '../metrics.ts';
+import { isTiering } from '../options/tier.ts';
+import { parseTime } from '../options/times.ts';
+import type { Replication } from '../replication/replication.ts';
+import type { Users } from '../users/users.ts';
+import { BackupKeys } from './backup-keys.ts';
+import type { Manifest, Origin } from './catalog.ts';
+import { tierFolderOf } from './catalog.ts';
+import { encryptedBucket } from './encrypted-bucket.ts';
+import { LogFiles } from './log-files.ts';
+import { markLog } from './marked-log.ts';
+import { observeBackups } from './reporting.ts';
+import { ScheduledBackups, type ScheduleParts } from './scheduled-backups.ts';
+import { upload } from './upload.ts';
+
+const HOUR_MS = 3_600_000;
+
+export type OpenBucket = (settings: BucketSettings, signal?: AbortSignal) => Promise<Bucket>;
+
+interface Sources {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly metrics: BrokerMeter;
+}
+
+interface Group {
+  readonly group: { readonly replication: Replication; readonly role: BrokerRole };
+  readonly journal: MetadataJournal;
+  /** Port to the light queues: a restore learns of those without messages in the log only from it. */
+  readonly light: { prepareReplica(): Promise<void> };
+  readonly users: Users;
+  readonly userSharing: {
+    readonly keyIds: readonly string[];
+    readonly groups: { readonly encrypting: readonly string[] };
+  };
+}
+
+/** Undefined if the broker takes no backups. */
+export function createBackups(
+  sources: Sources,
+  { group, journal, light, users, userSharing }: Group,
+  open: OpenBucket,
+): ScheduledBackups | undefined {
+  const { runtime, config, store, metrics } = sources;
+  keepRestored(sources);
+  if (config.backupEndpoint === '') return undefined;
+  const keys = new BackupKeys(users, store);
+  const backups = new ScheduledBackups({
+    keys,
+    clock: runtime.clock,
+    log: runtime.log,
+    config,
+    origin: originOf(config),
+    cutoffMs: (ageMs) => store.expiry.cutoffMs(ageMs),
+    open: async (signal) =>
+      encryptedBucket(runtime, await open(bucketOf(config, 'backup'), signal), keys.file),
+    isChosen: () => isChosen(group),
+    take: takeFrom(sources, { group, journal, light, users, userSharing }, keys),
+  });
+  store.keepFor({ name: 'the next backup', neededFrom: () => backups.neededFrom() });
+  observeBackups(metrics, runtime.clock, backups);
+  return backups;
+}
+
+export function originOf({ brokerClusterName, backupId, brokerName }: BrokerConfig): Origin {
+  return { cluster: brokerClusterName, id: backupId, group: brokerName };
+}
+
+export function bucketOf(config: BrokerConfig, use: 'backup' | 'restore' | 'tier'): BucketSettings {
+  return {
+    endpoint: config[`${use}Endpoint`],
+    bucket: config[`${use}Bucket`],
+    prefix: config[`${use}Prefix`],
+    region: config[`${use}Region`],
+    isVirtualHost: config[`${use}VirtualHost`],
+    credentialsPath: config[`${use}CredentialsPath`],
+    stsEndpoint: config[`${use}StsEndpoint`],
+    roleArn: config[`${use}RoleArn`],
+    podIdentityEndpoint: config[`${use}PodIdentityEndpoint`],
+    tokenPath: config[`${use}TokenPath`],
+    trustCertPath: config[`${use}TrustCertPath`],
+    failsFast: use === 'tier',
+  };
+}
+
+function keepRestored({ config, store }: Sources): void {
+  const startMs = parseTime(config.retentionStartsAt);
+  if (startMs === undefined) return;
+  const isKept = (): boolean => store.expiry.cutoffMs(config.fileReservedTime * HOUR_MS) < startMs;
+  store.keepFor({
+    name: 'retentionStartsAt',
+    delaysExpiry: true,
+    neededFrom: () => (isKept() ? 0 : Number.POSITIVE_INFINITY),
+  });
+}
+
+/** Without elections, each broker that has the options takes backups. */
+function isChosen({ replication }: Group['group']): Promise<boolean> {
+  return Promise.resolve(replication.elections.isChosenForBackups());
+}
+
+function takeFrom(
+  { runtime, config, store, metrics }: Sources,
+  { group, journal, light, users, userSharing }: Group,
+  keys: BackupKeys,
+): ScheduleParts['take'] {
+  const { role, replication } = group;
+  const { mappedFileSizeCommitLog, timerPrecisionMs } = config;
+  let writtenBytes = 0;
+  metrics.gantry_backup_written_bytes_total.observe(() => [{ labels: {}, value: writtenBytes }]);
+  const onWritten = (bytes: number): void => void (writtenBytes += bytes);
+  const askForSnapshot = async (): Promise<number | undefined> => {
+    if (role.isMaster) await light.prepareReplica();
+    const asked = role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot();
+    return (await asked)?.snapshotEnd;
+  };
+  return async (bucket, backups, signal) => {
+    const [keyIdsBefore, last] = [users.keyIds, backups.at(-1)];
+    const before = last ?? (await keys.findLastOfCluster(bucket, originOf(config)));
+    const chooseKey = () =>
+      keys.file.chooseForBackup(
+        [before?.keyId ?? NO_KEY, ...userSharing.keyIds],
+        userSharing.groups.encrypting,
+      );
+    // Attempts that are refused anyway must not fill the log with snapshots.
+    chooseKey();
+    const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });
+    // The master of a new group has waited for a replica, which is the better choice now.
+    if (!(await isChosen(group))) return undefined;
+    const key = chooseKey();
+    const passwordKeyIds = [
+      ...new Set([...keyIdsBefore, ...users.keyIds, ...keys.usedSince(last)]),
+    ];
+    const files = new LogFiles({
+      key,
+      runtime,
+      pathOf: (start) => store.rawLog.pathOf(start),
+      fileBytes: mappedFileSizeCommitLog,
+      onDamage: (offset, bytes) => !signal.aborted && store.rawLog.check(offset, bytes),
+    });
+    const manifest: Manifest = {
+      mappedFileSizeCommitLog,
+      timerPrecisionMs,
+      takenBy: config.brokerIP1,
+      role: role.isMaster ? 'master' : 'replica',
+      tierFolder: isTiering(config) ? tierFolderOf(config) : undefined,
+    };
+    const [origin, transfer] = [originOf(config), store.compactedTransfer];
+    const named = { bucket, origin, key, passwordKeyIds, files, manifest, transfer, onWritten };
+    return upload(named, log, backups);
+  };
+}

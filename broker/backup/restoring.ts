@@ -1,0 +1,208 @@
+/**
+ * Makes a store from the backups in a bucket, as the options `restore…` say. It gets the log, and the
+ * queues and index that follow from it. The first start reads all other metadata from the journal in
+ * the log. The store has no owner and no epochs, so it can begin a group of any name and kind.
+ *
+ * The folder gets its name only when everything is on disk, so no broker starts on a part of it.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { type Bucket, BucketError } from '../../bucket/mod.ts';
+import { parseIp } from '../../protocol/mod.ts';
+import { DiskError, makeDurableFolder, type Runtime } from '../../runtime/mod.ts';
+import { MessageStore, StoreError } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import { NO_KEY } from '../keys/key.ts';
+import { KeyFile } from '../keys/key-file.ts';
+import { showTime } from '../options/times.ts';
+import { storeOptions } from '../storing/store-options.ts';
+import { bucketOf, type OpenBucket, originOf } from './backups.ts';
+import {
+  type Backup,
+  listBackups,
+  type Manifest,
+  requireManifest,
+  tierFolderOf,
+} from './catalog.ts';
+import { type Chosen, choose, findRestart, type Wish } from './choice.ts';
+import { offerOf } from './compacted.ts';
+import type { Span } from './coverage.ts';
+import { download, isSameLog } from './download.ts';
+import { encryptedBucket } from './encrypted-bucket.ts';
+
+/** Does nothing if the store has files: it was restored at an earlier start. */
+export async function restoreAtStart(
+  runtime: Runtime,
+  config: BrokerConfig,
+  open: OpenBucket,
+): Promise<void> {
+  if (isEmpty(runtime, config)) await restoreFromBucket(runtime, config, open);
+}
+
+/** Resolves with the last store time that is restored. After a `StoreError` there is no store. */
+export async function restoreFromBucket(
+  runtime: Runtime,
+  config: BrokerConfig,
+  open: OpenBucket,
+): Promise<string> {
+  const { restoreCluster: cluster, restoreGroup: group, restoreUntil: until } = config;
+  try {
+    requireRoom(runtime, config);
+    const keys = new KeyFile(runtime.disk, config.encryptionKeyPath);
+    const bucket = encryptedBucket(runtime, await open(bucketOf(config, 'restore')), keys);
+    const setGroups = config.restoreSetGroups.split(';').filter((name) => name !== '');
+    const wish = { cluster, id: config.restoreId, group, until, setGroups };
+    const chosen = await chooseIn(bucket, keys, wish);
+    await requireFittingOptions(bucket, config, chosen);
+    await makeStore(runtime, config, bucket, chosen);
+    const restoredUntil = showTime(chosen.untilMs);
+    runtime.log.info('Restored the store', { cluster, group, until: restoredUntil });
+    return restoredUntil;
+  } catch (error) {
+    if (![BucketError, StoreError, DiskError].some((kind) => error instanceof kind)) throw error;
+    const message = `Cannot restore group "${group}": ${(error as Error).message}`;
+    throw new StoreError('Backup', message, { cause: error });
+  }
+}
+
+function isEmpty({ disk }: Runtime, config: BrokerConfig): boolean {
+  return disk.list(config.storePathRootDir).length === 0;
+}
+
+function requireRoom(runtime: Runtime, config: BrokerConfig): void {
+  const { storePathRootDir: folder, storePathCommitLog } = config;
+  if (!isEmpty(runtime, config)) {
+    throw new StoreError('Backup', `${folder} is not empty. Name a new folder, or remove this one`);
+  }
+  if (storePathCommitLog === `${folder}/commitlog`) return;
+  throw new StoreError(
+    'Backup',
+    'storePathCommitLog names another folder. Restore without it, then move the folder commitlog there',
+  );
+}
+
+async function chooseIn(bucket: Bucket, keys: KeyFile, wish: Wish): Promise<Chosen> {
+  const all = await listBackups(bucket, wish.cluster);
+  for (;;) {
+    const restart = findRestart(all, wish);
+    if (restart === undefined || !(await mayIgnore(bucket, keys, restart))) {
+      return choose(all, wish);
+    }
+    all.splice(all.indexOf(restart.base), 1);
+  }
+}
+
+/**
+ * Whether the backup before a restart offers nothing that the later ones lack. First backups that two
+ * brokers took side by side look like a lost disk. Only their bytes tell, and those need their keys.
+ */
+async function mayIgnore(bucket: Bucket, keys: KeyFile, restart: Span): Promise<boolean> {
+  const [before, after] = [restart.base.keyId ?? NO_KEY, restart.top.keyId ?? NO_KEY];
+  if (keys.lostIds.includes(before)) return true;
+  return keys.ids.includes(before) && keys.ids.includes(after) && isSameLog(bucket, restart);
+}
+
+async function requireFittingOptions(
+  bucket: Bucket,
+  config: BrokerConfig,
+  { base, top }: Chosen,
+): Promise<void> {
+  // A missing key must be noticed before the long download.
+  if (base.keyId !== top.keyId) await requireManifest(bucket, base);
+  const manifest = await requireManifest(bucket, top);
+  for (const name of ['mappedFileSizeCommitLog', 'timerPrecisionMs'] as const) {
+    if (config[name] === manifest[name]) continue;
+    const reason = `${name} is ${config[name]}, the backups need ${manifest[name]}. Set it to that`;
+    throw new StoreError('Backup', reason);
+  }
+  requireTierOptions(config, manifest);
+  const { cluster, id, group } = top;
+  const isSameOrigin = isDeepStrictEqual(originOf(config), { cluster, id, group });
+  if (!isSameOrigin || config.backupEndpoint === '') return;
+  throw new StoreError(
+    'Backup',
+    `this broker would mix its backups with those of the original. Set another backupId than "${id}"`,
+  );
+}
+
+function requireTierOptions(config: BrokerConfig, { tierFolder }: Manifest): void {
+  if (tierFolder === undefined) return;
+  if (config.tierEndpoint === '' && config.tierRetentionHours !== 0) {
+    const reason = `its older messages are in tiered storage, under ${tierFolder}. Set tierEndpoint and the options of that bucket, or tierRetentionHours=0 to do without them`;
+    throw new StoreError('Backup', reason);
+  }
+  // A standby shares the folder of its primary.
+  if (config.startAsStandby || config.tierEndpoint === '') return;
+  if (tierFolderOf(config) !== tierFolder) return;
+  throw new StoreError(
+    'Backup',
+    `this broker would remove the tiered messages of the original. Set another tierId than "${config.tierId}"`,
+  );
+}
+
+async function makeStore(
+  runtime: Runtime,
+  config: BrokerConfig,
+  bucket: Bucket,
+  chosen: Chosen,
+): Promise<void> {
+  const { disk } = runtime;
+  const store = config.storePathRootDir.replace(/(?<!\/)\/+$/, '');
+  const beside = `${store}.restoring`;
+  const folder = `${beside}/commitlog`;
+  if (disk.exists(beside)) await disk.remove(beside);
+  makeDurableFolder(disk, folder);
+  try {
+    const fileBytes = config.mappedFileSizeCommitLog;
+    const end = await download({ runtime, bucket, folder, fileBytes }, chosen);
+    await restoreCompacted(runtime, config, { bucket, base: chosen.base }, beside);
+    await buildQueues(runtime, config, beside, end);
+    disk.rename(beside, store);
+  } catch (error) {
+    await disk.remove(beside);
+    throw error;
+  }
+  disk.syncFolder(store.slice(0, store.lastIndexOf('/')) || '/');
+}
+
+/** After a clean close the whole log counts as confirmed, also in a group with controllers. */
+async function buildQueues(
+  runtime: Runtime,
+  config: BrokerConfig,
+  folder: string,
+  end: number,
+): Promise<void> {
+  await using store = await openStore(runtime, config, folder);
+  if (store.writtenEnd >= end) return;
+  throw new StoreError('Backup', `the restored log ends at ${store.writtenEnd}, expected ${end}`);
+}
+
+/** Only a store with an empty log takes compacted queues, so their files are made in one of its own. */
+async function restoreCompacted(
+  runtime: Runtime,
+  config: BrokerConfig,
+  { bucket, base }: { readonly bucket: Bucket; readonly base: Backup },
+  folder: string,
+): Promise<void> {
+  const { compacted } = await requireManifest(bucket, base);
+  if (compacted === undefined) return;
+  const empty = `${folder}/empty`;
+  {
+    await using store = await openStore(runtime, config, empty);
+    await store.compactedTransfer.takeAll(...offerOf(bucket, base, compacted));
+  }
+  runtime.disk.rename(`${empty}/compaction`, `${folder}/compaction`);
+  await runtime.disk.remove(empty);
+  runtime.disk.syncFolder(folder);
+}
+
+function openStore(runtime: Runtime, config: BrokerConfig, folder: string): Promise<MessageStore> {
+  const host = { address: parseIp(config.storeHostAddress), port: config.listenPort };
+  const { owner: _owner, ...options } = storeOptions(config, host, runtime.disk.memoryBytes);
+  const commitLogFolder = `${folder}/commitlog`;
+  return MessageStore.open(runtime, {
+    ...options,
+    folder,
+    commitLogFolder,
+    readOnlyLogFolders: [],
+  });
+}

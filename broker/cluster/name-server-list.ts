@@ -1,0 +1,67 @@
+/**
+ * Which name servers a broker registers with: those of `namesrvAddr`, all addresses of its host
+ * names, or those that an address server lists.
+ */
+import { usesAddressServer } from '../../config/mod.ts';
+import {
+  askAddressServer,
+  lookUpAll,
+  type NameServerSource,
+  NameServerWatch,
+} from '../../remoting/mod.ts';
+import type { Address, Runtime } from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+
+export class NameServerList {
+  readonly #runtime: Runtime;
+  readonly #config: BrokerConfig;
+  #watch: NameServerWatch | undefined;
+  #found: readonly Address[] = [];
+
+  constructor(runtime: Runtime, config: BrokerConfig) {
+    this.#runtime = runtime;
+    this.#config = config;
+  }
+
+  /** Empty while a first search has not succeeded. */
+  get addresses(): readonly Address[] {
+    return this.#findSource() === undefined ? this.#config.namesrvAddr : this.#found;
+  }
+
+  /** Like `addresses`, but searches if none is known yet. */
+  async find(): Promise<readonly Address[]> {
+    return this.addresses.length > 0 ? this.addresses : ((await this.#findSource()?.find()) ?? []);
+  }
+
+  get isConfigured(): boolean {
+    return this.#config.namesrvAddr.length > 0 || usesAddressServer(this.#config);
+  }
+
+  /** Reports the list, and each change of it. Call it again when `namesrvAddr` has changed. */
+  follow(onChange: (addresses: readonly Address[]) => void): void {
+    this.stop();
+    const take = (addresses: readonly Address[]): void => {
+      this.#found = addresses;
+      onChange(addresses);
+    };
+    const source = this.#findSource();
+    if (source === undefined) take(this.#config.namesrvAddr);
+    else this.#watch = new NameServerWatch(this.#runtime, source, take);
+  }
+
+  stop(): void {
+    this.#watch?.stop();
+  }
+
+  #findSource(): NameServerSource | undefined {
+    const [runtime, config] = [this.#runtime, this.#config];
+    if (usesAddressServer(config)) {
+      const { rmqAddressServerDomain: domain, rmqAddressServerSubGroup: subgroup } = config;
+      const find = () => askAddressServer(runtime, { domain, subgroup });
+      return { periodMs: config.fetchNamesrvAddrInterval, find };
+    }
+    if (!config.fetchNameSrvAddrByDnsLookup || config.namesrvAddr.length === 0) return undefined;
+    const find = lookUpAll(runtime, config.namesrvAddr);
+    return { periodMs: config.updateNameServerAddrPeriod, find };
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * Asks other brokers about the parts of logical queues that they hold. Their addresses come from the
+ * name servers, and are looked up again after a broker did not answer.
+ *
+ * The client is made when it is first needed: most brokers have none.
+ */
+import {
+  brokerMemberGroupAnswer,
+  type TopicRouteData,
+  topicRouteData,
+} from '../../protocol/bodies/mod.ts';
+import { Failure, nameServerRequests } from '../../protocol/mod.ts';
+import {
+  isStandbyRefusal,
+  RemoteRefusal,
+  RemotingClient,
+  type Reply,
+  type TypedRequest,
+  type TypedRow,
+} from '../../remoting/mod.ts';
+import { NetworkError, type Runtime } from '../../runtime/mod.ts';
+import type { NameServerList } from './name-server-list.ts';
+
+/** RocketMQ's default for `forwardTimeout`. */
+const ANSWER_MS = 3000;
+const MASTER_ID = 0;
+
+export class OtherBrokers {
+  readonly #runtime: Runtime;
+  readonly #nameServers: NameServerList;
+  #client: RemotingClient | undefined;
+  /** Addresses by broker name. */
+  readonly #known = new Map<string, string>();
+
+  constructor(runtime: Runtime, nameServers: NameServerList) {
+    this.#runtime = runtime;
+    this.#nameServers = nameServers;
+  }
+
+  /** Sends a request about `topic` to a broker that has it. Throws the `Failure` that it answers. */
+  async ask<Q, A>(
+    { brokerName, topic }: { readonly brokerName: string; readonly topic: string },
+    row: TypedRow<Q, A>,
+    request: TypedRequest<Q>,
+  ): Promise<Reply<A>> {
+    const { client } = this;
+    try {
+      const address = this.#known.get(brokerName) ?? (await this.#find(brokerName, topic));
+      return await client.request(address, row, { timeoutMs: ANSWER_MS, ...request });
+    } catch (error) {
+      if (error instanceof NetworkError || isStandbyRefusal(error)) this.#known.delete(brokerName);
+      if (!(error instanceof RemoteRefusal)) throw error;
+      throw new Failure(error.failure ?? 'InternalError', `Broker ${brokerName}: ${error.remark}`);
+    }
+  }
+
+  /** The broker that takes messages for a logical queue, by its newest mapping. */
+  async findLeader(topic: string, queueId: number): Promise<string> {
+    const leader = await this.#firstIn(topic, ({ topicQueueMappingByBroker = new Map() }) => {
+      const claims = [...topicQueueMappingByBroker.values()];
+      const leaders = claims.filter(({ currIdMap }) => currIdMap.has(queueId));
+      return leaders.toSorted((a, b) => b.epoch - a.epoch)[0]?.bname;
+    });
+    if (leader !== undefined) return leader;
+    const message = `No name server knows which broker serves queue ${queueId} of topic ${topic}`;
+    throw new NetworkError('UnknownHost', message);
+  }
+
+  /** Undefined if no name server knows the topic. */
+  findRoute(topic: string): Promise<TopicRouteData | undefined> {
+    return this.#firstIn(topic, (route) => route);
+  }
+
+  /** The other brokers of a group that any name server knows; undefined if there is none. */
+  async findMembers(
+    header: { readonly brokerName: string; readonly clusterName: string },
+    ownId: number,
+  ): Promise<{ readonly address: string }[] | undefined> {
+    const row = nameServerRequests.GET_BROKER_MEMBER_GROUP;
+    const answers = this.#nameServers.addresses.map(async (nameServer) => {
+      const { body } = await this.client.request(nameServer, row, { header, timeoutMs: ANSWER_MS });
+      const all = brokerMemberGroupAnswer.decode(body).brokerMemberGroup?.brokerAddrs ?? [];
+      const others = [...all].flatMap(([id, address]) => (id === ownId ? [] : { address }));
+      if (others.length > 0) return others;
+      throw new NetworkError('UnknownHost', 'it knows no other broker of the group');
+    });
+    return Promise.any(answers).catch(() => undefined);
+  }
+
+  async close(): Promise<void> {
+    await this.#client?.close();
+  }
+
+  get client(): RemotingClient {
+    return (this.#client ??= new RemotingClient(this.#runtime));
+  }
+
+  async #find(brokerName: string, topic: string): Promise<string> {
+    const address = await this.#firstIn(topic, ({ brokerDatas }) => {
+      const addresses = brokerDatas.find((data) => data.brokerName === brokerName)?.brokerAddrs;
+      return addresses?.get(MASTER_ID) ?? addresses?.values().next().value;
+    });
+    if (address === undefined) {
+      const reason = `no name server knows it as a broker of topic ${topic}`;
+      throw new NetworkError('UnknownHost', `Cannot ask broker ${brokerName}: ${reason}`);
+    }
+    this.#known.set(brokerName, address);
+    return address;
+  }
+
+  /** What `find` returns for the route of a name server; the first that knows it counts. */
+  #firstIn<T>(topic: string, find: (route: TopicRouteData) => T | undefined) {
+    const { client } = this;
+    const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
+    const answers = this.#nameServers.addresses.map(async (nameServer): Promise<T> => {
+      const request = { header: { topic }, timeoutMs: ANSWER_MS };
+      const { body } = await client.request(nameServer, row, request);
+      const found = find(topicRouteData.decode(body));
+      if (found !== undefined) return found;
+      throw new NetworkError('UnknownHost', 'it is in no route');
+    });
+    return Promise.any(answers).catch(() => undefined);
+  }
+}

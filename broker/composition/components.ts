@@ -1,0 +1,481 @@
+/**
+ * Creates the parts of a broker and connects them, but does not start them. Only the files that
+ * combine parts see `BrokerParts`; each part gets its dependencies by name (`tools/tidy/bags.ts`).
+ *
+ * Where a lower part must call a higher one, it gets a function, and its interface calls that a port.
+ */
+
+import { type MetricsRegistry, meter, showInternalErrors } from '../../metrics/mod.ts';
+import { bufferBytesMaxOf, refusalsOf } from '../../remoting/mod.ts';
+import { formatAddress, type Runtime } from '../../runtime/mod.ts';
+import { MessageStore } from '../../store/mod.ts';
+import { MetricExport } from '../../telemetry/mod.ts';
+import { TakenEscapes } from '../acting/escapes.ts';
+import { Statistics } from '../admin/statistics.ts';
+import { totals } from '../admin/totals.ts';
+import { bucketOf, createBackups, type OpenBucket } from '../backup/backups.ts';
+import { CanaryPulls } from '../canary/canary-pulls.ts';
+import { HeldMemory } from '../clients/held-memory.ts';
+import { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
+import { type BrokerConfig, hasElections } from '../config.ts';
+import { DelayService } from '../delays/delay-service.ts';
+import { Duplicates } from '../idempotence/duplicates.ts';
+import { StoreCounts } from '../limits/counts.ts';
+import { observeUse, useHandlers } from '../limits/shown-use.ts';
+import { UseSharing } from '../limits/use-sharing.ts';
+import type { LightService } from '../lite/light-service.ts';
+import { LargeBodies } from '../metadata/large-bodies.ts';
+import { type BrokerMeter, brokerMetrics } from '../metrics.ts';
+import { timePulls } from '../monitoring/request-times.ts';
+import { wasWrittenElsewhere } from '../offsets/broker-name-check.ts';
+import { PopService } from '../pop/pop-service.ts';
+import { ColdReads } from '../pulling/cold-reads.ts';
+import { KnownTerms } from '../pulling/known-terms.ts';
+import { LongPolling } from '../pulling/long-polling.ts';
+import type { PullHandlerParts } from '../pulling/pull-request.ts';
+import { ZoneReads } from '../pulling/zone-reads.ts';
+import { AddedProperties } from '../sending/added-properties.ts';
+import { BornHosts } from '../sending/born-hosts.ts';
+import type { SendingParts } from '../sending/parts.ts';
+import { UniqueKeys } from '../sending/unique-keys.ts';
+import { LateMessages } from '../static-topics/late-messages.ts';
+import { NamedMessages } from '../storing/named-messages.ts';
+import { storeOptions } from '../storing/store-options.ts';
+import { type OpenTierThreads, Tiering } from '../tier/tiering.ts';
+import { Transactions } from '../transactions/transactions.ts';
+import { KeyRotation } from '../users/key-rotation.ts';
+import { UserSharing } from '../users/user-sharing.ts';
+import {
+  addressOf,
+  type Base,
+  type Core,
+  type CorePorts,
+  createCore,
+  sourceOf,
+  storeHostOf,
+} from './core.ts';
+import { openLight } from './light-queues.ts';
+
+export type BrokerParts = Awaited<ReturnType<typeof openParts>>;
+
+export interface PartsOptions extends CorePorts {
+  readonly registry: MetricsRegistry;
+  /** Port to the server: requests the end-of-turn work of this turn. */
+  readonly schedule: () => void;
+  /** Absent for parts that take no backups. */
+  readonly openBucket?: OpenBucket;
+  readonly openTierThreads?: OpenTierThreads | undefined;
+  readonly version?: string | undefined;
+}
+
+/** Opens the store and loads the saved tables. */
+export async function openParts(runtime: Runtime, config: BrokerConfig, options: PartsOptions) {
+  const { clock, disk } = runtime;
+  const { registry, schedule } = options;
+  // With elections, a broker confirms nothing new before it has a role.
+  const confirmBy = hasElections(config) ? () => 0 : undefined;
+  const store = await MessageStore.open(
+    runtime,
+    storeOptions(config, storeHostOf(config), disk.memoryBytes, confirmBy),
+  );
+  try {
+    const metrics: BrokerMeter = registry.add(meter(brokerMetrics));
+    showInternalErrors(runtime, metrics);
+    const noteRefusal = refusalsOf(runtime, metrics);
+    const heldMemory = new HeldMemory(bufferBytesMaxOf(runtime.disk), noteRefusal);
+    const escaped = new TakenEscapes();
+    const base = { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule };
+    const metricExport = MetricExport.of(runtime, config, registry, sourceOf(config));
+    const core = createCore(base, options);
+    const { tables, group, storing, logTables, journal, clients, delivered, otherBrokers } = core;
+    heldMemory.tenants = tables.accounts;
+    const { topics, timerCounts } = tables;
+    const counted = { config, topics, sent: storing.sent, delivered, timerCounts };
+    const delivery = createDelivery(base, core);
+    const pulling = createPulling(base, core);
+    keepLogFor(store, core, delivery);
+    runWithRole(core, delivery);
+    const keyUsers = createKeyUsers(
+      base,
+      core,
+      { pulling, light: { prepareReplica: () => light.prepareReplica() } },
+      options,
+    );
+    const light: LightService = await openLight(base, core, pulling, keyUsers.tiering);
+    return {
+      runtime,
+      config,
+      store,
+      registry,
+      metrics,
+      metricExport,
+      noteRefusal,
+      address: addressOf(config),
+      mayHaveMoved: wasWrittenElsewhere(store, storeHostOf(config)),
+      version: options.version,
+      bootMs: clock.wallMs(),
+      tables,
+      group,
+      storing,
+      logTables,
+      journal,
+      clients,
+      delivered,
+      lostOffsets: core.lostOffsets,
+      nameServers: core.nameServers,
+      otherBrokers,
+      tenantUse: createTenantUse(base, core, delivery.transactions),
+      escaped,
+      delivery,
+      sending: createSending(base, core, delivery),
+      pulling,
+      light,
+      statistics: new Statistics(clock, (key) => totals(counted, key)),
+      ...keyUsers,
+      largeBodies: new LargeBodies(clock, noteRefusal),
+    };
+  } catch (error) {
+    await store.decline();
+    throw error;
+  }
+}
+
+function createKeyUsers(
+  base: Base,
+  core: Core,
+  { light, pulling }: { light: Pick<LightService, 'prepareReplica'>; pulling: PullHandlerParts },
+  { openBucket, openTierThreads }: PartsOptions,
+) {
+  const { runtime, metrics, store, schedule } = base;
+  const { group, journal } = core;
+  const { users } = core.tables;
+  const userSharing = createUserSharing(base, core);
+  const backups =
+    openBucket && createBackups(base, { group, journal, light, users, userSharing }, openBucket);
+  const tiering = createTiering(base, core, pulling, { backups, openBucket, openTierThreads });
+  const named = {
+    runtime,
+    metrics,
+    store,
+    schedule,
+    users,
+    role: group.role,
+    journal,
+    backups,
+    tiering,
+    userSharing,
+  };
+  core.lostOffsets.tieredEnds = tiering.pastEnds;
+  const namedMessages = new NamedMessages({ store, tiering });
+  return { backups, tiering, namedMessages, userSharing, keyRotation: new KeyRotation(named) };
+}
+
+interface Buckets {
+  readonly openTierThreads: OpenTierThreads | undefined;
+  readonly openBucket: OpenBucket | undefined;
+  readonly backups: { readonly oldestMs: number } | undefined;
+}
+
+function createTiering(
+  { config, metrics, runtime, schedule, store }: Base,
+  { group, journal, tables }: Core,
+  { polling }: PullHandlerParts,
+  { backups, openBucket, openTierThreads }: Buckets,
+): Tiering {
+  const open = config.tierEndpoint === '' ? undefined : openBucket;
+  return new Tiering({
+    runtime,
+    config,
+    store,
+    metrics,
+    journal,
+    catalog: tables.tier,
+    keys: tables.keys,
+    topics: tables.topics,
+    role: group.role,
+    epoch: () => Math.max(0, group.replication.core.epoch),
+    oldestBackupMs: () => backups?.oldestMs ?? Number.POSITIVE_INFINITY,
+    threads: open && openTierThreads?.(runtime.clock, bucketOf(config, 'tier')),
+    open: open && ((signal) => open(bucketOf(config, 'tier'), signal)),
+    onLoaded: (queue) => {
+      polling.onArrival(queue);
+      schedule();
+    },
+  });
+}
+
+function createUserSharing({ runtime, config, store }: Base, core: Core): UserSharing {
+  const { group, nameServers, otherBrokers } = core;
+  const { metadata, users } = core.tables;
+  return new UserSharing({
+    runtime,
+    config,
+    nameServers,
+    otherBrokers,
+    metadata,
+    users,
+    role: group.role,
+    hasEmptyLog: store.writtenEnd === 0,
+  });
+}
+
+/** The parts that count, share and show what tenants use. */
+function createTenantUse(base: Base, core: Core, transactions: Transactions) {
+  const { runtime, config, store, metrics } = base;
+  const { accounts, connections, delays, tableLimits, topics, users } = core.tables;
+  const { nameServers, otherBrokers } = core;
+  const { role } = core.group;
+  const sharing = new UseSharing({
+    runtime,
+    config,
+    accounts,
+    tableLimits,
+    role,
+    nameServers,
+    otherBrokers,
+  });
+  const counts = new StoreCounts({
+    runtime,
+    accounts,
+    store,
+    topics,
+    delays,
+    config,
+    shares: core.storing.shares,
+    timers: core.timers,
+    disk: core.tables.diskShares,
+    halves: transactions.halves,
+  });
+  const shown = { accounts, connections, sharing, tableLimits, users };
+  // A slave may have got a retry topic before its group.
+  role.onChange(() => tableLimits.recount());
+  return {
+    handlers: useHandlers(shown),
+    start(): void {
+      observeUse(shown, metrics, role);
+      if (!config.authenticationEnabled) return;
+      counts.start();
+      sharing.start();
+    },
+    stop(): void {
+      counts.stop();
+      sharing.stop();
+    },
+  };
+}
+
+type Delivery = ReturnType<typeof createDelivery>;
+
+/** The parts that hold messages back and deliver them later. They run on a master only. */
+function createDelivery(base: Base, core: Core) {
+  const { runtime, config, store, metrics, heldMemory, escaped, schedule } = base;
+  const { clock, log, internalErrors, random } = runtime;
+  const { timers, delivered, otherBrokers } = core;
+  const { topics, mappings, groups, offsets, orders, timerCounts } = core.tables;
+  const { delays: progress, delayTopic } = core.tables;
+  const { admission, intake, sent } = core.storing;
+  return {
+    timers,
+    delayService: new DelayService({
+      clock,
+      log,
+      internalErrors,
+      store,
+      topics,
+      intake,
+      sent,
+      delayTopic,
+      progress,
+      escaped,
+    }),
+    transactions: createTransactions(base, core),
+    lateMessages: new LateMessages({
+      clock,
+      log,
+      internalErrors,
+      topics,
+      mappings,
+      otherBrokers,
+      offsets,
+      store,
+    }),
+    pop: new PopService({
+      role: core.group.role,
+      clock,
+      log,
+      internalErrors,
+      random,
+      config,
+      host: storeHostOf(config),
+      store,
+      intake,
+      topics,
+      groups,
+      canaries: core.clients.canaries,
+      offsets,
+      offsetLimit: core.tables.offsetLimit,
+      diskShares: core.tables.diskShares,
+      retryOwners: core.tables.retryOwners,
+      quotas: core.tables.receiveQuotas,
+      heldMemory,
+      orders,
+      timers,
+      timerCounts,
+      metrics,
+      admission,
+      delivered,
+      logTables: core.logTables,
+      schedule,
+    }),
+  };
+}
+
+function createTransactions(base: Base, core: Core): Transactions {
+  const { runtime, config, store, metrics, noteRefusal, escaped } = base;
+  const { clock, log, internalErrors, random } = runtime;
+  const { topics, offsets, delayTopic, timerTopic } = core.tables;
+  const { answer, intake } = core.storing;
+  return new Transactions({
+    clock,
+    log,
+    internalErrors,
+    random,
+    config,
+    store,
+    topics,
+    offsets,
+    producers: core.clients.producers,
+    logTables: core.logTables,
+    schedule: base.schedule,
+    intake,
+    delayTopic,
+    timerTopic,
+    answer,
+    metrics,
+    memoryBytes: runtime.disk.memoryBytes,
+    diskShares: core.tables.diskShares,
+    requireShare: core.tables.requireShare,
+    noteRefusal,
+    host: storeHostOf(config),
+    escaped,
+  });
+}
+
+function createSending(
+  base: Base,
+  { tables, group, storing, clients }: Core,
+  { transactions }: Delivery,
+): SendingParts {
+  const { runtime, config, store, metrics } = base;
+  const { clock, random } = runtime;
+  const { topics, groups, metadata, delayTopic, timerTopic } = tables;
+  const { admission, answer, intake } = storing;
+  return {
+    clock,
+    random,
+    config,
+    store,
+    metrics,
+    topics,
+    groups,
+    metadata,
+    delayTopic,
+    timerTopic,
+    transactions,
+    admission,
+    answer,
+    intake,
+    lightQueues: store.light,
+    memoryBytes: runtime.disk.memoryBytes,
+    quotas: tables.sendQuotas,
+    limits: tables.sendLimits,
+    role: group.role,
+    producers: clients.producers,
+    locks: clients.locks,
+    address: formatAddress(addressOf(config)),
+    duplicates: new Duplicates({ clock, config, store }),
+    bornHosts: new BornHosts(),
+    uniqueKeys: new UniqueKeys({ clock, random }, storeHostOf(config).address.subarray(-4)),
+    addedProperties: new AddedProperties(config),
+  };
+}
+
+function createPulling(base: Base, core: Core): PullHandlerParts {
+  const { runtime, config, store, metrics } = base;
+  const { clock } = runtime;
+  const { topics, groups, offsets, offsetLimit } = core.tables;
+  const { delivered, lostOffsets, otherBrokers } = core;
+  const polling = new LongPolling(clock, config.heldPullsMax, base.schedule);
+  return {
+    clock,
+    config,
+    store,
+    topics,
+    groups,
+    offsets,
+    offsetLimit,
+    lostOffsets,
+    delivered,
+    otherBrokers,
+    quotas: core.tables.receiveQuotas,
+    role: core.group.role,
+    consumers: core.clients.consumers,
+    subscriptionRefresh: new SubscriptionRefresh(core.clients),
+    times: timePulls(metrics),
+    polling,
+    canaryPulls: createCanaryPulls(base, core, polling),
+    heldMemory: base.heldMemory,
+    coldReads: new ColdReads(clock, config),
+    knownTerms: new KnownTerms(),
+    zoneReads: new ZoneReads(core.group.replication),
+  };
+}
+
+function createCanaryPulls({ config, runtime, store }: Base, core: Core, polling: LongPolling) {
+  const { groups, metadata, offsets } = core.tables;
+  const { canaries, consumers, locks } = core.clients;
+  const { group, journal, lostOffsets } = core;
+  const pulls = new CanaryPulls({
+    clock: runtime.clock,
+    config,
+    role: group.role,
+    store,
+    groups,
+    consumers,
+    locks,
+    offsets,
+    lostOffsets,
+    canaries,
+    // Consumers must go on while the disk is full.
+    whenSafe: () =>
+      journal.isOn && group.role.isMaster
+        ? journal.safe()
+        : metadata.saved().catch(() => undefined),
+    wake: (queue) => polling.onArrival(queue),
+  });
+  group.role.onChange(() => pulls.forgetReaders());
+  return pulls;
+}
+
+/** The other tables add themselves, because they have answers to hold back. */
+function keepLogFor(store: MessageStore, { group, logTables }: Core, delivery: Delivery): void {
+  logTables.add('delayed messages', delivery.delayService);
+  if (delivery.timers !== undefined) logTables.add('timed messages', delivery.timers);
+  store.keepFor({ name: 'replicas', neededFrom: () => group.replication.replicas.neededFrom() });
+}
+
+/**
+ * They start in this order and stop in the reverse one: all need the tables of the journal, and POP
+ * reads the state of the timers.
+ */
+function runWithRole(core: Core, delivery: Delivery): void {
+  const { role, replication } = core.group;
+  const { groupLocks } = core.tables;
+  role.whileMaster(core.journal.masterSide);
+  role.whileMaster(core.lostOffsets);
+  role.whileSlave({ start: () => groupLocks?.pause(), stop: () => groupLocks?.resume() });
+  const { delayService, timers, transactions, lateMessages, pop } = delivery;
+  const services = [replication.replicas, delayService, timers, transactions, lateMessages, pop];
+  for (const service of services) if (service !== undefined) role.whileMaster(service);
+  role.whileSlave(replication.follower);
+}

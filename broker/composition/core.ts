@@ -1,0 +1,307 @@
+/** Creates the parts that all others are built on: tables, replication, intake, journal and clients. */
+
+import { type Host, METADATA_JOURNAL_TOPIC, parseIp } from '../../protocol/mod.ts';
+import { bufferBytesMaxOf, type NoteRefusal } from '../../remoting/mod.ts';
+import { type Address, type FairShares, formatAddress, type Runtime } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import { type Source, SpanExport } from '../../telemetry/mod.ts';
+import type { TakenEscapes } from '../acting/escapes.ts';
+import { Canaries } from '../canary/canaries.ts';
+import type { ClientParts } from '../clients/client-handlers.ts';
+import { Consumers } from '../clients/consumers.ts';
+import { DeliveryCounts } from '../clients/delivery-counts.ts';
+import type { HeldMemory } from '../clients/held-memory.ts';
+import { MemberMemory } from '../clients/member-memory.ts';
+import { Producers } from '../clients/producers.ts';
+import { RebalanceNotices } from '../clients/rebalance-notices.ts';
+import { NameServerList } from '../cluster/name-server-list.ts';
+import { OtherBrokers } from '../cluster/other-brokers.ts';
+import type { BrokerConfig } from '../config.ts';
+import { repairCompacted } from '../failover/compacted-repair.ts';
+import { recordSource } from '../failover/record-source.ts';
+import { MetadataJournal } from '../journal/journal.ts';
+import { LogTables } from '../journal/log-tables.ts';
+import { type TableParts, tablesOf } from '../journal/tables.ts';
+import { chargeOwners, createShares } from '../limits/shares.ts';
+import type { BrokerMeter } from '../metrics.ts';
+import { sizesOf } from '../monitoring/message-sizes.ts';
+import { timeSends } from '../monitoring/request-times.ts';
+import { LostOffsets } from '../offsets/lost-offsets.ts';
+import type { MembershipPorts, Replication } from '../replication/replication.ts';
+import { Removals } from '../retention/removals.ts';
+import { Admission } from '../storing/admission.ts';
+import { Intake } from '../storing/intake.ts';
+import { SendAnswer } from '../storing/send-answer.ts';
+import { SendCounts } from '../storing/send-counts.ts';
+import { Timers } from '../timers/timers.ts';
+import { predefinedTopics } from '../topics/predefined.ts';
+import { MessageSpans } from '../tracing/message-spans.ts';
+import { Owners } from '../users/owners.ts';
+import { openGroup, type ReplicaGroup } from './replication-mode.ts';
+import { openTables } from './tables.ts';
+
+export interface CorePorts {
+  readonly membershipPorts: MembershipPorts;
+  /** Port to all parts (`deletions.ts`): the master has deleted the topic. */
+  readonly dropTopic: (name: string) => void;
+}
+
+/** What exists before the first part. */
+export interface Base {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly metrics: BrokerMeter;
+  readonly noteRefusal: NoteRefusal;
+  readonly heldMemory: HeldMemory;
+  readonly escaped: TakenEscapes;
+  readonly schedule: () => void;
+}
+
+type Tables = ReturnType<typeof openTables>;
+
+export interface Storing {
+  readonly admission: Admission;
+  readonly answer: SendAnswer;
+  readonly sent: SendCounts;
+  readonly intake: Intake;
+  readonly shares: FairShares;
+}
+
+/** What the parts that serve requests are built on. */
+export interface Core {
+  readonly tables: Tables;
+  readonly group: ReplicaGroup;
+  readonly storing: Storing;
+  /** Undefined if timed messages are switched off. */
+  readonly timers: Timers | undefined;
+  readonly logTables: LogTables;
+  readonly journal: MetadataJournal;
+  readonly clients: ClientParts & { readonly canaries: Canaries };
+  readonly lostOffsets: LostOffsets;
+  readonly delivered: DeliveryCounts;
+  readonly nameServers: NameServerList;
+  readonly otherBrokers: OtherBrokers;
+}
+
+export function createCore(base: Base, ports: CorePorts): Core {
+  const { runtime, config, store, metrics, escaped, schedule } = base;
+  const { clock, internalErrors, log } = runtime;
+  const tables = openTables(base);
+  const { topics, timerCounts } = tables;
+  const admission = new Admission(clock, config.startAcceptSendRequestTimeStamp);
+  const group = openGroup({
+    runtime,
+    config,
+    store,
+    schedule,
+    journal: () => journal,
+    address: addressOf(config),
+    admission,
+    topics,
+    ports: ports.membershipPorts,
+  });
+  const { replication } = group;
+  const storing = createStoring(base, admission, replication, tables);
+  const { intake } = storing;
+  const timers = config.timerWheelEnable
+    ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics, escaped })
+    : undefined;
+  const clients = createClients(base, tables, group);
+  const logTables = new LogTables({ clock, log, internalErrors, store, replication, schedule });
+  const removals = new Removals({ clock, store, group, hasJournal: () => journal.isOn });
+  const ownTopics = predefinedTopics(config).map(({ topicName }) => topicName);
+  const journal: MetadataJournal = new MetadataJournal({
+    clock,
+    log,
+    internalErrors,
+    config,
+    store,
+    intake,
+    metadata: tables.metadata,
+    logTables,
+    schedule,
+    topics,
+    tables: journalTables(tables, { removals, timers, ownTopics, dropTopic: ports.dropTopic }),
+  });
+  const nameServers = new NameServerList(runtime, config);
+  const otherBrokers = new OtherBrokers(runtime, nameServers);
+  repairFromOthers(base, otherBrokers, group);
+  return {
+    tables,
+    group,
+    storing,
+    timers,
+    logTables,
+    journal,
+    clients,
+    lostOffsets: createLostOffsets(base, tables, clients, replication),
+    delivered: new DeliveryCounts(intake.spans),
+    nameServers,
+    otherBrokers,
+  };
+}
+
+function createLostOffsets(
+  { config, runtime: { clock, disk, log }, store }: Base,
+  { offsets, topics }: Tables,
+  { consumers }: ClientParts,
+  replication: Replication,
+): LostOffsets {
+  return new LostOffsets({
+    clock,
+    log,
+    config,
+    memoryBytes: disk.memoryBytes,
+    store,
+    topics,
+    consumers,
+    offsets,
+    replication,
+  });
+}
+
+/** With configured roles, only the name servers know the brokers that have copies of the log. */
+function repairFromOthers(
+  { config, store }: Base,
+  others: OtherBrokers,
+  { replication, role, site }: Core['group'],
+): void {
+  const { brokerClusterName: clusterName, brokerId, brokerName } = config;
+  // A master without a journal has never had a slave that could come back with a copy.
+  const findRegistered = async () =>
+    (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
+    (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined);
+  if (!replication.hasElections) replication.findOthers = findRegistered;
+  const findPrimarySite = (): string | undefined => {
+    const address = role.isStandby ? site?.other.contact?.address : undefined;
+    return address && formatAddress(address);
+  };
+  store.rawLog.repairFrom(recordSource(replication, findPrimarySite));
+  repairCompacted(replication);
+}
+
+function createStoring(
+  { runtime, config, store, metrics, schedule }: Base,
+  admission: Admission,
+  replication: Replication,
+  { topics, users }: Tables,
+): Storing {
+  const shares = createShares(runtime.clock, config, store, () => replication.safeEnd);
+  const answer = new SendAnswer({
+    storeHost: hostBytes(storeHostOf(config)),
+    region: config.regionId,
+    traceOn: config.traceOn,
+  });
+  const sent = new SendCounts((topic, arrival) => sizesOf(metrics, topic, arrival));
+  const intake = new Intake({
+    clock: runtime.clock,
+    log: store,
+    answer,
+    counts: sent,
+    spans: createSpans({ runtime, config, metrics }),
+    onAnswered: timeSends(metrics),
+    isShared: () => shares.isShared,
+    onCopy: chargeOwners(shares, users.tenants, topics),
+    isAccepting: runtime.network.isAccepting,
+    // `inSyncReplicas` and `allAckInSyncStateSet` can be changed while the broker runs.
+    waitsForSafety:
+      config.flushDiskType === 'SYNC_FLUSH' ||
+      config.brokerRole === 'SYNC_MASTER' ||
+      replication.hasElections,
+    sendTimeout: () => replication.sendTimeout,
+    schedule,
+  });
+  return { admission, answer, sent, intake, shares };
+}
+
+function createSpans({ runtime, config, metrics }: Pick<Base, 'runtime' | 'config' | 'metrics'>) {
+  if (config.tracingTarget === '') return undefined;
+  const spans = new SpanExport(runtime, config, sourceOf(config), metrics.gantry_spans_total);
+  return new MessageSpans(runtime.clock, spans);
+}
+
+/** How this broker names itself to an OpenTelemetry collector. */
+export function sourceOf(config: BrokerConfig): Source {
+  const instance = `${config.brokerName}@${formatAddress(addressOf(config))}`;
+  return { role: 'broker', cluster: config.brokerClusterName, instance };
+}
+
+/** The limit is one lock for this much memory. A lock needs far less. */
+const MEMORY_PER_LOCK = 2048;
+
+function createClients(
+  { runtime, config, noteRefusal }: Base,
+  tables: Tables,
+  { role }: ReplicaGroup,
+): Core['clients'] {
+  const { clock, disk } = runtime;
+  const { topics, groups, locks, users } = tables;
+  const rebalances = new RebalanceNotices({ clock, config, groups });
+  const consumers = new Consumers((group) => rebalances.changed(group));
+  const notify = rebalances.changed.bind(rebalances);
+  const canaries = new Canaries({ clock, groups, consumers, notify });
+  role.onChange(() => {
+    canaries.restartTimeouts();
+    if (!role.isMaster || config.groupListenPort === 0) return;
+    // Their pulls may wait at a silent former master. A rebalance calls it, and gives that connection up.
+    for (const group of consumers.all()) rebalances.changed(group);
+  });
+  const producers = new Producers(new Owners(config, users));
+  const bytesMax = bufferBytesMaxOf(disk);
+  const memory = new MemberMemory({ bytesMax, consumers, producers, noteRefusal });
+  const locksMax = Math.floor(disk.memoryBytes / MEMORY_PER_LOCK);
+  return {
+    clock,
+    config,
+    topics,
+    groups,
+    consumers,
+    producers,
+    memory,
+    locks,
+    locksMax,
+    canaries,
+    tenantLimits: tables.tableLimits,
+    noteRefusal,
+  };
+}
+
+/** The address at which clients reach this broker. */
+export function addressOf({ brokerIP1, listenPort }: BrokerConfig): Address {
+  return { host: brokerIP1, port: listenPort };
+}
+
+/** The address that this broker writes into records and message ids. */
+export function storeHostOf({ storeHostAddress, listenPort }: BrokerConfig): Host {
+  return { address: parseIp(storeHostAddress), port: listenPort };
+}
+
+/** Encodes an address: four or sixteen bytes for the host, four for the port. */
+function hostBytes({ address, port }: Host): Buffer {
+  const bytes = Buffer.alloc(address.length + 4);
+  address.copy(bytes);
+  bytes.writeInt32BE(port, address.length);
+  return bytes;
+}
+
+function journalTables(
+  { delays, groupLocks, groups, mappings, modes, offsets, tier, topics, users }: Core['tables'],
+  { dropTopic, ownTopics, removals, timers }: Omit<TableParts, keyof Core['tables']>,
+): MetadataJournal['tables'] {
+  return tablesOf({
+    delays,
+    dropTopic,
+    groupLocks,
+    groups,
+    mappings,
+    modes,
+    offsets,
+    ownTopics,
+    removals,
+    tier,
+    timers,
+    topics,
+    users,
+  });
+}

@@ -1,0 +1,80 @@
+/** The only place that chooses who decides the broker's role: its settings, controllers or Raft. */
+import type { BrokerConfig } from '../config.ts';
+import { DledgerElections } from '../dledger/elections.ts';
+import { ControllerElections } from '../failover/elections.ts';
+import { BrokerRole } from '../lifecycle/role.ts';
+import { ConfiguredRoles } from '../replication/configured-roles.ts';
+import type { Elections } from '../replication/elections.ts';
+import { LOG_KINDS } from '../replication/log-kinds.ts';
+import { Replication, type ReplicationParts } from '../replication/replication.ts';
+import type { Site } from '../site/site.ts';
+
+/** Longer than the group's address keeps its connections to a former master. */
+const NEW_ROLE_MS = 300;
+
+/** This broker's part in its group. */
+export interface ReplicaGroup {
+  readonly role: BrokerRole;
+  readonly replication: Replication;
+  /** The same object without elections, for what only such a group has. */
+  readonly configured?: Replication<ConfiguredRoles>;
+  /** Only a group with controllers can have a second site. */
+  readonly site?: Site;
+}
+
+export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): ReplicaGroup {
+  const { address, admission, config, journal, ports, runtime, schedule, store, topics } = given;
+  const mode = modeOf(config);
+  const role = new BrokerRole(1);
+  const open = <Source extends Elections>(Kind: new (replication: Replication) => Source) =>
+    new Replication(
+      {
+        logKind: LOG_KINDS[mode],
+        runtime,
+        config,
+        store,
+        journal,
+        address,
+        role,
+        admission,
+        topics,
+        ports,
+        schedule,
+      },
+      Kind,
+    );
+  // The store accepts messages only while the role is that of the master.
+  store.fence(true);
+  role.onChange(() => store.fence(!role.isMaster));
+  if (mode === 'configured') {
+    role.become(config.brokerRole === 'SLAVE' ? config.brokerId : 0);
+    const replication = open(ConfiguredRoles);
+    return { role, replication, configured: replication };
+  }
+  const replication = open<Elections>(mode === 'dledger' ? DledgerElections : ControllerElections);
+  store.confirmBy(replication.findConfirmed);
+  role.become(replication.ownId || 1);
+  showRole(config, role);
+  role.onChange(() => {
+    showRole(config, role);
+    role.isNew = true;
+    runtime.clock.after(NEW_ROLE_MS, () => (role.isNew = false));
+  });
+  const { elections } = replication;
+  return {
+    role,
+    replication,
+    ...(elections instanceof ControllerElections && { site: elections.site }),
+  };
+}
+
+function modeOf(config: BrokerConfig): keyof typeof LOG_KINDS {
+  if (config.enableDLegerCommitLog) return 'dledger';
+  return config.enableControllerMode ? 'controllers' : 'configured';
+}
+
+/** As in RocketMQ, the settings show the role that an election has decided. */
+function showRole(config: BrokerConfig, { brokerId, isMaster }: BrokerRole): void {
+  const shown: Partial<BrokerConfig> = { brokerId, brokerRole: isMaster ? 'SYNC_MASTER' : 'SLAVE' };
+  Object.assign(config, shown);
+}

@@ -1,0 +1,163 @@
+/**
+ * The services of a broker, and what each must start after. They stop in the reverse order
+ * (`lifecycle/`), so each row stops while the rows that it names still run.
+ *
+ * A clean stop only saves work that recovery would otherwise do: if the process is killed during
+ * the stop, nothing is lost. The store and the ports are open before the other services start,
+ * because opening them takes time and can fail.
+ */
+import { Failure } from '../../protocol/mod.ts';
+import type { RemotingServer } from '../../remoting/mod.ts';
+import { sleep, type Timer } from '../../runtime/mod.ts';
+import { watchClients } from '../clients/client-handlers.ts';
+import type { GroupPort } from '../failover/group-port.ts';
+import type { Services } from '../lifecycle/lifecycle.ts';
+import type { Registration } from '../registration/registration.ts';
+import type { BrokerParts } from './components.ts';
+import { observe } from './gauges.ts';
+
+const ANSWERS_WAIT_MS = 1000;
+const ANSWERS_POLL_MS = 2;
+
+/** How clients find and reach the broker. */
+export interface Endpoints {
+  readonly server: RemotingServer;
+  readonly groupPort: GroupPort | undefined;
+  readonly registration: Registration;
+}
+
+export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
+  const { config, journal, otherBrokers, backups, userSharing: users } = parts;
+  const [{ role, replication }, { polling, coldReads, zoneReads }] = [parts.group, parts.pulling];
+  const { logTables, keyRotation: keys, statistics: counts, tenantUse: use } = parts;
+  const [{ metadata }, { admission, intake }] = [parts.tables, parts.storing];
+  const { delayService, timers, transactions, pop } = parts.delivery;
+  let clientSweep: Timer | undefined;
+  return table({
+    // It passes clients on to the master until the very end.
+    groupPort: { after: [], stop: () => groupPort?.close() },
+    store: { after: ['groupPort'], stop: () => closeStore(parts) },
+    replicationClient: { after: ['store'], stop: () => replication.follower.client.close() },
+    otherBrokers: { after: ['store'], stop: () => otherBrokers.close() },
+    metadata: {
+      after: ['store'],
+      start: () => {
+        metadata.settle();
+        metadata.start(config.flushConsumerOffsetInterval);
+      },
+      stop: () => saveMetadata(parts),
+    },
+    journal: { after: ['metadata'], start: () => journal.start(), stop: () => journal.stop() },
+    // Their last save waits until the store has synced the delivered messages.
+    timerFiles: { after: ['journal'], start: () => timers?.open(), stop: () => timers?.close() },
+    logTables: { after: ['journal'], start: () => logTables.start(), stop: () => logTables.stop() },
+    statistics: { after: ['store'], start: () => counts.start(), stop: () => counts.stop() },
+    // No request may change a table after its last save, or use a closed client.
+    server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
+    userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
+    tenantUse: { after: ['server'], start: () => use.start(), stop: () => use.stop() },
+    telemetry: { after: ['server'], ...exportsOf(parts) },
+    intake: { after: ['userSharing', 'tenantUse', 'telemetry'], stop: () => intake.stop() },
+    // The master sends readers here until the role stops.
+    zoneReads: { after: ['intake'], stop: () => zoneReads.stop(parts.runtime.clock) },
+    // The services of a master or a slave. A master delivers from the timer files.
+    role: {
+      after: ['zoneReads', 'timerFiles', 'replicationClient'],
+      start: () => role.start(),
+      stop: () => role.stop(),
+    },
+    // Senders that wait need the slaves, which are connected until the role stops.
+    pendingAnswers: { after: ['role'], stop: () => waitForAnswers(parts) },
+    membership: {
+      after: ['pendingAnswers'],
+      start: () => replication.elections.start(),
+      stop: () => replication.stop(),
+    },
+    // A stop first leaves the routes, so that clients use other brokers. A broker without a role
+    // must not be in any route: with elections, the first `onMaster` starts the registration.
+    registration: {
+      after: ['membership'],
+      start: () => (replication.hasRole ? registration.start() : undefined),
+      stop: () => registration.stop(),
+    },
+    // These stop before the first step that waits: their clients get an answer at once, and they
+    // store no more messages that `pendingAnswers` would have to wait for.
+    coldReads: { after: ['registration'], stop: () => coldReads.stop() },
+    pop: { after: ['registration'], stop: () => void pop.finish() },
+    // A pull that long polling releases may then wait for the limit of cold reads.
+    longPolling: { after: ['coldReads'], stop: () => polling.giveUpAll() },
+    transactions: { after: ['registration'], stop: () => transactions.stop() },
+    timerDelivery: { after: ['registration'], stop: () => timers?.beginClose() },
+    delayLevels: { after: ['registration'], stop: () => delayService.stop() },
+    backups: { after: ['membership'], start: () => backups?.start(), stop: () => backups?.stop() },
+    tiering: { after: ['membership'], stop: () => parts.tiering.stop() },
+    keys: { after: ['membership'], start: () => keys.start(), stop: () => keys.stop() },
+    gauges: { after: ['role', 'backups', 'tiering', 'keys'], start: () => observe(parts, server) },
+    clientSweep: {
+      after: ['registration'],
+      start: () => void (clientSweep = watchClients(parts.clients)),
+      stop: () => clientSweep?.cancel(),
+    },
+    // Refuses new messages. Waiting pops are refused for the same reason when `pop` wakes them.
+    admission: {
+      after: ['pop', 'longPolling', 'transactions', 'timerDelivery', 'delayLevels', 'clientSweep'],
+      stop: () => admission.stop(),
+    },
+    // A master hands over first, while everything still works.
+    handOver: { after: ['admission', 'gauges', 'statistics'], stop: () => handOver(parts) },
+  });
+}
+
+/** Lets the compiler check that `after` names only rows of the table. */
+function table<Name extends string>(services: Services<Name>): Services<Name> {
+  return services;
+}
+
+/** The last export has what happens during the stop. */
+function exportsOf({ metricExport, storing }: BrokerParts) {
+  const running = [metricExport, storing.intake.spans].filter((one) => one !== undefined);
+  const stop = async (): Promise<void> =>
+    void (await Promise.all(running.map((one) => one.stop())));
+  return running.length === 0 ? {} : { start: () => metricExport?.start(), stop };
+}
+
+function closeStore({ group, store }: BrokerParts): Promise<void> {
+  return store.close(() => group.replication.state.note({ stoppedAt: store.writtenEnd }));
+}
+
+function saveMetadata({ journal, store, tables }: BrokerParts): void {
+  // An older version applies the journal again only after a crash.
+  if (!tables.metadata.stop() && journal.isOn) store.requireRecovery();
+}
+
+/**
+ * Waits until the senders of stored messages have their answers, which may need a sync. The progress
+ * of delayed messages needs a sync too; without it, the last ones would be delivered again.
+ */
+async function waitForAnswers(parts: BrokerParts): Promise<void> {
+  const { runtime, tables, storing, delivery, journal } = parts;
+  const { clock } = runtime;
+  parts.store.flusher.hurry();
+  parts.light.lite.wakeAll();
+  const isBusy = (): boolean =>
+    !delivery.pop.finish() ||
+    storing.intake.waiting > 0 ||
+    parts.logTables.hasWaiters ||
+    !tables.delays.isSettled ||
+    parts.light.journal.hasUnsaved ||
+    !journal.isFlushed;
+  const untilMs = clock.monotonicMs() + ANSWERS_WAIT_MS;
+  while (isBusy() && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_POLL_MS);
+}
+
+/** A master lets another broker take over, if there is one. */
+async function handOver({ group: { replication, role }, runtime }: BrokerParts): Promise<void> {
+  const { isElected, isStandingBy } = replication.core;
+  if (!isStandingBy && !(isElected && role.isMaster)) return;
+  try {
+    await replication.handOver();
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    runtime.log.warn('No other broker has taken over', { reason: error.message });
+  }
+}

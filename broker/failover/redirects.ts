@@ -1,0 +1,176 @@
+/**
+ * Moves clients whose connection passes through a slave (`group-port.ts`) to the master itself.
+ *
+ * The master serves their heartbeat, and answers it with `GO_AWAY`. The client connects to the load
+ * balancer again and repeats the heartbeat, so the new connection is in its groups at once. If that
+ * is relayed too, the next heartbeat is the next attempt. No other request is refused, and the former
+ * connection stays open for its answers, until it expires like any without heartbeats (ADR 57).
+ */
+import { type brokerRequests, Failure, followsGoAway, JAVA } from '../../protocol/mod.ts';
+import type { Handlers, Request, ServerConnection } from '../../remoting/mod.ts';
+import { type Clock, sleep } from '../../runtime/mod.ts';
+import { isRelayed } from '../clients/client-paths.ts';
+import type { Consumers } from '../clients/consumers.ts';
+import type { Producers } from '../clients/producers.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
+import { askForFacts } from '../replication/members.ts';
+import type { Replication } from '../replication/replication.ts';
+import type { Users } from '../users/users.ts';
+
+type Table = typeof brokerRequests;
+
+/** A repeated heartbeat must be accepted: at a second `GO_AWAY` a Java client fails its open requests. */
+const REPEAT_MS = 1000;
+/**
+ * If a thread begins a request just when a Java client reads `GO_AWAY`, the client closes the connection
+ * with all open requests (`tryLock` in `ChannelWrapper.reconnect`). So its senders are kept waiting.
+ */
+const QUIET = { beforeMs: 20, afterMs: 10 };
+/** Connections that were left within this time share one search for their pulls. */
+const RELEASE_MS = 20;
+/** How long a check of the group is valid, and how long a heartbeat waits for one. */
+const CHECK = { validMs: 250, waitMs: 200 };
+/** Bounds the counts of attempts. The oldest is forgotten. */
+const COUNTED_MAX = { clients: 10_000, idLength: 255 };
+
+export interface RedirectParts {
+  readonly clock: Clock;
+  readonly config: BrokerConfig;
+  readonly role: BrokerRole;
+  readonly replication: Replication;
+  readonly users: Users;
+  readonly consumers: Consumers;
+  readonly producers: Producers;
+  /** Whether the server can take more connections than its clients need. */
+  readonly hasRoom: () => boolean;
+  /** Answers the pulls and pops that wait on these connections. */
+  readonly releasePolls: (connections: ReadonlySet<ServerConnection>) => void;
+}
+
+export function withRedirects(
+  parts: RedirectParts,
+  handlers: Partial<Handlers<Table>>,
+): Partial<Handlers<Table>> {
+  if (parts.config.groupListenPort === 0 || !parts.replication.hasElections) return handlers;
+  const { HEART_BEAT: serve } = handlers as Handlers<Table>;
+  const redirects = new Redirects(parts);
+  return {
+    ...handlers,
+    HEART_BEAT: (request) => {
+      const response = serve(request);
+      const clientId = redirects.findDue(request);
+      if (clientId === undefined || !parts.hasRoom()) return response;
+      return redirects.refuseOr(response, clientId, request.connection);
+    },
+  };
+}
+
+class Redirects {
+  readonly #parts: RedirectParts;
+  readonly #dueFromMs = new WeakMap<ServerConnection, number>();
+  /** By client id, because a load balancer may always choose the same broker for a client. */
+  readonly #attempts = new Map<string, number>();
+  readonly #left = new Set<ServerConnection>();
+  #check = { untilMs: -Infinity, isWhole: Promise.resolve(false) };
+
+  constructor(parts: RedirectParts) {
+    this.#parts = parts;
+    parts.role.onChange(() => this.#attempts.clear());
+  }
+
+  /** Call it for each heartbeat that was served. Returns the id of a client that should move now. */
+  findDue({ command, connection }: Request<Table, 'HEART_BEAT'>): string | undefined {
+    const { config } = this.#parts;
+    // Clients in other languages may name a version whose behaviour they do not have.
+    if (command.language !== JAVA || !followsGoAway(command)) return undefined;
+    const clientId = this.#findClientId(connection);
+    if (clientId === undefined || clientId.length > COUNTED_MAX.idLength) return undefined;
+    if (connection.local.port === config.groupListenPort) this.#attempts.delete(clientId);
+    if (!isRelayed(connection, config.groupListenPort)) return undefined;
+    if (this.#hasQuota(connection) || this.#mayBeRepeated(connection)) return undefined;
+    return (this.#attempts.get(clientId) ?? 0) < config.groupRedirectsMax ? clientId : undefined;
+  }
+
+  /** Rejects with `GO_AWAY` if a new connection is safe now. */
+  async refuseOr<T>(
+    response: T | Promise<T>,
+    clientId: string,
+    connection: ServerConnection,
+  ): Promise<T> {
+    const served = await response;
+    if (!(await this.#isGroupWhole())) return served;
+    await this.#prepare(clientId, connection);
+    throw new Failure('GoAway', 'This connection passes through a slave: connect again');
+  }
+
+  /** Counts an attempt, and resolves when it is time for the answer. */
+  #prepare(clientId: string, connection: ServerConnection): Promise<void> {
+    const { clock } = this.#parts;
+    connection.wasSentAway = true;
+    const attempts = this.#attempts.set(clientId, (this.#attempts.get(clientId) ?? 0) + 1);
+    const [oldest = ''] = attempts.keys();
+    if (attempts.size > COUNTED_MAX.clients) attempts.delete(oldest);
+    void connection.holdInputUntil(sleep(clock, QUIET.beforeMs + QUIET.afterMs));
+    // By then the requests that were held back have been read.
+    clock.after(QUIET.beforeMs + 2 * QUIET.afterMs, () => this.#releasePolls(connection));
+    return sleep(clock, QUIET.beforeMs);
+  }
+
+  /**
+   * Answers waiting pulls and pops, so that they move too. If a connection breaks after a Java client
+   * has left it, the client does not fail its requests: a pull then waits 30 seconds for its timeout.
+   */
+  #releasePolls(connection: ServerConnection): void {
+    const { clock, releasePolls } = this.#parts;
+    if (this.#left.add(connection).size > 1) return;
+    clock.after(RELEASE_MS, () => {
+      releasePolls(this.#left);
+      this.#left.clear();
+    });
+  }
+
+  /** The load balancer may still lead to a dead broker, where the sends of a client would fail. */
+  #isGroupWhole(): Promise<boolean> {
+    const { clock } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    if (nowMs >= this.#check.untilMs) {
+      const late = sleep(clock, CHECK.waitMs).then(() => false);
+      const isWhole = Promise.race([this.#areAllWell(), late]);
+      this.#check = { untilMs: nowMs + CHECK.validMs, isWhole };
+    }
+    return this.#check.isWhole;
+  }
+
+  /** Former connections would use it up. */
+  #hasQuota({ userName }: ServerConnection): boolean {
+    const user = this.#parts.users.find(userName);
+    return (user?.quota?.connections ?? user?.bounds?.limits.get('connections')) !== undefined;
+  }
+
+  /** True for the first heartbeat of a connection, and shortly after that or after an attempt. */
+  #mayBeRepeated(connection: ServerConnection): boolean {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const dueFromMs = this.#dueFromMs.get(connection);
+    if (dueFromMs !== undefined && nowMs < dueFromMs) return true;
+    this.#dueFromMs.set(connection, nowMs + REPEAT_MS);
+    return dueFromMs === undefined;
+  }
+
+  async #areAllWell(): Promise<boolean> {
+    const { replication } = this.#parts;
+    const others = await replication.findOthers();
+    if (others === undefined) return false;
+    const size = Math.max(1 + others.length, replication.elections.quorum.voters.length);
+    if (replication.core.caughtUp.members.length < size) return false;
+    // While nothing is sent, a dead broker does not fall behind.
+    const answers = others.map(({ address }) => askForFacts(replication.client, address));
+    return !(await Promise.all(answers)).includes(undefined);
+  }
+
+  #findClientId(connection: ServerConnection): string | undefined {
+    const { consumers, producers } = this.#parts;
+    const [group] = consumers.joinedBy(connection);
+    return (group?.members.get(connection) ?? producers.findMember(connection))?.clientId;
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * Starts services in the order that their table demands, and stops them in the reverse order.
+ * Services without a required order between them start in the order of the table. The broker's
+ * table is in `composition/services.ts`.
+ */
+import { assert } from '../../runtime/mod.ts';
+
+export interface Service<Name extends string> {
+  /** The services that start before this one, and therefore stop after it. */
+  readonly after: readonly Name[];
+  /** Absent if the service already runs, or needs no start. */
+  start?(): void;
+  stop?(): void | Promise<void>;
+}
+
+export type Services<Name extends string> = Readonly<Record<Name, Service<NoInfer<Name>>>>;
+
+/** Starts all services in one turn. Returns the function that stops them. */
+export function startServices<Name extends string>(services: Services<Name>): () => Promise<void> {
+  const order = startOrder(services).map((name) => services[name]);
+  for (const service of order) service.start?.();
+  return async () => {
+    for (const service of order.toReversed()) {
+      // Nothing else may run between two synchronous stops.
+      const stopping = service.stop?.();
+      if (stopping !== undefined) await stopping;
+    }
+  };
+}
+
+export function startOrder<Name extends string>(services: Services<Name>): Name[] {
+  const names = Object.keys(services) as Name[];
+  const order: Name[] = [];
+  const isReady = (name: Name): boolean =>
+    !order.includes(name) && services[name].after.every((other) => order.includes(other));
+  while (order.length < names.length) {
+    const next = names.find(isReady);
+    assert(next !== undefined, 'services that do not wait for each other in a circle');
+    order.push(next);
+  }
+  return order;
+}

@@ -1,0 +1,99 @@
+/**
+ * The role of a broker, master or slave. It can change while the broker runs. Services that only a
+ * master needs are registered here and are started and stopped with the role.
+ */
+import { Failure } from '../../protocol/mod.ts';
+import { changeState } from '../../runtime/mod.ts';
+
+/** A background task that can be started again after a stop. */
+export interface RoleService {
+  start(): void;
+  stop(): void;
+}
+
+/** The id of the master; slaves have other ids. */
+const MASTER_ID = 0;
+
+export class BrokerRole {
+  /** The broker's id in its group. */
+  #brokerId: number;
+  #isRunning = false;
+  /** How often it has changed. */
+  changes = 0;
+  /** True for a moment after an election, while the group's address moves its clients. */
+  isNew = false;
+  /** While its site may not be the primary, a slave serves no consumer. */
+  isStandby = false;
+  readonly #masterServices: RoleService[] = [];
+  readonly #slaveServices: RoleService[] = [];
+  readonly #listeners: (() => void)[] = [];
+
+  constructor(brokerId: number) {
+    this.#brokerId = brokerId;
+  }
+
+  get brokerId(): number {
+    return this.#brokerId;
+  }
+
+  get isMaster(): boolean {
+    return this.#brokerId === MASTER_ID;
+  }
+
+  /**
+   * Whether a reader must stay at `offset` although the queue begins later here. A slave may have
+   * removed files that its master still has, so only a master lets a reader skip messages.
+   */
+  leavesToMaster(queue: { readonly wholeFrom: number }, offset: number): boolean {
+    return !this.isMaster && offset < queue.wholeFrom;
+  }
+
+  /** Runs `service` while the broker runs as a master. */
+  whileMaster(service: RoleService): void {
+    this.#masterServices.push(service);
+  }
+
+  /** Runs `service` while the broker runs as a slave. */
+  whileSlave(service: RoleService): void {
+    this.#slaveServices.push(service);
+  }
+
+  /** Calls `run` after each change. */
+  onChange(run: () => void): void {
+    this.#listeners.push(run);
+  }
+
+  start(): void {
+    this.#isRunning = true;
+    for (const service of this.#services) service.start();
+  }
+
+  stop(): void {
+    if (this.#isRunning) for (const service of this.#services.toReversed()) service.stop();
+    this.#isRunning = false;
+  }
+
+  /** Changes the broker's id in its group, and with it the role. */
+  become(brokerId: number): void {
+    changeState(() => {
+      if (brokerId === this.#brokerId) return;
+      const isRunning = this.#isRunning;
+      this.stop();
+      this.#brokerId = brokerId;
+      this.changes++;
+      if (isRunning) this.start();
+      for (const run of this.#listeners) run();
+    });
+  }
+
+  get #services(): readonly RoleService[] {
+    return this.isMaster ? this.#masterServices : this.#slaveServices;
+  }
+}
+
+/** After this refusal, proxies and Gantry's clients look for new routes at once. */
+export function requirePrimarySite(role: Pick<BrokerRole, 'isMaster' | 'isStandby'>): void {
+  if (!role.isStandby || role.isMaster) return;
+  const remark = 'service not available now: this site is a standby, ask the primary';
+  throw new Failure('ServiceNotAvailable', remark, { fields: { isStandby: 'true' } });
+}

@@ -1,0 +1,56 @@
+/**
+ * The sizes of messages by topic and type. They also say how many there were, so that a message is
+ * counted once.
+ *
+ * As in RocketMQ, a message that waits for its transaction or its time is counted in the topic in
+ * which it waits. A delayed one is counted again when it arrives in its own.
+ */
+import { HistogramSeries } from '../../metrics/mod.ts';
+import {
+  HALF_TOPIC,
+  isDerivedTopic,
+  isSystemTopic,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+} from '../../protocol/mod.ts';
+import type { BrokerMeter } from '../metrics.ts';
+import type { Arrival } from '../storing/send-counts.ts';
+
+type Sizes = Pick<BrokerMeter, 'rocketmq_message_size'>;
+
+/** RocketMQ does not show the sizes of retries and dead letters. */
+const hidden = new HistogramSeries([]);
+
+const types: Readonly<Record<Arrival, string>> = {
+  plain: 'normal',
+  sharded: 'fifo',
+  delayed: 'delay',
+};
+const typesOfWaiting: ReadonlyMap<string, string> = new Map([
+  [SCHEDULE_TOPIC, 'delay'],
+  [TIMER_TOPIC, 'delay'],
+]);
+
+export function sizesOf(
+  metrics: Sizes,
+  topic: { readonly name: string },
+  arrival: Arrival,
+): HistogramSeries {
+  if (isDerivedTopic(topic.name)) return hidden;
+  return metrics.rocketmq_message_size.labelled(labelsOf(topic.name, arrival));
+}
+
+export function forgetSizes(metrics: Sizes, topic: string): void {
+  for (const arrival of ['plain', 'sharded', 'delayed'] as const) {
+    metrics.rocketmq_message_size.forget(labelsOf(topic, arrival));
+  }
+}
+
+function labelsOf(topic: string, arrival: Arrival) {
+  const type = (arrival === 'plain' && typesOfWaiting.get(topic)) || types[arrival];
+  return {
+    topic,
+    message_type: topic === HALF_TOPIC ? 'transaction' : type,
+    is_system: String(isSystemTopic(topic)),
+  };
+}

@@ -1,0 +1,67 @@
+/**
+ * Replaces a small file also on a full disk. `NAME.spare` holds the room for that: it is overwritten,
+ * and then changes places with the file. After a crash in between, the old version is `NAME.bak`.
+ */
+import { type Disk, type OpenFile, readText, replaceFile } from '../../../runtime/mod.ts';
+import { requireDiskError } from '../../../store/mod.ts';
+
+/** Durable when it returns. Throws `DiskError`. */
+export function replaceWithReserve(
+  disk: Disk,
+  path: string,
+  text: string,
+  mayUseReserve = true,
+): void {
+  const [reserve, former] = [`${path}.spare`, `${path}.bak`];
+  const failure = findDiskError(() => replaceFile(disk, path, text));
+  if (failure === undefined) {
+    // With room to grow, so that most elections need no further sync.
+    if (readText(disk, reserve).length >= text.length) return;
+    findDiskError(() => replaceFile(disk, reserve, ' '.repeat(2 * text.length)));
+    return;
+  }
+  if (!mayUseReserve || failure.code !== 'NoSpace') throw failure;
+  if (disk.exists(path) && disk.exists(former)) disk.rename(former, reserve);
+  if (!disk.exists(reserve)) throw failure;
+  withFile(disk, reserve, (file) => {
+    file.write(Buffer.from(text), 0);
+    file.resize(Buffer.byteLength(text));
+    file.syncNow();
+  });
+  move(disk, path, former);
+  move(disk, reserve, path);
+  move(disk, former, reserve);
+}
+
+/** Puts the new version in place, if a crash came between the moves. Throws `DiskError`. */
+export function finishReplacing(disk: Disk, path: string): void {
+  const [reserve, former] = [`${path}.spare`, `${path}.bak`];
+  // RocketMQ writes `NAME.bak` too. Beside an unused reserve, it says nothing.
+  if (disk.exists(path) || !disk.exists(former) || readText(disk, reserve).trim() === '') return;
+  move(disk, reserve, path);
+  move(disk, former, reserve);
+}
+
+export function withFile(disk: Disk, path: string, use: (file: OpenFile) => void): void {
+  const file = disk.open(path, 'existing');
+  try {
+    use(file);
+  } finally {
+    file.close();
+  }
+}
+
+/** A broker must start and go on with a disk that is full. */
+export function findDiskError(use: () => unknown) {
+  try {
+    use();
+    return undefined;
+  } catch (error) {
+    return requireDiskError(error);
+  }
+}
+
+function move(disk: Disk, from: string, to: string): void {
+  if (disk.exists(from)) disk.rename(from, to);
+  disk.syncFolder(to.slice(0, to.lastIndexOf('/')));
+}

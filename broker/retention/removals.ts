@@ -1,0 +1,159 @@
+/**
+ * The one rule for removing the oldest part of the log. The store only proposes. The master decides
+ * where the log begins and appends that to the journal, with its time for expiry. Every broker removes
+ * files when that record is confirmed.
+ *
+ * A master removes first if it needs room, or if a full replica may be what holds the record up. A
+ * replica that gets no record, from such a master or an older one, asks where the master's log begins.
+ */
+import type { RemovalsEntry } from '../../protocol/bodies/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { MessageStore, RemovalProposal } from '../../store/mod.ts';
+import type { BrokerRole } from '../lifecycle/role.ts';
+import { Changes } from '../metadata/recent-changes.ts';
+import { requireExpected } from '../replication/members.ts';
+import type { Replication } from '../replication/replication.ts';
+
+const KEY = 'log';
+
+type Decision = Pick<RemovalsEntry, 'at' | 'logStart'>;
+const NONE: Decision = { logStart: 0, at: 0 };
+
+export interface RemovalsParts {
+  readonly clock: Clock;
+  readonly store: MessageStore;
+  readonly group: { readonly replication: Replication; readonly role: BrokerRole };
+  readonly hasJournal: () => boolean;
+}
+
+/** It is also a table of the journal, with one key. */
+export class Removals {
+  readonly #parts: RemovalsParts;
+  readonly changes = new Changes();
+  /** A start of the log is first decided, then appended, then confirmed. */
+  #decided = 0;
+  #appended = NONE;
+  #confirmed = NONE;
+  #isAsking = false;
+
+  constructor(parts: RemovalsParts) {
+    const { group, store } = parts;
+    this.#parts = parts;
+    store.expiry.isReplica = () => !group.role.isMaster;
+    store.expiry.onJump = () => this.changes.note(KEY);
+    store.retention.onProposal = (proposal) => {
+      if (this.#isLeading) this.#lead(proposal);
+      else this.#follow(proposal);
+    };
+    store.observe({ onWatermark: () => this.#confirm(), onLost: (from) => this.#onLost(from) });
+    group.role.onChange(() => (this.#decided = 0));
+  }
+
+  keys(): string[] {
+    return [KEY];
+  }
+
+  /** The journal appends the result at once. */
+  entryOf(): RemovalsEntry {
+    const { appendedEnd, expiry } = this.#parts.store;
+    this.#noteAppended({ logStart: this.#decided, at: appendedEnd });
+    return { ...this.#appended, ...expiry.read() };
+  }
+
+  setEntry(_key: string, entry: RemovalsEntry | undefined): void {
+    if (entry === undefined) return;
+    this.#parts.store.expiry.adopt(entry);
+    this.#noteAppended(entry);
+    this.#confirm();
+  }
+
+  /** An elected broker may need room before it can take its role. */
+  get #isLeading(): boolean {
+    const { replication, role } = this.#parts.group;
+    if (replication.core.isFeeding || replication.core.isStandingBy) return false;
+    return replication.core.isElected ? !replication.isStopped() : role.isMaster;
+  }
+
+  #lead({ expiredEnd, forcedEnd }: RemovalProposal): void {
+    const { group, hasJournal, store } = this.#parts;
+    const { countDisks } = group.replication.elections;
+    const needsRoom = forcedEnd > store.minOffset;
+    const waitingEnd = Math.max(this.#decided, this.#appended.logStart);
+    const isWaiting = waitingEnd > Math.max(this.#confirmed.logStart, store.minOffset);
+    const makeRoom = (): void => {
+      this.#decide(forcedEnd);
+      store.retention.removeBefore(forcedEnd, true);
+    };
+    if (countDisks === undefined) {
+      if (needsRoom) makeRoom();
+    } else if (needsRoom || isWaiting) {
+      void this.#ask(countDisks, ({ isAnyFull, isGroupFull }) => {
+        if (needsRoom && isGroupFull) makeRoom();
+        else if (isAnyFull) store.retention.removeBefore(waitingEnd);
+      });
+    }
+    this.#decide(expiredEnd);
+    const canRecord = hasJournal() && !store.isFull;
+    store.retention.removeBefore(Math.max(this.#confirmed.logStart, canRecord ? 0 : expiredEnd));
+  }
+
+  #follow({ expiredEnd, forcedEnd }: RemovalProposal): void {
+    const { group, store } = this.#parts;
+    const { logStart } = this.#confirmed;
+    const remove = (end: number): void => store.retention.removeBefore(end, forcedEnd > 0);
+    // Nobody elects a configured slave. It may keep more than its master, or have a smaller disk.
+    const isConfigured = !group.replication.hasElections;
+    remove(isConfigured ? Math.max(Math.min(logStart, expiredEnd), forcedEnd) : logStart);
+    const proposed = Math.max(expiredEnd, forcedEnd);
+    if (proposed <= Math.max(logStart, store.minOffset)) return;
+    const { follower } = group.replication;
+    // A master with room would wait for its `deleteWhen`.
+    if (Math.min(expiredEnd, forcedEnd) > store.minOffset) {
+      follower.askForCleanup().catch(requireExpected);
+    }
+    void this.#ask(
+      () => follower.askForLogStart(),
+      (masterStart) => remove(Math.min(masterStart, proposed)),
+    );
+  }
+
+  /** After a failure or a change of the role, the next proposal asks again. */
+  async #ask<T>(
+    question: () => Promise<T | undefined>,
+    use: (answer: T) => unknown,
+  ): Promise<void> {
+    if (this.#isAsking) return;
+    const { role } = this.#parts.group;
+    const [changes, wasLeading] = [role.changes, this.#isLeading];
+    this.#isAsking = true;
+    const answer = await question().catch((error: unknown) => void requireExpected(error));
+    this.#isAsking = false;
+    const isSameRole = changes === role.changes && wasLeading === this.#isLeading;
+    if (answer !== undefined && isSameRole) use(answer);
+  }
+
+  #decide(logStart: number): void {
+    if (logStart <= Math.max(this.#appended.logStart, this.#parts.store.minOffset)) return;
+    this.#decided = logStart;
+    this.changes.note(KEY);
+  }
+
+  #noteAppended({ at, logStart }: Decision): void {
+    if (logStart > this.#appended.logStart) this.#appended = { at, logStart };
+  }
+
+  #confirm(): void {
+    const { clock, group, store } = this.#parts;
+    if (this.#appended === this.#confirmed || store.confirmOffset <= this.#appended.at) return;
+    this.#confirmed = this.#appended;
+    if (!group.replication.hasElections && !group.role.isMaster) return;
+    // The caller may be reading the log.
+    clock.endOfTurn(() => store.retention.removeBefore(this.#confirmed.logStart));
+  }
+
+  #onLost(from: number): void {
+    if (from <= this.#confirmed.at) this.#confirmed = NONE;
+    if (from <= this.#appended.at) this.#appended = this.#confirmed;
+    if (from < this.#decided) this.#decided = 0;
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * Derives the store's options from the broker's settings. Options that may change at runtime are
+ * getters: the store keeps this object and reads them each time.
+ */
+import type { Host } from '../../protocol/mod.ts';
+import type { Disk } from '../../runtime/mod.ts';
+import { defaultStoreOptions, findMismatches, type StoreOptions } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import { delayLevelsOf } from '../options/delay-levels.ts';
+import { peersOf } from '../options/dledger.ts';
+import { logFoldersOf } from '../options/storing.ts';
+
+/**
+ * Sizes of a queue entry, without and with batches. Queue files must hold complete entries, so their
+ * size is rounded up.
+ */
+const ENTRY_BYTES = 20;
+const BATCH_ENTRY_BYTES = 46;
+
+/** `bodyBytesMax` is not a getter, because the store has a setter for it. */
+export function storeOptions(
+  config: BrokerConfig,
+  storeHost: Host,
+  memoryBytes: number,
+  confirmBy?: StoreOptions['confirmBy'],
+): StoreOptions {
+  const delayLevels = delayLevelsOf(config);
+  const { writable, readOnly: readOnlyLogFolders } = logFoldersOf(config);
+  const [commitLogFolder = config.storePathCommitLog, ...moreLogFolders] = writable;
+  return {
+    ...defaultStoreOptions,
+    folder: config.storePathRootDir,
+    commitLogFolder,
+    moreLogFolders,
+    readOnlyLogFolders,
+    ...(config.enableDLegerCommitLog && { dledgerId: config.dLegerSelfId }),
+    ...(config.storePathDLedgerCommitLog !== '' && {
+      dledgerDataFolder: config.storePathDLedgerCommitLog,
+    }),
+    takesDledgerLog: config.enableControllerMode,
+    owner: { clusterName: config.brokerClusterName, brokerName: config.brokerName },
+    ...(config.restoredFromCluster !== '' && { restoredFrom: config.restoredFromCluster }),
+    storeHost,
+    commitLogFileBytes: config.mappedFileSizeCommitLog,
+    consumeQueueFileBytes: multipleOf(ENTRY_BYTES, config.mappedFileSizeConsumeQueue),
+    batchQueueFileBytes: multipleOf(BATCH_ENTRY_BYTES, config.mapperFileSizeBatchConsumeQueue),
+    hasLightQueues: config.enableLmq,
+    isIndexed: config.messageIndexEnable,
+    indexSlots: config.maxHashSlotNum,
+    indexEntries: config.maxIndexNum,
+    bodyBytesMax: config.maxMessageSize,
+    get delayLevelsMs() {
+      return delayLevels();
+    },
+    flushMode: config.flushDiskType,
+    ...(confirmBy !== undefined && { confirmBy }),
+    hasCopies: confirmBy !== undefined || config.brokerRole !== 'ASYNC_MASTER',
+    startsAsReplica: isNeverOnlyCopy(config),
+    sealsRecords: config.enabledAppendPropCRC,
+    scanBytesPerSecond: config.logScanBytesPerSecond,
+    get flushIntervalMs() {
+      return config.flushIntervalCommitLog;
+    },
+    cleanIntervalMs: config.cleanResourceInterval,
+    get reservedHours() {
+      return config.fileReservedTime;
+    },
+    get deleteHours() {
+      return config.deleteWhen.replace(/;$/, '').split(';').map(Number);
+    },
+    get mayCleanForcibly() {
+      return config.cleanFileForciblyEnable;
+    },
+    diskLevels: diskLevels(config),
+    compaction: {
+      intervalMs: config.compactionScheduleInternal,
+      recordsBytes: config.compactionMappedFileSize,
+      unitsBytes: config.compactionCqMappedFileSize,
+      tableBytesMax: config.maxOffsetMapSize,
+    },
+    readLimits: readLimits(config, memoryBytes),
+    get readsAhead() {
+      return config.dataReadAheadEnable;
+    },
+  };
+}
+
+/** For looks at a store that is not opened. */
+export function offlineStoreOptions(config: BrokerConfig): StoreOptions {
+  return storeOptions(config, { address: Buffer.alloc(4), port: 0 }, 0);
+}
+
+/** Why a broker with these settings would refuse its store. It only reads. */
+export function findStoreMismatches(disk: Disk, config: BrokerConfig): string[] {
+  return findMismatches(disk, offlineStoreOptions(config));
+}
+
+function multipleOf(entryBytes: number, fileBytes: number): number {
+  return Math.ceil(fileBytes / entryBytes) * entryBytes;
+}
+
+function diskLevels(config: BrokerConfig): StoreOptions['diskLevels'] {
+  return {
+    get cleanRatio() {
+      return config.diskMaxUsedSpaceRatio / 100;
+    },
+    /** If sends are refused, old files must always be removed. */
+    get cleanForciblyRatio() {
+      const { diskSpaceCleanForciblyRatio, diskSpaceWarningLevelRatio } = config;
+      return Math.min(diskSpaceCleanForciblyRatio, diskSpaceWarningLevelRatio) / 100;
+    },
+    get refuseRatio() {
+      return config.diskSpaceWarningLevelRatio / 100;
+    },
+  };
+}
+
+function readLimits(config: BrokerConfig, memoryBytes: number): StoreOptions['readLimits'] {
+  return {
+    ...defaultStoreOptions.readLimits,
+    get memoryBytes() {
+      return (memoryBytes * config.accessMessageInMemoryMaxRatio) / 100;
+    },
+    get bytesInMemory() {
+      return config.maxTransferBytesOnMessageInMemory;
+    },
+    get messagesInMemory() {
+      return config.maxTransferCountOnMessageInMemory;
+    },
+    get bytesOnDisk() {
+      return config.maxTransferBytesOnMessageInDisk;
+    },
+    get messagesOnDisk() {
+      return config.maxTransferCountOnMessageInDisk;
+    },
+  };
+}
+
+/** Whether another broker has every acknowledged message of this one. */
+function isNeverOnlyCopy(config: BrokerConfig): boolean {
+  if (config.enableDLegerCommitLog) return peersOf(config).length > 1;
+  if (config.enableControllerMode) {
+    return config.allAckInSyncStateSet && config.minInSyncReplicas > 1;
+  }
+  return config.brokerRole === 'SLAVE';
+}

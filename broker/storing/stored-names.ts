@@ -1,0 +1,28 @@
+/**
+ * A broker without a configured name is named after its machine. A new container with an old volume
+ * is a new machine. The broker then takes the name from its store, because clients know the
+ * messages under that name.
+ */
+import type { Runtime } from '../../runtime/mod.ts';
+import { ownerOf } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+
+/** Puts the names from the store in place of those that are not in `given`, and returns `config`. */
+export function withStoredNames(
+  { disk, log }: Pick<Runtime, 'disk' | 'log'>,
+  config: BrokerConfig,
+  given: ReadonlySet<string>,
+): BrokerConfig {
+  const owner = ownerOf(disk, config.storePathRootDir);
+  if (owner === undefined) return config;
+  const brokerName = given.has('brokerName') ? config.brokerName : owner.brokerName;
+  const brokerClusterName = given.has('brokerClusterName')
+    ? config.brokerClusterName
+    : owner.clusterName;
+  if (brokerName === config.brokerName && brokerClusterName === config.brokerClusterName) {
+    return config;
+  }
+  log.info('The broker takes its name from the store', { brokerName, brokerClusterName });
+  // Not a copy: the caller must see later changes of live options.
+  return Object.assign(config, { brokerName, brokerClusterName });
+}

@@ -1,0 +1,67 @@
+/**
+ * The port for clients outside of the brokers' network. It serves routes and lists, and nothing
+ * that changes the name server.
+ *
+ * Invariant: no answer on it has the address of a broker of this site.
+ */
+
+import { nameServerRequests } from '../protocol/mod.ts';
+import type { ServerConnection } from '../remoting/mod.ts';
+import type { BrokerGroup } from './broker-group.ts';
+import type { ExternalAddresses } from './external-addresses.ts';
+import type { NameServerParts } from './parts.ts';
+import { minId, type Routes } from './routes.ts';
+
+const SERVED = [
+  'GET_ROUTEINFO_BY_TOPIC',
+  'GET_BROKER_CLUSTER_INFO',
+  'GET_ALL_TOPIC_LIST_FROM_NAMESERVER',
+  'GET_TOPICS_BY_CLUSTER',
+  'GET_SYSTEM_TOPIC_LIST_FROM_NS',
+  'GET_UNIT_TOPIC_LIST',
+  'GET_HAS_UNIT_SUB_TOPIC_LIST',
+  'GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST',
+] as const;
+
+export const EXTERNAL_CODES: ReadonlySet<number> = new Set(
+  SERVED.map((name) => nameServerRequests[name].code),
+);
+
+/** The addresses that the client of `connection` gets; undefined: those of the brokers. */
+export function findExternalAddresses(
+  { config }: NameServerParts,
+  connection: ServerConnection,
+): ExternalAddresses | undefined {
+  return connection.listener.codes === EXTERNAL_CODES ? config.externalBrokerAddresses : undefined;
+}
+
+/**
+ * The groups that have an external address, each with only that one. It has the lowest id of the
+ * group, so clients see whether there is a master.
+ */
+export function externalGroups(
+  groups: Iterable<BrokerGroup>,
+  external: ExternalAddresses,
+): BrokerGroup[] {
+  return [...groups].flatMap((group) => {
+    const address = external.get(group.brokerName);
+    if (address === undefined) return [];
+    return [{ ...group, addresses: new Map([[minId(group), address]]) }];
+  });
+}
+
+export type Members = Pick<Routes, 'groups' | 'clusters'> & Partial<Pick<Routes, 'departed'>>;
+
+export function externalMembers(
+  { groups, clusters }: Members,
+  external: ExternalAddresses,
+): Members {
+  const shown = externalGroups(groups.values(), external);
+  const names = [...clusters].map(
+    ([cluster, all]) => [cluster, new Set([...all].filter((name) => external.has(name)))] as const,
+  );
+  return {
+    groups: new Map(shown.map((group) => [group.brokerName, group])),
+    clusters: new Map(names.filter(([, { size }]) => size > 0)),
+  };
+}

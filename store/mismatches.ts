@@ -1,0 +1,95 @@
+/** Finds where a store of RocketMQ does not fit the options that would open it. It only reads. */
+import type { Disk } from '../runtime/mod.ts';
+import { isCheckpointOurs } from './checkpoint/checkpoint.ts';
+import { findDledgerMismatch } from './files/dledger-folder.ts';
+import { describeDuplicateFile } from './files/log-folders.ts';
+import { findFirstFile, logFolders } from './files/log-places.ts';
+import { foldersIn, hasOwnAbort, storeFolders } from './files/store-files.ts';
+import { indexFileBytes } from './index/index-layout.ts';
+import type { StoreOptions } from './store-options.ts';
+
+export function findMismatches(disk: Disk, options: StoreOptions): string[] {
+  const { commitLogFileBytes, consumeQueueFileBytes } = options;
+  return [
+    findDledgerMismatch(disk, options),
+    findMissingLog(disk, options),
+    findDuplicateFile(disk, options),
+    findOtherSize(disk, logFolders(disk, options), 'mappedFileSizeCommitLog', commitLogFileBytes),
+    findOtherSize(
+      disk,
+      queueFolders(disk, options),
+      'mappedFileSizeConsumeQueue',
+      consumeQueueFileBytes,
+    ),
+    findIndexMismatch(disk, options),
+  ].filter((mismatch) => mismatch !== undefined);
+}
+
+/**
+ * RocketMQ never removes the last file of its log. So queues without a log mean a wrong path, or a
+ * disk that is not mounted. For a store that Gantry wrote last, recovery knows more.
+ */
+export function findMissingLog(disk: Disk, options: StoreOptions): string | undefined {
+  const checkpoint = `${options.folder}/checkpoint`;
+  const hasFile = (folder: string): boolean => findFirstFile(disk, folder) !== undefined;
+  const ofLog = logFolders(disk, options);
+  if (!disk.exists(checkpoint) || ofLog.some(hasFile)) return undefined;
+  if (hasOwnAbort(disk, options.folder) || isCheckpointOurs(disk, checkpoint)) return undefined;
+  if (!queueFolders(disk, options).some(hasFile)) return undefined;
+  const key = options.dledgerId === undefined ? 'storePathCommitLog' : 'storePathDLedgerCommitLog';
+  return `it has queues, but no log in ${ofLog.join(', ')}. Mount that disk, or correct ${key}; or remove ${checkpoint} to continue without the messages`;
+}
+
+function findDuplicateFile(disk: Disk, options: StoreOptions): string | undefined {
+  const { moreLogFolders = [], readOnlyLogFolders = [] } = options;
+  const folders = new Set([storeFolders(options).log, ...moreLogFolders, ...readOnlyLogFolders]);
+  const seen = new Map<string, string>();
+  for (const folder of folders) {
+    for (const { name } of disk.list(folder).filter(({ kind }) => kind === 'file')) {
+      const other = seen.get(name);
+      if (other !== undefined) return describeDuplicateFile(disk, name, [other, folder]);
+      seen.set(name, folder);
+    }
+  }
+  return undefined;
+}
+
+function queueFolders(disk: Disk, options: StoreOptions): string[] {
+  const { queues } = storeFolders(options);
+  return foldersIn(disk, queues).flatMap((topic) =>
+    foldersIn(disk, `${queues}/${topic}`).map((id) => `${queues}/${topic}/${id}`),
+  );
+}
+
+/** RocketMQ opens such files without a complaint, so they stay after a change of the options. */
+function findIndexMismatch(disk: Disk, options: StoreOptions): string | undefined {
+  if (!options.isIndexed) return undefined;
+  const { index } = storeFolders(options);
+  const bytes = indexFileBytes({ slots: options.indexSlots, entries: options.indexEntries });
+  const mismatch = findOtherSize(
+    disk,
+    [index],
+    'the size by maxHashSlotNum and maxIndexNum',
+    bytes,
+  );
+  return mismatch && `${mismatch}. Stop RocketMQ and remove ${index}: Gantry builds it again`;
+}
+
+/** All files of a kind have one size, so the first that has any stands for them. */
+function findOtherSize(
+  disk: Disk,
+  folders: readonly string[],
+  key: string,
+  expected: number,
+): string | undefined {
+  for (const folder of folders) {
+    const first = findFirstFile(disk, folder);
+    if (first === undefined) continue;
+    const file = disk.open(`${folder}/${first}`, 'read');
+    const bytes = file.size();
+    file.close();
+    if (bytes === expected) return undefined;
+    if (bytes > 0) return `${file.path} has ${bytes} bytes, and ${key} is ${expected}`;
+  }
+  return undefined;
+}

@@ -2,9 +2,15 @@
 import { readFileSync } from 'node:fs';
 import { homedir, hostname, networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
-import type { Host, Loaded, Options, Schema, Sources } from '../config/mod.ts';
-import { loadConfig } from '../config/mod.ts';
-import { CommandError } from './command-error.ts';
+import { CommandError } from '../command/mod.ts';
+import {
+  type Host,
+  type Loaded,
+  loadConfig,
+  type Options,
+  type Schema,
+  type Sources,
+} from '../config/mod.ts';
 import { anyAddress, ownAddress } from './own-address.ts';
 
 export interface RoleSources extends Pick<Sources, 'inherited' | 'isFromScript' | 'isSkipped'> {

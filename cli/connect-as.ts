@@ -4,12 +4,9 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClientOptions } from '../client/mod.ts';
+import { CommandError } from '../command/mod.ts';
 import { parseProperties } from '../config/mod.ts';
-import { CommandError } from './command-error.ts';
-import type { StateFolder } from './local/state-folder.ts';
-
-export type Security = Pick<ClientOptions, 'tls' | 'credentials'>;
+import type { Security, StateFolder } from '../local/mod.ts';
 
 export function securityIn(file: string): Security {
   const options = new Map(

@@ -1,6 +1,7 @@
 /** Local mode: a broker and its proxy in one process, with one management port. */
 import { resolve } from 'node:path';
 import { type BrokerConfig, brokerSchema } from '../broker/mod.ts';
+import { CommandError } from '../command/mod.ts';
 import {
   accessOptions,
   ConfigError,
@@ -10,7 +11,6 @@ import {
 } from '../config/mod.ts';
 import { type ProxyConfig, proxySchema, startProxy } from '../proxy/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
-import { CommandError } from './command-error.ts';
 import { configuration, workingFolder } from './configuration.ts';
 import { judgeLocalProxy } from './local-access.ts';
 import { type RoleArguments, type RoleDefinition, type RunningRole, runRole } from './role.ts';

@@ -1,4 +1,5 @@
 /** The output of commands: a table for people, JSON for programs, progress for a waiting user. */
+import type { PodLogLine } from '../command/mod.ts';
 import { showText } from '../runtime/mod.ts';
 
 export type OutputForm = 'table' | 'json';
@@ -39,6 +40,10 @@ export function printRows<Row extends object>(
   }
   const cells = rows.map((row) => Object.values(columns).map((cell) => cell(row)));
   print(table(Object.keys(columns), cells));
+}
+
+export function printLog(lines: readonly PodLogLine[], withPods: boolean): void {
+  for (const { pod, line } of lines) print(withPods ? `${pod} | ${line}` : line);
 }
 
 /** For a text of several lines, parts of which may come from a server or its clients. */

@@ -1,9 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 import { expect, test } from 'vitest';
-import { exitCodes } from './exit-codes.ts';
-import { exitNameOf } from './failure.ts';
+import { exitCodes, exitNameOf, ownVersion } from '../command/mod.ts';
 import { program } from './program.ts';
-import { ownVersion } from './version.ts';
 
 /** Every command with the words to type for it. */
 function commandsBelow(command: Command, words: readonly string[] = []): [string, Command][] {

@@ -1,14 +1,11 @@
 /** The commands of `gantry`. The code of a command is loaded only when it runs. */
-
 import { Command, Option } from 'commander';
+import { DEFAULT_NAME_SERVER, DEFAULT_STATE, ownVersion, PLUGIN } from '../command/mod.ts';
 import { addAdmin } from './admin/commands.ts';
 import { addBackups } from './backup-commands.ts';
-import { DEFAULT_NAME_SERVER } from './default-name-server.ts';
-import { DEFAULT_STATE, PLUGIN } from './hint.ts';
 import { addKubernetes, KUBERNETES_DOC } from './kubernetes/commands.ts';
 import { addMigrate } from './migrate/commands.ts';
 import { explainUsageErrors } from './usage-errors.ts';
-import { ownVersion } from './version.ts';
 
 const nameOption = (neededWhen = 'there are several') =>
   new Option('--name <cluster>', `the local cluster; needed when ${neededWhen}`);
@@ -161,7 +158,7 @@ function addCluster(gantry: Command): void {
     .argument('<state>')
     .argument('<cluster>')
     .action(async (state: string, cluster: string) => {
-      const { supervise } = await import('./local/main.ts');
+      const { supervise } = await import('../local/mod.ts');
       await supervise(state, cluster);
     });
 }

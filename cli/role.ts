@@ -3,20 +3,18 @@
  * key=value`. It logs when it is ready, serves its health and metrics, and stops cleanly on
  * request.
  */
+
 import nodeModule from 'node:module';
-import type { ConfigOf, Note, Options, Schema } from '../config/mod.ts';
-import { logNotes } from '../config/mod.ts';
+import { exitCodes, exitNameOf } from '../command/mod.ts';
+import { type ConfigOf, logNotes, type Note, type Options, type Schema } from '../config/mod.ts';
 import {
   ManagementTls,
   type ManagementTlsSettings,
   type MetricsRegistry,
   serveManagement,
 } from '../metrics/mod.ts';
-import type { Address, Runtime } from '../runtime/mod.ts';
-import { formatAddress } from '../runtime/mod.ts';
+import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { configuration, type RoleSources } from './configuration.ts';
-import { exitCodes } from './exit-codes.ts';
-import { exitNameOf } from './failure.ts';
 import { serverRuntime } from './server-runtime.ts';
 import { answerSignals } from './starting-signals.ts';
 

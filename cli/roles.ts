@@ -1,10 +1,9 @@
 /** The roles that a process can run. Each is loaded only when needed. */
 
+import { ownFile, ownVersion, PAGE_FOLDER } from '../command/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import { configuration } from './configuration.ts';
-import { ownFile, PAGE_FOLDER } from './own-package.ts';
 import { type RoleArguments, runRole } from './role.ts';
-import { ownVersion } from './version.ts';
 import { limitYoungHeap } from './young-heap.ts';
 
 export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<void>>> = {

@@ -4,7 +4,7 @@
  * its grace period ends. A starting role has not promised anything yet, so the process ends at
  * once.
  */
-import { exitCodes } from './exit-codes.ts';
+import { exitCodes } from '../command/mod.ts';
 
 const signals = ['SIGTERM', 'SIGINT'] as const;
 

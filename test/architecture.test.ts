@@ -41,7 +41,7 @@ test.each([
       'admin/connection.ts',
       'admin/messages/consuming.ts',
       // These read no messages.
-      'cli/local/groups/in-sync.ts',
+      'local/groups/in-sync.ts',
       'operator/admin/live-access.ts',
     ],
   ],

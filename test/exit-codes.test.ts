@@ -1,6 +1,6 @@
 /** The exit codes of pods have the meaning that the operator gives them. */
 import { expect, test } from 'vitest';
-import { exitCodes } from '../cli/exit-codes.ts';
+import { exitCodes } from '../command/mod.ts';
 import { WRONG_IDENTITY } from '../operator/mod.ts';
 
 test('the operator knows what a broker ends with whose store belongs to another one', () => {

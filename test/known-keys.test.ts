@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { OTHER_DEFAULTS } from '../cli/migrate/settings.ts';
 import { isDerived, type Options, parseProperties, type Schema } from '../config/mod.ts';
-
+import { OTHER_DEFAULTS } from '../migrate/mod.ts';
 import { findSchemas } from '../tools/tables.ts';
 
 const schemas = await findSchemas();

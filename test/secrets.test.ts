@@ -1,7 +1,6 @@
 /** No secret is printed. */
 import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
-import { redact } from '../cli/kubernetes/report/redaction.ts';
 import {
   ConfigError,
   changeSettings,
@@ -15,6 +14,7 @@ import {
 import { containerSchema } from '../container/mod.ts';
 import { controllerSchema } from '../controller/mod.ts';
 import { dashboardSchema } from '../dashboard/mod.ts';
+import { redact } from '../kubectl/mod.ts';
 import { nameServerSchema } from '../nameserver/mod.ts';
 import { operatorSchema } from '../operator/mod.ts';
 import { proxySchema } from '../proxy/mod.ts';

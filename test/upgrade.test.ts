@@ -1,7 +1,7 @@
 /** What the operator of this version makes of manifests that were written for an earlier one. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { EARLIER_VERSIONS, ownVersion } from '../cli/version.ts';
+import { EARLIER_VERSIONS, ownVersion } from '../command/mod.ts';
 import { componentObjects, readManifest } from '../manifest/mod.ts';
 
 const QUICKSTART = readFileSync(new URL('../examples/quickstart.yaml', import.meta.url), 'utf8');

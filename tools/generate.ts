@@ -5,7 +5,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { program } from '../cli/program.ts';
-import { ownVersion } from '../cli/version.ts';
+import { ownVersion } from '../command/mod.ts';
 import { ALERTS_PAGE } from '../operator/monitoring/mod.ts';
 import { alertsPage } from './alerts-page.ts';
 import type { Source } from './architecture.ts';

@@ -233,6 +233,22 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['api', 'bodies', 'loopback.ts', 'metrics.ts', 'watched-file.ts'],
     ],
   },
+  local: {
+    mayImport: {
+      pods: [],
+      'process-identity.ts': [],
+      'state-folder.ts': ['pods', 'process-identity.ts'],
+      planning: ['pods', 'process-identity.ts', 'state-folder.ts'],
+      supervisor: ['pods', 'process-identity.ts', 'state-folder.ts'],
+      groups: ['supervisor'],
+    },
+    layers: [
+      ['groups'],
+      ['planning', 'supervisor'],
+      ['state-folder.ts'],
+      ['pods', 'process-identity.ts'],
+    ],
+  },
   admin: {
     mayImport: {
       'connection.ts': [],

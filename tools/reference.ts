@@ -2,9 +2,8 @@
  * Makes the pages of `docs/reference/` from the tables that the code uses, so that the pages
  * describe exactly what exists.
  */
-
 import type { Command } from 'commander';
-import { exitCodesMarkdown } from '../cli/exit-codes.ts';
+import { exitCodes } from '../command/mod.ts';
 import { type Options, type Schema, toMarkdown } from '../config/mod.ts';
 import type { Rows } from '../metrics/mod.ts';
 import {
@@ -135,7 +134,14 @@ export function commandsPage(program: Command): string {
 }
 
 export function exitCodesPage(): string {
-  return `${NOTICE}\n\n${exitCodesMarkdown()}`;
+  return page('Exit codes', [
+    'Every `gantry` command ends with one of these codes.',
+    '',
+    ...table(
+      ['Code', 'Meaning'],
+      Object.values(exitCodes).map((exit) => [String(exit.code), exit.doc]),
+    ),
+  ]);
 }
 
 export function optionsPage(schema: Schema<Options>): string {

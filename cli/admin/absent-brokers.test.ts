@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import type { PodLine } from '../../local/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
-import type { PodLine } from '../local/messages.ts';
 import { absentOf, findAbsence } from './absent-brokers.ts';
 
 const pod = (name: string, role: string, state: PodLine['state']): PodLine => ({

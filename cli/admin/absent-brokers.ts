@@ -1,11 +1,8 @@
 /** Explains why an existing topic may not be found: the brokers that have it are not running. */
 import { Admin } from '../../client/mod.ts';
+import { CommandError, type HintCluster, hint } from '../../command/mod.ts';
+import { type ClusterStatus, clustersOf, findSupervisor } from '../../local/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
-import { CommandError } from '../command-error.ts';
-import { type HintCluster, hint } from '../hint.ts';
-import type { ClusterStatus } from '../local/messages.ts';
-import { clustersOf } from '../local/state-folder.ts';
-import { findSupervisor } from '../local/supervisor-client.ts';
 
 /** The cluster that a command is for. */
 export interface TargetCluster {

@@ -4,7 +4,7 @@
  * has `--watch`. The code of a command is loaded only when it runs.
  */
 import { type Command, Option } from 'commander';
-import { DEFAULT_STATE } from '../hint.ts';
+import { DEFAULT_STATE } from '../../command/mod.ts';
 import { needs } from '../needed-option.ts';
 import { secondsMs } from './arguments.ts';
 import type { Invocation } from './invocation.ts';

@@ -1,7 +1,6 @@
 /** Connects a command to `admin/`, and turns its errors into exit codes and advice. */
 import { AdminError, type AdminErrorCode, type Connection, connect } from '../../admin/mod.ts';
-import { CommandError } from '../command-error.ts';
-import type { ExitName } from '../exit-codes.ts';
+import { CommandError, type ExitName } from '../../command/mod.ts';
 import type { Invocation } from './invocation.ts';
 
 /** Text that is appended to the message of an error. */

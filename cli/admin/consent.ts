@@ -1,6 +1,6 @@
 /** Asks for confirmation before something that cannot be undone. */
 import { createInterface } from 'node:readline/promises';
-import { CommandError } from '../command-error.ts';
+import { CommandError } from '../../command/mod.ts';
 
 /** Throws unless the user types yes. */
 export async function requireConsent(what: string): Promise<void> {

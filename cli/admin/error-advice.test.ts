@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { CommandError } from '../../command/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { AssertionError, NetworkError } from '../../runtime/mod.ts';
-import { CommandError } from '../command-error.ts';
 import { explained } from './error-advice.ts';
 
 const one = { addresses: ['127.0.0.1:9876'], remedy: 'Do this' };

@@ -1,11 +1,9 @@
 /** Adds an exit code and advice to the errors of the client: network errors and refusals. */
-
 import { isTopicMissing } from '../../admin/mod.ts';
 import { RemoteRefusal } from '../../client/mod.ts';
+import { CommandError, type ExitName } from '../../command/mod.ts';
 import { Failure, type FailureName } from '../../protocol/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
-import { CommandError } from '../command-error.ts';
-import type { ExitName } from '../exit-codes.ts';
 import type { NameServerChoice } from './name-server-choice.ts';
 
 const EXITS: Partial<Record<FailureName, ExitName>> = {

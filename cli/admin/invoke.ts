@@ -2,13 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { isTopicMissing } from '../../admin/mod.ts';
 import { withCredentials, withTls } from '../../client/mod.ts';
+import { CommandError, calledAs, explain } from '../../command/mod.ts';
+import { clustersOf, type Security } from '../../local/mod.ts';
 import type { Facts, Log, Runtime, Timer } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { CommandError } from '../command-error.ts';
-import { localSecurity, type Security, securityIn } from '../connect-as.ts';
-import { explain } from '../failure.ts';
-import { calledAs } from '../hint.ts';
-import { clustersOf } from '../local/state-folder.ts';
+import { localSecurity, securityIn } from '../connect-as.ts';
 import { type OutputForm, Progress, print } from '../output.ts';
 import { findAbsence } from './absent-brokers.ts';
 import { explained } from './error-advice.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { StateFolder } from '../local/state-folder.ts';
+import { StateFolder } from '../../local/mod.ts';
 import { chooseNameServers } from './name-server-choice.ts';
 
 let state: string;

@@ -2,13 +2,10 @@
  * Selects the name servers for a command. In order of priority: the command line, the environment,
  * the running local cluster, and the default address on this machine.
  */
-
 import { resolve } from 'node:path';
+import { CommandError, calledAs, DEFAULT_NAME_SERVER } from '../../command/mod.ts';
+import { clustersOf, requireCluster, type StateFolder } from '../../local/mod.ts';
 import { parseAddress, splitAddresses } from '../../runtime/mod.ts';
-import { CommandError } from '../command-error.ts';
-import { DEFAULT_NAME_SERVER } from '../default-name-server.ts';
-import { calledAs } from '../hint.ts';
-import { clustersOf, requireCluster, type StateFolder } from '../local/state-folder.ts';
 
 export interface NameServerOptions {
   readonly nameserver?: string | undefined;

@@ -2,11 +2,10 @@
  * A pod of a local cluster that was just killed or started is ready a moment later. Commands wait
  * for it instead of failing.
  */
-import type { Clock } from '../../runtime/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
-import { CommandError } from '../command-error.ts';
-import { clustersOf, type StateFolder } from '../local/state-folder.ts';
-import { findSupervisor } from '../local/supervisor-client.ts';
+
+import { CommandError } from '../../command/mod.ts';
+import { clustersOf, findSupervisor, type StateFolder } from '../../local/mod.ts';
+import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { TargetCluster } from './absent-brokers.ts';
 
 const WAIT_MAX_MS = 3000;

@@ -9,9 +9,9 @@ import {
   makeKeyLine,
   restore,
 } from '../../broker/mod.ts';
+import { CommandError } from '../../command/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { CommandError } from '../command-error.ts';
 import { print } from '../output.ts';
 
 /** As in `manifest/role-files/security.ts`, which is too much to load beside a running broker. */

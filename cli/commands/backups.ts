@@ -10,8 +10,8 @@ import {
   windowsOf,
 } from '../../broker/mod.ts';
 import { type Bucket, BucketError, type BucketSettings, openBucket } from '../../bucket/mod.ts';
+import { CommandError } from '../../command/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { CommandError } from '../command-error.ts';
 import { configuration } from '../configuration.ts';
 import { type OutputForm, print, printRows } from '../output.ts';
 

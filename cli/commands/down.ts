@@ -1,10 +1,14 @@
 /** `gantry down`: ends every process of a cluster, and deletes the data only on request. */
-import { createInterface } from 'node:readline/promises';
+
+import {
+  endLeftovers,
+  findSupervisor,
+  requireCluster,
+  type StateFolder,
+  waitUntilGone,
+} from '../../local/mod.ts';
 import { nodeClock, nodeDisk } from '../../runtime/node/mod.ts';
-import { CommandError } from '../command-error.ts';
-import { endLeftovers } from '../local/leftovers.ts';
-import { requireCluster, type StateFolder } from '../local/state-folder.ts';
-import { findSupervisor, waitUntilGone } from '../local/supervisor-client.ts';
+import { requireConsent } from '../admin/consent.ts';
 import { Progress, print } from '../output.ts';
 
 export interface DownOptions {
@@ -16,7 +20,9 @@ export interface DownOptions {
 
 export async function down({ name, state, deleteData, yes }: DownOptions): Promise<void> {
   const folder = requireCluster(state, name);
-  if (deleteData === true && yes !== true) await requireConsent(folder);
+  if (deleteData === true && yes !== true) {
+    await requireConsent(`delete all messages of ${folder.cluster} in ${folder.claims}`);
+  }
   const progress = new Progress();
   try {
     progress.wait(`Stopping ${folder.cluster}`);
@@ -44,16 +50,4 @@ async function stopAll(folder: StateFolder, progress: Progress): Promise<void> {
   const ended = await endLeftovers(folder, nodeClock());
   if (ended > 0) progress.line(`${ended} processes had lost their supervisor and have been ended`);
   lock.release();
-}
-
-async function requireConsent(folder: StateFolder): Promise<void> {
-  if (!process.stdin.isTTY) {
-    const message = 'Nobody can be asked whether to delete the data: say --yes';
-    throw new CommandError('Usage', message);
-  }
-  const lines = createInterface({ input: process.stdin, output: process.stderr });
-  const question = `Delete all messages of ${folder.cluster} in ${folder.claims}? Type yes: `;
-  const answer = await lines.question(question);
-  lines.close();
-  if (answer.trim() !== 'yes') throw new CommandError('Failed', 'Nothing was stopped or deleted');
 }

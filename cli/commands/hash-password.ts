@@ -1,8 +1,8 @@
 /** `gantry hash-password`. The password is no argument, because other users can see those. */
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
+import { CommandError } from '../../command/mod.ts';
 import { hashPassword } from '../../config/mod.ts';
-import { CommandError } from '../command-error.ts';
 import { print } from '../output.ts';
 
 const PASSWORD_BYTES_MAX = 1000;

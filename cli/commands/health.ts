@@ -1,8 +1,8 @@
 /** `gantry health`: whether one server is ready. Docker expects the exit code 1 if it is not. */
 import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { CommandError } from '../../command/mod.ts';
 import { parseAddress } from '../../runtime/mod.ts';
-import { CommandError } from '../command-error.ts';
 import { print } from '../output.ts';
 
 export const CHECK_TIMEOUT_MS = 3000;

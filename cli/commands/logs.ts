@@ -1,10 +1,8 @@
 /** `gantry logs`: prints the logs of pods, and with `-f` also new lines. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { CommandError } from '../command-error.ts';
-import { LogTail, lastLines } from '../local/log-file.ts';
-import { merged } from '../local/log-merge.ts';
-import { requireCluster, type StateFolder } from '../local/state-folder.ts';
-import { print } from '../output.ts';
+import { CommandError, lastOfAll, merged } from '../../command/mod.ts';
+import { LogTail, lastLines, requireCluster, type StateFolder } from '../../local/mod.ts';
+import { printLog } from '../output.ts';
 
 export interface LogsOptions {
   readonly name?: string | undefined;
@@ -24,8 +22,7 @@ export async function logs(pod: string | undefined, options: LogsOptions): Promi
   }
   const pods = selectPods(folder, pod);
   const logs = pods.map((name) => ({ pod: name, lines: lastLines(folder.log(name), count) }));
-  const last = count === 0 ? [] : merged(logs).slice(-count);
-  for (const { pod: name, line } of last) print(prefixed(name, line, pods));
+  printLog(lastOfAll(logs, count), pods.length > 1);
   if (options.follow === true) await follow(folder, { pods });
 }
 
@@ -42,7 +39,7 @@ export async function follow(
   const tails = pods.map((pod) => ({ pod, tail: new LogTail(folder.log(pod)) }));
   while (signal?.aborted !== true) {
     const logs = tails.map(({ pod, tail }) => ({ pod, lines: tail.newLines() }));
-    for (const { pod, line } of merged(logs)) print(prefixed(pod, line, pods));
+    printLog(merged(logs), pods.length > 1);
     await pause(POLL_MS, undefined, { signal }).catch(() => undefined);
   }
 }
@@ -52,9 +49,4 @@ function selectPods(folder: StateFolder, pod: string | undefined): string[] {
   if (pod === undefined) return known;
   if (known.includes(pod)) return [pod];
   throw new CommandError('NotFound', `There is no pod "${pod}": there is ${known.join(', ')}`);
-}
-
-/** If there are several pods, each line begins with the name of its pod. */
-function prefixed(pod: string, line: string, pods: readonly string[]): string {
-  return pods.length === 1 ? line : `${pod} | ${line}`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PodLine } from '../local/messages.ts';
+import type { PodLine } from '../../local/mod.ts';
 import { nextSteps, type UpArguments } from './next-steps.ts';
 
 const pod = (name: string, role: string, state: PodLine['state']): PodLine => ({

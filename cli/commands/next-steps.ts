@@ -1,7 +1,6 @@
 /** Suggests what to try with a new cluster. Each step can be pasted into a shell. */
-import { DEFAULT_NAME_SERVER } from '../default-name-server.ts';
-import { hint } from '../hint.ts';
-import type { ClusterStatus } from '../local/messages.ts';
+import { DEFAULT_NAME_SERVER, hint } from '../../command/mod.ts';
+import type { ClusterStatus } from '../../local/mod.ts';
 
 export interface UpArguments {
   readonly file?: string | undefined;

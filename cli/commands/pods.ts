@@ -1,11 +1,14 @@
 /** `gantry stop|start|kill POD`: simulates failures in a local cluster. */
-import { CommandError } from '../command-error.ts';
+import { CommandError, hint } from '../../command/mod.ts';
+import {
+  type ClusterStatus,
+  findSupervisor,
+  registerSeconds,
+  requireCluster,
+  type StateFolder,
+  unregistered,
+} from '../../local/mod.ts';
 import { localSecurity } from '../connect-as.ts';
-import { hint } from '../hint.ts';
-import type { ClusterStatus } from '../local/messages.ts';
-import { registerSeconds, unregistered } from '../local/registered.ts';
-import { requireCluster, type StateFolder } from '../local/state-folder.ts';
-import { findSupervisor } from '../local/supervisor-client.ts';
 import { print } from '../output.ts';
 
 export interface PodOptions {

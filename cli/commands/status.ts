@@ -1,13 +1,19 @@
 /** `gantry status`: shows what is running, for people and programs. */
+
+import { ownVersion } from '../../command/mod.ts';
+import {
+  type ClusterStatus,
+  clustersOf,
+  findSupervisor,
+  missingMasters,
+  type PodLine,
+  requireCluster,
+  type StateFolder,
+  statusOf,
+  withGroups,
+} from '../../local/mod.ts';
 import { localSecurity } from '../connect-as.ts';
-import { askControllers, withInSync } from '../local/groups/in-sync.ts';
-import { askProcesses, withMasters } from '../local/groups/masters.ts';
-import { missingMasters } from '../local/groups/missing-masters.ts';
-import type { ClusterStatus, PodLine } from '../local/messages.ts';
-import { clustersOf, requireCluster, type StateFolder } from '../local/state-folder.ts';
-import { findSupervisor } from '../local/supervisor-client.ts';
 import { type OutputForm, print, printJson, printRows } from '../output.ts';
-import { ownVersion } from '../version.ts';
 
 export interface StatusOptions {
   readonly name?: string | undefined;
@@ -31,27 +37,12 @@ export async function status({ name, state, output }: StatusOptions): Promise<vo
 async function showOne(folder: StateFolder, output: OutputForm): Promise<void> {
   const supervisor = await findSupervisor(folder);
   if (supervisor !== undefined) {
-    printStatus(await withGroups(await supervisor.ask({ want: 'status' }), folder), output);
+    const running = await supervisor.ask({ want: 'status' });
+    printStatus(await withGroups(running, localSecurity(folder)), output);
     return;
   }
-  const { statusOf } = await import('../local/supervisor.ts');
   const desired = folder.findDesired();
-  if (desired !== undefined) {
-    printStatus(
-      statusOf(desired, ownVersion(), () => undefined),
-      output,
-    );
-  }
-}
-
-/** Adds which broker of each group is the master, and which replicas are in sync. */
-export async function withGroups(
-  status: ClusterStatus,
-  folder: StateFolder,
-): Promise<ClusterStatus> {
-  const security = localSecurity(folder);
-  const found = await withMasters(status, (processes) => askProcesses(processes, security));
-  return withInSync(found, (question) => askControllers(question, security));
+  if (desired !== undefined) printStatus(statusOf(desired, ownVersion()), output);
 }
 
 function roleOf({ role, master, standby }: PodLine): string {

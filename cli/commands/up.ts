@@ -1,30 +1,40 @@
 /** `gantry up`: starts a cluster from a manifest and suggests what to try next. */
 
 import { readFileSync } from 'node:fs';
-import { decodeFile } from '../../config/mod.ts';
-import { type Address, parseAddress } from '../../runtime/mod.ts';
-import { CommandError } from '../command-error.ts';
-import { localSecurity } from '../connect-as.ts';
-import { type ExitName, exitCodes } from '../exit-codes.ts';
-import { hint } from '../hint.ts';
-import type { Prepared } from '../local/cluster.ts';
-import { requirePage } from '../local/dashboard/page.ts';
-import { requireAddresses } from '../local/listen-addresses.ts';
-import { lastLines } from '../local/log-file.ts';
-import type { ClusterStatus } from '../local/messages.ts';
-import { howEnded, type PodStatus } from '../local/pod-process.ts';
-import { isFree } from '../local/port-owner.ts';
-import type { StateFolder } from '../local/state-folder.ts';
 import {
+  CommandError,
+  type ExitName,
+  exitCodes,
+  ownFile,
+  PAGE_FOLDER,
+  QUICKSTART,
+} from '../../command/mod.ts';
+import { decodeFile } from '../../config/mod.ts';
+import {
+  type ClusterStatus,
   checkVersion,
   findSupervisor,
+  howEnded,
+  lastLines,
+  type PodStatus,
   requireSupervisor,
+  type StateFolder,
   type SupervisorClient,
-} from '../local/supervisor-client.ts';
+  withGroups,
+} from '../../local/mod.ts';
+import {
+  isFree,
+  type Prepared,
+  prepare,
+  requireAddresses,
+  requirePage,
+} from '../../local/planning/mod.ts';
+import { type Address, parseAddress } from '../../runtime/mod.ts';
+import { readBytes } from '../configuration.ts';
+import { localSecurity } from '../connect-as.ts';
 import { Progress, print } from '../output.ts';
-import { ownFile, PAGE_FOLDER, QUICKSTART } from '../own-package.ts';
 import { nextSteps } from './next-steps.ts';
-import { printStatus, withGroups } from './status.ts';
+import { printStatus } from './status.ts';
 
 export interface UpOptions {
   readonly file?: string | undefined;
@@ -41,22 +51,20 @@ export async function up(options: UpOptions): Promise<void> {
   const timeoutMs = secondsOf(options.timeout) * 1000;
   const nameServer = findAddress('--nameserver', options.nameserver, 9876);
   const proxy = findAddress('--proxy', options.proxy, 8081);
-  const text = readManifestFile(file);
+  const { text } = decodeFile(file === '-' ? readFileSync(0) : readBytes(file));
   const progress = new Progress();
   try {
     progress.wait(`Reading ${file}`);
-    const { prepare } = await import('../local/cluster.ts');
     const prepared = await prepare({ file, text, root, name, nameServer, proxy, isFree });
     requirePage(prepared.desired.processes, ownFile(PAGE_FOLDER));
     for (const note of prepared.notes) progress.line(note);
-    const status = await withGroups(
-      await bringUp(prepared, text, { progress, timeoutMs }),
-      prepared.folder,
-    );
+    const ready = await bringUp(prepared, text, { progress, timeoutMs });
+    const security = localSecurity(prepared.folder);
+    const status = await withGroups(ready, security);
     progress.end();
     printStatus(status, 'table');
     const site = prepared.desired.siteName && prepared.folder.cluster;
-    const hasTls = localSecurity(prepared.folder).tls !== undefined;
+    const hasTls = security.tls !== undefined;
     print(`\n${nextSteps(status, { ...options, site }, hasTls)}`);
     if (options.attach === true) await stayAttached(prepared.folder);
   } finally {
@@ -112,19 +120,12 @@ async function applyWithDeadline(
   supervisor: SupervisorClient,
   { folder, desired, onEvent, timeoutMs, waiting }: ApplyOptions,
 ): Promise<ClusterStatus> {
-  let timer: NodeJS.Timeout | undefined;
-  const deadline = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => {
-      const pods = [...waiting].join(', ');
-      const logs = hint(`logs ${[...waiting][0] ?? ''}`, {
-        name: folder.cluster,
-        state: folder.root,
-      });
-      const message = `Not ready after ${timeoutMs / 1000} s: ${pods}; \`${logs}\` says why\n${stillRunningNote(folder)}`;
-      reject(new CommandError('NotReady', message));
-    }, timeoutMs);
-  });
   const failed = Promise.withResolvers<never>();
+  const timer = setTimeout(() => {
+    const logs = folder.hint(`logs ${[...waiting][0] ?? ''}`);
+    const message = `Not ready after ${timeoutMs / 1000} s: ${[...waiting].join(', ')}; \`${logs}\` says why`;
+    failed.reject(new CommandError('NotReady', `${message}\n${stillRunningNote(folder)}`));
+  }, timeoutMs);
   const watch = (status: PodStatus): void => {
     try {
       onEvent(status);
@@ -134,7 +135,7 @@ async function applyWithDeadline(
   };
   try {
     const applied = supervisor.ask({ want: 'apply', desired }, watch);
-    return await Promise.race([applied, deadline, failed.promise]);
+    return await Promise.race([applied, failed.promise]);
   } finally {
     clearTimeout(timer);
     supervisor.abandon();
@@ -163,9 +164,8 @@ function throwIfPermanent(status: PodStatus, folder: StateFolder): void {
 }
 
 /** After a failure, the pods that were started keep running. */
-function stillRunningNote({ cluster, root }: StateFolder): string {
-  const which = { name: cluster, state: root };
-  return `What could be started runs on, and the rest is tried again: \`${hint('status', which)}\` shows it, \`${hint('down', which)}\` stops it`;
+function stillRunningNote(folder: StateFolder): string {
+  return `What could be started runs on, and the rest is tried again: \`${folder.hint('status')}\` shows it, \`${folder.hint('down')}\` stops it`;
 }
 
 /** Shows the logs until Ctrl-C, which stops the whole cluster. */
@@ -180,16 +180,6 @@ async function stayAttached(folder: StateFolder): Promise<void> {
   }
   await follow(folder, { signal: interrupted.signal });
   await down({ name: folder.cluster, state: folder.root });
-}
-
-function readManifestFile(file: string): string {
-  try {
-    return decodeFile(readFileSync(file === '-' ? 0 : file)).text;
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const why = code === 'ENOENT' ? 'there is no such file' : message;
-    throw new CommandError('NotFound', `Cannot read ${file}: ${why}`, { cause: error });
-  }
 }
 
 function findAddress(

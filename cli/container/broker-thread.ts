@@ -14,6 +14,7 @@ import {
   startBroker,
   withStoredNames,
 } from '../../broker/mod.ts';
+import { CommandError, exitCodes, exitNameOf, ownVersion } from '../../command/mod.ts';
 import { logNotes } from '../../config/mod.ts';
 import {
   type BrokerFacts,
@@ -24,13 +25,9 @@ import {
 } from '../../container/mod.ts';
 import { printPage } from '../../metrics/mod.ts';
 import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
-import { CommandError } from '../command-error.ts';
 import { configuration } from '../configuration.ts';
-import { exitCodes } from '../exit-codes.ts';
-import { exitNameOf } from '../failure.ts';
 import { serverRuntime } from '../server-runtime.ts';
 import { tierThreads } from '../tier-threads.ts';
-import { ownVersion } from '../version.ts';
 import type { Order, Report, ThreadData } from './thread-messages.ts';
 
 const READY_POLL_MS = 100;

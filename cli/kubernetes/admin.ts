@@ -3,6 +3,17 @@
  * brokers are known, with the terminal and the exit code of the user.
  */
 import { Command } from 'commander';
+import { CommandError } from '../../command/mod.ts';
+import {
+  type ClusterObject,
+  containerOf,
+  exitOf,
+  isReady,
+  type Kubectl,
+  listPods,
+  type PodObject,
+  requireCluster,
+} from '../../kubectl/mod.ts';
 import {
   BROKER_FILE,
   CONFIG_FOLDER,
@@ -10,10 +21,6 @@ import {
   NAME_SERVER_FILE,
 } from '../../manifest/mod.ts';
 import { addAdmin } from '../admin/commands.ts';
-import { CommandError } from '../command-error.ts';
-import { exitOf, type Kubectl } from './kubectl.ts';
-import { type ClusterObject, requireCluster } from './objects.ts';
-import { containerOf, isReady, listPods, type PodObject } from './workloads.ts';
 
 const SERVER_FILES: ReadonlyMap<string, string> = new Map([
   ['nameserver', NAME_SERVER_FILE],

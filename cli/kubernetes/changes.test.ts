@@ -1,12 +1,22 @@
 import { describe, expect, test } from 'vitest';
+import {
+  type BrokerSetObject,
+  drainProgress,
+  type LiveCluster,
+  restartProgress,
+} from '../../kubectl/mod.ts';
 import { FakeKubectl } from '../../test/fakes/kubectl.ts';
 import { printedBy } from '../../test/fakes/output.ts';
-import { drain } from './drain.ts';
-import { drainProgress } from './drain-plan.ts';
-import { condition, everything, lease, live, main, orders, pod } from './fixtures/orders.ts';
-import type { BrokerSetObject, LiveCluster } from './objects.ts';
-import { setPaused } from './pause.ts';
-import { restart, restartProgress } from './restart.ts';
+import {
+  condition,
+  everything,
+  lease,
+  live,
+  main,
+  orders,
+  pod,
+} from '../../test/kubernetes/fixtures/orders.ts';
+import { drain, restart, setPaused } from './changes.ts';
 import { status } from './status.ts';
 
 const CLUSTER = 'rocketmqcluster.gantrymq.io/orders';

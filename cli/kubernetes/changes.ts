@@ -1,11 +1,53 @@
-/** Makes changes that the operator has to carry out, and warns if no operator is running. */
-import { CommandError } from '../command-error.ts';
-import type { Kubectl } from './kubectl.ts';
-import type { LiveCluster } from './objects.ts';
-import { livenessText, OperatorLeases } from './operator-liveness.ts';
+/** `kubectl gantry restart`, `pause`, `resume` and `drain`: changes that the operator carries out. */
+
+import { CommandError } from '../../command/mod.ts';
+import {
+  annotate,
+  drainProgress,
+  fetchRestartProgress,
+  type Kubectl,
+  type LiveCluster,
+  livenessText,
+  OperatorLeases,
+  requireCluster,
+  requireNewestGroup,
+  requireSet,
+  type SetState,
+  scaling,
+} from '../../kubectl/mod.ts';
+import { annotations } from '../../manifest/mod.ts';
+import { requireConsent } from '../admin/consent.ts';
+import { print } from '../output.ts';
+import { type WaitOptions, waitUntilDone } from './waiting.ts';
+
+export async function restart(kubectl: Kubectl, name: string, options: WaitOptions): Promise<void> {
+  const live = await requireCluster(kubectl, name);
+  const now = new Date().toISOString();
+  await annotate(kubectl, [live.cluster], `${annotations.restartedAt.name}=${now}`);
+  const isPaused = live.cluster.metadata.annotations?.[annotations.paused.name] === 'true';
+  const when = isPaused
+    ? `once \`${kubectl.hint(`resume ${name}`)}\` ends its pause`
+    : 'one after another';
+  print(`The pods of ${name} are restarted, ${when}`);
+  await warnWithoutOperator(kubectl, live);
+  if (options.wait !== true) return;
+  await waitUntilDone(() => fetchRestartProgress(kubectl, name), options);
+}
+
+/** Components are annotated too: the annotation of a cluster only stops changes of their specs. */
+export async function setPaused(kubectl: Kubectl, name: string, isPaused: boolean): Promise<void> {
+  const live = await requireCluster(kubectl, name);
+  const change = `${annotations.paused.name}${isPaused ? '=true' : '-'}`;
+  await annotate(kubectl, [live.cluster, ...live.components], change);
+  const text = isPaused
+    ? `${name} is paused: it serves on, and nothing is changed or repaired until \`${kubectl.hint(`resume ${name}`)}\``
+    : `${name} is not paused any more: changes that waited are made`;
+  print(text);
+  if (!isPaused) await warnWithoutOperator(kubectl, live);
+}
 
 /** Prints a warning to standard error if no operator may be running to carry out the change. */
-export async function warnWithoutOperator(
+async function warnWithoutOperator(
   kubectl: Kubectl,
   { cluster }: Pick<LiveCluster, 'cluster'>,
 ): Promise<void> {
@@ -15,12 +57,75 @@ export async function warnWithoutOperator(
   process.stderr.write(`Nothing happens before an operator runs again: ${text}\n`);
 }
 
-/** Sets annotations, as `name=value`, or removes them, as `name-`. */
-export async function annotate(
+export interface DrainOptions extends WaitOptions {
+  readonly yes?: boolean | undefined;
+  readonly cancel?: boolean | undefined;
+}
+
+export async function drain(
   kubectl: Kubectl,
-  names: readonly string[],
-  changes: readonly string[],
+  { cluster, set }: { readonly cluster: string; readonly set: string },
+  options: DrainOptions,
 ): Promise<void> {
-  if (names.length === 0) throw new CommandError('NotFound', 'There is nothing to annotate');
-  await kubectl.run(['annotate', '--overwrite', ...names, ...changes]);
+  const live = await requireCluster(kubectl, cluster);
+  const state = requireSet(live, set);
+  if (options.cancel === true) {
+    await cancelDrain(kubectl, live, state);
+    return;
+  }
+  const [leaving] = state.leaving;
+  if (leaving === undefined) await removeNewest(kubectl, { live, state, options });
+  else print(`${leaving.name} is being removed already: no other group is`);
+  await warnWithoutOperator(kubectl, live);
+  if (options.wait !== true) return;
+  const cancel = cancelling(kubectl, live, state);
+  await waitUntilDone(
+    async () => drainProgress(await requireCluster(kubectl, cluster), set, cancel),
+    options,
+  );
+}
+
+interface Removal {
+  readonly live: LiveCluster;
+  readonly state: SetState;
+  readonly options: DrainOptions;
+}
+
+async function removeNewest(kubectl: Kubectl, { live, state, options }: Removal): Promise<void> {
+  const group = requireNewestGroup(live, state);
+  if (options.yes !== true) {
+    await requireConsent(`remove broker group ${group} once consumers have read its messages`);
+  }
+  const groups = state.groups - 1;
+  await kubectl.run(scaling(live, state, groups));
+  print(
+    `${group} is removed once consumers have read its messages; \`${cancelling(kubectl, live, state)}\` gives it back`,
+  );
+  if (state.isWritten) print(reminder(live, state, groups));
+}
+
+async function cancelDrain(kubectl: Kubectl, live: LiveCluster, state: SetState): Promise<void> {
+  const { histories, set } = state;
+  const last = state.leaving.at(-1) ?? histories[0];
+  if (last === undefined) {
+    throw new CommandError('NotFound', `No group of ${set.metadata.name} is being removed`);
+  }
+  // All groups with a lower index return too.
+  const leaving = [...histories, ...state.leaving].filter(({ index }) => index <= last.index);
+  const groups = last.index + 1 - (set.spec.retire ?? []).filter((one) => one < last.index).length;
+  await kubectl.run(scaling(live, state, groups));
+  print(`${leaving.map(({ name }) => name).join(', ')} stays and takes messages again`);
+  if (state.isWritten) print(reminder(live, state, groups));
+  await warnWithoutOperator(kubectl, live);
+}
+
+function cancelling(kubectl: Kubectl, { cluster }: LiveCluster, { index }: SetState): string {
+  const set = cluster.spec.brokerSets[index]?.name;
+  return kubectl.hint(`drain ${cluster.metadata.name} ${set} --cancel`);
+}
+
+/** The file that the cluster was made from still has the former number. */
+function reminder({ cluster }: LiveCluster, { index }: SetState, groups: number): string {
+  const path = `brokerSets[${cluster.spec.brokerSets[index]?.name}].groups`;
+  return `Write ${groups} to ${path} in your manifest too: applying the old one would undo this`;
 }

@@ -3,8 +3,8 @@
  * `kubectl-gantry` is on the PATH. Each is loaded only when it runs.
  */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { Kubectl, KubectlOptions } from '../../kubectl/mod.ts';
 import { secondsMs, wholeNumber } from '../admin/arguments.ts';
-import type { Kubectl, KubectlOptions } from './kubectl.ts';
 
 export const KUBERNETES_DOC =
   'look after clusters on Kubernetes, with your kubectl; as a plugin of it: kubectl gantry';
@@ -52,7 +52,7 @@ function waiting(command: Command): Command {
 /** The user's `kubectl`, with the options of the command itself and those before it. */
 async function kubectlFor(command: Command): Promise<Kubectl> {
   const options: KubectlOptions = { ...command.parent?.opts(), ...command.opts() };
-  return (await import('./kubectl.ts')).findKubectl(options);
+  return (await import('../../kubectl/mod.ts')).findKubectl(options);
 }
 
 function addStatus(kubernetes: Command): void {
@@ -75,7 +75,7 @@ function addChanges(kubernetes: Command): void {
   waiting(ofCluster(kubernetes.command('restart')))
     .description('replace all pods, one after another, while the cluster serves')
     .action(async (name: string, options, command: Command) => {
-      const { restart } = await import('./restart.ts');
+      const { restart } = await import('./changes.ts');
       await restart(await kubectlFor(command), name, options);
     });
   const descriptions = {
@@ -86,7 +86,7 @@ function addChanges(kubernetes: Command): void {
     ofCluster(kubernetes.command(want))
       .description(descriptions[want])
       .action(async (name: string, _options, command: Command) => {
-        const { setPaused } = await import('./pause.ts');
+        const { setPaused } = await import('./changes.ts');
         await setPaused(await kubectlFor(command), name, want === 'pause');
       });
   }
@@ -99,7 +99,7 @@ function addDrain(kubernetes: Command): void {
     .option('--cancel', 'keep the groups that are being removed')
     .option('--yes', 'do not ask')
     .action(async (cluster: string, set: string, options, command: Command) => {
-      const { drain } = await import('./drain.ts');
+      const { drain } = await import('./changes.ts');
       await drain(await kubectlFor(command), { cluster, set }, options);
     });
 }
@@ -116,7 +116,7 @@ function addInspection(kubernetes: Command): void {
       100,
     )
     .action(async (cluster: string, part: string | undefined, options, command: Command) => {
-      const { logs } = await import('./logs.ts');
+      const { logs } = await import('./inspection.ts');
       await logs(await kubectlFor(command), { cluster, part }, options);
     });
   ofCluster(kubernetes.command('admin'))
@@ -131,7 +131,7 @@ function addInspection(kubernetes: Command): void {
     .description('collect what a maintainer needs in a folder, without secrets')
     .option('--folder <folder>', 'a new one; named after the cluster and the time when left out')
     .action(async (name: string, options, command: Command) => {
-      const { report } = await import('./report/report.ts');
+      const { report } = await import('./inspection.ts');
       await report(await kubectlFor(command), name, options);
     });
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { CommandError } from '../../command/mod.ts';
+import type { WorkProgress } from '../../kubectl/mod.ts';
 import { printedBy } from '../../test/fakes/output.ts';
-import { CommandError } from '../command-error.ts';
-import { type WorkProgress, waitUntilDone } from './waiting.ts';
+import { waitUntilDone } from './waiting.ts';
 
 /** Looks that find these, one after another. */
 function looks(...found: readonly (WorkProgress | Error)[]): () => Promise<WorkProgress> {

@@ -1,18 +1,14 @@
 /** Waits for work of the operator, and shows its progress. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CommandError } from '../command-error.ts';
+import { CommandError } from '../../command/mod.ts';
+import type { WorkProgress } from '../../kubectl/mod.ts';
 import { Progress } from '../output.ts';
 
 export interface WaitOptions {
   readonly wait?: boolean | undefined;
   /** The longest time to wait; without it, until the end. */
   readonly timeout?: number | undefined;
-}
-
-export interface WorkProgress {
-  readonly isDone: boolean;
-  /** The progress, in one or more lines. */
-  readonly text: string;
 }
 
 const PERIOD_MS = 2_000;

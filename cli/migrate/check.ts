@@ -1,26 +1,22 @@
 /** `gantry migrate check`. The only thing that it writes is the file of `--manifest`. */
 import { writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { CommandError, DEFAULT_STATE } from '../../command/mod.ts';
+import {
+  GUIDE,
+  type LocalSources,
+  manifestOf,
+  type Report,
+  reportOf,
+  Survey,
+  surveyMachine,
+  surveyRunning,
+  VERDICTS,
+} from '../../migrate/mod.ts';
 import { nodeDisk } from '../../runtime/node/mod.ts';
 import { withConnection } from '../admin/connection.ts';
 import { type ConnectionOptions, invoke } from '../admin/invoke.ts';
-import { CommandError } from '../command-error.ts';
 import { thisHost } from '../configuration.ts';
-import { DEFAULT_STATE } from '../hint.ts';
-import { print, printJson } from '../output.ts';
-import { surveyResources } from './apache-operator.ts';
-import { type Machine, requireFile, surveyFile } from './files.ts';
-import { manifestOf } from './manifest.ts';
-import { reportOf, reportText } from './report.ts';
-import { surveyRunning } from './running.ts';
-import { surveyLoneStore } from './stores.ts';
-import { Survey } from './survey.ts';
-
-interface LocalSources {
-  readonly configFile?: readonly string[];
-  readonly store?: readonly string[];
-  readonly file?: readonly string[];
-}
+import { print, printJson, showLines, table } from '../output.ts';
 
 export interface CheckFlags extends LocalSources, Omit<ConnectionOptions, 'state'> {
   readonly manifest?: string;
@@ -48,17 +44,6 @@ export async function check(flags: CheckFlags): Promise<void> {
   });
 }
 
-export function surveyMachine(survey: Survey, sources: LocalSources, machine: Machine): Survey {
-  const { configFile = [], file: resources = [], store = [] } = sources;
-  for (const file of configFile) surveyFile(survey, file, machine);
-  if (resources.length > 0) {
-    const texts = resources.map((file) => [file, requireFile(machine, file).toString()] as const);
-    surveyResources(survey, new Map(texts), machine.host);
-  }
-  for (const folder of store) surveyLoneStore(survey, machine.disk, resolve(folder));
-  return survey;
-}
-
 function conclude(survey: Survey, { manifest: file, output }: CheckFlags): void {
   const manifest = file === undefined ? undefined : manifestOf(survey);
   const report = reportOf(survey);
@@ -80,4 +65,22 @@ function writeManifest(file: string, text: string | undefined): void {
     const why = code === 'EEXIST' ? 'it exists; name a new file' : message;
     throw new CommandError('Failed', `Cannot write ${file}: ${why}`, { cause });
   }
+}
+
+function reportText({ groups, topics, consumerGroups, findings }: Report): string {
+  const rows = groups.map((one) => [one.name, one.topology, String(one.replicas), one.guide]);
+  return [
+    rows.length === 0
+      ? `The topology is unknown without -n, -f or the file of a broker. See ${GUIDE}`
+      : table(['GROUP', 'TOPOLOGY', 'BROKERS', 'GUIDE'], rows),
+    `Topics: ${topics}. Consumer groups: ${consumerGroups}.`,
+    ...VERDICTS.toReversed().map((verdict) => sectionOf(verdict, findings)),
+  ].join('\n\n');
+}
+
+function sectionOf(verdict: string, findings: Report['findings']): string {
+  const lines = findings
+    .filter((one) => one.verdict === verdict)
+    .map(({ subject, text }) => showLines(`  ${subject}: ${text}`));
+  return lines.length === 0 ? `Nothing ${verdict}.` : [`What ${verdict}:`, ...lines].join('\n');
 }

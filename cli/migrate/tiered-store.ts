@@ -8,9 +8,9 @@ import {
   withStoredNames,
 } from '../../broker/mod.ts';
 import { openBucket } from '../../bucket/mod.ts';
+import { CommandError } from '../../command/mod.ts';
 import { isKnown, readSettingsFile } from '../../config/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { CommandError } from '../command-error.ts';
 import { configuration, readBytes, workingFolder } from '../configuration.ts';
 import { Progress, print, table } from '../output.ts';
 

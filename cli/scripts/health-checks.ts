@@ -1,9 +1,8 @@
 /** The usual health checks of Compose files for RocketMQ, without the programs that they name. */
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
-import { CommandError } from '../command-error.ts';
+import { CommandError, DEFAULT_STATE } from '../../command/mod.ts';
 import { CHECK_TIMEOUT_MS } from '../commands/health.ts';
-import { DEFAULT_STATE } from '../hint.ts';
 
 type Parts = Readonly<Record<string, string | undefined>>;
 

@@ -1,6 +1,6 @@
 /** The `-Dname=value` that RocketMQ's server would get. */
 import { existsSync } from 'node:fs';
-import { CommandError } from '../command-error.ts';
+import { CommandError } from '../../command/mod.ts';
 import { readBytes } from '../configuration.ts';
 
 export const PROXY_FILE = 'com.rocketmq.proxy.configPath';

@@ -3,8 +3,8 @@
  * for Kubernetes ask for, and refuses the rest.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { CommandError } from '../../cli/command-error.ts';
-import type { Kubectl } from '../../cli/kubernetes/kubectl.ts';
+import { CommandError } from '../../command/mod.ts';
+import type { Kubectl } from '../../kubectl/mod.ts';
 
 interface FakeObject {
   readonly kind: string;

@@ -1,6 +1,5 @@
 /** A machine for the process runner. Tests control its time, processes and health. */
-import type { LocalProcess } from '../../cli/local/local-process.ts';
-import type { Child, Exit, Machine } from '../../cli/local/machine.ts';
+import type { Child, Exit, LocalProcess, Machine } from '../../local/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
 
 interface Due {

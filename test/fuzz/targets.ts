@@ -171,7 +171,7 @@ export const targets: Readonly<Record<string, Target>> = {
       'manifest/fields/',
       'manifest/kinds/',
       'cli/admin/users/user-file.ts',
-      'cli/migrate/apache-operator.ts',
+      'migrate/apache-operator.ts',
     ],
   },
   'dashboard-api': {

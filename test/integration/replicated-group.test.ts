@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import type { ClusterStatus } from '../../cli/local/messages.ts';
+import type { ClusterStatus } from '../../local/mod.ts';
 import { byForm } from '../form.ts';
 import { gantry } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';

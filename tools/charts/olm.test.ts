@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { ownVersion } from '../../cli/version.ts';
+import { ownVersion } from '../../command/mod.ts';
 import { kinds } from '../../manifest/mod.ts';
 import { operatorSchema } from '../../operator/options.ts';
 import { generated } from '../generate.ts';

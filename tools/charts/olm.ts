@@ -4,7 +4,7 @@
  * account and grants it the rules.
  */
 import { parseAllDocuments } from 'yaml';
-import { EARLIER_VERSIONS } from '../../cli/version.ts';
+import { EARLIER_VERSIONS } from '../../command/mod.ts';
 import { formatYaml } from '../../config/yaml/mod.ts';
 import { API_VERSION, definitions, type KindName } from '../../manifest/mod.ts';
 import type { Source } from '../architecture.ts';

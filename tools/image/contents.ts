@@ -5,9 +5,8 @@
  */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { PLUGIN } from '../../cli/hint.ts';
-import { QUICKSTART } from '../../cli/own-package.ts';
 import { SCRIPT_NAMES } from '../../cli/scripts/script-line.ts';
+import { PLUGIN, QUICKSTART } from '../../command/mod.ts';
 import { build } from '../build.ts';
 import { manifestIn, nativePackages, ownNode, packagesBeside } from '../shipped/packages.ts';
 import { root } from '../tree.ts';

@@ -1,7 +1,7 @@
 /** `gantry bench`: measures the rate and the latency of a running cluster. */
 import { type LoadResult, runLoad, STAMP_BYTES } from '../../../admin/mod.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { CommandError } from '../../command-error.ts';
 import { table } from '../../output.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';

@@ -1,6 +1,7 @@
 /** `gantry admin broker config get|set`. */
+
 import * as admin from '../../../admin/mod.ts';
-import { CommandError } from '../../command-error.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { jsonText, rowsText } from '../rows.ts';

@@ -1,7 +1,8 @@
 /** `gantry admin dead-letter count|list|view`. */
+
 import * as admin from '../../../admin/mod.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { CommandError } from '../../command-error.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { bodyLine, type MessageForm, messageForm } from '../messages/message-form.ts';

@@ -1,7 +1,8 @@
 /** `gantry admin dead-letter send`: asks for confirmation, then prints a row for each letter. */
+
 import * as admin from '../../../admin/mod.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { CommandError } from '../../command-error.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

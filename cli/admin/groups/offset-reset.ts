@@ -1,7 +1,8 @@
 /** `gantry admin group reset`: prints the preview, asks for confirmation, then applies it. */
+
 import * as admin from '../../../admin/mod.ts';
 import type { StartFrom } from '../../../client/mod.ts';
-import { CommandError } from '../../command-error.ts';
+import { CommandError } from '../../../command/mod.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

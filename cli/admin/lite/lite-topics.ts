@@ -1,7 +1,8 @@
 /** `gantry admin lite parent|topic|client|lag`. */
+
 import * as admin from '../../../admin/mod.ts';
 import type { LiteLagQuery } from '../../../client/mod.ts';
-import { CommandError } from '../../command-error.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { DEFAULT_ROWS, jsonText, rowsText, showYesOrNo } from '../rows.ts';

@@ -1,7 +1,7 @@
 /** Reads the body of a message to send from the command line, a file, or standard input. */
 import { open } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
-import { CommandError } from '../../command-error.ts';
+import { CommandError } from '../../../command/mod.ts';
 
 export interface BodyOptions {
   readonly body?: string | undefined;

@@ -1,6 +1,7 @@
 /** `gantry admin consume`: prints the messages of a topic as they arrive. */
+
 import * as admin from '../../../admin/mod.ts';
-import { CommandError } from '../../command-error.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { RowStream } from '../rows.ts';

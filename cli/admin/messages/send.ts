@@ -1,7 +1,8 @@
 /** `gantry admin send`: prints a row for each message as soon as it is stored. */
+
 import * as admin from '../../../admin/mod.ts';
 import type { SendResult } from '../../../client/mod.ts';
-import { CommandError } from '../../command-error.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { type Columns, RowStream } from '../rows.ts';

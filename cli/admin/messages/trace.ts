@@ -1,8 +1,9 @@
 /** `gantry admin message trace`. */
+
 import * as admin from '../../../admin/mod.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { TRACE_TOPIC } from '../../../protocol/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { CommandError } from '../../command-error.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { type Columns, rowsText } from '../rows.ts';

@@ -1,7 +1,8 @@
 /** `gantry admin transaction count|list|ask`. */
+
 import * as admin from '../../../admin/mod.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { showText } from '../../../runtime/mod.ts';
-import { CommandError } from '../../command-error.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

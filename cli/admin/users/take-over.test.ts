@@ -1,10 +1,10 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { CommandError } from '../../../command/mod.ts';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
 import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from '../../../test/fakes/closed-cluster.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
 import { Scratch } from '../../../test/processes/scratch.ts';
-import { CommandError } from '../../command-error.ts';
 import { exportUsers, importUsers } from './take-over.ts';
 import { create, showRules, showUsers } from './users.ts';
 

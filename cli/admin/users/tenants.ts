@@ -1,7 +1,8 @@
 /** `gantry admin tenant …`. */
+
 import * as admin from '../../../admin/mod.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { DEFAULT_USERS_MAX, type Grant, TENANT_LIMIT_NAMES } from '../../../protocol/bodies/mod.ts';
-import { CommandError } from '../../command-error.ts';
 import type { Consent } from '../command-table.ts';
 import type { Invocation } from '../invocation.ts';
 import { type Columns, jsonText, rowsText } from '../rows.ts';

@@ -4,11 +4,11 @@
  */
 import { visit } from 'yaml';
 import { type FoundUsers, usersOfPlainAcl } from '../../../admin/mod.ts';
+import { CommandError } from '../../../command/mod.ts';
 import { decodeFile, isUncertain } from '../../../config/mod.ts';
 import { describeYamlError, parseYaml } from '../../../config/yaml/mod.ts';
 import { userTable } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
-import { CommandError } from '../../command-error.ts';
 
 export function usersInFile(file: string, bytes: Uint8Array): FoundUsers {
   const text = decodeFile(bytes).text.replaceAll(/\r\n?/g, '\n');

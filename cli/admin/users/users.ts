@@ -1,7 +1,7 @@
 /** `gantry admin user …` and `gantry admin acl …`. */
 import { readFileSync } from 'node:fs';
 import * as admin from '../../../admin/mod.ts';
-import { CommandError } from '../../command-error.ts';
+import { CommandError } from '../../../command/mod.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';

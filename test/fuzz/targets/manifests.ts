@@ -2,10 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
 import { usersInFile } from '../../../cli/admin/users/user-file.ts';
-import { CommandError } from '../../../cli/command-error.ts';
-import { keyChecks } from '../../../cli/local/role-files.ts';
-import { surveyResources } from '../../../cli/migrate/apache-operator.ts';
-import { Survey } from '../../../cli/migrate/survey.ts';
+import { CommandError } from '../../../command/failure.ts';
+import { keyChecks } from '../../../local/planning/role-files.ts';
 import {
   type KindName,
   kinds,
@@ -13,6 +11,8 @@ import {
   readManifest,
   readObject,
 } from '../../../manifest/mod.ts';
+import { surveyResources } from '../../../migrate/apache-operator.ts';
+import { Survey } from '../../../migrate/survey.ts';
 import type { Parsers } from '../parser.ts';
 
 const files = ['quickstart', 'cluster', 'dledger', 'kubernetes', 'production', 'topics'].map(

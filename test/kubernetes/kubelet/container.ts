@@ -3,8 +3,8 @@
  * pods. Pure.
  */
 import { join } from 'node:path';
-import { type LocalProcess, localProcesses } from '../../../cli/local/local-process.ts';
-import type { Pod } from '../../../cli/local/pods.ts';
+import type { LocalProcess, Pod } from '../../../local/mod.ts';
+import { localProcesses } from '../../../local/planning/mod.ts';
 import type { Probe, Rendered } from '../../../manifest/mod.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { podAddress } from './pod-address.ts';

@@ -6,7 +6,7 @@
  * Every change causes a check of all objects, so a missed change is noticed at the next check.
  */
 import { join } from 'node:path';
-import type { Machine } from '../../../cli/local/machine.ts';
+import type { Machine } from '../../../local/mod.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../kube-api.ts';
 import { containerProcess, type Surroundings, volumesOf } from './container.ts';
 import { HEARTBEAT_MS, ignoring, NodeObject } from './node-object.ts';

@@ -5,9 +5,7 @@
 import { basename, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import type { Machine } from '../../../cli/local/machine.ts';
-import { nodeMachine } from '../../../cli/local/node-machine.ts';
-import { StateFolder } from '../../../cli/local/state-folder.ts';
+import { type Machine, nodeMachine, StateFolder } from '../../../local/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { KubeApi } from '../kube-api.ts';
 import { Kubelet } from './kubelet.ts';

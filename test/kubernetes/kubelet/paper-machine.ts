@@ -5,9 +5,9 @@
  *
  * A pod with the variable `PAPER=silent` accepts connections but never answers.
  */
-import type { LocalProcess } from '../../../cli/local/local-process.ts';
-import type { Exit, Machine } from '../../../cli/local/machine.ts';
+
 import { formatAnswer, parseProperties } from '../../../config/mod.ts';
+import type { Exit, LocalProcess, Machine } from '../../../local/mod.ts';
 import {
   clusterInfo,
   kvTable,

@@ -5,9 +5,7 @@
  * Invariant: one runner for each UID. A later pod with the same name has another runner.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import type { LocalProcess } from '../../../cli/local/local-process.ts';
-import type { Machine } from '../../../cli/local/machine.ts';
-import { PodProcess } from '../../../cli/local/pod-process.ts';
+import { type LocalProcess, type Machine, PodProcess } from '../../../local/mod.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../kube-api.ts';
 import { NotStartable, volumesOf } from './container.ts';
 import { imageNamed } from './images.ts';

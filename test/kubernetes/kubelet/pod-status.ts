@@ -1,6 +1,5 @@
 /** Makes a kubelet's report about a pod from the state of its process. Pure. */
-import type { Exit } from '../../../cli/local/machine.ts';
-import type { PodState } from '../../../cli/local/pod-process.ts';
+import type { Exit, PodState } from '../../../local/mod.ts';
 import type { KubeObject } from '../kube-api.ts';
 
 export interface Observed {

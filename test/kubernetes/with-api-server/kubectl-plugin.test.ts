@@ -5,8 +5,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { exitCodes } from '../../../cli/exit-codes.ts';
 import { Producer } from '../../../client/mod.ts';
+import { exitCodes } from '../../../command/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { plugin, type Told } from '../plugin.ts';
 import { World } from '../world.ts';

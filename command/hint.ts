@@ -1,0 +1,43 @@
+/** The defaults of commands, and the commands that messages suggest, as the user has to type them. */
+import { resolve } from 'node:path';
+
+/** Of a name server, both for clients and for a local cluster. */
+export const DEFAULT_ADDRESS = { host: '127.0.0.1', port: 9876 };
+export const DEFAULT_NAME_SERVER = `${DEFAULT_ADDRESS.host}:${DEFAULT_ADDRESS.port}`;
+
+/** Default folder for the state of local clusters. */
+export const DEFAULT_STATE = '.gantry';
+
+/** The name under which `kubectl` runs the program. */
+export const PLUGIN = 'kubectl gantry';
+
+/**
+ * The options that a hint needs to select a local cluster; those that the command finds by itself
+ * are left out.
+ */
+export interface HintCluster {
+  readonly name?: string | undefined;
+  readonly state?: string | undefined;
+}
+
+/** The command name that started `gantry`. */
+export function calledAs(
+  environment: Readonly<Record<string, string | undefined>> = process.env,
+): string {
+  return environment['GANTRY_AS'] ?? 'gantry';
+}
+
+/** `command` with the options that select the cluster. */
+export function hint(command: string, { name, state }: HintCluster = {}): string {
+  const named = name === undefined ? '' : ` --name ${name}`;
+  const kept =
+    state === undefined || resolve(state) === resolve(DEFAULT_STATE)
+      ? ''
+      : ` --state ${quoted(state)}`;
+  return `${calledAs()} ${command}${named}${kept}`;
+}
+
+/** Quotes a word for a shell if necessary. */
+export function quoted(word: string): string {
+  return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}

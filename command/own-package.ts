@@ -1,0 +1,24 @@
+/** This package: its version, and the files that it ships besides its code. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The manifest that `gantry up` runs by default. */
+export const QUICKSTART = 'examples/quickstart.yaml';
+export const PAGE_FOLDER = 'dist/dashboard';
+
+/**
+ * Path of `file` in this package, whose root is one folder above the sources, two above the build.
+ */
+export function ownFile(file: string): string {
+  const places = ['..', '../..'].map((above) => join(import.meta.dirname, above));
+  const folder = places.find((place) => existsSync(join(place, 'package.json')));
+  if (folder !== undefined) return join(folder, file);
+  throw new Error(`Cannot find package.json above ${import.meta.dirname}`);
+}
+
+/** Released versions, newest first, whose manifests and stores this version takes unchanged. */
+export const EARLIER_VERSIONS: readonly [string, ...string[]] = ['0.2.0', '0.1.0'];
+
+export function ownVersion(): string {
+  return (JSON.parse(readFileSync(ownFile('package.json'), 'utf8')) as { version: string }).version;
+}

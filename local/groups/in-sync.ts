@@ -1,0 +1,72 @@
+/** Asks the controllers of a local cluster, and the masters of its DLedger groups, who is in sync. */
+import type { ClientOptions } from '../../client/mod.ts';
+import type { ClusterStatus } from '../supervisor/messages.ts';
+
+const TIMEOUT_MS = 1000;
+
+export type Security = Pick<ClientOptions, 'tls' | 'credentials'>;
+
+interface Question {
+  readonly controllers: readonly string[];
+  readonly groups: readonly string[];
+}
+
+/** Whether each broker is in sync, by its address. */
+type InSync = ReadonlyMap<string, boolean>;
+
+type Replicas = Record<
+  'inSyncReplicas' | 'notInSyncReplicas',
+  readonly { readonly brokerAddress: string; readonly alive?: boolean | undefined }[]
+>;
+
+/** `status` with what the leading controller knows of all brokers, also of those that are stopped. */
+export async function withInSync(
+  status: ClusterStatus,
+  findInSync: (question: Question) => Promise<InSync>,
+): Promise<ClusterStatus> {
+  const { pods } = status;
+  const controllers = pods.filter((pod) => pod.ready && (pod.role === 'controller' || pod.master));
+  const groups = new Set(pods.flatMap(({ group }) => group ?? []));
+  const question = { controllers: controllers.map(({ address }) => address), groups: [...groups] };
+  const canAsk = controllers.length > 0 && groups.size > 0;
+  const inSync: InSync = canAsk ? await findInSync(question) : new Map();
+  return {
+    ...status,
+    pods: pods.map((pod) => ({ ...pod, inSync: inSync.get(pod.address) ?? null })),
+  };
+}
+
+/** Only the leading controller and DLedger masters answer; the others refuse. */
+export async function askControllers(
+  { controllers, groups }: Question,
+  security: Security,
+): Promise<InSync> {
+  const { DirectAdmin, NetworkError, RemoteRefusal } = await import('../../client/mod.ts');
+  await using admin = DirectAdmin.start({
+    connectTimeoutMs: TIMEOUT_MS,
+    callTimeoutMs: TIMEOUT_MS,
+    connectionsMax: controllers.length,
+    ...security,
+  });
+  const answers = await Promise.all(
+    controllers.map(async (controller) => {
+      try {
+        return [...(await admin.replicas(controller, groups, {})).values()];
+      } catch (error) {
+        if (error instanceof NetworkError || error instanceof RemoteRefusal) return [];
+        throw error;
+      }
+    }),
+  );
+  return byAddress(answers.flat());
+}
+
+/** The former id of a replaced disk has the same address as the new one, and is not alive. */
+export function byAddress(groups: readonly Replicas[]): InSync {
+  const all = groups.flatMap(({ inSyncReplicas, notInSyncReplicas }) => [
+    ...notInSyncReplicas.map((replica) => ({ ...replica, isInSync: false })),
+    ...inSyncReplicas.map((replica) => ({ ...replica, isInSync: true })),
+  ]);
+  const aliveLast = [...all, ...all.filter(({ alive }) => alive)];
+  return new Map(aliveLast.map(({ brokerAddress, isInSync }) => [brokerAddress, isInSync]));
+}

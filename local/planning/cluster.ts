@@ -1,0 +1,263 @@
+/**
+ * Turns a manifest into the processes that a supervisor runs: the operator's schemas and builders
+ * make the objects, and their pods become processes.
+ */
+
+import { CommandError, DEFAULT_ADDRESS, EARLIER_VERSIONS, ownVersion } from '../../command/mod.ts';
+import {
+  type ComponentManifest,
+  type Components,
+  componentObjects,
+  forbiddenChanges,
+  ManifestError,
+  type ManifestProblem,
+  type Rendered,
+  readManifest,
+} from '../../manifest/mod.ts';
+import { type Address, formatAddress } from '../../runtime/mod.ts';
+import { type LocalProcess, localProcesses } from '../pods/local-process.ts';
+import {
+  allocate,
+  expose,
+  firstLocalPort,
+  loopbackPrefix,
+  type Place,
+  placesOf,
+} from '../pods/networks.ts';
+import { type Pod, podsOf, workloadsOf } from '../pods/pods.ts';
+import { filesOf, localSecrets } from '../pods/secrets.ts';
+import type { Desired, StateFolder } from '../state-folder.ts';
+import {
+  exposeDashboard,
+  localDashboards,
+  notesOnDashboards,
+  refusedDashboardOptions,
+} from './dashboard.ts';
+import { canBind } from './port-owner.ts';
+import { exposeProxy } from './proxy-address.ts';
+import { keyChecks, refusedFiles, remarksOn } from './role-files.ts';
+import { notesOnSites, siteFolders, withOtherSite } from './sites.ts';
+
+export interface Wanted {
+  readonly file: string;
+  readonly text: string;
+  /** Folder with the state of all clusters. */
+  readonly root: string;
+  readonly name?: string | undefined;
+  /** Where the first name server listens; without it, where it did before. */
+  readonly nameServer?: Address | undefined;
+  /** Where the first proxy serves gRPC: see `proxy-address.ts`. */
+  readonly proxy?: Address | undefined;
+  readonly isFree: (address: Address) => Promise<boolean>;
+}
+
+export interface Prepared {
+  readonly folder: StateFolder;
+  readonly desired: Desired;
+  /** Fields that only Kubernetes uses, and settings that do not take effect as written. */
+  readonly notes: readonly string[];
+}
+
+/** Throws if the manifest is wrong, or if the running cluster may not be changed to match it. */
+export async function prepare(wanted: Wanted): Promise<Prepared> {
+  const { file, text, root, name } = wanted;
+  const components = readManifest(text, { file, name, keyChecks });
+  refuseOtherVersions(components, file);
+  const sites = siteFolders(root, name ?? clusterName(components), components);
+  const { folder, other, siteName } = sites;
+  refuseForbiddenChanges(components, folder, { file, name });
+  refuse(file, await refusedDashboardOptions(components));
+
+  const objects = [
+    ...componentObjects(components, ownVersion()),
+    ...localDashboards(components, ownVersion()),
+  ];
+  const pods = podsOf(objects);
+  const { networks, nameServer, notes } = await chooseAddresses(wanted, folder, pods, objects);
+  const choice = { folder, nameServer, isFree: wanted.isFree };
+  const exposed = await exposeDashboard(expose(networks, pods, nameServer), pods, choice);
+  const theirs = other?.findDesired();
+  const secrets = localSecrets(
+    components,
+    exposed,
+    folder.findDesired()?.secrets ?? theirs?.secrets,
+  );
+  const there = other && (theirs?.networks ?? (await allocateIn(other, placesOf(pods, objects))));
+  const processes = localProcesses({
+    objects: there ? withOtherSite(objects, there) : objects,
+    pods,
+    networks: exposed,
+    folders: { claims: folder.claims, pods: folder.pods },
+    secretOf: (volume) => filesOf(secrets, volume),
+  });
+  refuse(file, refusedFiles(processes));
+  const nameServers = processes
+    .filter(({ role }) => role === 'nameserver')
+    .map(({ host, port }) => formatAddress({ host, port }));
+  return {
+    folder,
+    desired: {
+      cluster: folder.cluster,
+      networks,
+      nameServers,
+      processes,
+      ...(secrets && { secrets }),
+      siteName,
+    },
+    notes: [
+      ...notes,
+      ...notesOnVersions(components),
+      ...notesOn(objects, components),
+      ...notesOnExternal(components),
+      ...notesOnSites(sites, networks, components),
+      ...notesOnDashboards(components),
+      ...notesOnSecrets(processes),
+      ...remarksOn(processes),
+    ],
+  };
+}
+
+async function chooseAddresses(
+  wanted: Wanted,
+  folder: StateFolder,
+  pods: readonly Pod[],
+  objects: readonly Rendered[],
+) {
+  const { networks: before = {}, processes = [] } = folder.findDesired() ?? {};
+  const nameServer: Address =
+    wanted.nameServer ?? processes.find(({ role }) => role === 'nameserver') ?? DEFAULT_ADDRESS;
+  const networks = await allocateIn(folder, placesOf(pods, objects), before);
+  const { proxy: given, isFree } = wanted;
+  return {
+    nameServer,
+    ...(await exposeProxy(networks, pods, { given, nameServer, before, isFree })),
+  };
+}
+
+async function allocateIn(folder: StateFolder, places: readonly Place[], before = {}) {
+  const prefix = loopbackPrefix(folder.path);
+  return allocate(places, {
+    prefix: (await canBind(`${prefix}.1`)) ? prefix : undefined,
+    firstPort: firstLocalPort(folder.path),
+    before,
+  });
+}
+
+function clusterName(components: Components): string {
+  const { clusters } = components;
+  const [first] = [...clusters, ...componentsOf(components)];
+  if (clusters.length > 1 || first === undefined) {
+    const message = 'The file has several clusters: say --name, or start them one by one';
+    throw new CommandError('Usage', message);
+  }
+  return first.metadata.name;
+}
+
+function notesOnExternal({ clusters }: Components): string[] {
+  const isSet = clusters.some(({ spec }) => spec.external !== undefined);
+  return isSet
+    ? ['`external` has no effect here: a local cluster has no Services and no external addresses']
+    : [];
+}
+
+function refuseOtherVersions(components: Components, file: string): void {
+  const own = ownVersion();
+  const others = componentsOf(components).filter(({ spec }) => {
+    return spec.version !== undefined && ![own, ...EARLIER_VERSIONS].includes(spec.version);
+  });
+  refuse(
+    file,
+    others.map(({ kind, metadata, spec }) => ({
+      place: `${kind} ${metadata.name}`,
+      path: 'spec.version',
+      message: `${spec.version} is not this gantry, ${own}, and a local cluster runs no other; leave it out`,
+    })),
+  );
+}
+
+/** The data on disk belongs to the previous manifest, so the rules for changes apply here too. */
+function refuseForbiddenChanges(
+  now: Components,
+  folder: StateFolder,
+  { file, name }: { readonly file: string; readonly name: string | undefined },
+): void {
+  const kept = folder.findManifest();
+  if (kept === undefined) return;
+  const before = componentsOf(readManifest(kept, { file: 'manifest.yaml', name }));
+  const problems = componentsOf(now).flatMap((component) => {
+    const place = placeOf(component);
+    const old = before.find((one) => placeOf(one) === place);
+    const forbidden = old === undefined ? [] : forbiddenChanges(component, old);
+    return forbidden.map((problem) => ({ ...problem, place }));
+  });
+  const still = componentsOf(now).map(placeOf);
+  const gone = before.filter((one) => one.kind === 'BrokerSet' && !still.includes(placeOf(one)));
+  refuse(file, [
+    ...problems,
+    ...gone.map(({ metadata }) => ({
+      place: `BrokerSet ${metadata.name}`,
+      path: '',
+      message: `is in ${folder.path} and not in this file: taking a set away comes with draining; keep it, use another --name, or \`${folder.hint('down --delete-data')}\` first`,
+    })),
+  ]);
+}
+
+function componentsOf({
+  nameServers,
+  controllers,
+  brokerSets,
+  proxies,
+}: Components): ComponentManifest[] {
+  return [...nameServers, ...controllers, ...brokerSets, ...proxies];
+}
+
+function placeOf({ kind, metadata }: ComponentManifest): string {
+  return `${kind} ${metadata.name}`;
+}
+
+function refuse(file: string, problems: readonly ManifestProblem[]): void {
+  if (problems.length > 0) throw new ManifestError(file, problems);
+}
+
+/** A manifest that names an earlier version still starts, but with this version. */
+function notesOnVersions(components: Components): string[] {
+  const named = new Set(componentsOf(components).map(({ spec }) => spec.version));
+  return EARLIER_VERSIONS.filter((version) => named.has(version)).map((version) => {
+    return `The manifest names version ${version}; a local cluster runs this gantry, ${ownVersion()}`;
+  });
+}
+
+function notesOnSecrets(processes: readonly LocalProcess[]): string[] {
+  const paths = processes.flatMap(({ files }) => files.map(({ path }) => path));
+  const notes = {
+    '/tls/ca.crt': 'Clients should trust',
+    '/admin-user/password': 'The password of "admin" is in',
+  };
+  return Object.entries(notes).flatMap(([end, note]) => {
+    const path = paths.find((one) => one.endsWith(end));
+    return path === undefined ? [] : [`${note} ${path}`];
+  });
+}
+
+/** These limits are reported, so that the user does not assume that they apply. */
+function notesOn(objects: readonly Rendered[], components: Components): string[] {
+  const sets = workloadsOf(objects);
+  const specs = componentsOf(components).map(({ spec }) => spec);
+  // Every pod has an affinity by default.
+  const has = (field: string): boolean =>
+    field === 'affinity'
+      ? specs.some(
+          ({ pod, overrides }) => field in { ...(overrides.pod?.['spec'] as object), ...pod },
+        )
+      : sets.some(({ spec }) => spec.template.spec[field] !== undefined);
+  const containers = sets.map(({ spec }) => spec.template.spec.containers[0]);
+  const ignored = [
+    ...['nodeSelector', 'affinity', 'tolerations', 'runtimeClassName', 'priorityClassName'].filter(
+      has,
+    ),
+    ...(specs.some(({ pod }) => Object.keys(pod.resources).length > 0) ? ['resources'] : []),
+    ...(containers.some(({ image }) => !image.startsWith('gantry:')) ? ['image'] : []),
+  ];
+  if (ignored.length === 0) return [];
+  return [`Only Kubernetes knows what to do with: ${ignored.join(', ')}`];
+}

@@ -1,0 +1,131 @@
+/** Looks at a running cluster. All its requests only read. */
+import { type Connection, requireBrokers } from '../admin/mod.ts';
+import { type QueueStatus, topicKind } from '../client/mod.ts';
+import { exitNameOf } from '../command/mod.ts';
+import type { Host } from '../config/mod.ts';
+import { controllerSchema } from '../controller/mod.ts';
+import { formatAddress } from '../runtime/mod.ts';
+import { addConsumerGroups, addTopics } from './entities.ts';
+import { judgeNameServer } from './files.ts';
+import { judgeBroker, judgeSettings } from './settings.ts';
+import type { Settings, Survey } from './survey.ts';
+
+const NOT_COMPARED =
+  'it does not know all topics of its master yet, so their queues were not compared: check again in a minute';
+const EMPTY_STORE =
+  'it would lack messages as master. Remove its store when the master runs as Gantry; in a DLedger group, before its own start as Gantry';
+
+export async function surveyRunning(
+  survey: Survey,
+  connection: Connection,
+  host: Host,
+): Promise<void> {
+  const { direct, nameServers } = connection;
+  const brokers = await requireBrokers(connection, {});
+  const look = async (
+    subject: string,
+    asked: Promise<Settings>,
+    judge: (source: Parameters<typeof judgeBroker>[1]) => unknown,
+  ): Promise<void> => {
+    try {
+      await judge({ subject, settings: await asked, host, isRunning: true });
+    } catch (error) {
+      if (!['Unreachable', 'Rejected'].includes(exitNameOf(error))) throw error;
+      survey.add('blocks', subject, `it could not be checked: ${(error as Error).message}`);
+    }
+  };
+  for (const address of nameServers) {
+    const asked = direct.nameServerConfig(address);
+    await look(`name server ${address}`, asked, (source) => judgeNameServer(survey, source));
+  }
+  const listed = new Set<string>();
+  for (const { brokerName, brokerId, address } of brokers) {
+    connection.onProgress(`Asking ${address}`);
+    await look(`${brokerName} ${address}`, direct.brokerConfig(address), async (source) => {
+      const settings = new Map(source.settings);
+      const isInContainer = settings.get('isInBrokerContainer') === 'true';
+      settings.delete('isInBrokerContainer');
+      const { config } = judgeBroker(survey, { ...source, settings }, { isInContainer });
+      const master = brokers.find((one) => one.brokerName === brokerName && one.brokerId === 0);
+      if (master !== undefined && brokerId !== 0) {
+        await judgeSlave(survey, connection, source.subject, {
+          master: master.address,
+          slave: address,
+        });
+      }
+      // The master comes first.
+      if (listed.has(brokerName)) return;
+      listed.add(brokerName);
+      addTopics(survey, await direct.topicConfigs(address), config);
+      addConsumerGroups(survey, await direct.groupConfigs(address));
+    });
+  }
+  const controllers = survey.brokers.flatMap(({ config }) =>
+    config.enableControllerMode ? config.controllerAddr.map(formatAddress) : [],
+  );
+  for (const address of new Set(controllers)) {
+    await look(`controller ${address}`, direct.controllerConfig(address), (source) =>
+      judgeSettings(survey, controllerSchema, source),
+    );
+  }
+}
+
+async function judgeSlave(
+  survey: Survey,
+  connection: Connection,
+  subject: string,
+  pair: Pair,
+): Promise<void> {
+  const { direct } = connection;
+  const known = new Set((await direct.topicConfigs(pair.slave)).map(({ topic }) => topic));
+  for (const { topic } of await direct.topicConfigs(pair.master)) {
+    if (topicKind(topic, []) === 'system') continue;
+    if (!known.has(topic)) {
+      survey.add('differs', subject, NOT_COMPARED);
+    } else if (await hasOtherQueues(connection, pair, topic)) {
+      survey.add('blocks', subject, `its queues of ${topic} are not its master's: ${EMPTY_STORE}`);
+    }
+  }
+}
+
+interface Pair {
+  readonly master: string;
+  readonly slave: string;
+}
+
+type Readers = {
+  readonly direct: Pick<Connection['direct'], 'findTopicStatus'>;
+  readonly inspector: Pick<Connection['inspector'], 'findLogOffset'>;
+};
+
+/** A slave of RocketMQ keeps the queues of a deleted topic, and then misses messages of a new one. */
+export async function hasOtherQueues(
+  readers: Readers,
+  pair: Pair,
+  topic: string,
+): Promise<boolean> {
+  // The slave comes first, because queues grow meanwhile.
+  const ofSlave = (await readers.direct.findTopicStatus(pair.slave, topic)) ?? [];
+  const ofMaster = (await readers.direct.findTopicStatus(pair.master, topic)) ?? [];
+  const results = ofSlave.flatMap((queue) => {
+    const theirs = ofMaster.find(({ queueId }) => queueId === queue.queueId);
+    return theirs === undefined ? [] : differs(readers, pair, queue, theirs);
+  });
+  return (await Promise.all(results)).includes(true);
+}
+
+/** Wrong entries are at the start of a queue, so the first one that both have decides. */
+async function differs(
+  { inspector }: Readers,
+  { master, slave }: Pair,
+  queue: QueueStatus,
+  theirs: QueueStatus,
+): Promise<boolean> {
+  if (queue.offsetMax > theirs.offsetMax) return true;
+  const first = Math.max(queue.offsetMin, theirs.offsetMin);
+  if (first >= queue.offsetMax) return false;
+  const [one, other] = await Promise.all(
+    [master, slave].map((broker) => inspector.findLogOffset(broker, queue, first)),
+  );
+  return one !== undefined && other !== undefined && one !== other;
+}

@@ -1,0 +1,70 @@
+/** What `gantry migrate check` has learnt about a cluster of RocketMQ, from any of its sources. */
+import type { BrokerConfig } from '../broker/mod.ts';
+import type { TopicDetails } from '../client/mod.ts';
+import type { SubscriptionGroupConfig } from '../protocol/bodies/mod.ts';
+
+export const VERDICTS = ['blocks', 'differs', 'works'] as const;
+
+export interface Finding {
+  readonly verdict: (typeof VERDICTS)[number];
+  /** A file, a folder, a server or a topic. */
+  readonly subject: string;
+  readonly text: string;
+}
+
+export type Settings = ReadonlyMap<string, string>;
+
+export interface SurveyedBroker {
+  /** With Gantry's defaults in the place of refused settings. */
+  readonly config: BrokerConfig;
+  /** As they were written, without those that a running broker only shows as its defaults. */
+  readonly settings: Settings;
+  readonly isInContainer: boolean;
+  /** Fields of a broker set that only Kubernetes knows. */
+  readonly placement?: Readonly<Record<string, unknown>>;
+}
+
+export type Topic = TopicDetails;
+
+export type ConsumerGroup = Pick<
+  SubscriptionGroupConfig,
+  | 'attributes'
+  | 'consumeBroadcastEnable'
+  | 'consumeEnable'
+  | 'consumeMessageOrderly'
+  | 'groupName'
+  | 'groupRetryPolicy'
+  | 'retryMaxTimes'
+  | 'retryQueueNums'
+>;
+
+export class Survey {
+  readonly brokers: SurveyedBroker[] = [];
+  /** By name, with the settings that were found first, and the broker groups that have it. */
+  readonly topics = new Map<string, { readonly topic: Topic; readonly groups: Set<string> }>();
+  readonly consumerGroups = new Map<string, ConsumerGroup>();
+  /** Numbers that the settings of brokers do not show. */
+  readonly counts = { nameServers: 0, controllers: 0, proxies: 0 };
+  /** A proxy may check users although its brokers do not. */
+  hasClosedProxy = false;
+  /** What a manifest will lack, by the server, topic or group that has it. */
+  readonly leftOut = new Map<string, Set<string>>();
+  /** Keys without a `=`. An unknown one may be a password. */
+  readonly possibleNotes = new Set<string>();
+  readonly #findings = new Map<string, Finding>();
+
+  /** Each once, the worst first. */
+  get findings(): Finding[] {
+    const all = [...this.#findings.values()];
+    return VERDICTS.flatMap((verdict) => all.filter((one) => one.verdict === verdict));
+  }
+
+  leaveOut(owner: string, names: readonly string[]): void {
+    if (names.length === 0) return;
+    this.leftOut.set(owner, new Set([...(this.leftOut.get(owner) ?? []), ...names]));
+  }
+
+  add(verdict: Finding['verdict'], subject: string, text: string): void {
+    this.#findings.set(`${subject}\n${text}`, { verdict, subject, text });
+  }
+}
